@@ -1,5 +1,6 @@
 #include "orchestrator/draining.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 #include <vector>
@@ -87,12 +88,25 @@ const Draining::Entry* Draining::next(const cluster::NodeId& node) const {
   return nullptr;
 }
 
+std::vector<Draining::Remaining> Draining::remaining(const cluster::NodeId& node) const {
+  std::vector<Remaining> all;
+  const std::vector<cluster::NodeView> views = parts_.nodes.nodeViews();
+  auto isDrained = [&](const cluster::NodeView& each) {
+    return each.id == node && each.record.availability == "drain";
+  };
+  if (std::none_of(views.begin(), views.end(), isDrained)) return all;
+  for (const auto& [id, container] : parts_.index.of(node)) {
+    if (!container->second.running || parts_.index.globals().contains(id)) continue;
+    // Tasks are moved by whoever drives services.
+    all.push_back({container, isTask(container->second.labels) ? "" : whyItStays(*container)});
+  }
+  return all;
+}
+
 std::string Draining::report(const cluster::NodeId& node) const {
   std::string leaving, staying;
   size_t leave = 0, stay = 0;
-  for (const auto& [id, container] : parts_.index.of(node)) {
-    if (!container->second.running || parts_.index.globals().contains(id)) continue;
-    std::string why = whyItStays(*container);
+  for (const auto& [container, why] : remaining(node)) {
     size_t number = why.empty() ? ++leave : ++stay;
     if (number > maxNamed) continue;
     std::string text = calledName(*container);

@@ -6,6 +6,7 @@
 
 #include <map>
 #include <string>
+#include <vector>
 
 #include "base/log.h"
 #include "base/loop.h"
@@ -32,8 +33,14 @@ class Draining {
   };
   explicit Draining(Parts parts);
 
-  // What runs on this node, which is drained: what is about to leave, and what stays and why. Empty
-  // if nothing runs there.
+  // A container that still runs on a drained node.
+  struct Remaining {
+    const catalog::ContainerIndex::Entry* container;  // valid until the index changes
+    std::string whyItStays;                           // empty: it is about to leave
+  };
+  // None for a node that is not drained. Global containers do not count.
+  std::vector<Remaining> remaining(const cluster::NodeId& node) const;
+  // The same in words; empty if there are none.
   std::string report(const cluster::NodeId& node) const;
 
  private:

@@ -7,7 +7,7 @@
 namespace services {
 namespace {
 
-constexpr base::milliseconds eventsEvery(200);
+constexpr base::milliseconds eventsEvery(200), drainsEvery(1'000);
 // By then a node that has just come knows those that were there.
 constexpr base::milliseconds allKnownWithin(3'000);
 
@@ -17,9 +17,12 @@ void NodeEvents::follow(catalog::RecordFeed& feed) {
   feed.onMembership({[this](const cluster::Endpoint&) {
                        enteredAt_ = loop_.now();
                        look();
+                       lookAtDrains();
                      },
                      [this] {
                        look_.stop();
+                       lookAtDrains_.stop();
+                       drains_.clear();
                        known_.clear();
                        revision_ = 0;
                      }});
@@ -59,6 +62,20 @@ void NodeEvents::look() {
       changes[what + ".new"] = value;
     }
     if (changes.size() > 1) tell(id, "update", std::move(changes));
+  }
+}
+
+void NodeEvents::lookAtDrains() {
+  lookAtDrains_.start(drainsEvery, [this] { lookAtDrains(); });
+  if (!nodes_.clustered()) return;
+  look();  // a node that is active again has not completed its drain
+  std::map<cluster::NodeId, std::string> before = std::exchange(drains_, {});
+  for (const auto& [id, facts] : known_) {
+    if (facts.at("availability") != "drain") continue;
+    std::string& progress = drains_[id] = draining_.report(id);
+    if (progress.empty()) progress = "complete";
+    if (progress != before[id])
+      tell(id, "update", {{"name", facts.at("name")}, {"drain", progress}});
   }
 }
 

@@ -10,6 +10,7 @@
 #include "base/loop.h"
 #include "catalog/record_feed.h"
 #include "cluster/nodes.h"
+#include "orchestrator/draining.h"
 #include "services/service_events.h"
 
 namespace services {
@@ -17,8 +18,14 @@ namespace services {
 class NodeEvents {
  public:
   // All must outlive it.
-  NodeEvents(base::Loop& loop, const cluster::Nodes& nodes, ServiceEvents& events)
-      : loop_(loop), nodes_(nodes), events_(events), look_(loop) {}
+  NodeEvents(base::Loop& loop, const cluster::Nodes& nodes, const orchestrator::Draining& draining,
+             ServiceEvents& events)
+      : loop_(loop),
+        nodes_(nodes),
+        draining_(draining),
+        events_(events),
+        look_(loop),
+        lookAtDrains_(loop) {}
   NodeEvents(const NodeEvents&) = delete;
   NodeEvents& operator=(const NodeEvents&) = delete;
 
@@ -30,15 +37,18 @@ class NodeEvents {
  private:
   using Facts = std::map<std::string, std::string>;  // "name", "state", "availability", "role"
   void look();
+  void lookAtDrains();
   void tell(const cluster::NodeId& node, const char* action, Facts facts);
 
   base::Loop& loop_;
   const cluster::Nodes& nodes_;
+  const orchestrator::Draining& draining_;
   ServiceEvents& events_;
+  std::map<cluster::NodeId, std::string> drains_;  // how far each was when it was last told
   std::map<cluster::NodeId, Facts> known_;
   uint64_t revision_ = 0;  // of the nodes, as known
   base::Time enteredAt_;
-  base::Timer look_;
+  base::Timer look_, lookAtDrains_;
 };
 
 }  // namespace services

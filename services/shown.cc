@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "cluster/agent_error.h"
+#include "docker/merge_json.h"
 
 namespace services {
 namespace {
@@ -164,8 +165,10 @@ std::string shown(const Task& task, const Service* service,
   json.object("Version").member("Index", task.changed.count() / 1'000'000).endObject();
   json.member("CreatedAt", base::rfc3339(task.created));
   json.member("UpdatedAt", base::rfc3339(task.changed)).object("Labels").endObject();
-  rapidjson::Document template_ =
-      base::parseJson(service ? service->templateOf(task.revision) : std::string_view("{}"));
+  // Clients take a ContainerSpec for granted.
+  rapidjson::Document template_ = service ? base::parseJson(service->templateOf(task.revision))
+                                          : base::parseJson(R"({"ContainerSpec":{"Image":)" +
+                                                            docker::jsonString(task.image) + "}}");
   if (template_.IsObject()) template_.RemoveMember("Runtime");
   json.member("Spec", template_).member("ServiceID", task.service);
   if (task.slot) json.member("Slot", task.slot);

@@ -7,6 +7,7 @@
 #include "cluster/agent_error.h"
 #include "docker/query.h"
 #include "docker/request_types.h"
+#include "orchestrator/healed.h"
 #include "proxy/api/service_logs.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
@@ -196,6 +197,29 @@ std::string ServiceCalls::idOf(std::string_view kind, const std::string& referen
   return node ? std::string(node->id.text()) : reference;
 }
 
+// For `docker node ps`: the plain containers of a drained node, as if they were tasks. The client
+// shows the id of a service that it does not find, so the container's name stands there.
+std::vector<Task> ServiceCalls::remainingOn(const std::string& node) const {
+  std::vector<Task> tasks;
+  std::optional<cluster::Node> found = catalog::nodeCalled(parts_.nodes, node);
+  if (!found) return tasks;
+  for (const auto& [container, whyItStays] : parts_.draining.remaining(found->id)) {
+    const catalog::ContainerFacts& facts = container->second;
+    if (orchestrator::isTask(facts.labels) || facts.names.empty()) continue;
+    Task& task = tasks.emplace_back();
+    task.id = task.container = container->first;
+    task.service = facts.names.front();
+    task.slot = 1;
+    task.node = found->id.text();
+    task.image = facts.image;
+    task.state = services::State::running;
+    task.created = task.changed = std::chrono::seconds(facts.created);
+    if (whyItStays.empty()) task.desired = services::Desired::shutdown;
+    task.error = whyItStays;
+  }
+  return tasks;
+}
+
 base::Task<> ServiceCalls::taskList(Exchange& exchange, RouteMatch match) {
   docker::FilteredQuery query = filtersOf(match);
   services::checkFilters(
@@ -215,6 +239,12 @@ base::Task<> ServiceCalls::taskList(Exchange& exchange, RouteMatch match) {
       show(task);
   } else {
     parts_.directory.eachTask(show);
+    for (const std::string& node : query.values("node")) {
+      for (const Task& each : remainingOn(idOf("node", node))) {
+        if (services::passes(query, each, nullptr, idOf))
+          json.raw(services::shown(each, nullptr, {}));
+      }
+    }
   }
   std::string body = json.endList().text() + "\n";
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);

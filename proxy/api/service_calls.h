@@ -10,6 +10,7 @@
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "cluster/nodes.h"
+#include "orchestrator/draining.h"
 #include "overlay/network_directory.h"
 #include "proxy/api/local_api.h"
 #include "proxy/http/exchange.h"
@@ -32,6 +33,7 @@ class ServiceCalls {
     const overlay::NetworkDirectory& networks;
     const services::ServiceDirectory& directory;
     services::ServiceEdits& edits;
+    const orchestrator::Draining& draining;
     base::Log& log;
   };
   // All must outlive it.
@@ -52,6 +54,7 @@ class ServiceCalls {
 
  private:
   const services::Task& task(std::string_view reference) const;
+  std::vector<services::Task> remainingOn(const std::string& node) const;
   std::string shownTask(const services::Task& task, uint64_t pid = 0) const;
   base::Task<uint64_t> pidOf(std::string container, std::string node) const;
   std::vector<services::Attachment> attachmentsOf(const services::Task& task) const;

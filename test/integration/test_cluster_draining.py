@@ -42,6 +42,7 @@ def test_a_drained_node_is_emptied_without_a_gap(three, note):
 
     asking = threading.Thread(target=ask)
     asking.start()
+    began = time.time()
     try:
         one.docker("node", "update", "--availability", "drain", leaves.name)
         wait_until(lambda: not leaves.has("web") and not leaves.has("other"), 40, what="left")
@@ -63,6 +64,15 @@ def test_a_drained_node_is_emptied_without_a_gap(three, note):
     for node in three:
         told = message(node, leaves)
         assert "2 containers stay" in told and "data (it has a volume on that node)" in told, told
+    listed = two.docker("node", "ps", "--no-trunc", "--format", "{{.Name}} {{.Image}} {{.Error}}", leaves.name)
+    assert sorted(listed.splitlines()) == ['data.1 busybox "it has a volume on that node"',
+                                           'plain.1 busybox "its labels do not let it leave"']  # fmt: skip
+
+    def progress():
+        return two.docker("events", "--since", str(began), "--until", str(time.time()), "--filter", "type=node")
+
+    wait_until(lambda: "drain=2 containers stay" in progress(), 5, what=progress)
+    assert "containers to be moved" in progress()
     one.docker("node", "update", "--availability", "active", leaves.name)
     wait_until(lambda: message(one, leaves) == "", what="nothing to say")
 
