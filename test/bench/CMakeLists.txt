@@ -15,3 +15,7 @@ target_link_libraries(drover-bench-balance PRIVATE drover-ingress)
 # What is next for each service; test/bench/services builds and runs it.
 add_executable(drover-bench-services EXCLUDE_FROM_ALL services.cc)
 target_link_libraries(drover-bench-services PRIVATE drover-services)
+
+# The memory of many names; test/bench/dns builds and runs it.
+add_executable(drover-bench-names EXCLUDE_FROM_ALL names.cc)
+target_link_libraries(drover-bench-names PRIVATE drover-dns)
