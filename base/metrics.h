@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <vector>
 
 namespace base {
 
@@ -22,6 +23,15 @@ class MetricRegistry {
   // A total, which only grows.
   virtual void counter(const std::string& name, const std::string& help, Read read,
                        const Labels& labels = {}) = 0;
+
+  // What was observed since the last scrape.
+  struct Observations {
+    std::vector<double> counts;  // one for each bound, and one for what is above all
+    double sum = 0;
+  };
+  // `bounds`: the upper ones of its buckets, ascending.
+  virtual void histogram(const std::string& name, const std::string& help,
+                         const std::vector<double>& bounds, std::function<Observations()> take) = 0;
 };
 
 }  // namespace base

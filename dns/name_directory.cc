@@ -6,8 +6,10 @@
 
 #include "catalog/moving_name.h"
 #include "docker/short_id.h"
+#include "labels/decode.h"
 #include "labels/identity.h"
 #include "labels/text.h"
+#include "overlay/service_address.h"
 
 namespace dns {
 namespace {
@@ -51,6 +53,17 @@ std::optional<NameDirectory::Alias> aliasOf(const labels::Labels& labels) {
   NameDirectory::Alias alias{namesIn(labels, aliasLabel), namesIn(labels, elsewhereLabel)};
   if (alias.services.empty() && alias.elsewhere.empty()) return std::nullopt;
   return alias;
+}
+
+// What Rancher's labels ask of names. Most containers have none of them.
+labels::Policy rancherPolicyOf(const labels::Labels& all) {
+  labels::Labels asked;
+  for (const auto& [key, value] : all) {
+    if (key.starts_with("io.rancher.container.dns") ||
+        key.starts_with("io.rancher.service.selector."))
+      asked.emplace(key, value);
+  }
+  return asked.empty() ? labels::Policy() : labels::decode(std::move(asked)).policy;
 }
 
 // Everything that it is called, and whether it is so on each of its networks.
@@ -187,7 +200,15 @@ void NameDirectory::follow(catalog::RecordFeed& feed) {
              known.project = lower(identity.project);
              known.sidekicks = labels::sidekicksOf(labels);
              known.alias = aliasOf(labels);
-             if (record.owner == nodes_.self()) known.addresses = addressesOf(record.value);
+             labels::Policy policy = rancherPolicyOf(labels);
+             known.linkSelector = std::move(policy.linkSelector);
+             known.containerSelector = std::move(policy.containerSelector);
+             known.usesNames = policy.clusterDns != false;
+             known.usesShortNames = !policy.dnsPriority;
+             if (record.owner == nodes_.self()) {
+               known.addresses = addressesOf(record.value);
+               known.asksFromHost = policy.clusterDns == true && record.value.endpoints.empty();
+             }
              put(record.name, std::move(known));
            },
            // One that has moved may be told of as gone when it is known to be elsewhere.
@@ -198,6 +219,8 @@ void NameDirectory::follow(catalog::RecordFeed& feed) {
                        byName_.clear();
                        byAddress_.clear();
                        known_.clear();
+                       onHost_.clear();
+                       adopting_.clear();
                      }});
 }
 
@@ -205,7 +228,9 @@ void NameDirectory::put(const std::string& id, Known known) {
   auto former = known_.find(id);
   if (former != known_.end() && former->second == known) return;
   erase(id);
-  if (known.names.empty()) return;
+  if (known.names.empty() && !known.asksFromHost) return;
+  if (known.asksFromHost) onHost_.insert(id);
+  if (!known.containerSelector.empty()) adopting_.insert(id);
   const auto& kept = *known_.emplace(id, std::move(known)).first;
   for (const auto& [name, isEverywhere] : kept.second.names)
     byName_.emplace(name, Named{&kept, isEverywhere});
@@ -224,10 +249,13 @@ void NameDirectory::erase(const std::string& id) {
     auto at = byAddress_.find(each);
     if (at != byAddress_.end() && at->second == &known->first) byAddress_.erase(at);
   }
+  onHost_.erase(id);
+  adopting_.erase(id);
   known_.erase(known);
 }
 
 NameDirectory::Asker NameDirectory::whoHas(const overlay::Address& address) const {
+  if (address == overlay::serviceAddress) return onHostNetwork();
   auto found = byAddress_.find(address.text());
   if (found != byAddress_.end()) return asContainer(*found->second);
   // One that has just started.
@@ -235,6 +263,22 @@ NameDirectory::Asker NameDirectory::whoHas(const overlay::Address& address) cons
   for (const auto& [id, network] : networks_.all()) {
     const overlay::Pool* pool = network.pool(address.bits);
     if (pool && pool->subnet.contains(address)) asker.networks.push_back(&network);
+  }
+  return asker;
+}
+
+// They cannot be told apart, so each sees the default network and those of all their projects.
+NameDirectory::Asker NameDirectory::onHostNetwork() const {
+  Asker asker;
+  if (onHost_.empty()) return asker;
+  asker.container = index_.find(*onHost_.begin()).entry;
+  for (const auto& [id, network] : networks_.all()) {
+    auto project = network.labels.find("com.docker.compose.project");
+    bool isOfOne = project != network.labels.end() &&
+                   std::any_of(onHost_.begin(), onHost_.end(), [&](const std::string& each) {
+                     return known_.at(each).project == project->second;
+                   });
+    if (isOfOne || network.name == overlay::defaultNetwork) asker.networks.push_back(&network);
   }
   return asker;
 }
@@ -252,6 +296,9 @@ NameDirectory::Asker NameDirectory::asContainer(std::string_view object) const {
 
 std::vector<NameDirectory::Found> NameDirectory::find(const Asker& asker,
                                                       std::string_view name) const {
+  const Known* known = knownOf(asker);
+  bool isShort = name.find('.') == name.npos;
+  if (known && (!known->usesNames || (isShort && !known->usesShortNames))) return {};
   name = without(name, ourDomain).value_or(without(name, rancherDomain).value_or(name));
   std::vector<Found> found = linked(asker, name);
   if (found.empty()) found = named(asker, name);
@@ -259,9 +306,11 @@ std::vector<NameDirectory::Found> NameDirectory::find(const Asker& asker,
     found = named(asker, name.substr(tasksOf.size()));
     for (Found& each : found) each.virtualIp = nullptr;
   }
+  if (found.empty() && known && !known->linkSelector.empty())
+    lookUpSelected(asker, known->linkSelector, name, found);
+  if (!adopting_.empty()) addAdopted(asker, name, found);
   if (std::any_of(found.begin(), found.end(), [](const Found& each) { return each.alias; }))
     followAliases(asker, found);
-  const Known* known = knownOf(asker);
   if (known && !known->sidekicks.empty()) keepOwnSidekicks(*asker.container, found);
   keepBest(found);
   return found;
@@ -344,6 +393,30 @@ void NameDirectory::lookUpSidekicks(const Asker& asker, std::string_view sidekic
     if (std::any_of(known.sidekicks.begin(), known.sidekicks.end(), isIt))
       lookUpInProject(asker, known.project, sidekick, found);
   }
+}
+
+// Containers whose labels match; only those of a service of this name, unless that is empty.
+void NameDirectory::lookUpSelected(const Asker& asker, const std::vector<labels::Rule>& selector,
+                                   std::string_view service, std::vector<Found>& found) const {
+  for (const auto& [id, known] : known_) {
+    if (!service.empty() && !known.names.contains(std::string(service) + "." + known.project))
+      continue;
+    const Entry* entry = index_.find(id).entry;
+    if (entry && labels::selects(selector, labelsOf(entry->second)))
+      lookUp(asker, nullptr, docker::shortId(id), found);
+  }
+}
+
+// The name of a service, and not that of one of its containers, also means those that it selects.
+void NameDirectory::addAdopted(const Asker& asker, std::string_view name,
+                               std::vector<Found>& found) const {
+  auto adopter = std::find_if(found.begin(), found.end(), [&](const Found& each) {
+    return adopting_.contains(each.container->first) &&
+           lower(labels::identityOf(labelsOf(each.container->second)).service) ==
+               name.substr(0, name.find('.'));
+  });
+  if (adopter != found.end())
+    lookUpSelected(asker, known_.at(adopter->container->first).containerSelector, {}, found);
 }
 
 // Aliases of aliases mean nothing, so that there are no circles.

@@ -25,6 +25,7 @@
 #include "catalog/container_index.h"
 #include "catalog/record_feed.h"
 #include "cluster/nodes.h"
+#include "labels/rule.h"
 #include "overlay/address.h"
 #include "overlay/network_directory.h"
 
@@ -55,7 +56,9 @@ class NameDirectory {
     std::vector<const overlay::Network*> networks;              // none: nobody who is answered
     const catalog::ContainerIndex::Entry* container = nullptr;  // if it is known by now
   };
-  // Of this host's containers the one with this address. All is valid until the next change.
+  // Of this host's containers the one with this address; the service address is that of those on
+  // the host's network that ask for our names (io.rancher.container.dns=true). All is valid until
+  // the next change.
   Asker whoHas(const overlay::Address& address) const;
   // The container of this name or id, wherever.
   Asker asContainer(std::string_view object) const;
@@ -88,6 +91,12 @@ class NameDirectory {
     std::vector<std::string> addresses;  // if it runs on this host
     std::vector<std::string> sidekicks;  // services of its project
     std::optional<Alias> alias;
+    // By Rancher's labels: the services that it is linked to, and containers that answer for its
+    // own.
+    std::vector<labels::Rule> linkSelector, containerSelector;
+    bool usesNames = true;       // io.rancher.container.dns
+    bool usesShortNames = true;  // those without a dot; io.rancher.container.dns.priority
+    bool asksFromHost = false;   // it is on this host, and on no network of the cluster
     bool operator==(const Known&) const = default;
   };
   // One of its names: of all its networks, or an alias on some.
@@ -105,6 +114,10 @@ class NameDirectory {
                        std::vector<Found>& found) const;
   void lookUpSidekicks(const Asker& asker, std::string_view sidekick, const std::string& service,
                        std::vector<Found>& found) const;
+  void lookUpSelected(const Asker& asker, const std::vector<labels::Rule>& selector,
+                      std::string_view service, std::vector<Found>& found) const;
+  void addAdopted(const Asker& asker, std::string_view name, std::vector<Found>& found) const;
+  Asker onHostNetwork() const;
   void followAliases(const Asker& asker, std::vector<Found>& found) const;
   const Known* knownOf(const Asker& asker) const;
 
@@ -113,6 +126,8 @@ class NameDirectory {
   const cluster::Nodes& nodes_;
   std::set<cluster::NodeId> down_;
   std::unordered_map<std::string, Known> known_;  // by id
+  std::set<std::string> onHost_,
+      adopting_;  // ids of those with asksFromHost, with a containerSelector
   std::unordered_multimap<std::string, Named> byName_;
   std::unordered_map<std::string, const std::string*> byAddress_;  // keys of known_
 };

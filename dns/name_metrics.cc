@@ -5,7 +5,7 @@
 namespace dns {
 
 void addMetrics(const NameService& names, base::MetricRegistry& metrics) {
-  using Counts = NameService::Counts;
+  using Counts = QueryCounts;
   for (auto [by, count] : {std::pair{"records", &Counts::own},
                            {"cache", &Counts::cached},
                            {"upstream", &Counts::forwarded},
@@ -14,6 +14,23 @@ void addMetrics(const NameService& names, base::MetricRegistry& metrics) {
     metrics.counter("drover_dns_answers_total", "Questions for names, by who has answered them.",
                     [&names, count = count] { return static_cast<double>(names.counts().*count); },
                     {{"by", by}});
+  for (size_t i = 0; i < Counts::types.size(); i++)
+    metrics.counter("drover_dns_queries_total", "DNS queries, by record type.",
+                    [&names, i] { return static_cast<double>(names.counts().byType[i]); },
+                    {{"type", Counts::types[i].second}});
+  for (size_t i = 0; i < Counts::codes.size(); i++)
+    metrics.counter("drover_dns_responses_total", "DNS responses, by response code.",
+                    [&names, i] { return static_cast<double>(names.counts().byCode[i]); },
+                    {{"code", Counts::codes[i]}});
+  auto take = [&names, last = Counts()]() mutable {
+    const Counts before = std::exchange(last, names.counts());
+    base::MetricRegistry::Observations seen{{}, last.seconds - before.seconds};
+    for (size_t i = 0; i < last.byDuration.size(); i++)
+      seen.counts.push_back(static_cast<double>(last.byDuration[i] - before.byDuration[i]));
+    return seen;
+  };
+  metrics.histogram("drover_dns_query_duration_seconds", "From a DNS query to its response.",
+                    {Counts::bounds.begin(), Counts::bounds.end()}, std::move(take));
 }
 
 }  // namespace dns

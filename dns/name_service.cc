@@ -126,8 +126,10 @@ void NameService::learnWhoIsUp() {
 
 std::string NameService::answer(std::string_view message, const overlay::Address& from,
                                 bool overTcp, NameServer::Send later) {
+  const Clock::time_point since = Clock::now();
   NameDirectory::Asker asker = whoAsks(from);
-  if (asker.networks.empty()) {
+  // One on the host's network has no other server, also before there is any network.
+  if (asker.networks.empty() && !asker.container) {
     counts_.refused++;
     return {};
   }
@@ -143,25 +145,36 @@ std::string NameService::answer(std::string_view message, const overlay::Address
   if (ours && !ours->elsewhere.empty()) elsewhere = sameOf(*query, ours->elsewhere);
   if (ours && !elsewhere) {
     counts_.own++;
-    return write(*query, *ours, room);
+    return counted(write(*query, *ours, room), *query, from, since);
   }
   std::vector<std::string> servers = serversFor(asker);
   std::string key = keyOf(elsewhere ? *elsewhere : *query);
   for (const std::string& each : servers) key.append(" ").append(each);
   if (ReplyCache::Entry* known = cache_.find(key, parts_.loop.now())) {
     counts_.cached++;
-    return answerOf(*known, message, *query, room, parts_.loop.now());
+    return counted(answerOf(*known, message, *query, room, parts_.loop.now()), *query, from, since);
   }
   if (isTooMuch(key, from)) {
     counts_.unanswered++;
-    return write(*query, serverFailure);
+    return counted(write(*query, serverFailure), *query, from, since);
   }
   waiting_[from]++;
   std::vector<Waiting>& waiting = forwarded_[key];
   waiting.push_back({from, std::string(message), std::move(*query), std::move(elsewhere), room,
-                     std::move(later)});
+                     std::move(later), since});
   if (waiting.size() == 1) tasks_.spawn(forward(std::move(key), std::move(servers)));
   return {};
+}
+
+std::string NameService::counted(std::string answer, const Query& query,
+                                 const overlay::Address& from, Clock::time_point since) {
+  counts_.add(query.type, answer, std::chrono::duration<double>(Clock::now() - since).count());
+  if (parts_.log.enabled(base::Level::debug))
+    parts_.log.debug("DNS query", {{"client", from.text()},
+                                   {"name", query.name},
+                                   {"type", int64_t{query.type}},
+                                   {"code", QueryCounts::codes[QueryCounts::codeOf(answer)]}});
+  return answer;
 }
 
 NameDirectory::Asker NameService::whoAsks(const overlay::Address& from) const {
@@ -279,14 +292,16 @@ base::Task<> NameService::forward(std::string key, std::vector<std::string> serv
   for (const Waiting& each : waiting) {
     if (entry) {
       counts_.forwarded++;
-      each.send(answerOf(*entry, each.message, each.query, each.room, parts_.loop.now()));
+      std::string answer = answerOf(*entry, each.message, each.query, each.room, parts_.loop.now());
+      each.send(counted(std::move(answer), each.query, each.from, each.since));
       continue;
     }
     // An engine that hears of a failure gives up the whole name, with all that may follow it in the
     // container's search list.
     counts_.unanswered++;
     bool isSingle = each.query.name.find('.') == std::string::npos;
-    each.send(write(each.query, isSingle ? noSuchName : serverFailure));
+    std::string answer = write(each.query, isSingle ? noSuchName : serverFailure);
+    each.send(counted(std::move(answer), each.query, each.from, each.since));
   }
 }
 

@@ -4,6 +4,7 @@
 // all nodes (name_directory.h), and what is not the cluster's by the name servers that the
 // container or the host asks else. Nobody but containers on the cluster's networks is answered.
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -26,6 +27,7 @@
 #include "dns/name_directory.h"
 #include "dns/name_server.h"
 #include "dns/name_servers.h"
+#include "dns/query_counts.h"
 #include "dns/reply_cache.h"
 #include "dns/settings.h"
 #include "overlay/network_directory.h"
@@ -71,12 +73,10 @@ class NameService {
   // Nothing if there is no such container.
   std::optional<std::string> explain(std::string_view container, std::string_view name) const;
 
-  struct Counts {
-    uint64_t own = 0, cached = 0, forwarded = 0, unanswered = 0, refused = 0;
-  };
-  const Counts& counts() const { return counts_; }
+  const QueryCounts& counts() const { return counts_; }
 
  private:
+  using Clock = std::chrono::steady_clock;
   struct Waiting {
     overlay::Address from;
     std::string message;
@@ -84,8 +84,11 @@ class NameService {
     std::optional<Query> elsewhere;  // what others are asked instead
     size_t room = 0;
     NameServer::Send send;
+    Clock::time_point since;
     const Query& asked() const { return elsewhere ? *elsewhere : query; }
   };
+  std::string counted(std::string answer, const Query& query, const overlay::Address& from,
+                      Clock::time_point since);
   void listen();
   bool knowsAll() const;
   void learnWhoIsUp();
@@ -105,7 +108,7 @@ class NameService {
   std::map<std::string, std::vector<Waiting>> forwarded_;  // by key; all asked the same
   std::map<overlay::Address, size_t> waiting_;             // how many questions, by who asks
   base::Time enteredAt_, knewNodesAt_;
-  Counts counts_;
+  QueryCounts counts_;
   base::Timer again_;
   base::Scope tasks_;
   NameServer server_;

@@ -148,6 +148,10 @@ NameServers CreateRequest::nameServers() const {
   return {given("Dns"), given("DnsOptions")};
 }
 
+std::vector<std::string> CreateRequest::searchDomains() const {
+  return document_.textsOf(host(), "DnsSearch");
+}
+
 std::vector<PortBinding> CreateRequest::portBindings() const {
   std::vector<PortBinding> found;
   eachBinding([&](Node port, Node binding) {
@@ -331,6 +335,14 @@ void CreateRequest::setEndpoints(const Endpoints& endpoints) {
 void CreateRequest::setNameServers(const NameServers& asked) {
   document_.put(host(), "Dns", jsonTexts(asked.servers));
   document_.put(host(), "DnsOptions", jsonTexts(asked.options));
+}
+
+void CreateRequest::setSearchDomains(const std::vector<std::string>& domains) {
+  document_.put(host(), "DnsSearch", jsonTexts(domains));
+}
+
+void CreateRequest::dropPortBindings() {
+  if (!portBindings().empty()) document_.put(host(), "PortBindings", "{}");
 }
 
 void CreateRequest::dropLinks() {

@@ -86,6 +86,7 @@ class CreateRequest {
   using Endpoints = std::vector<std::pair<std::string, std::string>>;
   Endpoints endpoints() const;
   NameServers nameServers() const;
+  std::vector<std::string> searchDomains() const;
   std::vector<PortBinding> portBindings() const;
   std::vector<std::string> exposedPorts() const;
   bool publishesAllPorts() const;
@@ -118,7 +119,9 @@ class CreateRequest {
   // In the place of all that there are.
   void setEndpoints(const Endpoints& endpoints);
   void setNameServers(const NameServers& asked);
+  void setSearchDomains(const std::vector<std::string>& domains);
   void dropLinks();
+  void dropPortBindings();
   // If it has one.
   void setRestartPolicy(const std::string& name);
   // It stays when it ends.

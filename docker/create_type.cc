@@ -58,6 +58,7 @@ constexpr std::array hostMembers = {
     GoMember{"DeviceRequests", &devices},
     GoMember{"Dns", &go::texts},
     GoMember{"DnsOptions", &go::texts},
+    GoMember{"DnsSearch", &go::texts},
     GoMember{"IpcMode", &go::text},
     GoMember{"Links", &go::texts},
     GoMember{"LogConfig", &logConfig},

@@ -1,7 +1,9 @@
 #include "orchestrator/local_create.h"
 
 #include <algorithm>
+#include <fstream>
 #include <functional>
+#include <iterator>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -14,6 +16,7 @@
 #include "docker/image_pull.h"
 #include "docker/image_reference.h"
 #include "docker/version.h"
+#include "orchestrator/rancher_dns.h"
 
 namespace orchestrator {
 namespace {
@@ -136,6 +139,12 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
 base::Task<base::HttpReply> LocalCreate::byEngine(const CreateOrder& order,
                                                   std::string publishAddress) {
   EngineRequest asked = co_await engineRequest(order, std::move(publishAddress));
+  if (order.asked.policy.clusterDns || order.asked.policy.dnsPriority) {
+    std::ifstream file("/etc/resolv.conf");
+    applyRancherDns(asked.request, order.asked.policy,
+                    std::string(std::istreambuf_iterator<char>(file), {}));
+    asked.body = asked.request.body();
+  }
   if (networks_.concern(asked.request)) {
     docker::Refusal refusal = co_await networks_.prepare(
         asked.request, order.asked.policy.requestedIps, order.asked.policy.replaces);

@@ -46,18 +46,19 @@ std::string meshRules(const FirewallPorts& ports, const PublishedPorts& publishe
   return rules + "ct status dnat accept\ncounter drop\n}\n";
 }
 
-// Before others look for who publishes such a port.
+// Before others look for who publishes such a port. Containers on the host's network ask as its
+// own processes do.
 std::string serviceRules(const std::set<Address>& services) {
-  std::string rules = "chain services {\ntype nat hook prerouting priority -120;\n";
-  auto add = [&](const char* protocol, const ServicePort& port) {
-    rules += "ip daddr " + setOf(services, 32) + " " + protocol + " dport " +
-             std::to_string(port.asked) + " dnat ip to " + serviceAddress.text() + ":" +
-             std::to_string(port.served) + "\n";
+  auto chain = [](const std::string& name, const std::string& hook, const std::string& asked) {
+    std::string rules = "chain " + name + " {\ntype nat hook " + hook + " priority -120;\n";
+    for (auto [protocol, port] :
+         {std::pair{"udp", nameServerPort}, {"tcp", nameServerPort}, {"tcp", metadataPort}})
+      rules += "ip daddr " + asked + " " + protocol + " dport " + std::to_string(port.asked) +
+               " dnat ip to " + serviceAddress.text() + ":" + std::to_string(port.served) + "\n";
+    return rules + "}\n";
   };
-  add("udp", nameServerPort);
-  add("tcp", nameServerPort);
-  add("tcp", metadataPort);
-  return rules + "}\n";
+  return chain("services", "prerouting", setOf(services, 32)) +
+         chain("host_services", "output", serviceAddress.text());
 }
 
 // From one network to another one goes only what is published.

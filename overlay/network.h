@@ -22,6 +22,8 @@
 namespace overlay {
 
 constexpr std::string_view networkObjects = "network/";
+// The name of the one that containers can be on without naming any.
+inline constexpr std::string_view defaultNetwork = "cluster";
 // Of a container: which service it is a task of.
 inline constexpr std::string_view serviceLabel = "com.docker.swarm.service.id";
 
@@ -70,6 +72,8 @@ struct Network {
   // Whether it is a service's, or one by which a host passes on what services are asked. That of
   // another host gives way to a container that asks for it.
   bool isVirtual(const Address& address) const;
+  // The IPv6 address that goes with a virtual one of IPv4; nothing if the network has none.
+  std::optional<Address> virtualV6(const Address& v4) const;
   bool operator==(const Network&) const = default;
 };
 

@@ -21,7 +21,6 @@ using ClaimVerdict = cluster::ClaimResult::Verdict;
 using EditVerdict = cluster::EditResult::Verdict;
 
 constexpr std::string_view overlaps = "Pool overlaps with other one on this address space";
-constexpr std::string_view defaultNetwork = "cluster";
 // Somebody who has claimed the name makes a network of it, or gives it back.
 constexpr base::milliseconds claimWait(2'000), claimRetry(20);
 constexpr base::milliseconds removeTimeout(30'000);

@@ -1,5 +1,6 @@
 #include "scheduler/placement_answers.h"
 
+#include <algorithm>
 #include <optional>
 #include <string_view>
 
@@ -10,13 +11,13 @@ namespace scheduler {
 
 std::vector<std::string> unheeded(const labels::Policy& policy, const std::string& alone) {
   std::vector<std::string> all;
-  auto note = [&](bool asked, std::string_view label) {
-    if (asked) all.push_back(std::string(label) + " is understood, but has no effect yet");
+  auto isSctp = [](const labels::PortRequest& each) {
+    return each.protocol == labels::Protocol::sctp;
   };
-  note(policy.clusterDns.has_value(), "io.rancher.container.dns");
-  note(policy.dnsPriority.has_value(), "io.rancher.container.dns.priority");
-  note(!policy.linkSelector.empty(), "io.rancher.service.selector.link");
-  note(!policy.containerSelector.empty(), "io.rancher.service.selector.container");
+  if (!policy.publishesOnHost && std::any_of(policy.ports.begin(), policy.ports.end(), isSctp))
+    all.emplace_back(
+        "SCTP ports are published on the container's own node only: other nodes forward TCP and "
+        "UDP");
   if (!alone.empty())
     all.push_back("this global container uses one that is neither global nor a sidekick of it (" +
                   alone + "), so it is on that one's node only");

@@ -9,7 +9,7 @@
 
 namespace scheduler {
 
-// What the policy asks for and nothing here does, or not yet, a warning each. `alone`: a container
+// What the policy asks for and nothing here does, a warning each. `alone`: a container
 // that a global one uses and that has no copies; empty if there is none.
 std::vector<std::string> unheeded(const labels::Policy& policy, const std::string& alone);
 

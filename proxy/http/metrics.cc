@@ -311,6 +311,19 @@ void Metrics::counter(const std::string& name, const std::string& help, Read rea
       [&series, read = std::move(read)] { series.Increment(read() - series.Value()); });
 }
 
+void Metrics::histogram(const std::string& name, const std::string& help,
+                        const std::vector<double>& bounds, std::function<Observations()> take) {
+  Histogram& series = prometheus::BuildHistogram()
+                          .Name(name)
+                          .Help(help)
+                          .Register(series_->registry)
+                          .Add({}, bounds);
+  series_->registered.push_back([&series, take = std::move(take)] {
+    Observations seen = take();
+    series.ObserveMultiple(seen.counts, seen.sum);
+  });
+}
+
 std::string Metrics::render() {
   for (std::size_t i = 0; i < series_->routes.size(); ++i) {
     if (series_->routes[i]) showRoute(i);

@@ -62,6 +62,8 @@ class Metrics : public base::MetricRegistry {
              const Labels& labels = {}) override;
   void counter(const std::string& name, const std::string& help, Read read,
                const Labels& labels = {}) override;
+  void histogram(const std::string& name, const std::string& help,
+                 const std::vector<double>& bounds, std::function<Observations()> take) override;
 
   // All series and those of this process, in Prometheus' text format.
   std::string render();

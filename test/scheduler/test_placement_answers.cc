@@ -20,7 +20,7 @@ Test(placement_answers, warnings_are_added_to_those_of_the_engine) {
   cr_expect_eq(withWarnings("nonsense", {"y"}), "nonsense");
 }
 
-Test(placement_answers, what_has_no_effect_yet_is_named) {
+Test(placement_answers, what_has_no_effect_is_named) {
   auto warned = [](const std::string& labels) {
     return unheeded(labels::decode("{\"Labels\":{" + labels + "}}").policy, "");
   };
@@ -32,9 +32,9 @@ Test(placement_answers, what_has_no_effect_yet_is_named) {
   cr_assert_eq(alone.size(), 1);
   cr_expect(alone[0].find("(data)") != alone[0].npos, "%s", alone[0].c_str());
   cr_expect(warned(R"("io.drover.reschedule":"on-node-failure")").empty());
-  std::vector<std::string> dns = warned(R"("io.rancher.container.dns":"true")");
-  cr_assert_eq(dns.size(), 1);
-  cr_expect(dns[0].starts_with("io.rancher.container.dns"), "%s", dns[0].c_str());
+  cr_expect(warned(R"("io.rancher.container.dns":"true")").empty());
+  const char* sctp = R"({"HostConfig":{"PortBindings":{"9/sctp":[{"HostPort":"9"}]}}})";
+  cr_expect(unheeded(labels::decode(sctp).policy, "").at(0).starts_with("SCTP ports"));
 }
 
 Test(placement_answers, an_explanation_has_candidates_and_who_was_left_out) {
