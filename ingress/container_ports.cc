@@ -15,25 +15,28 @@ ContainerPorts::ContainerPorts(Parts parts)
 
 void ContainerPorts::follow(catalog::RecordFeed& feed) {
   if (!parts_.isOn) return;
-  feed.on(catalog::containerKind, {[this](const auto& record) {
-                                     giveWay(record.value);
-                                     if (record.owner != parts_.nodes.self()) return;
-                                     Own& own = own_[record.name];
-                                     const std::string* service = catalog::findLabel(
-                                         record.value.labels, overlay::serviceLabel);
-                                     if (service) own.service = *service;
-                                     bool isRunning = record.value.state == "running";
-                                     if (std::exchange(own.isRunning, isRunning) != isRunning)
-                                       changed(record.name, own);
-                                   },
-                                   [this](const cluster::NodeId& owner, const std::string& name) {
-                                     auto known = own_.find(name);
-                                     if (owner != parts_.nodes.self() || known == own_.end())
-                                       return;
-                                     close(name, known->second);
-                                     own_.erase(known);
-                                   }});
+  feed.on(catalog::containerKind,
+          {[this](const auto& record) {
+             giveWay(record.value);
+             if (record.owner != parts_.nodes.self()) return;
+             Own& own = own_[record.name];
+             const std::string* service =
+                 catalog::findLabel(record.value.labels, overlay::serviceLabel);
+             if (service) own.service = *service;
+             bool isRunning = record.value.state == "running";
+             bool isOther = learnTargeted(record.name, own);
+             if (std::exchange(own.isRunning, isRunning) != isRunning || isOther)
+               changed(record.name, own);
+           },
+           [this](const cluster::NodeId& owner, const std::string& name) {
+             setTargets(name, {});
+             auto known = own_.find(name);
+             if (owner != parts_.nodes.self() || known == own_.end()) return;
+             close(name, known->second);
+             own_.erase(known);
+           }});
   feed.on(exposureKind, {[this](const auto& record) {
+            setTargets(record.name, record.value.ofOthers);
             if (record.owner != parts_.nodes.self()) return;
             Own& own = own_[record.name];
             std::set<uint16_t> ports = ingress::portsOf(record.value);
@@ -43,9 +46,31 @@ void ContainerPorts::follow(catalog::RecordFeed& feed) {
                      [this] {
                        tasks_.cancelAll();
                        own_.clear();
+                       targets_.clear();
                        table_.clear();
                        published_.clear();
                      }});
+}
+
+void ContainerPorts::setTargets(const std::string& container, std::vector<TargetPort> ports) {
+  if (targets_.erase(container) == 0 && ports.empty()) return;
+  if (!ports.empty()) targets_.emplace(container, std::move(ports));
+  for (auto& [id, own] : own_) {
+    if (learnTargeted(id, own)) changed(id, own);
+  }
+}
+
+// Whether they are others than before.
+bool ContainerPorts::learnTargeted(const std::string& container, Own& own) const {
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(container).entry;
+  std::set<uint16_t> ports;
+  for (const auto& [by, all] : targets_) {
+    for (const TargetPort& each : all) {
+      if (entry && each.target.means(entry->second.names, entry->second.labels))
+        ports.insert(each.port);
+    }
+  }
+  return std::exchange(own.targeted, ports) != ports;
 }
 
 uint16_t ContainerPorts::meshPortOf(const std::string& container, uint16_t port) const {
@@ -86,6 +111,7 @@ std::set<uint16_t> ContainerPorts::portsOfService(const std::string& service) co
 std::set<uint16_t> ContainerPorts::portsOf(const Own& own) const {
   std::set<uint16_t> ports = portsOfService(own.service);
   ports.insert(own.ports.begin(), own.ports.end());
+  ports.insert(own.targeted.begin(), own.targeted.end());
   return ports;
 }
 

@@ -8,10 +8,12 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/task.h"
+#include "catalog/container_index.h"
 #include "catalog/node_client.h"
 #include "catalog/record_feed.h"
 #include "cluster/nodes.h"
@@ -30,6 +32,7 @@ class ContainerPorts {
     catalog::NodeClient nodeClient;
     docker::EngineState& state;
     const cluster::Nodes& nodes;
+    const catalog::ContainerIndex& index;
     cluster::Records& records;
     PortService& ports;
     base::Log& log;
@@ -51,13 +54,16 @@ class ContainerPorts {
 
  private:
   struct Own {
-    std::set<uint16_t> ports;  // that are to be reached; none as long as that is not known
-    std::string service;       // of which it is a task; may be empty
+    std::set<uint16_t> ports;     // that are to be reached; none as long as that is not known
+    std::set<uint16_t> targeted;  // by the labels of other containers
+    std::string service;          // of which it is a task; may be empty
     bool isRunning = false;
     uint64_t attempt = 0;  // to open them
     Reach reach;           // what is open
   };
 
+  void setTargets(const std::string& container, std::vector<TargetPort> ports);
+  bool learnTargeted(const std::string& container, Own& own) const;
   void event(std::string_view json);
   std::set<uint16_t> portsOfService(const std::string& service) const;
   std::set<uint16_t> portsOf(const Own& own) const;
@@ -69,6 +75,7 @@ class ContainerPorts {
 
   Parts parts_;
   std::map<std::string, Own, std::less<>> own_;
+  std::map<std::string, std::vector<TargetPort>> targets_;  // by the container that names them
   MeshPortTable table_;
   std::map<std::string, std::set<uint16_t>> ofServices_;  // that their tasks have, by service
   std::set<uint16_t> published_;  // by any container, of the numbers that the table may use

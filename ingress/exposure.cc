@@ -28,19 +28,42 @@ uint16_t checkedPort(const labels::Labels& all) {
 // Most specs need not be read.
 std::optional<Exposure> exposureOf(std::string_view spec) {
   bool isChecked = spec.find(".health") != spec.npos;
-  if (!isChecked && !labels::mayAskForRoutes(spec)) return std::nullopt;
+  bool asksMore = isChecked || labels::mayAskForRoutes(spec);
+  if (!asksMore && spec.find("\"HostPort\"") == spec.npos) return std::nullopt;
+  const docker::CreateRequest request(spec);
   Exposure exposure;
-  exposure.source = labels::routeSource(docker::CreateRequest(spec), {});
+  exposure.published = tcpPortsOf(catalog::requestedFacts(request));
+  if (!asksMore) return exposure;
+  exposure.source = labels::routeSource(request, {});
   exposure.checked = checkedPort(exposure.source.labels);
-  if (portsOf(exposure).empty()) return std::nullopt;
+  try {
+    labels::Routes routes = labels::routesOf(exposure.source);
+    if (routes.empty() && !exposure.checked && exposure.published.empty()) return std::nullopt;
+    for (labels::RoutedService& each : routes.services) {
+      if (!each.target.empty() && exposure.ofOthers.size() < maxPorts)
+        exposure.ofOthers.push_back({std::move(each.target), each.port});
+    }
+  } catch (const labels::Problem&) {
+    // The balancer tells of it.
+  }
   return exposure;
+}
+
+std::set<uint16_t> tcpPortsOf(const catalog::ContainerFacts& facts) {
+  std::set<uint16_t> ports;
+  for (const catalog::HostPort& each : facts.ports) {
+    if (each.protocol == "tcp") ports.insert(each.port);
+  }
+  return ports;
 }
 
 std::set<uint16_t> portsOf(const Exposure& exposure) {
   std::set<uint16_t> ports;
   try {
     const labels::Routes routes = labels::routesOf(exposure.source);
-    for (const labels::RoutedService& each : routes.services) ports.insert(each.port);
+    for (const labels::RoutedService& each : routes.services) {
+      if (each.isOwn()) ports.insert(each.port);
+    }
     // Who defines that somebody is asked is mostly who is asked.
     for (const labels::Middleware& each : routes.middlewares) {
       for (const labels::Step& step : each.steps) {

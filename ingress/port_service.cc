@@ -142,6 +142,12 @@ void PortService::setServicePorts(ServicePorts ports, ServiceAnswerers answerers
   work_.changed();
 }
 
+void PortService::setRoutedPorts(RoutedPorts ports) {
+  if (ports == routedPorts_) return;
+  routedPorts_ = std::move(ports);
+  work_.changed();
+}
+
 void PortService::setMeshPorts(MeshPorts ports) {
   if (ports == meshPorts_) return;
   meshPorts_ = std::move(ports);
@@ -174,7 +180,7 @@ void PortService::look() {
   base::milliseconds often = isCalm ? listenersEvery : takersEvery;
   bool isDue = parts_.loop.now() >= workedAt_ + often || (isPartial_ && parts_.dataPath.knowsAll());
   bool hasAny = !publications_.empty() || !meshPorts_.empty() || !services_.ports.empty() ||
-                !done_.virtualIps.empty();
+                !routedPorts_.empty() || !done_.virtualIps.empty();
   if (hasAny && (isDue || nodesUp() != up_)) work_.changed();
   look_.start(lookEvery, [this] { look(); });
 }
@@ -193,6 +199,7 @@ base::Task<> PortService::carryOut() {
                     plan.holders);
     auto own = plan.hosts.find(parts_.nodes.self());
     if (own != plan.hosts.end()) plan.own = {own->second.v4, meshPorts_};
+    addRoutedPorts(routedPorts_, plan.own, plan.ports);
     plan.virtualIps = virtualNetworks(parts_.networks.all(), services_.tasks, parts_.nodes.self(),
                                       up_, services_.answerers);
     plan.ended = std::exchange(ended_, {});

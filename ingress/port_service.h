@@ -48,6 +48,8 @@ class PortService {
   // The ports of services that every node answers, and who answers for those that have clones, from
   // now on.
   void setServicePorts(ServicePorts ports, ServiceAnswerers answerers);
+  // Likewise those that the balancer has for UDP.
+  void setRoutedPorts(RoutedPorts ports);
   // Whether hosts send connections to it as a task of a service.
   bool serves(const std::string& container) const;
   // The address of a host in the mesh; empty: none.
@@ -73,6 +75,7 @@ class PortService {
   bool isActive_ = false;
   Publications publications_;
   MeshPorts meshPorts_;
+  RoutedPorts routedPorts_;
   ServiceWorld services_;
   std::set<MeshTarget> ended_;    // tasks, connections to which are still to be removed
   std::set<cluster::NodeId> up_;  // as it was when we last looked

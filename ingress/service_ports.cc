@@ -84,4 +84,19 @@ void addServicePorts(const ServiceWorld& world, const cluster::NodeId& self,
   }
 }
 
+void addRoutedPorts(const RoutedPorts& routed, const OwnMeshPorts& own, SharedPorts& ports) {
+  for (const auto& [number, all] : routed) {
+    Targets targets;
+    for (const auto& [target, weight] : all) {
+      if (target.address != own.address) {
+        targets.tasks[target] = weight;
+      } else if (auto here = own.ports.find(target.port); here != own.ports.end()) {
+        targets.tasks[here->second] = weight;
+        targets.here = true;
+      }
+    }
+    if (!targets.tasks.empty()) ports.try_emplace({32, "udp", number}, std::move(targets));
+  }
+}
+
 }  // namespace ingress

@@ -77,4 +77,9 @@ void addServicePorts(const ServiceWorld& world, const cluster::NodeId& self,
                      const std::set<cluster::NodeId>& up, const MeshHosts& hosts,
                      const MeshPorts& own, SharedPorts& ports, PortHolders& holders);
 
+// Ports for UDP that labels lead to containers (balance/): where in the mesh, and how often each.
+using RoutedPorts = std::map<uint16_t, std::map<MeshTarget, uint32_t>>;
+// Adds them, but for those that are published.
+void addRoutedPorts(const RoutedPorts& routed, const OwnMeshPorts& own, SharedPorts& ports);
+
 }  // namespace ingress

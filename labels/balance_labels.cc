@@ -20,7 +20,6 @@ namespace {
 using Kind = Matcher::Kind;
 
 constexpr std::string_view ownPrefix = "io.drover.lb.";
-constexpr uint64_t mostWeight = 256;  // HAProxy's
 
 // What one NAME asks for, as it is read option by option.
 struct Asked {
@@ -102,7 +101,7 @@ void readSticky(Asked& asked, std::string_view value) {
     return std::isalnum(static_cast<unsigned char>(each)) || each == '_' || each == '-';
   });
   if (!isName) throw BadValue{0, shown(name) + " is not the name of a cookie"};
-  asked.service.cookie = equalIgnoringCase(name, "true") ? "drover" : std::string(name);
+  asked.service.cookie.name = equalIgnoringCase(name, "true") ? "drover" : std::string(name);
 }
 
 struct Option {
@@ -130,14 +129,35 @@ constexpr Option options[] = {
        asked.router.priority = static_cast<int64_t>(countUpTo(value, 1'000'000));
      }},
     {"weight", [](Asked& asked,
-                  std::string_view value) { asked.service.weight = countUpTo(value, mostWeight); }},
+                  std::string_view value) { asked.service.weight = countUpTo(value, maxWeight); }},
     {"sticky", readSticky},
     {"least",
      [](Asked& asked, std::string_view value) { asked.service.usesLeast = yesOrNo(value); }},
     {"prefer",
      [](Asked& asked, std::string_view value) {
-       asked.service.prefersLocal =
-           chosen<bool>(value, "choice", {{"local", true}, {"any", false}});
+       asked.service.locality = chosen<Locality>(value, "choice",
+                                                 {{"local", Locality::preferLocal},
+                                                  {"only-local", Locality::onlyLocal},
+                                                  {"any", Locality::any}});
+     }},
+    {"url",
+     [](Asked& asked, std::string_view value) {
+       readServerUrl(trimmed(value), asked.service);
+       asked.service.passesHost = false;
+     }},
+    {"service",
+     [](Asked& asked, std::string_view value) { asked.service.target.name = trimmed(value); }},
+    {"certificate",
+     [](Asked& asked, std::string_view value) { asked.router.certificate = trimmed(value); }},
+    {"proxy-protocol",
+     [](Asked& asked, std::string_view value) {
+       asked.service.proxyProtocol = countUpTo(value, 2);
+     }},
+    {"slow-start",
+     [](Asked& asked, std::string_view value) {
+       std::optional<std::chrono::milliseconds> time = parseDuration(value);
+       if (!time) throw BadValue{0, shown(value) + " is not a duration, such as 30s"};
+       asked.service.slowStart = *time;
      }},
     {"strip", [](Asked& asked, std::string_view value) { asked.strips = yesOrNo(value); }},
     {"users", readUsers},
@@ -229,6 +249,9 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
     // The same name in two projects is two things.
     std::string full = identity.project.empty() ? name : identity.project + "/" + name;
     asked.router.name = asked.router.service = asked.service.name = asked.middleware.name = full;
+    std::string& target = asked.service.target.name;
+    if (!target.empty() && !identity.project.empty() && target.find('/') == target.npos)
+      target = identity.project + "/" + target;
     add(std::move(asked), routes);
   }
 }

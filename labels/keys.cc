@@ -78,6 +78,10 @@ constexpr Key keyTable[] = {
      "Labels that begin with `io.drover.lb.` have every node send it requests by HTTP, as "
      "`io.drover.lb.shop.host=shop.example.com`; see [balancing](design/balancing.md).",
      readElsewhere},
+    {drover, containerLabel, "io.drover.clone-of", "name of a container",
+     "Set by `POST /containers/NAME/clone`: it has the routes of that container, and gets no "
+     "requests until it is given a weight.",
+     readElsewhere},
     {drover, containerLabel, "io.drover.host-config", "JSON object",
      "Of a service's containers: members of HostConfig that services have no words for, such as "
      "`{\"Privileged\":true}`, `Devices`, `ShmSize`, `PidMode`.",

@@ -5,11 +5,44 @@
 #include <utility>
 
 #include "labels/balance_labels.h"
+#include "labels/identity.h"
 #include "labels/problem.h"
+#include "labels/quantity.h"
+#include "labels/text.h"
 #include "labels/traefik_labels.h"
 #include "labels/virtual_hosts.h"
 
 namespace labels {
+
+bool RouteTarget::means(const std::vector<std::string>& names,
+                        const docker::LabelPairs& given) const {
+  const Labels labels(given.begin(), given.end());
+  if (!selector.empty()) return selects(selector, labels);
+  return identityOf(labels).fullService() == name ||
+         std::find(names.begin(), names.end(), name) != names.end();
+}
+
+void readServerUrl(std::string_view url, RoutedService& service) {
+  const BadValue bad{0, shown(url) + " is not a URL without a path, as https://example.com:8443"};
+  size_t begin = url.find("://");
+  if (begin == url.npos) throw bad;
+  service.scheme = url.substr(0, begin);
+  std::string_view host = url.substr(begin + 3);
+  if (host.ends_with('/')) host.remove_suffix(1);
+  std::optional<uint64_t> port = service.scheme == "https" ? 443 : 80;
+  if (size_t colon = host.rfind(':'); colon != host.npos && !host.ends_with(']')) {
+    port = parseCount(host.substr(colon + 1));
+    host = host.substr(0, colon);
+  }
+  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+  service.host = lowered(host);
+  bool isScheme = service.scheme == "http" || service.scheme == "https" || service.scheme == "h2c";
+  bool isHost =
+      !host.empty() && host.size() <= 253 &&
+      service.host.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.:-_") == host.npos;
+  if (!isScheme || !isHost || !port || *port - 1 >= UINT16_MAX) throw bad;
+  service.port = static_cast<uint16_t>(*port);
+}
 
 RouteSource routeSource(const docker::CreateRequest& request, std::string name) {
   RouteSource source;

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "docker/create_request.h"
@@ -30,15 +31,19 @@ using Condition = std::vector<Matcher>;  // all of them have to hold
 
 struct Router {
   std::string name;
-  std::string rule;                  // as it was written
-  std::vector<Condition> any;        // one of them has to hold; none: nothing is meant
-  int64_t priority = 0;              // the higher is asked first
-  std::vector<std::string> entries;  // where requests come in; empty: at all for its kind
+  std::string rule;            // as it was written
+  std::vector<Condition> any;  // one of them has to hold; none: nothing is meant
+  int64_t priority = 0;        // the higher is asked first
+  // Where requests come in: names of entries, or ports as in "8443/tls". Empty: the first of its
+  // kind.
+  std::vector<std::string> entries;
   std::string service;
   std::vector<std::string> middlewares;
   // For which it is to have certificates, and "*.example.com"; empty: the hosts of its rule.
   std::vector<std::string> domains;
-  bool isTcp = false;  // connections, whatever they carry
+  std::string certificate;  // the name of the one to show; empty: whichever is for the host
+  bool isUdp = false;       // datagrams, which have no rule
+  bool isTcp = false;       // connections, whatever they carry
   bool isTls = false;
   bool isPassedThrough = false;  // TLS is the container's to end
   // Serves https as well, and leads there, if there is a certificate for its hosts.
@@ -46,24 +51,69 @@ struct Router {
   bool operator==(const Router&) const = default;
 };
 
-// Those who take the requests of a router: all containers that have a service of this name.
-struct RoutedService {
+// Has a client stay with the container that answered it first.
+struct StickyCookie {
+  std::string name;  // empty: there is none
+  bool isSecure = false, isHttpOnly = false;
+  std::string sameSite, domain, path;
+  uint64_t maxAge = 0;  // seconds; 0: for the browser's session
+  bool operator==(const StickyCookie&) const = default;
+};
+
+// What each node's balancer asks of each server by itself, by HTTP.
+struct ServerCheck {
+  std::string path;  // empty: nothing
+  std::string method = "GET";
+  std::vector<std::pair<std::string, std::string>> headers;
+  uint64_t status = 0;  // 0: any from 200 to 399
+  std::chrono::milliseconds interval{30'000}, timeout{5'000};
+  bool operator==(const ServerCheck&) const = default;
+};
+
+// Other containers, to which the labels of one send requests.
+struct RouteTarget {
+  std::string name;            // PROJECT/SERVICE, or that of a container
+  std::vector<Rule> selector;  // or else of their labels
+  bool empty() const { return name.empty() && selector.empty(); }
+  // Whether it means a container with these names and labels.
+  bool means(const std::vector<std::string>& names, const docker::LabelPairs& labels) const;
+  bool operator==(const RouteTarget&) const = default;
+};
+
+// Whether a node sends requests to the containers of others: always, if it has none itself, never.
+enum class Locality { any, preferLocal, onlyLocal };
+
+inline constexpr uint64_t maxWeight = 256;  // HAProxy's
+
+// What all containers of a service have to agree on.
+struct ServiceOptions {
   std::string name;
-  uint16_t port = 0;            // of the container
   std::string scheme = "http";  // or "https", "h2c", "tcp"
+  bool usesLeast = false;       // the one with the fewest connections, instead of all in turn
+  bool passesHost = true;       // the header Host, as the client sent it
+  Locality locality = Locality::any;
+  uint64_t proxyProtocol = 0;  // its version, by which servers are told of clients; 0: not
+  std::chrono::milliseconds slowStart{0};  // until a new server has its full weight
+  StickyCookie cookie;
+  ServerCheck check;
+  // Other services, by name, that share its requests in proportion to these weights.
+  std::vector<std::pair<std::string, uint64_t>> weighted;
+  bool operator==(const ServiceOptions&) const = default;
+};
+
+// Those who take the requests of a router: all containers that have a service of this name.
+struct RoutedService : ServiceOptions {
+  uint16_t port = 0;
   uint64_t weight = 1;
-  bool usesLeast = false;     // the one with the fewest connections, instead of all in turn
-  bool prefersLocal = false;  // a node that has one of them asks no other's
-  uint64_t proxyProtocol =
-      0;  // the version by which it is told of clients (PROXY protocol); 0: not
-  // Has a client stay with the container that answered it first.
-  std::string cookie;  // its name; empty: none
-  bool isCookieSecure = false, isCookieHttpOnly = false;
-  std::string cookieSameSite = {};
-  std::string checkPath = {};  // asked by HTTP; empty: no check
-  std::chrono::milliseconds checkInterval{30'000}, checkTimeout{5'000};
+  // Who takes them instead of the container itself, if one of both is given.
+  std::string host;  // outside of the cluster: a name or an address
+  RouteTarget target;
+  bool isOwn() const { return host.empty() && target.empty() && weighted.empty(); }
   bool operator==(const RoutedService&) const = default;
 };
+
+// Takes scheme, host and port of "https://example.com:8443". Throws BadValue.
+void readServerUrl(std::string_view url, RoutedService& service);
 
 // Something that is done to a request or its answer.
 struct Step {
@@ -106,6 +156,9 @@ struct Routes {
   std::vector<std::string> warnings;  // what has no effect, by label and reason
   bool empty() const { return routers.empty() && services.empty() && middlewares.empty(); }
 };
+
+// Of a container that is a clone: the name of its original, whose requests it can take.
+inline constexpr const char* cloneLabel = "io.drover.clone-of";
 
 // What can ask for routes.
 struct RouteSource {

@@ -19,7 +19,8 @@ constexpr std::string_view root = "traefik.";
 using Groups = std::map<std::string, LabelGroup>;
 
 struct Sorted {
-  Groups routers, services, middlewares, tcpRouters, tcpServices, tcpMiddlewares;
+  Groups routers, services, middlewares, tcpRouters, tcpServices, tcpMiddlewares, udpRouters,
+      udpServices;
 };
 
 // What is of TCP has names of its own.
@@ -30,6 +31,8 @@ std::string ofTcp(const std::string& name) {
 // ---- sorting
 
 Groups* groupsOf(Sorted& sorted, std::string_view protocol, std::string_view kind) {
+  if (protocol == "udp" && kind == "routers") return &sorted.udpRouters;
+  if (protocol == "udp" && kind == "services") return &sorted.udpServices;
   bool isHttp = protocol == "http";
   if (!isHttp && protocol != "tcp") return nullptr;
   if (kind == "routers") return isHttp ? &sorted.routers : &sorted.tcpRouters;
@@ -41,16 +44,14 @@ Groups* groupsOf(Sorted& sorted, std::string_view protocol, std::string_view kin
 // traefik.http.routers.NAME.OPTION
 void sortIn(Sorted& sorted, const std::string& label, const std::string& value, Routes& routes) {
   std::vector<Part> words = parts(label, '.');
-  if (words.size() > 1 && (words[1].text == "frontend" || words[1].text == "port"))
-    routes.warnings.push_back(label + ": has no effect; labels of Traefik 2 and 3 have");
-  if (words.size() < 4) return;
-  std::string protocol = lowered(words[1].text);
-  Groups* groups = groupsOf(sorted, protocol, lowered(words[2].text));
+  Groups* groups =
+      words.size() < 4 ? nullptr : groupsOf(sorted, lowered(words[1].text), lowered(words[2].text));
   if (!groups) {
-    if (protocol == "udp")
-      routes.warnings.push_back(label +
-                                ": has no effect, since HAProxy does not balance UDP; publish the "
-                                "port (-p), which then answers on every node");
+    // Containers are reached whichever networks they are on.
+    if (label.ends_with(".network")) return;
+    bool isOld = words[1].text == "frontend" || words[1].text == "port";
+    routes.warnings.push_back(label + ": has no effect" +
+                              (isOld ? "; labels of Traefik 2 and 3 have" : ""));
     return;
   }
   std::string name(words[3].text);
@@ -79,7 +80,9 @@ std::string normalised(std::string_view name) {
 std::string baseName(const RouteSource& source) {
   Identity identity = identityOf(source.labels);
   bool isOfCompose = !identity.project.empty() && !identity.service.empty();
-  std::string name = isOfCompose ? identity.service + "_" + identity.project : source.name;
+  auto original = source.labels.find(cloneLabel);
+  std::string name = original == source.labels.end() ? source.name : original->second;
+  if (isOfCompose) name = identity.service + "_" + identity.project;
   return normalised(name.empty() ? "container" : name);
 }
 
@@ -91,6 +94,28 @@ void addDomain(const LabelGroup& group, const std::string& option, const std::st
   } catch (const BadValue& bad) {
     refuse(group, option, bad);
   }
+}
+
+// `only`: the container's service, if it has just one.
+std::string serviceOf(LabelGroup& group, const std::string& only) {
+  std::string service = ownName(textOf(group, "service"));
+  if (service.empty()) service = only;
+  if (service.empty())
+    refuse(group, "service",
+           BadValue{0,
+                    "is missing: the container has several services, of which one is to be "
+                    "named"});
+  return service;
+}
+
+Router readUdpRouter(LabelGroup group, const std::string& only, Routes& routes) {
+  Router router;
+  router.isUdp = true;
+  router.name = "udp/" + group.name;
+  router.entries = listOf(group, "entrypoints");
+  router.service = "udp/" + serviceOf(group, only);
+  tellOfRest(group, routes);
+  return router;
 }
 
 Router readRouter(LabelGroup group, const std::string& only, const RouteSource& source, bool isTcp,
@@ -109,13 +134,7 @@ Router readRouter(LabelGroup group, const std::string& only, const RouteSource& 
   int64_t priority = numberOf(group, "priority").value_or(0);
   router.priority = priority ? priority : static_cast<int64_t>(router.rule.size());
   router.entries = listOf(group, "entrypoints");
-  router.service = ownName(textOf(group, "service"));
-  if (router.service.empty()) router.service = only;
-  if (router.service.empty())
-    refuse(group, "service",
-           BadValue{0,
-                    "is missing: the container has several services, of which one is to be "
-                    "named"});
+  router.service = serviceOf(group, only);
   for (const std::string& each : listOf(group, "middlewares"))
     router.middlewares.push_back(ownName(each));
   router.isPassedThrough = flagOf(group, "tls.passthrough");
@@ -147,48 +166,101 @@ uint16_t portOf(LabelGroup& group) {
 }
 
 void readCookie(LabelGroup& group, RoutedService& service) {
-  const std::string sticky = "loadbalancer.sticky.cookie", of = sticky + ".";
+  const std::string sticky =
+      service.weighted.empty() ? "loadbalancer.sticky.cookie" : "weighted.sticky.cookie";
+  const std::string of = sticky + ".";
   bool isAsked = flagOf(group, sticky) ||
                  std::any_of(group.options.begin(), group.options.end(),
                              [&](const auto& each) { return each.first.starts_with(of); });
   if (!isAsked) return;
-  service.cookie = textOf(group, of + "name");
-  if (service.cookie.empty()) service.cookie = "_" + normalised(service.name);
-  service.isCookieSecure = flagOf(group, of + "secure");
-  service.isCookieHttpOnly = flagOf(group, of + "httponly");
-  service.cookieSameSite = lowered(textOf(group, of + "samesite"));
+  StickyCookie& cookie = service.cookie;
+  cookie.name = textOf(group, of + "name");
+  if (cookie.name.empty()) cookie.name = "_" + normalised(service.name);
+  cookie.isSecure = flagOf(group, of + "secure");
+  cookie.isHttpOnly = flagOf(group, of + "httponly");
+  cookie.domain = textOf(group, of + "domain");
+  cookie.path = textOf(group, of + "path");
+  cookie.maxAge = countOf(group, of + "maxage", 0);
+  cookie.sameSite = lowered(textOf(group, of + "samesite"));
   static const std::set<std::string> known = {"", "none", "lax", "strict"};
-  if (!known.contains(service.cookieSameSite))
+  if (!known.contains(cookie.sameSite))
     refuse(group, of + "samesite", BadValue{0, "is none, lax or strict"});
 }
 
-RoutedService readService(LabelGroup group, bool isTcp, Routes& routes) {
+ServerCheck readCheck(LabelGroup& group) {
+  const std::string of = "loadbalancer.healthcheck.", headers = of + "headers.";
+  ServerCheck check;
+  check.path = textOf(group, of + "path");
+  if (!check.path.empty() && !check.path.starts_with('/'))
+    refuse(group, of + "path", BadValue{0, "does not begin with /"});
+  check.method = take(group, of + "method").value_or(check.method);
+  check.status = countOf(group, of + "status", 0);
+  check.interval = timeOf(group, of + "interval", check.interval);
+  check.timeout = timeOf(group, of + "timeout", check.timeout);
+  if (std::optional<std::string> host = take(group, of + "hostname"))
+    check.headers.emplace_back("Host", *host);
+  for (const auto& [option, value] : group.options) {
+    if (option.starts_with(headers))
+      check.headers.emplace_back(option.substr(headers.size()), value);
+  }
+  std::erase_if(group.options, [&](const auto& each) { return each.first.starts_with(headers); });
+  return check;
+}
+
+uint64_t weightOf(LabelGroup& group, const std::string& option, uint64_t most) {
+  uint64_t weight = countOf(group, option, 1);
+  if (weight > most) refuse(group, option, BadValue{0, "is more than " + std::to_string(most)});
+  return weight;
+}
+
+// weighted.services[0].name, weighted.services[0].weight, and so on.
+void readWeighted(LabelGroup& group, const std::string& protocol, RoutedService& service) {
+  for (size_t i = 0;; i++) {
+    const std::string of = "weighted.services[" + std::to_string(i) + "].";
+    std::optional<std::string> name = take(group, of + "name");
+    if (!name) return;
+    service.weighted.emplace_back(protocol + ownName(*name),
+                                  weightOf(group, of + "weight", 1'000'000));
+  }
+}
+
+// `protocol`: what its name begins with, "tcp/" or "udp/"; empty for HTTP.
+RoutedService readService(LabelGroup group, const std::string& protocol, Routes& routes) {
   RoutedService service;
-  service.name = group.name;
+  service.name = protocol + group.name;
   service.port = portOf(group);
-  service.scheme = isTcp ? "tcp" : textOf(group, "loadbalancer.server.scheme");
+  service.scheme = protocol.empty() ? textOf(group, "loadbalancer.server.scheme") : "tcp";
   if (service.scheme.empty()) service.scheme = "http";
   static const std::set<std::string> schemes = {"http", "https", "h2c", "tcp"};
   if (!schemes.contains(service.scheme))
     refuse(group, "loadbalancer.server.scheme", BadValue{0, "is http, https or h2c"});
-  service.weight = countOf(group, "loadbalancer.server.weight", 1);
-  if (!flagOf(group, "loadbalancer.passhostheader", true))
-    routes.warnings.push_back(labelOf(group, "loadbalancer.passhostheader") +
-                              ": has no effect; the header Host is passed on");
+  service.weight = weightOf(group, "loadbalancer.server.weight", maxWeight);
+  service.passesHost = flagOf(group, "loadbalancer.passhostheader", true);
+  try {
+    if (std::optional<std::string> url = take(group, "loadbalancer.server.url"))
+      readServerUrl(*url, service);
+  } catch (const BadValue& bad) {
+    refuse(group, "loadbalancer.server.url", bad);
+  }
+  readWeighted(group, protocol, service);
   readCookie(group, service);
   bool tellsClients = flagOf(group, "loadbalancer.proxyprotocol") ||
                       group.options.contains("loadbalancer.proxyprotocol.version");
   if (tellsClients) service.proxyProtocol = countOf(group, "loadbalancer.proxyprotocol.version", 2);
   std::string strategy = lowered(textOf(group, "loadbalancer.strategy"));
   service.usesLeast = strategy == "p2c" || strategy == "leasttime";
-  const std::string check = "loadbalancer.healthcheck.";
-  service.checkPath = textOf(group, check + "path");
-  if (!service.checkPath.empty() && !service.checkPath.starts_with('/'))
-    refuse(group, check + "path", BadValue{0, "does not begin with /"});
-  service.checkInterval = timeOf(group, check + "interval", service.checkInterval);
-  service.checkTimeout = timeOf(group, check + "timeout", service.checkTimeout);
+  service.check = readCheck(group);
   tellOfRest(group, routes);
   return service;
+}
+
+// Of connections only the client is known. Whatever else is asked for may guard access.
+Middleware readTcpMiddleware(const LabelGroup& group, Routes& routes) {
+  Middleware middleware = readMiddleware(group, routes);
+  middleware.name = ofTcp(middleware.name);
+  if (middleware.steps.size() != 1 || middleware.steps.front().kind != Step::Kind::allowFrom)
+    middleware.steps = {{Step::Kind::refuse, {group.label + " is not supported for TCP"}}};
+  return middleware;
 }
 
 // ---- all of a container
@@ -220,17 +292,21 @@ void readTraefikLabels(const RouteSource& source, Routes& routes) {
     }
     sortIn(sorted, label, value, routes);
   }
-  bool isOfTcp = !sorted.tcpRouters.empty() || !sorted.tcpServices.empty();
+  bool isOfOthers = !sorted.tcpRouters.empty() || !sorted.tcpServices.empty() ||
+                    !sorted.tcpMiddlewares.empty() || !sorted.udpRouters.empty() ||
+                    !sorted.udpServices.empty();
   bool isOfHttp = !sorted.routers.empty() || !sorted.services.empty() ||
-                  !sorted.middlewares.empty() || (isAsked && !isOfTcp);
-  if (!isEnabled || (!isOfHttp && !isOfTcp)) {
+                  !sorted.middlewares.empty() || (isAsked && !isOfOthers);
+  if (!isEnabled || (!isOfHttp && !isOfOthers)) {
     routes.warnings.clear();
     return;
   }
   if (isOfHttp) complete(sorted.routers, sorted.services, source, "traefik.http", false);
   complete(sorted.tcpRouters, sorted.tcpServices, source, "traefik.tcp", true);
-  for (Groups* each : {&sorted.routers, &sorted.services, &sorted.middlewares, &sorted.tcpRouters,
-                       &sorted.tcpServices}) {
+  complete(sorted.udpRouters, sorted.udpServices, source, "traefik.udp", true);
+  for (Groups* each :
+       {&sorted.routers, &sorted.services, &sorted.middlewares, &sorted.tcpRouters,
+        &sorted.tcpServices, &sorted.tcpMiddlewares, &sorted.udpRouters, &sorted.udpServices}) {
     for (const auto& [name, group] : *each) refuseControls(group);
   }
   auto only = [](const Groups& services) {
@@ -242,19 +318,21 @@ void readTraefikLabels(const RouteSource& source, Routes& routes) {
     Router router = readRouter(group, only(sorted.tcpServices), source, true, routes);
     router.name = ofTcp(router.name);
     router.service = ofTcp(router.service);
+    for (std::string& each : router.middlewares) each = ofTcp(each);
     routes.routers.push_back(std::move(router));
   }
-  for (const auto& [name, group] : sorted.services)
-    routes.services.push_back(readService(group, false, routes));
-  for (const auto& [name, group] : sorted.tcpServices) {
-    routes.services.push_back(readService(group, true, routes));
-    routes.services.back().name = ofTcp(name);
+  for (const auto& [name, group] : sorted.udpRouters)
+    routes.routers.push_back(readUdpRouter(group, only(sorted.udpServices), routes));
+  for (auto [protocol, groups] : {std::pair{"", &sorted.services},
+                                  {"tcp/", &sorted.tcpServices},
+                                  {"udp/", &sorted.udpServices}}) {
+    for (const auto& [name, group] : *groups)
+      routes.services.push_back(readService(group, protocol, routes));
   }
   for (const auto& [name, group] : sorted.middlewares)
     routes.middlewares.push_back(readMiddleware(group, routes));
   for (const auto& [name, group] : sorted.tcpMiddlewares)
-    routes.middlewares.push_back(
-        {name, {{Step::Kind::refuse, {group.label + " is not supported for TCP"}}}});
+    routes.middlewares.push_back(readTcpMiddleware(group, routes));
 }
 
 }  // namespace labels

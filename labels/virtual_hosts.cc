@@ -101,15 +101,17 @@ void readVirtualHosts(const RouteSource& source, Routes& routes) {
   RoutedService service;
   if (scheme == "https" || scheme == "grpcs") service.scheme = "https";
   if (scheme == "grpc") service.scheme = "h2c";
-  for (const char* each : {"CERT_NAME", "SSL_POLICY"}) {
-    if (!given(each).empty()) routes.warnings.push_back(std::string(each) + ": has no effect");
-  }
+  if (!given("SSL_POLICY").empty()) routes.warnings.emplace_back("SSL_POLICY: has no effect");
+  if (scheme == "uwsgi" || scheme == "fastcgi")
+    routes.warnings.push_back("VIRTUAL_PROTO: " + scheme +
+                              " is not supported; requests are sent by HTTP");
   for (const VirtualPath& each : pathsIn(given, source, routes)) {
     const std::string& path = each.path;
     Router router;
     // All containers of a host and a path share its requests.
     router.name = router.service = each.host + path;
     router.rule = "VIRTUAL_HOST=" + each.host;
+    router.certificate = given("CERT_NAME");
     Matcher matcher;
     try {
       if (hasControls(path) || hasControls(each.destination))

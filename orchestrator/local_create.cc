@@ -130,6 +130,7 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
     admission.reservation.commit(id);
     names_.expectHere(id);
     if (networks_.concern(order.request)) co_await networks_.made();
+    if (vacate_ && !order.facts.ports.empty()) co_await vacate_(order.facts.ports);
   }
   co_return made;
 }

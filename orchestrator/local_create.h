@@ -3,9 +3,11 @@
 // Creating a container by our own engine, once this node was chosen for it: see that it can be
 // here, reserve what it needs, and hand it to the engine with what the cluster adds.
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/http_client.h"
 #include "base/loop.h"
@@ -64,6 +66,9 @@ class LocalCreate {
 
   // `order` must outlive the task. Throws StreamError if the engine breaks off.
   base::Task<CreateAttempt> create(const CreateOrder& order);
+  // `vacate` is awaited when a container was made that publishes these ports, so that it can start.
+  using Vacate = std::function<base::Task<>(std::vector<catalog::HostPort> ports)>;
+  void onPublished(Vacate vacate) { vacate_ = std::move(vacate); }
 
  private:
   base::Task<> ownFactsKnown();
@@ -84,6 +89,7 @@ class LocalCreate {
   VolumeMove& volumeMove_;
   overlay::NetworkParts& networks_;
   ImageDigests digests_;
+  Vacate vacate_;
   // As whom we knew what our engine has. Who joins another cluster gets a new id, and publishes
   // anew.
   std::optional<cluster::NodeId> factsKnownAs_;

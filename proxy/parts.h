@@ -174,25 +174,31 @@ struct Parts {
         ports({loop, agent, networks, dataPath, log, options.settings.spanningNetworks,
                options.portKernel}),
         loopbackRelay(loop, log),
-        containerPorts(
-            {nodeClient, state, agent, agent, ports, log, options.settings.spanningNetworks}),
+        containerPorts({nodeClient, state, agent, index, agent, ports, log,
+                        options.settings.spanningNetworks}),
         certificates(agent),
         certificateOrders({loop,
                            agent,
                            agent,
+                           spread,
                            certificates,
                            log,
                            {options.settings.acmeServer, options.settings.acmeEmail,
-                            options.settings.acmeDnsHook},
+                            options.settings.acmeDnsHook, options.settings.acmeTlsAlpn},
                            options.agent.stateDir + "/acme",
                            [this] { return balancer.withoutCertificate(); },
                            [this] { return withdrawal.tellAll(); }}),
-        balancer({loop, agent, index, certificates, log, options.settings,
+        balancer({loop, agent, index, agent, certificates, log, options.settings,
                   options.agent.stateDir + "/balance", options.settings.spanningNetworks,
                   [this] { return dataPath.knowsAll(); },
                   [this](const cluster::NodeId& node) { return ports.addressOf(node); },
+                  [this](ingress::RoutedPorts routed) { ports.setRoutedPorts(std::move(routed)); },
+                  [this] { return authority(); }, [this] { return certificateOrders.challenge(); },
                   [this] { return certificateOrders.thumbprint(); }, options.webhooks,
-                  options.haproxy}),
+                  options.haproxy,
+                  [this](const ingress::Certificate& one) {
+                    nodeEvents.expiring(one.name, one.until);
+                  }}),
         healthEvents(index),
         observer({loop, agent, agent, log,
                   [this](const cluster::NodeId& node) { return ports.addressOf(node); }}),
@@ -260,7 +266,7 @@ struct Parts {
         containerListCalls(loop, engine, local, lists, agent, agent, agent, index, locator, log,
                            options.maxBodyBytes, options.settings.spanningNetworks),
         createCalls(loop, local, creation, localCreate, serviceDirectory, options.maxBodyBytes,
-                    !options.settings.balanceEntries.empty()),
+                    options.settings.spanningNetworks && !options.settings.balanceEntries.empty()),
         renameCalls({local, index, names, objectCalls}),
         globalCalls(
             {nodeClient, agent, index, locator, names, objectCalls, log, options.maxBodyBytes}),
@@ -328,6 +334,7 @@ struct Parts {
     certificateOrders.follow(feed);
     certificateOrders.onChange([this] { balancer.changed(); });
     balancer.follow(feed);
+    localCreate.onPublished([this](auto published) { return vacate(std::move(published)); });
     observations.follow(feed);
     healthEvents.follow(feed);
     observer.follow(feed);
@@ -368,14 +375,23 @@ struct Parts {
 
   // Waits until what is known now of who answers for whom is so on this host.
   base::Task<> settled() {
+    co_await balancer.settled();
     co_await ports.settled();
+  }
+  // Waits until the balancer has left these ports to the container that was just made.
+  base::Task<> vacate(std::vector<catalog::HostPort> published) {
+    if (balancer.listensOn(published)) co_await publisher.published();
     co_await balancer.settled();
   }
-  // When the certificates end that this host shows, by file; seconds since 1970.
+  ingress::Authority authority() const {
+    const cluster::ClusterConfig& config = agent.config();
+    return {config.id, config.authorities.front(), config.authorityKey};
+  }
+  // When the certificates end that this host shows, by name; seconds since 1970.
   std::map<std::string, int64_t> certificateEnds() const {
     std::map<std::string, int64_t> ends;
     for (const ingress::Certificate& each : balancer.done().certificates.all)
-      ends[each.file] = each.until;
+      ends[each.name] = each.until;
     return ends;
   }
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/rfc3339.h"
 #include "labels/node_rules.h"
 
 namespace services {
@@ -79,13 +80,23 @@ void NodeEvents::lookAtDrains() {
   }
 }
 
-void NodeEvents::reached(const cluster::Node& node, const char* before, const char* now) {
-  std::string self;
+std::string NodeEvents::ownName() const {
   for (const cluster::Node& each : nodes_.nodes()) {
-    if (each.self) self = each.name;
+    if (each.self) return each.name;
   }
+  return {};
+}
+
+void NodeEvents::expiring(const std::string& certificate, int64_t until) {
+  tell(nodes_.self(), "update",
+       {{"name", ownName()},
+        {"certificate", certificate},
+        {"expires", base::rfc3339(std::chrono::seconds(until))}});
+}
+
+void NodeEvents::reached(const cluster::Node& node, const char* before, const char* now) {
   tell(node.id, "update",
-       {{"name", node.name}, {"from", self}, {"network.old", before}, {"network.new", now}});
+       {{"name", node.name}, {"from", ownName()}, {"network.old", before}, {"network.new", now}});
 }
 
 void NodeEvents::tell(const cluster::NodeId& node, const char* action, Facts facts) {

@@ -33,8 +33,11 @@ class NodeEvents {
   void follow(catalog::RecordFeed& feed);
   // This host's containers reach those of that node in another way than before.
   void reached(const cluster::Node& node, const char* before, const char* now);
+  // This host shows a certificate that ends soon; `until`: seconds since 1970.
+  void expiring(const std::string& certificate, int64_t until);
 
  private:
+  std::string ownName() const;
   using Facts = std::map<std::string, std::string>;  // "name", "state", "availability", "role"
   void look();
   void lookAtDrains();

@@ -33,8 +33,8 @@ ingress::ServicePorts portsOf(const ServiceDirectory& directory) {
 }
 
 // Of those whose labels may ask for requests.
-ingress::Balancer::ServiceLabels labelsOf(const ServiceDirectory& directory) {
-  ingress::Balancer::ServiceLabels all;
+ingress::ServiceLabels labelsOf(const ServiceDirectory& directory) {
+  ingress::ServiceLabels all;
   for (const auto& [id, service] : directory.services()) {
     if (!labels::mayAskForRoutes(service.spec)) continue;
     const rapidjson::Document spec = base::parseJson(service.spec);
@@ -65,7 +65,7 @@ void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
   directory.onChange([&](const ServiceDirectory::Change& change) {
     if (!change.service) return;
     ingress::ServicePorts published = portsOf(directory);
-    ingress::Balancer::ServiceLabels labels = labelsOf(directory);
+    ingress::ServiceLabels labels = labelsOf(directory);
     std::map<std::string, std::set<uint16_t>> reached;
     for (const auto& [service, all] : published) {
       for (const ingress::ServicePort& each : all) reached[service].insert(each.target);

@@ -275,8 +275,10 @@ inline ingress::PortKernel quietPortKernel() {
 }
 
 inline ingress::HaproxyControl quietHaproxy() {
-  return {[](const ingress::HaproxyOrder&, ingress::HaproxyDone) { return ingress::HaproxyDone(); },
-          [](const std::string&) { return ingress::HaproxyDone(); }};
+  return [](ingress::HaproxyOrder, ingress::HaproxyDone done) {
+    done.isRunning = false;
+    return done;
+  };
 }
 
 // The daemon: its parts with their listeners.

@@ -31,6 +31,7 @@ using Request = std::unique_ptr<X509_REQ, With<X509_REQ_free>>;
 constexpr const char* authorityName = "drover-ca";
 constexpr std::string_view nodeUnit = "drover-node";
 constexpr std::string_view clientUnit = "drover-client";
+constexpr std::string_view serverUnit = "drover-ingress";
 constexpr const char* curve = "prime256v1";
 constexpr int serialBits = 127;        // positive, and a handy length
 constexpr size_t maxPem = 64 * 1024;   // of any text that is read
@@ -355,6 +356,17 @@ Credentials makeClient(const std::string& name, const std::string& cluster,
   Key key = generateKey();
   Leaf leaf{name, clientUnit, cluster, "clientAuth", {}};
   return {writePem(issue(leaf, key.get(), issuer, now, life).get()), writePem(key.get())};
+}
+
+Credentials makeServer(const std::string& host, const std::string& cluster,
+                       const Credentials& authority, WallTime now) {
+  if (!isHostname(host.starts_with("*.") ? host.substr(2) : host))
+    throw CertificateError("a server's certificate needs a host name");
+  Issuer issuer(authority);
+  Key key = generateKey();
+  Leaf leaf{"drover", serverUnit, cluster, "serverAuth", "DNS:" + host};
+  return {writePem(issue(leaf, key.get(), issuer, now, certificateLife).get()),
+          writePem(key.get())};
 }
 
 Validity validityOf(const std::string& certificate) {

@@ -93,6 +93,12 @@ Credentials makeClient(const std::string& name, const std::string& cluster,
                        const Credentials& authority, WallTime now,
                        std::chrono::seconds life = certificateLife);
 
+// ---- certificates of web servers
+
+// For a host name or "*.example.com". Nodes take it neither for a node's nor for a client's.
+Credentials makeServer(const std::string& host, const std::string& cluster,
+                       const Credentials& authority, WallTime now);
+
 // ---- looking at them
 
 struct Validity {

@@ -8,20 +8,27 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <memory>
-#include <sstream>
 #include <stdexcept>
 #include <vector>
 
 #include "base/command.h"
 #include "base/private_file.h"
+#include "ingress/balance/certificates.h"
 
 namespace ingress {
 namespace {
 
 constexpr const char* orderWithin = "180";  // seconds
 constexpr size_t maxWords = 500;            // bytes of what dehydrated says
+
+// A hook of dehydrated's: hands the certificate over in a file, and waits until that is removed.
+constexpr std::string_view handOver = R"(#!/bin/sh
+[ "$1" = deploy_challenge ] || exit 0
+cd "$BASEDIR" || exit 1
+cat "$ALPNCERTDIR/$2.crt.pem" "$ALPNCERTDIR/$2.key.pem" >challenge.new && mv challenge.new challenge
+while [ -e challenge ]; do sleep 0.1; done
+)";
 
 std::string base64Url(const std::vector<unsigned char>& bytes) {
   std::string text(4 * ((bytes.size() + 2) / 3) + 1, '\0');
@@ -49,13 +56,6 @@ std::string bashWord(const std::string& text) {
   std::string quoted = "'";
   for (char each : text) quoted += each == '\'' ? "'\\''" : std::string(1, each);
   return quoted + "'";
-}
-
-std::string fileContent(const std::string& path) {
-  std::ifstream file(path);
-  std::stringstream content;
-  content << file.rdbuf();
-  return content.str();
 }
 
 // The last of what it said is why it gave up.
@@ -106,13 +106,17 @@ base::Result<std::string> orderCertificate(const AcmeServer& server, const std::
       config, "CA=" + bashWord(server.url) + "\nCONTACT_EMAIL=" + bashWord(server.email) +
                   "\nWELLKNOWN=" + bashWord(directory + "/asked") + "\nKEY_ALGO=prime256v1\n");
   std::vector<std::string> order{"--cron",  "--force", "--domain",    host,
-                                 "--alias", name,      "--challenge", "http-01"};
-  if (!server.dnsHook.empty()) {
-    order.back() = "dns-01";
-    order.insert(order.end(), {"--hook", server.dnsHook});
+                                 "--alias", name,      "--challenge", server.challenge()};
+  std::string hook = server.dnsHook;
+  if (hook.empty() && server.asksByTls) {
+    hook = directory + "/hand-over";
+    base::writePrivateFile(hook, handOver);
+    std::filesystem::permissions(hook, std::filesystem::perms::owner_all);
   }
-  const std::vector<std::string> begin = {"timeout", orderWithin, "dehydrated", "--config",
-                                          config,    "--privkey", key,          "--accept-terms"};
+  if (!hook.empty()) order.insert(order.end(), {"--hook", hook});
+  const std::vector<std::string> begin = {"timeout",  orderWithin,      "dehydrated",
+                                          "--config", config,           "--privkey",
+                                          key,        "--accept-terms", "--no-lock"};
   for (const std::vector<std::string>& more : {std::vector<std::string>{"--register"}, order}) {
     std::vector<std::string> words = begin;
     words.insert(words.end(), more.begin(), more.end());
@@ -123,6 +127,15 @@ base::Result<std::string> orderCertificate(const AcmeServer& server, const std::
       fileContent(certificate + "/fullchain.pem") + fileContent(certificate + "/privkey.pem");
   std::filesystem::remove_all(certificate);
   return pem;
+}
+
+std::string pendingChallenge(const std::string& directory) {
+  return fileContent(directory + "/challenge");
+}
+
+void challengeIsShown(const std::string& directory) {
+  std::error_code isGone;
+  std::filesystem::remove(directory + "/challenge", isGone);
 }
 
 }  // namespace ingress

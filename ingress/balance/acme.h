@@ -3,7 +3,8 @@
 // Certificates from an ACME server (RFC 8555), ordered by the program dehydrated. The server asks
 // any node by HTTP whether the host is ours (section 8.3). The answer is made of its question and
 // of the thumbprint of the account's key, so a node that knows that can answer whatever is asked.
-// Or it looks into the DNS (section 8.4), where a program of the user's puts the answer.
+// Or it looks into the DNS (section 8.4), where a program of the user's puts the answer. Or it asks
+// by TLS for a certificate that is made for the occasion (RFC 8737), which all nodes have to show.
 
 #include <string>
 
@@ -14,7 +15,12 @@ namespace ingress {
 struct AcmeServer {
   std::string url;           // of its directory; or one of dehydrated's names, as "letsencrypt"
   std::string email;         // to whom it writes; may be empty
-  std::string dnsHook = {};  // that program, a hook of dehydrated's; empty: it asks by HTTP
+  std::string dnsHook = {};  // that program, a hook of dehydrated's; empty: it asks the nodes
+  bool asksByTls = false;    // and not by HTTP
+  // "http-01", "tls-alpn-01" or "dns-01".
+  const char* challenge() const {
+    return !dnsHook.empty() ? "dns-01" : (asksByTls ? "tls-alpn-01" : "http-01");
+  }
 };
 
 // PEM, RSA. Throws std::runtime_error.
@@ -26,5 +32,10 @@ std::string thumbprintOf(const std::string& key);
 // minutes; blocks. `directory`: for files.
 base::Result<std::string> orderCertificate(const AcmeServer& server, const std::string& accountKey,
                                            const std::string& host, const std::string& directory);
+
+// While that runs with TLS-ALPN-01: the certificate and key that the server is going to ask for,
+// PEM; empty as long as there is none. The order goes on when it is told that the nodes show it.
+std::string pendingChallenge(const std::string& directory);
+void challengeIsShown(const std::string& directory);
 
 }  // namespace ingress

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/hash.h"
+#include "ingress/balance/route_servers.h"
 
 namespace ingress {
 namespace {
@@ -23,7 +24,9 @@ using Container = std::pair<const std::string, Served>;
 // The best first, then the oldest.
 std::vector<const Container*> inOrder(const AllServed& all) {
   std::vector<const Container*> sorted;
-  for (const Container& each : all) sorted.push_back(&each);
+  for (const Container& each : all) {
+    if (each.second.share > 0) sorted.push_back(&each);
+  }
   std::sort(sorted.begin(), sorted.end(), [](const Container* one, const Container* other) {
     bool isOneOut = one->second.standing == Served::Standing::out;
     bool isOtherOut = other->second.standing == Served::Standing::out;
@@ -33,8 +36,8 @@ std::vector<const Container*> inOrder(const AllServed& all) {
   return sorted;
 }
 
-// What one thing is defined as, and by whom.
-template <class Thing>
+// What one thing is defined as, and by whom. `Shared`: the part of it that all have to agree on.
+template <class Thing, class Shared = Thing>
 class Definitions {
  public:
   Definitions(const char* kind, std::vector<std::string>& conflicts)
@@ -42,7 +45,8 @@ class Definitions {
 
   void add(const Thing& thing, const Container& by) {
     auto [known, isNew] = all_.try_emplace(thing.name, &thing, &by);
-    if (isNew || *known->second.first == thing || !told_.insert(thing.name).second) return;
+    const Shared &first = *known->second.first, &other = thing;
+    if (isNew || first == other || !told_.insert(thing.name).second) return;
     conflicts_.push_back(std::string(kind_) + " " + thing.name + " is defined by container " +
                          known->second.second->second.name + ", and otherwise by " +
                          by.second.name + ", which has no effect as long as the former runs");
@@ -61,6 +65,8 @@ class Definitions {
   std::map<std::string, std::pair<const Thing*, const Container*>> all_;
   std::set<std::string> told_;
 };
+
+using Services = Definitions<labels::RoutedService, labels::ServiceOptions>;
 
 // Whether a container gets at another one by this name, as both are on a network.
 bool isKnownAs(const Served& asked, const std::string& name, const Served& by) {
@@ -98,37 +104,48 @@ void addSteps(const std::vector<std::string>& names,
   }
 }
 
-const Entry* entryNamed(const std::vector<Entry>& entries, const std::string& name) {
+// One that a label names by its port is added to `entries`, unless that port is there already.
+const Entry* entryNamed(std::vector<Entry>& entries, const std::string& name) {
   auto found = std::find_if(entries.begin(), entries.end(),
                             [&](const Entry& each) { return each.name == name; });
-  return found == entries.end() ? nullptr : &*found;
+  if (found != entries.end()) return &*found;
+  std::optional<Entry> asked = entryAtPort(name);
+  if (!asked) return nullptr;
+  found = std::find_if(entries.begin(), entries.end(),
+                       [&](const Entry& each) { return each.collidesWith(*asked); });
+  return found == entries.end() ? &entries.emplace_back(*asked) : &*found;
 }
 
-void chooseEntries(const std::vector<Entry>& entries, const std::set<uint16_t>& published,
-                   Route& route) {
+bool fits(const Entry& entry, const Router& router) {
+  using enum Entry::Kind;
+  if (router.isUdp) return entry.kind == udp;
+  if (router.isTcp) return entry.kind == tcp || (entry.kind == tls && router.isTls);
+  // Clear text is no answer for who asks for https, but https is one for who does not.
+  return entry.kind == tls || (entry.kind == http && !router.isTls);
+}
+
+// `known`: those that are `configured`, and those that other routes have named by their ports.
+void chooseEntries(const std::vector<Entry>& configured, std::vector<Entry>& known,
+                   const std::set<uint16_t>& published, Route& route) {
   const Router& router = route.router;
-  auto fits = [&](const Entry& entry) {
-    if (router.isTcp) return entry.kind == Entry::Kind::tcp;
-    // Clear text is no answer for who asks for https, but https is one for who does not.
-    return entry.kind == Entry::Kind::tls || (entry.kind == Entry::Kind::http && !router.isTls);
-  };
   std::string why;
   for (const std::string& name : router.entries) {
-    const Entry* entry = entryNamed(entries, name);
+    const Entry* entry = entryNamed(known, name);
     if (!entry) why = "there is no entry " + name + " (setting balance_entries)";
-    if (entry && !fits(*entry)) why = "entry " + name + " is of another kind";
-    if (entry && fits(*entry)) route.entries.push_back(*entry);
+    if (entry && !fits(*entry, router)) why = "entry " + name + " is of another kind";
+    if (entry && fits(*entry, router)) route.entries.push_back(*entry);
   }
-  if (router.entries.empty() && !router.isTcp) {
+  if (router.entries.empty() && (router.isUdp || (router.isTcp && !router.isTls))) {
+    why = "a router for TCP or UDP has to name its entry";
+  } else if (router.entries.empty()) {
     Entry::Kind wanted = router.isTls ? Entry::Kind::tls : Entry::Kind::http;
-    auto found = std::find_if(entries.begin(), entries.end(),
+    auto found = std::find_if(configured.begin(), configured.end(),
                               [&](const Entry& each) { return each.kind == wanted; });
-    if (found != entries.end()) route.entries.push_back(*found);
+    if (found != configured.end()) route.entries.push_back(*found);
     why = router.isTls ? "there is no entry for https" : "there is no entry for http";
   }
-  if (router.isTcp && router.entries.empty()) why = "a router for TCP has to name its entry";
   std::erase_if(route.entries, [&](const Entry& each) {
-    bool isTaken = published.contains(each.port);
+    bool isTaken = !router.isUdp && published.contains(each.port);
     if (isTaken) why = "port " + std::to_string(each.port) + " is published by a container";
     return isTaken;
   });
@@ -147,72 +164,11 @@ std::string idOf(const std::string& name) {
   return id + hash;
 }
 
-// Who takes requests for a service, in the order of their ids.
-struct Member {
-  const Container* container;
-  uint16_t port;
-  uint64_t weight;
-};
-using Members = std::map<std::string_view, std::vector<Member>>;
-
-Members membersOf(const AllServed& all) {
-  Members members;
-  for (const Container& each : all) {
-    const Served& served = each.second;
-    if (served.standing == Served::Standing::out || served.address.empty()) continue;
-    for (const labels::RoutedService& service : served.routes.services) {
-      auto port = served.reach.find(service.port);
-      if (port == served.reach.end()) continue;
-      members[service.name].push_back({&each, port->second, service.weight});
-    }
-  }
-  return members;
-}
-
-// Gives each service its part, whatever its containers weigh beside those of others. `of`: the
-// containers of these servers.
-void divide(const std::vector<const Served*>& of, std::vector<Server>& servers) {
-  constexpr uint64_t precision = 1'000'000, largest = 256;  // as HAProxy has them
-  std::map<std::string_view, uint64_t> sums;
-  for (size_t i = 0; i < of.size(); i++) sums[of[i]->service] += servers[i].weight;
-  if (sums.size() < 2) return;
-  uint64_t most = 1;
-  for (size_t i = 0; i < of.size(); i++) {
-    uint64_t sum = std::max<uint64_t>(sums[of[i]->service], 1);
-    servers[i].weight = servers[i].weight * of[i]->share * precision / sum;
-    most = std::max(most, servers[i].weight);
-  }
-  for (Server& each : servers)
-    each.weight = each.weight ? std::max<uint64_t>(each.weight * largest / most, 1) : 0;
-}
-
-void addServers(const std::vector<Member>& members, Route& route) {
-  auto is = [](const Member& member, Served::Standing standing) {
-    return member.container->second.standing == standing;
-  };
-  bool hasReady = std::any_of(members.begin(), members.end(), [&](const Member& each) {
-    return is(each, Served::Standing::ready);
-  });
-  bool staysHere = route.service.prefersLocal &&
-                   std::any_of(members.begin(), members.end(), [&](const Member& each) {
-                     return each.container->second.isHere && is(each, Served::Standing::ready);
-                   });
-  std::vector<const Served*> of;
-  for (const Member& each : members) {
-    if (hasReady && is(each, Served::Standing::doubtful)) continue;
-    if (staysHere && !each.container->second.isHere) continue;
-    route.servers.push_back({each.container->first, each.container->second.address, each.port,
-                             each.weight, is(each, Served::Standing::stopping)});
-    of.push_back(&each.container->second);
-  }
-  divide(of, route.servers);
-}
-
 // Who is asked by a step: containers that the one that defines it knows by that name, or who serves
 // that host.
 Route guardOf(const Step& step, const Served& definer, const AllServed& all,
-              const Definitions<Router>& routers,
-              const Definitions<labels::RoutedService>& services, const Members& members) {
+              const Definitions<Router>& routers, const Services& services,
+              const Members& members) {
   const std::string &host = step.words[1], &port = step.words[2];
   Route guard;
   guard.isGuard = true;
@@ -226,7 +182,7 @@ Route guardOf(const Step& step, const Served& definer, const AllServed& all,
     if (served.standing == Served::Standing::out || served.address.empty()) continue;
     auto reach = served.reach.find(static_cast<uint16_t>(std::stoul(port)));
     if (reach != served.reach.end() && isKnownAs(served, host, definer))
-      asked.push_back({&each, reach->second, 1});
+      asked.push_back({&served, {each.first, served.address, reach->second}});
   }
   // Names within a network have no dot, and are nobody else's to take.
   bool isPublic = host.find('.') != host.npos;
@@ -236,23 +192,72 @@ Route guardOf(const Step& step, const Served& definer, const AllServed& all,
     bool isIts =
         !router.isTcp && std::any_of(router.any.begin(), router.any.end(),
                                      [&](const auto& each) { return exactHost(each) == host; });
-    auto found = members.find(router.service);
-    if (!isIts || found == members.end()) continue;
-    asked = found->second;
-    guard.service.scheme = services.find(router.service)->scheme;
+    const labels::RoutedService* service = services.find(router.service);
+    if (!isIts || !service) continue;
+    asked = members.of(*service);
+    guard.service.scheme = service->scheme;
   }
   if (asked.empty())
     guard.problem =
         "no container " + host + " that takes requests at port " + port + " can be asked";
-  addServers(asked, guard);
+  guard.servers = chooseServers(std::move(asked), labels::Locality::any);
   return guard;
+}
+
+// A weighted service speaks to its servers as its parts do, which have to be alike in that.
+void takeService(const Services& services, Route& route) {
+  const labels::RoutedService* service = services.find(route.router.service);
+  if (!service) {
+    route.problem = "there is no service " + route.router.service;
+    return;
+  }
+  route.service = *service;
+  const labels::RoutedService* first = nullptr;
+  for (const auto& [name, weight] : service->weighted) {
+    const labels::RoutedService* part = services.find(name);
+    if (!part) continue;  // the others get its share
+    if (!first) first = part;
+    if (!part->weighted.empty() || part->scheme != first->scheme)
+      route.problem = "the parts of service " + service->name +
+                      " must have one scheme, and not be weighted themselves";
+  }
+  if (!first) return;
+  route.service.scheme = first->scheme;
+  route.service.host = first->host;
+  route.service.check = first->check;
+  route.service.proxyProtocol = first->proxyProtocol;
+}
+
+// Of routers that ask for the same requests, only the first gets any.
+void tellOfShadowed(BalancePlan& plan) {
+  std::map<std::pair<std::string_view, std::string_view>, const Router*>
+      first;  // by entry and rule
+  for (const Route& route : plan.routes) {
+    for (const Entry& entry : route.entries) {
+      const Router* other =
+          first.try_emplace({entry.name, route.router.rule}, &route.router).first->second;
+      if (other->any == route.router.any && other->service != route.router.service)
+        plan.conflicts.push_back("router " + route.router.name + " gets no requests at entry " +
+                                 entry.name + ": router " + other->name + " has the same rule");
+    }
+  }
 }
 
 }  // namespace
 
+std::set<uint16_t> BalancePlan::ports() const {
+  std::set<uint16_t> ports;
+  for (const Entry& each : opened) ports.insert(each.port);
+  for (const Route& route : routes) {
+    for (const Entry& each : route.entries) ports.insert(each.port);
+  }
+  return ports;
+}
+
 std::string exactHost(const labels::Condition& condition) {
   for (const Matcher& each : condition) {
-    bool isOne = each.kind == Matcher::Kind::host && !each.isRegex && !each.isNot;
+    bool isName = each.kind == Matcher::Kind::host || each.kind == Matcher::Kind::serverName;
+    bool isOne = isName && !each.isRegex && !each.isNot;
     if (isOne) return each.value;
   }
   return {};
@@ -260,37 +265,38 @@ std::string exactHost(const labels::Condition& condition) {
 
 BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
                         const std::set<uint16_t>& published,
-                        const std::function<bool(const std::string& host)>& hasCertificate) {
+                        const std::function<bool(const std::string& host)>& hasCertificate,
+                        const HostAddresses& addresses) {
   BalancePlan plan;
   Definitions<Router> routers("router", plan.conflicts);
-  Definitions<labels::RoutedService> services("service", plan.conflicts);
+  Services services("service", plan.conflicts);
   Definitions<labels::Middleware> middlewares("middleware", plan.conflicts);
   for (const Container* container : inOrder(all)) {
+    for (const std::string& each : container->second.routes.warnings)
+      plan.warnings.push_back("container " + container->second.name + ": " + each);
     for (const Router& each : container->second.routes.routers) routers.add(each, *container);
     for (const labels::RoutedService& each : container->second.routes.services)
       services.add(each, *container);
     for (const labels::Middleware& each : container->second.routes.middlewares)
       middlewares.add(each, *container);
   }
-  const Members members = membersOf(all);
+  const Members members(all, addresses);
+  plan.externalHosts = members.externalHosts();
+  plan.routes.reserve(routers.all().size());
+  std::vector<Entry> known = entries;
   std::map<std::string, Route> guards;  // by the name of the middleware
   for (const auto& [name, definition] : routers.all()) {
     Route route;
     route.router = *definition.first;
     route.id = idOf(route.router.name);
-    const labels::RoutedService* service = services.find(route.router.service);
-    if (service) {
-      route.service = *service;
-    } else {
-      route.problem = "there is no service " + route.router.service;
-    }
+    takeService(services, route);
     addSteps(route.router.middlewares, middlewares, 0, route);
-    chooseEntries(entries, published, route);
+    chooseEntries(entries, known, published, route);
     bool leadsToTls =
         route.router.prefersTls &&
         std::any_of(route.router.any.begin(), route.router.any.end(), [&](const auto& each) {
           std::string host = exactHost(each);
-          return !host.empty() && hasCertificate(host);
+          return !route.router.certificate.empty() || (!host.empty() && hasCertificate(host));
         });
     if (leadsToTls)
       route.steps.insert(route.steps.begin(),
@@ -304,14 +310,14 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
       if (!guard->second.problem.empty()) route.problem = guard->second.problem;
       step.words.back() = guard->second.id;
     }
-    auto found = members.find(route.service.name);
-    if (found != members.end()) addServers(found->second, route);
-    plan.routes.push_back(std::move(route));
+    route.servers = chooseServers(members.of(route.service), route.service.locality);
+    (route.router.isUdp ? plan.udpRoutes : plan.routes).push_back(std::move(route));
   }
   std::sort(plan.routes.begin(), plan.routes.end(), [](const Route& one, const Route& other) {
     return std::tie(other.router.priority, one.router.name) <
            std::tie(one.router.priority, other.router.name);
   });
+  tellOfShadowed(plan);
   plan.hasGuards = !guards.empty();
   for (auto& [name, guard] : guards) plan.routes.push_back(std::move(guard));
   return plan;

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -39,12 +40,14 @@ struct Served {
   const catalog::ContainerFacts* facts = nullptr;  // as the index has them; for who asks by name
   // Of a service that answers beside others, whose containers together get so many of a hundred.
   std::string service = {};
-  uint32_t share = 100;
+  uint32_t share = 100;                    // with 0 its labels do not count either
+  std::optional<uint64_t> weight = {};     // in the place of those of its labels
+  std::vector<std::string> external = {};  // hosts that it stands for (io.drover.external)
 };
 using AllServed = std::map<std::string, Served>;  // by id
 
 struct Server {
-  std::string container;  // id
+  std::string container;  // id; of one outside of the cluster ADDRESS:PORT
   std::string address;
   uint16_t port = 0;
   uint64_t weight = 1;
@@ -65,11 +68,20 @@ struct Route {
 };
 
 struct BalancePlan {
-  std::vector<Route> routes;  // in the order in which they are asked, and then the guards
+  std::vector<Route> routes;     // in the order in which they are asked, and then the guards
+  std::vector<Route> udpRoutes;  // which the kernel serves, and not HAProxy
   std::vector<std::string> conflicts;
-  std::vector<Entry> opened;  // also without a route
+  std::vector<std::string> warnings;  // of labels that have no effect
+  std::vector<Entry> opened;          // also without a route
   bool hasGuards = false;
+  std::set<std::string> externalHosts;  // whose addresses it needs
+
+  // That HAProxy is to listen on.
+  std::set<uint16_t> ports() const;
 };
+
+// Of hosts outside of the cluster, by name.
+using HostAddresses = std::map<std::string, std::vector<std::string>>;
 
 // The one host that a condition names; empty if it names none.
 std::string exactHost(const labels::Condition& condition);
@@ -78,6 +90,7 @@ std::string exactHost(const labels::Condition& condition);
 // there is one for a host.
 BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
                         const std::set<uint16_t>& published,
-                        const std::function<bool(const std::string& host)>& hasCertificate);
+                        const std::function<bool(const std::string& host)>& hasCertificate,
+                        const HostAddresses& addresses = {});
 
 }  // namespace ingress

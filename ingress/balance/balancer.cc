@@ -1,16 +1,16 @@
 #include "ingress/balance/balancer.h"
 
 #include <algorithm>
-#include <iterator>
-#include <tuple>
+#include <ctime>
 #include <utility>
 
 #include "base/fault.h"
 #include "base/json.h"
 #include "base/offload.h"
+#include "base/rfc3339.h"
+#include "ingress/balance/external_hosts.h"
+#include "ingress/balance/ocsp.h"
 #include "ingress/balance/route_statistics.h"
-#include "labels/problem.h"
-#include "overlay/network.h"
 
 namespace ingress {
 namespace {
@@ -20,16 +20,51 @@ constexpr base::milliseconds changesWithin(2);
 constexpr base::milliseconds lookForNodes(200);
 // Certificates and ports of other processes change without a word.
 constexpr base::milliseconds filesEvery(5'000);
+constexpr base::milliseconds staplesEvery(5 * 60'000);
+
+bool isExpiring(const Certificate& certificate) {
+  constexpr int64_t thirtyDays = 30 * 24 * 3'600;
+  return certificate.until < std::time(nullptr) + thirtyDays;
+}
+
+std::vector<const Route*> routesOf(const BalancePlan& plan) {
+  std::vector<const Route*> all;
+  for (const Route& each : plan.routes) all.push_back(&each);
+  for (const Route& each : plan.udpRoutes) all.push_back(&each);
+  return all;
+}
+
+// Of two routers at one port the first.
+RoutedPorts udpPortsOf(const BalancePlan& plan) {
+  RoutedPorts ports;
+  for (const Route& route : plan.udpRoutes) {
+    RoutedPorts::mapped_type targets;
+    for (const Server& each : route.servers) {
+      std::optional<overlay::Address> address = overlay::Address::parse(each.address);
+      if (address && address->bits == 32 && each.weight && !each.isStopping)
+        targets[{*address, each.port}] = static_cast<uint32_t>(each.weight);
+    }
+    for (const Entry& each : route.entries) ports.try_emplace(each.port, targets);
+  }
+  return ports;
+}
 
 }  // namespace
 
 Balancer::Balancer(Parts parts)
     : parts_(std::move(parts)),
       entries_(parseEntries(parts_.settings.balanceEntries).value_or(std::vector<Entry>())),
+      containers_(parts_.nodes, parts_.index, [this] { work_.changed(); }),
       look_(parts_.loop),
       work_(
           parts_.loop, changesWithin, [this] { return carryOut(); },
-          base::tellFaults(parts_.log, "balancing")) {}
+          base::tellFaults(parts_.log, "balancing")),
+      lookUp_(
+          parts_.loop, changesWithin, [this] { return lookUp(); },
+          base::tellFaults(parts_.log, "external servers")),
+      staple_(
+          parts_.loop, changesWithin, [this] { return staple(); },
+          base::tellFaults(parts_.log, "OCSP stapling")) {}
 
 void Balancer::follow(catalog::RecordFeed& feed) {
   if (!parts_.isOn) return;
@@ -38,237 +73,183 @@ void Balancer::follow(catalog::RecordFeed& feed) {
     feed.onMembership({[this](const cluster::Endpoint&) { work_.changed(); }, [] {}});
     return;
   }
-  feed.on(catalog::containerKind, {[this](const auto& record) {
-                                     publishes(record.name, &record.value);
-                                     joinService(record.name, record.value);
-                                     auto known = containers_.find(record.name);
-                                     if (known == containers_.end()) return;
-                                     readRoutes(record.name, known->second);
-                                     work_.changed();
-                                   },
-                                   [this](const cluster::NodeId&, const std::string& id) {
-                                     publishes(id, nullptr);
-                                     auto known = containers_.find(id);
-                                     if (known == containers_.end()) return;
-                                     // Of a task perhaps no other record tells.
-                                     if (!known->second.service.empty()) containers_.erase(known);
-                                     work_.changed();
-                                   }});
-  feed.on(exposureKind, {[this](const auto& record) {
-                           Container& container = containers_[record.name];
-                           container.source = record.value.source;
-                           container.name.clear();
-                           readRoutes(record.name, container);
-                           work_.changed();
-                         },
-                         [this](const cluster::NodeId&, const std::string& id) {
-                           auto known = containers_.find(id);
-                           if (known != containers_.end()) forgetSource(id, known->second);
-                         }});
-  feed.on(reachKind, {[this](const auto& record) {
-                        reach_[record.name] = record.value;
-                        if (containers_.contains(record.name)) work_.changed();
-                      },
-                      [this](const cluster::NodeId&, const std::string& id) {
-                        if (reach_.erase(id) > 0 && containers_.contains(id)) work_.changed();
-                      }});
-  feed.onObject(certificateObjects, [this](const std::string&) { work_.changed(); });
+  containers_.follow(feed);
+  for (std::string_view objects : {certificateObjects, weightsObject})
+    feed.onObject(objects, [this](const std::string&) { work_.changed(); });
   feed.onMembership({[this](const cluster::Endpoint&) {
                        isIn_ = true;
+                       revision_ = 0;
                        look();
                        work_.changed();
                      },
                      [this] {
                        isIn_ = false;
                        look_.stop();
-                       containers_.clear();
-                       reach_.clear();
-                       publishers_.clear();
                        work_.changed();
                      }});
 }
 
-// Its own spec asks for no requests, or is gone; a service may ask for those of its tasks.
-void Balancer::forgetSource(const std::string& id, Container& container) {
-  work_.changed();
-  if (container.service.empty()) {
-    containers_.erase(id);
-    return;
-  }
-  container.source = {};
-  container.name.clear();
-  readRoutes(id, container);
+bool Balancer::listensOn(const std::vector<catalog::HostPort>& ports) const {
+  if (ports.empty()) return false;
+  const std::set<uint16_t> ours = plan_.ports();
+  return std::any_of(ports.begin(), ports.end(),
+                     [&](const auto& each) { return ours.contains(each.port); });
 }
 
-// Ports of entries that a container publishes are its own: its nodes send elsewhere who asks there.
-void Balancer::publishes(const std::string& container, const catalog::ContainerFacts* facts) {
-  for (const Entry& entry : entries_) {
-    std::set<std::string>& publishers = publishers_[entry.port];
-    bool isOne =
-        facts && std::any_of(facts->ports.begin(), facts->ports.end(), [&](const auto& each) {
-          return each.port == entry.port && each.protocol == "tcp";
-        });
-    bool isOther = isOne ? publishers.insert(container).second : publishers.erase(container) > 0;
-    if (isOther) work_.changed();
-  }
-}
-
-void Balancer::joinService(const std::string& id, const catalog::ContainerFacts& facts) {
-  const std::string* service = catalog::findLabel(facts.labels, overlay::serviceLabel);
-  if (service && services_.contains(*service)) containers_[id].service = *service;
-}
-
-void Balancer::setServices(ServiceLabels services, Answerers shares) {
-  bool isSame = services == services_ && shares == shares_;
-  if (isSame || entries_.empty()) return;
-  shares_ = std::move(shares);
-  services_ = std::move(services);
-  for (const cluster::Node& node : parts_.nodes.nodes()) {
-    for (const auto& [id, entry] : parts_.index.of(node.id))
-      joinService(entry->first, entry->second);
-  }
-  for (auto& [id, container] : containers_) {
-    if (container.service.empty()) continue;
-    container.name.clear();
-    readRoutes(id, container);
-  }
-  work_.changed();
-}
-
-// Its name may be a part of what it asks for. What is wrong was refused when it was created, if
-// that was done through us.
-void Balancer::readRoutes(const std::string& id, Container& container) {
-  const catalog::ContainerIndex::Entry* entry = parts_.index.find(id).entry;
-  std::string name = entry && !entry->second.names.empty() ? entry->second.names.front() : id;
-  if (container.name == name) return;
-  container.name = std::move(name);
-  container.routes = {};
-  labels::RouteSource source = container.source;
-  source.name = container.name;
-  auto service = services_.find(container.service);
-  if (service != services_.end())
-    source.labels.insert(service->second.begin(), service->second.end());
-  try {
-    container.routes = labels::routesOf(source);
-  } catch (const labels::Problem& problem) {
-    parts_.log.warn("container gets no requests",
-                    {{"container", container.name}, {"reason", problem.message()}});
-  }
-}
-
-AllServed Balancer::served() {
-  AllServed all;
-  for (const auto& [id, container] : containers_) {
-    const catalog::ContainerIndex::Entry* entry = parts_.index.find(id).entry;
-    if (!entry || container.routes.empty()) continue;
-    const auto& facts = entry->second;
-    const std::string* service = catalog::findLabel(facts.labels, overlay::serviceLabel);
-    auto share = service ? shares_.find(*service) : shares_.end();
-    Served served;
-    if (share != shares_.end()) std::tie(served.service, served.share) = *share;
-    if (served.share == 0) continue;
-    served.name = container.name;
-    served.created = facts.created;
-    served.routes = container.routes;
-    using enum Served::Standing;
-    if (facts.state == "running") {
-      bool isWell = facts.health.empty() || facts.health == "healthy";
-      if (isWell) served.standing = up_.contains(facts.owner) ? ready : doubtful;
-      if (facts.health == catalog::stoppingHealth) served.standing = stopping;
+bool Balancer::opensEntries() const {
+  const std::string& wanted = parts_.settings.balanceNodes;
+  if (wanted.empty()) return true;
+  if (!parts_.nodes.clustered()) return false;
+  for (const cluster::NodeView& node : parts_.nodes.nodeViews()) {
+    for (const auto& [key, value] : node.record.labels) {
+      if (node.self && (key == wanted || key + "=" + value == wanted)) return true;
     }
-    served.facts = &facts;
-    served.isHere = facts.owner == parts_.nodes.self();
-    served.address = parts_.addressOf(facts.owner);
-    auto reach = reach_.find(id);
-    if (reach != reach_.end()) served.reach = reach->second;
-    all.emplace(id, std::move(served));
   }
-  return all;
+  return false;
 }
 
 void Balancer::look() {
   look_.start(lookForNodes, [this] { look(); });
-  std::set<cluster::NodeId> up;
-  for (const cluster::Node& each : parts_.nodes.nodes()) {
-    if (each.up) up.insert(each.id);
+  const base::Time now = parts_.loop.now();
+  if (std::exchange(revision_, parts_.nodes.revision()) != parts_.nodes.revision()) {
+    std::set<cluster::NodeId> up;
+    for (const cluster::Node& each : parts_.nodes.nodes()) {
+      if (each.up) up.insert(each.id);
+    }
+    if (std::exchange(up_, up) != up || opens_ != opensEntries()) work_.changed();
   }
-  bool isDue = (parts_.loop.now() >= filesSeenAt_ + filesEvery && !containers_.empty()) ||
-               (isPartial_ && parts_.knowsAll());
-  if (std::exchange(up_, up) != up || isDue) work_.changed();
+  if (isPartial_ && parts_.knowsAll()) work_.changed();
+  bool isIdle = plan_.routes.empty() && plan_.udpRoutes.empty() && plan_.opened.empty();
+  if (isIdle || now < filesSeenAt_ + filesEvery) return;
+  filesSeenAt_ = now;
+  work_.changed();
+  if (!addresses_.empty()) lookUp_.changed();
+  if (!done_.certificates.all.empty() && now >= stapledAt_ + staplesEvery) staple_.changed();
+}
+
+BalancePlan Balancer::plan() {
+  if (!isIn_) return {};
+  const cluster::ObjectVersion* weights = parts_.objects.findObject(std::string(weightsObject));
+  const std::set<uint16_t> published = containers_.published();
+  auto hasCertificate = [this](const std::string& host) { return done_.certificates.has(host); };
+  BalancePlan plan = balancePlan(
+      containers_.all(weights ? decodeWeights(weights->value) : Weights(), parts_.addressOf),
+      entries_, published, hasCertificate, addresses_);
+  openEntries(plan, published);
+  return plan;
+}
+
+// Webhooks may come by any entry for HTTP or HTTPS; servers that make certificates ask by HTTP.
+void Balancer::openEntries(BalancePlan& plan, const std::set<uint16_t>& published) const {
+  bool isAsked =
+      !plan.routes.empty() && !parts_.thumbprint().empty() && !parts_.settings.acmeTlsAlpn;
+  for (const Entry& each : entries_) {
+    if (!each.takesHttp() || published.contains(each.port)) continue;
+    if (!parts_.webhooks.empty() ||
+        (each.kind == Entry::Kind::http && std::exchange(isAsked, false)))
+      plan.opened.push_back(each);
+  }
+}
+
+// A node that opens no entries still has to know the certificates: it may be the one that orders.
+HaproxyOrder Balancer::order() const {
+  HaproxyOrder order;
+  if (opens_) order.plan = plan_;
+  order.directory = parts_.directory;
+  if (!isIn_) return order;
+  order.certificates = {parts_.settings.balanceCertificates, parts_.certificates.all(),
+                        parts_.authority()};
+  order.challenge = parts_.challenge();
+  order.thumbprint = parts_.thumbprint();
+  order.webhooks = parts_.webhooks;
+  order.trusted = parts_.settings.balanceTrust;
+  order.accessLog = parts_.settings.balanceAccessLog;
+  order.cookieKey = parts_.nodes.clusterId();
+  return order;
 }
 
 base::Task<> Balancer::carryOut() {
   isPartial_ = isIn_ && !parts_.knowsAll();
   if (isPartial_) co_return;
-  filesSeenAt_ = parts_.loop.now();
-  std::set<uint16_t> published;
-  for (const auto& [port, publishers] : publishers_) {
-    if (!publishers.empty()) published.insert(port);
+  plan_ = plan();
+  auto isKnown = [this](const std::string& host) { return addresses_.contains(host); };
+  if (!std::all_of(plan_.externalHosts.begin(), plan_.externalHosts.end(), isKnown)) {
+    lookUp_.changed();
+    // A HAProxy that runs since before our start has these servers, and keeps them.
+    if (done_.isRunning && done_.structure.empty()) co_return;
   }
-  BalancePlan plan =
-      isIn_ ? balancePlan(served(), entries_, published,
-                          [this](const std::string& host) { return done_.certificates.has(host); })
-            : BalancePlan();
-  // Whoever calls them may come by any entry that answers by HTTP.
-  if (isIn_ && !parts_.webhooks.empty()) {
-    std::copy_if(entries_.begin(), entries_.end(), std::back_inserter(plan.opened),
-                 [&](const Entry& each) {
-                   return each.kind != Entry::Kind::tcp && !published.contains(each.port);
-                 });
-  }
-  if (plan.routes.empty() && plan.opened.empty()) {
-    plan_ = std::move(plan);
-    if (!done_.isRunning) co_return;
-    auto stop = [stop = parts_.haproxy.stop, directory = parts_.directory] {
-      return stop(directory);
+  opens_ = opensEntries();
+  parts_.routeUdp(opens_ ? udpPortsOf(plan_) : RoutedPorts());
+  bool hasWork = done_.isRunning || !plan_.routes.empty() || !plan_.opened.empty() ||
+                 !done_.certificates.all.empty() || !parts_.certificates.all().empty();
+  if (hasWork) {
+    auto work = [carryOut = parts_.haproxy, order = order(), done = done_]() mutable {
+      return carryOut(std::move(order), std::move(done));
     };
-    done_ = co_await base::offload(parts_.loop, std::move(stop));
-    co_return;
+    std::string certificates = done_.certificates.state;
+    done_ = co_await base::offload(parts_.loop, std::move(work));
+    hasRead_ = true;
+    if (done_.certificates.state != certificates) {
+      work_.changed();  // which hosts have one is a part of the plan
+      staple_.changed();
+    }
   }
-  HaproxyOrder order;
-  order.plan = std::move(plan);
-  order.directory = parts_.directory;
-  order.certificates = parts_.settings.balanceCertificates;
-  for (auto& [id, shared] : parts_.certificates.all()) order.shared[id] = std::move(shared.pem);
-  order.thumbprint = parts_.thumbprint();
-  order.webhooks = parts_.webhooks;
-  // Servers that make certificates ask by HTTP.
-  auto asked = std::find_if(entries_.begin(), entries_.end(), [&](const Entry& each) {
-    return each.kind == Entry::Kind::http && !published.contains(each.port);
-  });
-  if (!order.thumbprint.empty() && asked != entries_.end()) order.plan.opened.push_back(*asked);
-  order.trusted = parts_.settings.balanceTrust;
-  order.accessLog = parts_.settings.balanceAccessLog;
-  order.cookieKey = parts_.nodes.clusterId();
-  plan_ = order.plan;
-  auto work = [carryOut = parts_.haproxy.carryOut, order = std::move(order), done = done_] {
-    return carryOut(order, done);
-  };
-  std::string certificates = done_.certificates.state;
-  done_ = co_await base::offload(parts_.loop, std::move(work));
-  // Which hosts have one is a part of the plan.
-  if (done_.certificates.state != certificates) work_.changed();
   tell();
 }
 
+base::Task<> Balancer::lookUp() {
+  auto work = [hosts = plan_.externalHosts, before = addresses_] {
+    return lookUpHosts(hosts, before);
+  };
+  HostAddresses found = co_await base::offload(parts_.loop, std::move(work));
+  if (std::exchange(addresses_, found) != found) work_.changed();
+}
+
+base::Task<> Balancer::staple() {
+  stapledAt_ = parts_.loop.now();
+  auto work = [all = done_.certificates.all, directory = parts_.directory] {
+    return refreshStaples(all, directory);
+  };
+  unstapled_ = co_await base::offload(parts_.loop, std::move(work));
+  work_.changed();
+}
+
 base::Task<std::string> Balancer::statistics() const {
-  if (plan_.routes.empty()) co_return std::string();
-  std::map<std::string, std::string> names;
-  for (const Route& each : plan_.routes) names[each.id] = each.router.name;
+  std::string ends = certificateStatistics(done_.certificates.all);
+  if (plan_.routes.empty()) co_return ends;
+  std::map<std::string, RouteNames> names;
+  for (const Route& each : plan_.routes) names[each.id] = {each.router.name, each.service.name};
   auto work = [directory = parts_.directory, names = std::move(names)] {
     return routeStatistics(haproxyStatistics(directory), names);
   };
   std::string text = co_await base::offload(parts_.loop, std::move(work));
-  co_return text;
+  co_return text + ends;
+}
+
+std::vector<std::string> Balancer::warnings() const {
+  std::vector<std::string> all;
+  for (const Certificate& each : done_.certificates.all) {
+    if (isExpiring(each))
+      all.push_back("certificate " + each.name + " is valid until " +
+                    base::rfc3339(std::chrono::seconds(each.until)));
+  }
+  return all;
 }
 
 // Each trouble once, as long as it lasts.
 void Balancer::tell() {
   std::set<std::string> troubles(plan_.conflicts.begin(), plan_.conflicts.end());
-  for (const Route& each : plan_.routes) {
-    if (!each.problem.empty())
-      troubles.insert("requests for " + each.router.name + " are refused: " + each.problem);
+  troubles.insert(plan_.warnings.begin(), plan_.warnings.end());
+  troubles.insert(done_.problems.begin(), done_.problems.end());
+  for (const Route* each : routesOf(plan_)) {
+    if (!each->problem.empty())
+      troubles.insert("requests for " + each->router.name + " are refused: " + each->problem);
   }
+  for (const auto& [host, addresses] : addresses_) {
+    if (addresses.empty() && plan_.externalHosts.contains(host))
+      troubles.insert("server " + host + " has no address, or only loopback and link-local ones");
+  }
+  for (const std::string& each : unstapled_) troubles.insert("certificate " + each);
   for (const auto& [id, refused] : done_.refused)
     troubles.insert("requests for " + refused.router.name + " are refused: " + refused.why);
   for (uint16_t port : done_.taken)
@@ -281,21 +262,24 @@ void Balancer::tell() {
     if (!told_.contains(each)) parts_.log.warn("balancing", {{"reason", each}});
   }
   told_ = std::move(troubles);
+  const std::set<std::string> before = std::exchange(expiring_, {});
+  for (const Certificate& each : done_.certificates.all) {
+    if (isExpiring(each) && expiring_.insert(each.digest).second && !before.contains(each.digest))
+      parts_.expiring(each);
+  }
 }
 
 std::set<std::string> Balancer::withoutCertificate() const {
   std::set<std::string> lacking;
+  if (!hasRead_) return lacking;
   for (const Route& route : plan_.routes) {
-    if (!route.router.isTls && !route.router.prefersTls) continue;
-    std::vector<std::string> domains = route.router.domains;
-    if (domains.empty()) {
-      for (const labels::Condition& each : route.router.any) domains.push_back(exactHost(each));
-    }
-    for (std::string& each : domains) {
+    bool isAsked =
+        (route.router.isTls || route.router.prefersTls) && route.router.certificate.empty();
+    if (!isAsked) continue;
+    for (std::string& each : certifiedHosts(route)) {
       // Nobody makes certificates for names within a network.
       bool isPublic = each.find('.') != each.npos;
-      std::string host = each.starts_with("*.") ? "any" + each.substr(1) : each;
-      if (isPublic && !done_.certificates.has(host, true)) lacking.insert(std::move(each));
+      if (isPublic && !done_.certificates.has(each, true)) lacking.insert(std::move(each));
     }
   }
   return lacking;
@@ -304,10 +288,12 @@ std::set<std::string> Balancer::withoutCertificate() const {
 std::string Balancer::report() const {
   base::JsonWriter json;
   json.object().list("Routes");
-  for (const Route& route : plan_.routes) {
+  for (const Route* listed : routesOf(plan_)) {
+    const Route& route = *listed;
     std::vector<std::string> entries;
     for (const Entry& each : route.entries) {
-      if (!done_.taken.contains(each.port)) entries.push_back(each.name);
+      if (opens_ && (route.router.isUdp || !done_.taken.contains(each.port)))
+        entries.push_back(each.name);
     }
     auto refused = done_.refused.find(route.id);
     std::string problem = refused == done_.refused.end() ? route.problem : refused->second.why;
@@ -318,6 +304,7 @@ std::string Balancer::report() const {
       const catalog::ContainerIndex::Entry* entry = parts_.index.find(server.container).entry;
       json.object().member("Id", server.container);
       if (entry && !entry->second.names.empty()) json.member("Name", entry->second.names.front());
+      if (!entry) json.member("Name", server.container);
       json.member("Weight", server.weight).member("Stopping", server.isStopping).endObject();
     }
     json.endList().endObject();

@@ -18,8 +18,8 @@
 #include "ingress/balance/balance_plan.h"
 #include "ingress/balance/cluster_certificates.h"
 #include "ingress/balance/haproxy.h"
+#include "ingress/balance/served_containers.h"
 #include "ingress/balance/settings.h"
-#include "ingress/exposure.h"
 #include "ingress/service_ports.h"
 
 namespace ingress {
@@ -30,6 +30,7 @@ class Balancer {
     base::Loop& loop;
     const cluster::Nodes& nodes;
     const catalog::ContainerIndex& index;
+    const cluster::ObjectService& objects;
     const ClusterCertificates& certificates;
     base::Log& log;
     BalanceSettings settings;
@@ -39,9 +40,14 @@ class Balancer {
     // then.
     std::function<bool()> knowsAll;
     std::function<std::string(const cluster::NodeId& host)> addressOf;  // PortService::addressOf
+    std::function<void(RoutedPorts)> routeUdp;  // PortService::setRoutedPorts
+    std::function<Authority()> authority;
+    std::function<std::string()> challenge;   // HaproxyOrder::challenge
     std::function<std::string()> thumbprint;  // HaproxySettings::thumbprint
     std::string webhooks;                     // HaproxySettings::webhooks
     HaproxyControl haproxy;
+    // Told once of each certificate that has less than 30 days left.
+    std::function<void(const Certificate&)> expiring;
   };
   // All must outlive it.
   explicit Balancer(Parts parts);
@@ -53,15 +59,15 @@ class Balancer {
   // Waits until HAProxy does what is known now, or could not be told.
   base::Task<> settled() { return work_.settled(); }
   // Whether requests may be sent to this container.
-  bool serves(const std::string& container) const {
-    auto known = containers_.find(container);
-    return known != containers_.end() && !known->second.routes.empty();
-  }
+  bool serves(const std::string& container) const { return containers_.serves(container); }
+  // Whether HAProxy may have one of these ports of this host. It gives up those that a container's
+  // record tells of.
+  bool listensOn(const std::vector<catalog::HostPort>& ports) const;
 
-  // What services ask for by labels of their own, which their containers do not have; by their ids.
-  using ServiceLabels = std::map<std::string, labels::Labels>;
-  // `shares`: of requests that several services answer, per cent.
-  void setServices(ServiceLabels services, Answerers shares);
+  // See ServedContainers.
+  void setServices(ServiceLabels services, Answerers shares) {
+    if (!entries_.empty()) containers_.setServices(std::move(services), std::move(shares));
+  }
   // Something that no record tells of is different.
   void changed() { work_.changed(); }
   // Hosts that are served by https, and for which there is no certificate, or one that is to be
@@ -70,45 +76,42 @@ class Balancer {
 
   // GET /drover/balance: what is sent where, and why not, JSON.
   std::string report() const;
-  // Requests by route, for Prometheus; see route_statistics.h.
+  // For `docker info`: certificates that are about to end.
+  std::vector<std::string> warnings() const;
+  // Requests by route and the ends of certificates, for Prometheus; see route_statistics.h.
   base::Task<std::string> statistics() const;
   size_t routes() const { return plan_.routes.size(); }
   const HaproxyDone& done() const { return done_; }
 
  private:
-  // One that asks for requests.
-  struct Container {
-    labels::RouteSource source;  // of its own spec
-    std::string service;         // whose task it is; may be empty
-    std::string name;            // as when its routes were read
-    labels::Routes routes;
-  };
-
-  void publishes(const std::string& container, const catalog::ContainerFacts* facts);
-  void forgetSource(const std::string& id, Container& container);
-  void joinService(const std::string& id, const catalog::ContainerFacts& facts);
-  void readRoutes(const std::string& id, Container& container);
-  AllServed served();
-  base::Task<> carryOut();
+  bool opensEntries() const;
   void look();
+  BalancePlan plan();
+  void openEntries(BalancePlan& plan, const std::set<uint16_t>& published) const;
+  HaproxyOrder order() const;
+  base::Task<> carryOut();
+  base::Task<> lookUp();
+  base::Task<> staple();
   void tell();
 
   Parts parts_;
   std::vector<Entry> entries_;
+  ServedContainers containers_;
   bool isIn_ = false;
   bool isPartial_ = false;  // not all was known at the last look
-  std::map<std::string, Container> containers_;
-  ServiceLabels services_;
-  Answerers shares_;
-  std::map<std::string, Reach> reach_;                    // of all containers, by id
-  std::map<uint16_t, std::set<std::string>> publishers_;  // of the ports of entries
+  bool hasRead_ = false;    // which certificates there are
+  bool opens_ = true;       // this node is one of those that open entries
+  uint64_t revision_ = 0;   // of the nodes, at the last look
   std::set<cluster::NodeId> up_;
+  HostAddresses addresses_;
   BalancePlan plan_;
   HaproxyDone done_;
-  std::set<std::string> told_;
-  base::Time filesSeenAt_;
+  std::vector<std::string> unstapled_;  // and why
+  std::set<std::string> told_, expiring_;
+  base::Time filesSeenAt_, stapledAt_;
   base::Timer look_;
-  base::Debounced work_;
+  // What waits for servers outside is done apart, so that no change of containers waits with it.
+  base::Debounced work_, lookUp_, staple_;
 };
 
 }  // namespace ingress

@@ -1,9 +1,11 @@
 #include "ingress/balance/certificate_orders.h"
 
 #include <algorithm>
+#include <ctime>
 #include <utility>
 
 #include "base/fault.h"
+#include "base/json.h"
 #include "base/offload.h"
 #include "catalog/driver.h"
 #include "cluster/ca/draw.h"
@@ -17,11 +19,13 @@ using base::milliseconds;
 // the first one counts.
 constexpr std::string_view accountObjects = "acme/";
 
-constexpr milliseconds lookForHosts(1'000);
-// What was ordered is known to be there soon after. Nothing is ordered again before that.
-constexpr milliseconds againAfter(10 * 60'000);
+constexpr std::string_view orderObjects = "order/";
+
+constexpr milliseconds lookForHosts(1'000), lookForChallenge(50);
+// In seconds. By then an order has ended, and what came of it is known everywhere.
+constexpr int64_t againAfter = 10 * 60;
 // Servers allow a few failures an hour.
-constexpr milliseconds firstPause(15 * 60'000), longestPause(12 * 3'600'000);
+constexpr int64_t firstPause = 15 * 60, longestPause = 12 * 3'600;
 
 }  // namespace
 
@@ -33,15 +37,19 @@ CertificateOrders::CertificateOrders(Parts parts)
 void CertificateOrders::follow(catalog::RecordFeed& feed) {
   if (parts_.server.url.empty()) return;
   feed.onObject(accountObjects, [this](const std::string&) { learnAccount(); });
+  feed.onObject(orderObjects, [this](const std::string& key) { learnOrder(key); });
   feed.onMembership({[this](const cluster::Endpoint&) {
                        learnAccount();
+                       parts_.objects.eachObject(
+                           orderObjects,
+                           [this](const std::string& key, const auto&) { learnOrder(key); });
                        look();
                      },
                      [this] {
                        look_.stop();
                        tasks_.cancelAll();
                        isBusy_ = false;
-                       troubles_.clear();
+                       orders_.clear();
                        account_.clear();
                        thumbprint_.clear();
                      }});
@@ -59,16 +67,58 @@ void CertificateOrders::learnAccount() {
   if (changed_) changed_();
 }
 
+void CertificateOrders::learnOrder(const std::string& key) {
+  const cluster::ObjectVersion* version = parts_.objects.findObject(key);
+  if (!version) return;
+  const rapidjson::Document json = base::parseJson(version->value);
+  auto text = [&](const char* name) { return std::string(base::text(json, name)); };
+  orders_[key.substr(orderObjects.size())] = {text("State"),
+                                              text("Challenge"),
+                                              text("Reason"),
+                                              text("Shown"),
+                                              base::number(json, "Failures"),
+                                              static_cast<int64_t>(base::number(json, "NotBefore")),
+                                              version->index};
+  if (changed_) changed_();
+}
+
+// False if another node has written since, or too few answer.
+base::Task<bool> CertificateOrders::write(std::string host, Order& order) {
+  base::JsonWriter json;
+  json.object()
+      .member("State", order.state)
+      .member("Challenge", order.challenge)
+      .member("Reason", order.reason);
+  json.member("Shown", order.shown)
+      .member("Failures", order.failures)
+      .member("NotBefore", order.notBefore);
+  std::string key = std::string(orderObjects) + host, value = json.endObject().text();
+  cluster::EditResult edited =
+      co_await parts_.objects.editObject(key, order.index, std::move(value));
+  if (edited.verdict != cluster::EditResult::Verdict::done) co_return false;
+  order.index = edited.index;
+  co_await parts_.spread.untilAllKnow(std::move(key), edited.index);
+  co_return true;
+}
+
+// Of the latest order: an earlier one may be left by a node that died.
+std::string CertificateOrders::challenge() const {
+  std::string shown;
+  int64_t latest = std::time(nullptr);
+  for (const auto& [host, each] : orders_) {
+    if (each.shown.empty() || each.notBefore < latest) continue;
+    latest = each.notBefore;
+    shown = each.shown;
+  }
+  return shown;
+}
+
 void CertificateOrders::look() {
   look_.start(lookForHosts, [this] { look(); });
   if (isBusy_ || !catalog::drives(parts_.nodes)) return;
   for (const std::string& host : parts_.wanted()) {
-    auto trouble = troubles_.find(host);
-    auto ordered = orderedAt_.find(host);
-    bool mustWait =
-        (trouble != troubles_.end() && parts_.loop.now() < trouble->second.until) ||
-        (ordered != orderedAt_.end() && parts_.loop.now() < ordered->second + againAfter);
-    if (mustWait) continue;
+    auto last = orders_.find(host);
+    if (last != orders_.end() && std::time(nullptr) < last->second.notBefore) continue;
     isBusy_ = true;
     tasks_.spawn(order(host));
     return;
@@ -87,30 +137,55 @@ base::Task<base::Status> CertificateOrders::makeAccount() {
 }
 
 base::Task<> CertificateOrders::order(std::string host) {
+  const std::shared_ptr<bool> busy(&isBusy_, [](bool* flag) { *flag = false; });
+  Order order = orders_.contains(host) ? orders_.at(host) : Order();
+  order.state = "pending";
+  order.challenge = parts_.server.challenge();
+  order.shown.clear();
+  order.notBefore = std::time(nullptr) + againAfter;
+  bool isOurs = co_await write(host, order);
+  if (!isOurs) co_return;
+  base::Status done = co_await obtain(host, order);
+  order.shown.clear();
+  order.state = done.ok() ? "valid" : "invalid";
+  order.reason = done.ok() ? "" : done.why();
+  if (done.ok()) {
+    order.failures = 0;
+    parts_.log.info("certificate ordered", {{"host", host}});
+  } else {
+    order.notBefore = std::time(nullptr) +
+                      std::min(firstPause << std::min<uint64_t>(order.failures++, 8), longestPause);
+    parts_.log.warn("no certificate for a host", {{"host", host}, {"reason", order.reason}});
+  }
+  co_await write(host, order);
+}
+
+base::Task<base::Status> CertificateOrders::obtain(std::string host, Order& order) {
   base::Status done;
   if (account_.empty()) done = co_await makeAccount();
+  if (!done.ok()) co_return done;
   // Whichever node is asked has to know the account.
-  if (done.ok()) co_await parts_.settled();
-  if (done.ok()) {
-    auto work = [server = parts_.server, account = account_, host, directory = parts_.directory] {
-      return orderCertificate(server, account, host, directory);
-    };
-    base::Result<std::string> ordered = co_await base::offload(parts_.loop, std::move(work));
-    done = ordered.status();
-    if (done.ok()) done = co_await parts_.certificates.put(host, std::move(ordered.value()));
+  co_await parts_.settled();
+  base::Scope beside(base::tellFaults(parts_.log, "certificates"));
+  challengeIsShown(parts_.directory);  // what an order that was broken off has left
+  if (parts_.server.asksByTls) beside.spawn(showChallenge(host, order));
+  auto work = [server = parts_.server, account = account_, host, directory = parts_.directory] {
+    return orderCertificate(server, account, host, directory);
+  };
+  base::Result<std::string> ordered = co_await base::offload(parts_.loop, std::move(work));
+  if (!ordered.ok()) co_return ordered.status();
+  done = co_await parts_.certificates.put(host, std::move(ordered.value()));
+  co_return done;
+}
+
+base::Task<> CertificateOrders::showChallenge(std::string host, Order& order) {
+  while (order.shown.empty()) {
+    co_await base::sleepFor(parts_.loop, lookForChallenge);
+    order.shown = pendingChallenge(parts_.directory);
   }
-  isBusy_ = false;
-  if (done.ok()) {
-    troubles_.erase(host);
-    orderedAt_[host] = parts_.loop.now();
-    parts_.log.info("certificate ordered", {{"host", host}});
-    co_return;
-  }
-  Trouble& trouble = troubles_[host];
-  trouble.why = done.why();
-  trouble.pause = std::clamp(trouble.pause * 2, firstPause, longestPause);
-  trouble.until = parts_.loop.now() + trouble.pause;
-  parts_.log.warn("no certificate for a host", {{"host", host}, {"reason", trouble.why}});
+  co_await write(std::move(host), order);
+  co_await parts_.settled();
+  challengeIsShown(parts_.directory);
 }
 
 }  // namespace ingress

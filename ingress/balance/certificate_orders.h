@@ -2,8 +2,10 @@
 
 // Orders certificates for the hosts that containers serve by HTTPS and for which there is none, and
 // new ones when a third of their life is left. One node does it for the cluster, one after the
-// other.
+// other. The last order for each host is an object of the cluster, order/<host>: so all nodes can
+// tell of it, and pauses hold whichever node comes to order next.
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <set>
@@ -12,6 +14,7 @@
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/task.h"
+#include "catalog/object_spread.h"
 #include "catalog/record_feed.h"
 #include "cluster/nodes.h"
 #include "cluster/object_service.h"
@@ -26,6 +29,7 @@ class CertificateOrders {
     base::Loop& loop;
     const cluster::Nodes& nodes;
     cluster::ObjectService& objects;
+    catalog::ObjectSpread& spread;
     ClusterCertificates& certificates;
     base::Log& log;
     AcmeServer server;      // without a url nothing is ordered
@@ -44,27 +48,36 @@ class CertificateOrders {
   void follow(catalog::RecordFeed& feed);
   // By which servers know that hosts are ours; empty: there is no account yet. See acme.h.
   const std::string& thumbprint() const { return thumbprint_; }
-  // Called when that has changed.
+  // What nodes are to show for TLS-ALPN-01 just now, PEM; mostly empty.
+  std::string challenge() const;
+  // Called when one of both has changed.
   void onChange(std::function<void()> listener) { changed_ = std::move(listener); }
 
-  struct Trouble {
-    std::string why;
-    base::milliseconds pause{0};
-    base::Time until;  // then it is tried again
+  struct Order {
+    std::string state;      // "pending", "valid" or "invalid" (RFC 8555, section 7.1.6)
+    std::string challenge;  // its type
+    std::string reason;     // why it is invalid
+    std::string shown;      // see challenge()
+    uint64_t failures = 0;  // in a row
+    int64_t notBefore = 0;  // the next one; seconds since 1970
+    uint64_t index = 0;     // of its object
   };
-  const std::map<std::string, Trouble>& troubles() const { return troubles_; }  // by host
+  const std::map<std::string, Order>& orders() const { return orders_; }  // by host
 
  private:
   void look();
   void learnAccount();
   base::Task<> order(std::string host);
+  void learnOrder(const std::string& key);
+  base::Task<bool> write(std::string host, Order& order);
+  base::Task<base::Status> obtain(std::string host, Order& order);
+  base::Task<> showChallenge(std::string host, Order& order);
   base::Task<base::Status> makeAccount();
 
   Parts parts_;
   std::string account_, thumbprint_;
   std::function<void()> changed_;
-  std::map<std::string, Trouble> troubles_;
-  std::map<std::string, base::Time> orderedAt_;  // by host
+  std::map<std::string, Order> orders_;
   bool isBusy_ = false;
   base::Timer look_;
   base::Scope tasks_;

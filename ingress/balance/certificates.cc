@@ -14,8 +14,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "base/command.h"
-#include "base/private_file.h"
+#include "base/digest.h"
 
 namespace ingress {
 namespace {
@@ -68,14 +67,6 @@ std::vector<std::string> hostsIn(const X509* certificate) {
   return hosts;
 }
 
-std::string contentOf(const std::string& file) {
-  std::ifstream stream(file);
-  std::stringstream content;
-  content << stream.rdbuf();
-  if (!stream) throw std::runtime_error("it cannot be read");
-  return content.str();
-}
-
 }  // namespace
 
 Certificate parseCertificate(const std::string& pem) {
@@ -83,8 +74,12 @@ Certificate parseCertificate(const std::string& pem) {
   auto read = [&] {
     return Bio(::BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), ::BIO_free);
   };
-  std::shared_ptr<X509> certificate(::PEM_read_bio_X509(read().get(), nullptr, nullptr, nullptr),
-                                    ::X509_free);
+  const Bio chain = read();
+  auto next = [&] {
+    return std::shared_ptr<X509>(::PEM_read_bio_X509(chain.get(), nullptr, nullptr, nullptr),
+                                 ::X509_free);
+  };
+  std::shared_ptr<X509> certificate = next(), issuer = next();
   // Nobody is there to type a password.
   char noPassword[] = "";
   std::unique_ptr<EVP_PKEY, decltype(&::EVP_PKEY_free)> key(
@@ -98,10 +93,14 @@ Certificate parseCertificate(const std::string& pem) {
           secondsOf(::X509_get0_notBefore(certificate.get())),
           secondsOf(::X509_get0_notAfter(certificate.get())),
           hostsIn(certificate.get()),
-          std::move(certificate)};
+          std::move(certificate),
+          std::move(issuer),
+          base::sha256(pem),
+          {}};
 }
 
-bool Certificates::has(const std::string& host, bool isFresh) const {
+bool Certificates::has(const std::string& asked, bool isFresh) const {
+  const std::string host = asked.starts_with("*.") ? "any" + asked.substr(1) : asked;
   int64_t now = std::time(nullptr);
   return std::any_of(all.begin(), all.end(), [&](const Certificate& each) {
     int64_t end = isFresh ? each.until - (each.until - each.since) / 3 : each.until;
@@ -118,8 +117,9 @@ Certificates readCertificates(const std::vector<std::string>& directories,
   if (found.state == before.state) return before;
   for (const std::string& each : files) {
     try {
-      found.all.push_back(parseCertificate(contentOf(each)));
+      found.all.push_back(parseCertificate(fileContent(each)));
       found.all.back().file = each;
+      found.all.back().name = std::filesystem::path(each).stem();
     } catch (const std::runtime_error& wrong) {
       found.problems.push_back(each + ": " + wrong.what());
     }
@@ -127,13 +127,11 @@ Certificates readCertificates(const std::vector<std::string>& directories,
   return found;
 }
 
-void makeDefaultCertificate(const std::string& file) {
-  if (std::filesystem::exists(file)) return;
-  base::CommandResult made = base::runCommand(
-      {"openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1",
-       "-nodes", "-days", "3650", "-subj", "/CN=drover", "-keyout", "-", "-out", "-"});
-  if (made.status != 0) throw std::runtime_error("openssl cannot make a certificate: " + made.err);
-  base::writePrivateFile(file, made.out);
+std::string fileContent(const std::string& path) {
+  std::ifstream file(path);
+  std::stringstream content;
+  content << file.rdbuf();
+  return content.str();
 }
 
 }  // namespace ingress

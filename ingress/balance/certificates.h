@@ -14,9 +14,11 @@ namespace ingress {
 
 struct Certificate {
   std::string file;
-  int64_t since = 0, until = 0;    // seconds since 1970
-  std::vector<std::string> hosts;  // that it names
-  std::shared_ptr<x509_st> what;
+  int64_t since = 0, until = 0;           // seconds since 1970
+  std::vector<std::string> hosts;         // that it names
+  std::shared_ptr<x509_st> what, issuer;  // the first two of its chain; the second may be null
+  std::string digest;                     // of its file
+  std::string name;                       // that people have given it
 };
 
 // Of PEM: a chain and its key. Throws std::runtime_error with what is wrong.
@@ -36,8 +38,7 @@ struct Certificates {
 Certificates readCertificates(const std::vector<std::string>& directories,
                               const Certificates& before);
 
-// Makes a certificate that nobody trusts, for hosts that have no other, unless the file is there.
-// Throws std::runtime_error.
-void makeDefaultCertificate(const std::string& file);
+// All of a file; empty if it cannot be read.
+std::string fileContent(const std::string& path);
 
 }  // namespace ingress

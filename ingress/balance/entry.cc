@@ -27,18 +27,26 @@ std::optional<Entry> parseEntry(std::string_view text) {
   if (entry.hearsProxies) text.remove_suffix(proxy.size());
   if (text == "/tls") entry.kind = Entry::Kind::tls;
   if (text == "/tcp") entry.kind = Entry::Kind::tcp;
+  if (text == "/udp" && !entry.hearsProxies) entry.kind = Entry::Kind::udp;
   if (!text.empty() && entry.kind == Entry::Kind::http) return std::nullopt;
   return entry;
 }
 
 }  // namespace
 
+std::optional<Entry> entryAtPort(std::string_view text) {
+  std::optional<Entry> entry = parseEntry("port=" + std::string(text));
+  // No entry of the settings has a dot in its name.
+  if (entry) entry->name += "." + std::to_string(entry->port);
+  return entry;
+}
+
 std::optional<std::vector<Entry>> parseEntries(std::string_view text) {
   std::vector<Entry> entries;
   for (const labels::Part& part : labels::parts(text)) {
     std::optional<Entry> entry = parseEntry(part.text);
     bool isTwice = entry && std::any_of(entries.begin(), entries.end(), [&](const Entry& each) {
-                     return each.name == entry->name || each.port == entry->port;
+                     return each.name == entry->name || each.collidesWith(*entry);
                    });
     if (!entry || isTwice) return std::nullopt;
     entries.push_back(std::move(*entry));

@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "base/command.h"
+#include "base/digest.h"
 #include "base/hash.h"
 #include "base/private_file.h"
 #include "ingress/balance/guard_script.h"
@@ -35,11 +36,10 @@ struct Files {
         candidate(directory + "/candidate.cfg"),
         socket(directory + "/haproxy.sock"),
         master(directory + "/master.sock"),
-        certificate(directory + "/default.pem"),
-        shared(directory + "/shared"),
+        challenge(directory + "/challenge.pem"),
         certificates(directory + "/certificates"),
         script(directory + "/guard.lua") {}
-  std::string config, candidate, socket, master, certificate, shared, certificates, script;
+  std::string config, candidate, socket, master, challenge, certificates, script;
 };
 
 // What it does by now: the structure of its configuration. Nothing if it does not run.
@@ -66,15 +66,8 @@ std::set<uint16_t> portsIn(const std::string& structure) {
 
 // Leaves out entries whose ports somebody else has. `ours` are open already.
 std::set<uint16_t> leaveTaken(BalancePlan& plan, const std::set<uint16_t>& ours) {
-  std::set<uint16_t> taken;
-  for (const Route& route : plan.routes) {
-    for (const Entry& each : route.entries) {
-      if (!ours.contains(each.port)) taken.insert(each.port);
-    }
-  }
-  for (const Entry& each : plan.opened) {
-    if (!ours.contains(each.port)) taken.insert(each.port);
-  }
+  std::set<uint16_t> taken = plan.ports();
+  std::erase_if(taken, [&](uint16_t port) { return ours.contains(port); });
   if (taken.empty()) return taken;
   const HostPorts listening = hostPorts();
   std::erase_if(taken, [&](uint16_t port) { return !listening.contains({"tcp", port}); });
@@ -84,21 +77,20 @@ std::set<uint16_t> leaveTaken(BalancePlan& plan, const std::set<uint16_t>& ours)
   return taken;
 }
 
-HaproxySettings settingsOf(const HaproxyOrder& order, const Files& files,
-                           const Certificates& certificates) {
+HaproxySettings settingsOf(const HaproxyOrder& order, const Files& files) {
   HaproxySettings settings;
   settings.socket = files.socket;
   const char* user = "haproxy";
   if (::geteuid() == 0 && ::getpwnam(user)) settings.user = user;
   settings.certificates = files.certificates;
-  settings.certificateState = base::hashOf(certificates.state);
+  settings.innerKey = base::sha256("haproxy " + order.certificates.authority.key);
   settings.thumbprint = order.thumbprint;
   settings.webhooks = order.webhooks;
   settings.trusted = order.trusted;
   settings.accessLog = order.accessLog;
   settings.cookieKey = order.cookieKey;
   settings.script = files.script;
-  settings.hasIpv6 = std::filesystem::exists("/proc/net/if_inet6");
+  settings.hasIpv6 = std::filesystem::exists("/proc/self/net/if_inet6");  // systemd hides /proc/net
   return settings;
 }
 
@@ -183,26 +175,23 @@ void reload(const Files& files, const std::string& structure) {
   throw std::runtime_error("HAProxy does not take over its new configuration");
 }
 
-// A file for each, which never changes.
-void keepShared(const std::map<std::string, std::string>& shared, const std::string& directory) {
-  std::filesystem::create_directories(directory);
-  for (const auto& each : std::filesystem::directory_iterator(directory)) {
-    if (!shared.contains(each.path().stem())) std::filesystem::remove(each.path());
-  }
-  for (const auto& [id, pem] : shared) {
-    std::string file = directory + "/" + id + ".pem";
-    if (!std::filesystem::exists(file)) base::writePrivateFile(file, pem);
-  }
+// The first process that the master tells of is itself.
+void stop(const Files& files) {
+  std::optional<std::string> processes = askHaproxy(files.master, "show proc");
+  if (!processes) return;
+  size_t line = processes->find('\n');
+  pid_t master = 0;
+  if (line != processes->npos)
+    std::from_chars(processes->data() + line + 1, processes->data() + processes->size(), master);
+  if (master > 1) ::kill(master, SIGTERM);
+  // A container may be waiting for its ports.
+  for (Clock::time_point until = Clock::now() + reloadAgain;
+       Clock::now() < until && askHaproxy(files.master, "show proc");)
+    std::this_thread::sleep_for(askEvery);
 }
 
-// The directory is droverd's own, and HAProxy's user has nothing to read there.
-void writeCertificates(const HaproxyOrder& order, const Files& files, HaproxyDone& done) {
-  makeDefaultCertificate(files.certificate);
-  keepShared(order.shared, files.shared);
-  done.certificates = readCertificates({order.certificates, files.shared}, done.certificates);
-  std::string list = files.certificate + "\n";
-  for (const Certificate& each : done.certificates.all) list += each.file + "\n";
-  base::writePrivateFile(files.certificates, list);
+void keepFile(const std::string& path, std::string_view content) {
+  if (fileContent(path) != content) base::writePrivateFile(path, content);
 }
 
 bool usesTls(const BalancePlan& plan) {
@@ -212,20 +201,39 @@ bool usesTls(const BalancePlan& plan) {
   };
   return hasOne(plan.opened) ||
          std::any_of(plan.routes.begin(), plan.routes.end(),
-                     [&](const Route& each) { return hasOne(each.entries); });
+                     [&](const Route& each) { return each.router.isTls || hasOne(each.entries); });
 }
 
-void apply(const HaproxyOrder& order, const HaproxyDone& before, HaproxyDone& done) {
+// The directory is droverd's own, and HAProxy's user has nothing to read there.
+void writeCertificates(const HaproxyOrder& order, const Files& files, HaproxySettings& settings,
+                       HaproxyDone& done) {
+  done.certificates = collectCertificates(order.certificates, order.directory, done.certificates);
+  if (!usesTls(order.plan)) return;
+  const std::string list = certificateList(
+      order.plan, done.certificates, order.certificates.authority, order.directory, done.problems);
+  keepFile(files.certificates, list);
+  settings.certificateState = base::hashOf(list + order.challenge);
+  if (order.challenge.empty()) return;
+  keepFile(files.challenge, order.challenge);
+  settings.challenge = files.challenge;
+}
+
+void apply(HaproxyOrder& order, const HaproxyDone& before, HaproxyDone& done) {
   const Files files(order.directory);
   std::filesystem::create_directories(order.directory);
-  if (usesTls(order.plan)) writeCertificates(order, files, done);
-  if (order.plan.hasGuards) base::writePrivateFile(files.script, guardScript);
+  HaproxySettings settings = settingsOf(order, files);
+  writeCertificates(order, files, settings, done);
+  if (order.plan.hasGuards) keepFile(files.script, guardScript);
   std::optional<std::string> running = runningStructure(files);
-  BalancePlan plan = order.plan;
+  BalancePlan& plan = order.plan;
   done.taken = leaveTaken(plan, running ? portsIn(*running) : std::set<uint16_t>());
+  if (plan.ports().empty()) {
+    stop(files);
+    done.isRunning = false;
+    return;
+  }
   refuseAgain(plan, before, done);
   done.slots = placeServers(plan.routes, before.slots);
-  const HaproxySettings settings = settingsOf(order, files, done.certificates);
   HaproxyConfig config = haproxyConfig(plan, done.slots, settings);
   if (running == config.structure) {
     // What is there after a restart of ours may be in other places.
@@ -233,7 +241,7 @@ void apply(const HaproxyOrder& order, const HaproxyDone& before, HaproxyDone& do
     std::string complaint =
         tellHaproxy(files.socket, slotCommands(isKnown ? &before.slots : nullptr, done.slots));
     if (!complaint.empty()) throw std::runtime_error("HAProxy: " + complaint);
-    base::writePrivateFile(files.config, config.text);
+    if (!isKnown || before.slots != done.slots) base::writePrivateFile(files.config, config.text);
   } else {
     config = soundConfig(plan, done.slots, settings, files, done);
     base::writePrivateFile(files.config, config.text);
@@ -244,7 +252,7 @@ void apply(const HaproxyOrder& order, const HaproxyDone& before, HaproxyDone& do
   done.isRunning = true;
 }
 
-HaproxyDone carryOutOrder(const HaproxyOrder& order, HaproxyDone before) {
+HaproxyDone carryOutOrder(HaproxyOrder order, HaproxyDone before) {
   HaproxyDone done;
   done.certificates = before.certificates;
   done.reloads = before.reloads;
@@ -257,21 +265,6 @@ HaproxyDone carryOutOrder(const HaproxyOrder& order, HaproxyDone before) {
   return done;
 }
 
-// The first process that the master tells of is itself.
-HaproxyDone stop(const std::string& directory) {
-  const Files files(directory);
-  HaproxyDone done;
-  done.isRunning = false;
-  std::optional<std::string> processes = askHaproxy(files.master, "show proc");
-  if (!processes) return done;
-  size_t line = processes->find('\n');
-  pid_t master = 0;
-  if (line != processes->npos)
-    std::from_chars(processes->data() + line + 1, processes->data() + processes->size(), master);
-  if (master > 1) ::kill(master, SIGTERM);
-  return done;
-}
-
 }  // namespace
 
 std::string haproxyStatistics(const std::string& directory) {
@@ -279,7 +272,7 @@ std::string haproxyStatistics(const std::string& directory) {
 }
 
 HaproxyControl hostHaproxy() {
-  return {carryOutOrder, stop};
+  return carryOutOrder;
 }
 
 }  // namespace ingress

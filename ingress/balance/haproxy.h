@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "ingress/balance/balance_plan.h"
+#include "ingress/balance/certificate_list.h"
 #include "ingress/balance/certificates.h"
 #include "ingress/balance/haproxy_config.h"
 #include "ingress/balance/server_slots.h"
@@ -19,10 +20,10 @@ namespace ingress {
 
 struct HaproxyOrder {
   BalancePlan plan;
-  std::string directory;                      // for its files
-  std::string certificates;                   // where those of this host are
-  std::map<std::string, std::string> shared;  // those of the cluster, PEM, by id
-  std::string thumbprint, webhooks;           // as HaproxySettings has them
+  std::string directory;  // for its files
+  CertificateSources certificates;
+  std::string challenge;  // the certificate for TLS-ALPN-01 and its key, PEM; may be empty
+  std::string thumbprint, webhooks;  // as HaproxySettings has them
   std::vector<std::string> trusted;
   std::string accessLog;  // HaproxySettings::accessLog
   std::string cookieKey;
@@ -42,17 +43,15 @@ struct HaproxyDone {
   std::string structure;  // HaproxyConfig::structure of what it does; empty: not known
   AllSlots slots;         // as it has them
   Certificates certificates;
+  std::vector<std::string> problems;            // of routes that are served all the same
   std::map<std::string, RefusedRoute> refused;  // by id
   std::set<uint16_t> taken;                     // ports on which others listen
   std::string fault;                            // why it is not as the plan wants it; else empty
   uint64_t reloads = 0;
 };
 
-struct HaproxyControl {
-  std::function<HaproxyDone(const HaproxyOrder& order, HaproxyDone before)> carryOut;
-  // Ends it, when nobody asks for balancing any more.
-  std::function<HaproxyDone(const std::string& directory)> stop;
-};
+// Carries out an order. With no port to listen on HAProxy is ended.
+using HaproxyControl = std::function<HaproxyDone(HaproxyOrder order, HaproxyDone before)>;
 HaproxyControl hostHaproxy();
 // What it counts, as it lists it ("show stat"); empty if it does not run.
 std::string haproxyStatistics(const std::string& directory);

@@ -97,7 +97,9 @@ void redirect(Writer& out, const std::string& where, bool isPermanent, const std
 
 void redirectScheme(Writer& out, const Words& words) {
   bool isTls = words[0] == "https";
-  std::string there = isTls ? " !{ ssl_fc }" : " { ssl_fc }";
+  // As the client has asked, also where a trusted proxy has ended its TLS.
+  std::string there =
+      std::string(isTls ? " !" : " ") + "{ req.hdr(X-Forwarded-Proto) -m str https }";
   std::string where = "scheme " + word(words[0]);
   if (!words[1].empty())
     where = std::string("location ") + (isTls ? "https" : "http") +
@@ -142,7 +144,7 @@ void askGuard(Writer& out, const Words& words) {
   auto orNone = [](const std::string& names) { return word(names.empty() ? "-" : names); };
   bool isUsual = words[2] == (words[0] == "https" ? "443" : "80");
   std::string url = "http://" + words[1] + (isUsual ? "" : ":" + words[2]) + words[3];
-  out.line(request + "lua.ask-guard " + word(url) + " " + word(guardSocket(words[6])) + " " +
+  out.line(request + "lua.ask-guard " + word(url) + " " + word(innerSocket(words[6])) + " " +
            orNone(words[4]) + " " + orNone(words[5]));
 }
 
@@ -196,6 +198,12 @@ void write(Writer& out, const Step& step, const std::string& users) {
     case Kind::forwardAuth:
       return askGuard(out, words);
     case Kind::maxBody:
+      // Bodies are not buffered, so one that does not tell its length could have any.
+      out.line(request +
+               "wait-for-body time 10s at-least 1 unless { req.hdr(content-length) -m found }");
+      out.line(
+          request +
+          "deny deny_status 411 if { req.body_len gt 0 } !{ req.hdr(content-length) -m found }");
       return out.line(request + "deny deny_status 413 if { req.hdr_val(content-length) gt " +
                       words[0] + " }");
     case Kind::compress:

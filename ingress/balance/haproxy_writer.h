@@ -31,8 +31,9 @@ inline std::string subnets(const Words& all) {
   return text;
 }
 
-// Where HAProxy asks a guard: a socket without a file, which only this host's processes reach.
-inline std::string guardSocket(const std::string& id) {
+// Where HAProxy connects to itself: a socket without a file, which only this host's processes
+// reach.
+inline std::string innerSocket(const std::string& id) {
   return "abns@drover-" + id;
 }
 

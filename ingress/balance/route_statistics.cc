@@ -44,7 +44,7 @@ struct Family {
 }  // namespace
 
 std::string routeStatistics(std::string_view listed,
-                            const std::map<std::string, std::string>& names) {
+                            const std::map<std::string, RouteNames>& names) {
   Family requests{
       "drover_route_requests_total", "counter", "Requests by the class of their answers.", {}};
   Family underWay{"drover_route_requests", "gauge", "Requests under way.", {}};
@@ -68,7 +68,8 @@ std::string routeStatistics(std::string_view listed,
     };
     auto name = names.find(std::string(value("pxname")));
     if (name == names.end() || value("svname") != "BACKEND") continue;
-    const std::string route = "route=" + inQuotes(name->second);
+    const std::string route =
+        "route=" + inQuotes(name->second.router) + ",service=" + inQuotes(name->second.service);
     for (const char* each : {"1xx", "2xx", "3xx", "4xx", "5xx"})
       requests.add(route + ",status=\"" + each + "\"", value(std::string("hrsp_") + each));
     underWay.add(route, value("scur"));
@@ -77,6 +78,17 @@ std::string routeStatistics(std::string_view listed,
     taken.add(route, value("ttime"));
   }
   return requests.text() + underWay.text() + faults.text() + taken.text();
+}
+
+std::string certificateStatistics(const std::vector<Certificate>& certificates) {
+  Family ends{"drover_certificate_expiry_timestamp_seconds",
+              "gauge",
+              "When a certificate for https ends, in seconds since the epoch.",
+              {}};
+  for (const Certificate& each : certificates)
+    ends.add("name=" + inQuotes(each.name) + ",digest=" + inQuotes(each.digest.substr(0, 12)),
+             std::to_string(each.until));
+  return ends.text();
 }
 
 }  // namespace ingress

@@ -7,11 +7,21 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
+
+#include "ingress/balance/certificates.h"
 
 namespace ingress {
 
+struct RouteNames {
+  std::string router, service;
+};
+
 // `listed`: HAProxy's answer to "show stat". `names` of routes by their ids; others are left out.
 std::string routeStatistics(std::string_view listed,
-                            const std::map<std::string, std::string>& names);
+                            const std::map<std::string, RouteNames>& names);
+
+// When each ends, in the same format.
+std::string certificateStatistics(const std::vector<Certificate>& certificates);
 
 }  // namespace ingress

@@ -10,10 +10,12 @@
 namespace ingress {
 
 struct BalanceSettings {
-  std::string balanceEntries;
+  std::string balanceEntries = "web=80, websecure=443/tls";
+  std::string balanceNodes;
   std::string balanceCertificates = "/etc/drover/certificates";
   std::vector<std::string> balanceTrust;
   std::string balanceAccessLog, acmeServer, acmeEmail, acmeDnsHook;
+  bool acmeTlsAlpn = false;
 
   bool operator==(const BalanceSettings&) const = default;
 
@@ -21,17 +23,24 @@ struct BalanceSettings {
   static void fields(Visit&& visit) {
     using Key = base::SettingKey;
     visit(Key{.name = "balance_entries",
-              .help = "Where requests come in that labels lead to containers: names and ports, "
-                      "as web=80, websecure=443/tls, db=5432/tcp. A port is opened when a "
-                      "container asks for it. Must be the same on every node. With /proxy behind "
-                      "it those of balance_trust say by the PROXY protocol who asks.",
+              .help =
+                  "Where requests come in that labels lead to containers: names and ports, "
+                  "as web=80, websecure=443/tls, db=5432/tcp, dns=53/udp. A port is opened when a "
+                  "container asks for it. Must be the same on every node. With /proxy behind "
+                  "it those of balance_trust say by the PROXY protocol who asks.",
               .form = Key::Form::entries,
               .empty = "no balancing"},
           &BalanceSettings::balanceEntries);
+    visit(Key{.name = "balance_nodes",
+              .help = "Only nodes with this label (docker node update --label-add) open entries. "
+                      "Without a value any will do.",
+              .form = Key::Form::label,
+              .empty = "all nodes"},
+          &BalanceSettings::balanceNodes);
     visit(Key{.name = "balance_certificates",
               .help = "Directory with certificates for https, each a file NAME.pem with its chain "
                       "and its key. Changes are noticed.",
-              .empty = "one that no browser trusts"},
+              .empty = "those of the cluster's own authority"},
           &BalanceSettings::balanceCertificates);
     visit(Key{.name = "balance_trust",
               .help = "Subnets of proxies in front of the nodes, whose X-Forwarded-* headers are "
@@ -61,6 +70,10 @@ struct BalanceSettings {
                     "there are for most DNS providers. On every node.",
             .empty = "the server asks the hosts by HTTP"},
         &BalanceSettings::acmeDnsHook);
+    visit(Key{.name = "acme_tls_alpn",
+              .help = "Whether that server verifies hosts at port 443 (TLS-ALPN-01) instead of "
+                      "port 80. No effect with acme_dns_hook."},
+          &BalanceSettings::acmeTlsAlpn);
   }
 };
 

@@ -32,14 +32,19 @@ base::Task<> CertificateCalls::list(Exchange& exchange, RouteMatch) {
   base::JsonWriter json;
   json.object().list("Certificates");
   for (const ingress::Certificate& each : balancer_.done().certificates.all) {
-    auto known = shared.find(std::filesystem::path(each.file).stem());
-    json.object().member("Name", known == shared.end() ? "" : known->second.name);
-    json.member("File", known == shared.end() ? each.file : "").members("Hosts", each.hosts);
+    bool isShared = shared.contains(std::filesystem::path(each.file).stem());
+    json.object().member("Name", each.name);
+    json.member("File", isShared ? "" : each.file).members("Hosts", each.hosts);
     json.member("Until", each.until).endObject();
   }
-  json.endList().list("Troubles");
-  for (const auto& [host, trouble] : orders_.troubles())
-    json.object().member("Host", host).member("Reason", trouble.why).endObject();
+  json.endList().list("Orders");
+  for (const auto& [host, order] : orders_.orders()) {
+    json.object()
+        .member("Host", host)
+        .member("State", order.state)
+        .member("Challenge", order.challenge);
+    json.member("Reason", order.reason).member("NotBefore", order.notBefore).endObject();
+  }
   std::string body = json.endList().endObject().text();
   co_await sendJson(exchange, 200, local_.commonHeaders(), body);
 }

@@ -3,7 +3,8 @@
 // Certificates for https that all nodes show: /drover/certificates.
 //
 //   GET     {"Certificates": [{"Name": "shop", "File": ..., "Hosts": [...], "Until": 1797962400}],
-//            "Troubles": [{"Host": "shop.example", "Reason": ...}]}
+//            "Orders": [{"Host": "shop.example", "State": "invalid", "Challenge": "http-01",
+//                        "Reason": ..., "NotBefore": 1797962400}]}
 //   POST    {"Name": "shop", "Certificate": PEM, "Key": PEM}
 //   DELETE  /drover/certificates/shop
 

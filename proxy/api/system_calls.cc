@@ -32,6 +32,8 @@ base::Task<> SystemCalls::info(Exchange& exchange, RouteMatch match) {
         orchestrator::volumeWarnings(parts_.agent, parts_.agent, parts_.objects, parts_.index);
     for (const std::string& each : parts_.dataPath.warnings())
       warnings.push_back("WARNING: " + each);
+    for (const std::string& each : parts_.balancer.warnings())
+      warnings.push_back("WARNING: " + each);
     if (std::string waits = parts_.agent.rotationWaits(); !waits.empty())
       warnings.push_back("WARNING: CA rotation is waiting for " + waits);
     return warnings.empty() ? body : scheduler::withWarnings(body, warnings);

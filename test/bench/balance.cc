@@ -10,9 +10,11 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <string>
 #include <vector>
 
+#include "base/command.h"
 #include "ingress/balance/haproxy.h"
 
 namespace {
@@ -63,7 +65,7 @@ int main(int count, char** arguments) {
     order.directory = directory;
     order.cookieKey = "key";
     Clock::time_point made = Clock::now();
-    done = haproxy.carryOut(order, std::move(done));
+    done = haproxy(std::move(order), std::move(done));
     if (!done.fault.empty()) {
       std::fprintf(stderr, "%s\n", done.fault.c_str());
       break;
@@ -71,11 +73,18 @@ int main(int count, char** arguments) {
     planned.push_back(Milliseconds(made - begin).count());
     taken.push_back(Milliseconds(Clock::now() - begin).count());
   }
-  haproxy.stop(directory);
+  const std::string memory =
+      base::runCommand({"sh", "-c", R"(ps -o rss= -p $(pgrep -n -f "^haproxy.*$0"))", directory})
+          .out;
+  ingress::HaproxyOrder end;
+  end.directory = directory;
+  haproxy(end, done);
+  std::filesystem::remove_all(directory);
   if (!done.fault.empty() || done.reloads != 1) return 1;
   std::printf("start %.1f\n", taken.front());
   std::sort(taken.begin() + 1, taken.end());
   std::sort(planned.begin(), planned.end());
   std::printf("plan %.1f\nchange %.1f\n", planned[planned.size() / 2], taken[taken.size() / 2]);
+  std::printf("HAProxy takes %ld MB\n", std::atol(memory.c_str()) / 1'000);
   return 0;
 }

@@ -71,8 +71,8 @@ Test(routes, traefik_routers_services_and_middlewares) {
   cr_expect(router.isTls && router.priority == 31);
   cr_expect(router.entries == (std::vector<std::string>{"web", "websecure"}));
   cr_expect(router.middlewares == (std::vector<std::string>{"strip", "auth"}));
-  cr_expect_eq(routes.services[0].cookie, "_shop");
-  cr_expect(routes.services[0].isCookieHttpOnly);
+  cr_expect_eq(routes.services[0].cookie.name, "_shop");
+  cr_expect(routes.services[0].cookie.isHttpOnly);
   for (const Middleware& each : routes.middlewares) {
     // What guards access and cannot be had is not left out.
     bool isRefused = each.steps[0].kind == Step::Kind::refuse;
@@ -104,7 +104,7 @@ Test(routes, whom_to_ask_whether_a_request_may_pass) {
 Test(routes, what_has_no_effect_is_said) {
   Routes routes = routesOf(source({{"traefik.http.routers.a.rule", "Host(`a`)"},
                                    {"traefik.http.routers.a.observability.metrics", "true"},
-                                   {"traefik.udp.routers.b.entrypoints", "dns"}}));
+                                   {"traefik.tls.stores.default.x", "y"}}));
   cr_assert_eq(routes.warnings.size(), 2);
   cr_expect(has(routes.warnings[0] + routes.warnings[1], "observability.metrics: has no effect"));
 }
@@ -145,7 +145,7 @@ Test(routes, own_labels) {
   cr_expect_eq(routes.services[0].port, 443);
   Routes exposesNone = routesOf({{{"io.drover.lb.web.host", "a"}}, {}, {}, "web"});
   cr_expect_eq(exposesNone.services[0].port, 80);
-  cr_expect_eq(routes.services[0].cookie, "drover");
+  cr_expect_eq(routes.services[0].cookie.name, "drover");
 }
 
 Test(routes, of_nginx_proxy) {

@@ -120,6 +120,8 @@ wireguard_port: 51820
 vxlan_port: 4790
 name_servers: [10.0.0.53, "10.0.0.54:5353"]
 balance_entries: web=81, db=5432/tcp
+balance_nodes: role=edge
+acme_tls_alpn: on
 balance_certificates: /certificates
 balance_trust: [10.0.0.0/8]
 balance_access_log: /dev/log
@@ -177,6 +179,8 @@ grace_time: 0s
   want.vxlanPort = 4790;
   want.nameServers = {"10.0.0.53", "10.0.0.54:5353"};
   want.balanceEntries = "web=81, db=5432/tcp";
+  want.balanceNodes = "role=edge";
+  want.acmeTlsAlpn = true;
   want.balanceCertificates = "/certificates";
   want.balanceTrust = {"10.0.0.0/8"};
   want.balanceAccessLog = "/dev/log";

@@ -1,0 +1,28 @@
+#pragma once
+
+// Weights that clients have given to containers, in the place of those of their labels: one object
+// of the cluster, so that several change at once. Pure.
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "base/status.h"
+
+namespace ingress {
+
+inline constexpr std::string_view weightsObject = "balance-weights";
+
+// By the name of a container, or by PROJECT/SERVICE: both outlast its id.
+using Weights = std::map<std::string, uint64_t, std::less<>>;
+
+// With the changes in `json`, as {"blue": 0, "green": 1, "old": null}; null removes a name. Fails
+// with what a client has to change.
+base::Result<Weights> withChanges(Weights weights, std::string_view json);
+
+std::string encode(const Weights& weights);
+// None for what makes no sense.
+Weights decodeWeights(std::string_view json);
+
+}  // namespace ingress
