@@ -287,15 +287,18 @@ struct Parts {
         peerApi(agent, images, rebalancing, volumeMove, networkService, networkAddresses, ports,
                 balancer, publisher, spread, taskFiles),
         clientCertificates(agent),
+        balanceCalls(
+            {local, nodeClient, locator, agent, objectEdits, creation, withdrawal, balancer}),
         certificateCalls(local, certificates, balancer, certificateOrders),
         serviceCalls({loop, local, nodeClient, agent, index, locator, networks, serviceDirectory,
                       serviceEdits, draining, log}),
         dataCalls(local, serviceDirectory, dataEdits),
         webhookCalls(local, serviceDirectory, webhooks),
         api(agent, agent, local,
-            {{certificateCalls, clientCertificates, containerCalls, containerListCalls, createCalls,
-              dataCalls, globalCalls, imageCalls, local, networkCalls, objectCalls, peerApi,
-              renameCalls, serviceCalls, swarmApi, systemCalls, volumeCalls, webhookCalls}}),
+            {{balanceCalls, certificateCalls, clientCertificates, containerCalls,
+              containerListCalls, createCalls, dataCalls, globalCalls, imageCalls, local,
+              networkCalls, objectCalls, peerApi, renameCalls, serviceCalls, swarmApi, systemCalls,
+              volumeCalls, webhookCalls}}),
         publisher(loop, engine, state, lists, agent, agent, agent, index, objects.tags(), log,
                   {[this] { scheduler.published(); },
                    [this](const std::string& name, const std::string& image) {
@@ -492,6 +495,7 @@ struct Parts {
   SystemCalls systemCalls;
   PeerApi peerApi;
   ClientCertificates clientCertificates;
+  BalanceCalls balanceCalls;
   CertificateCalls certificateCalls;
   ServiceCalls serviceCalls;
   DataCalls dataCalls;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/merge_patch.h"
 #include "services/spec_json.h"
 
 namespace services {
@@ -24,22 +25,6 @@ void setText(Value& object, const char* name, const std::string& text, Memory& m
   object.AddMember(Value(name, memory), Value(text.c_str(), memory), memory);
 }
 
-void patch(Value& target, const Value& changes, Memory& memory) {
-  if (!changes.IsObject()) {
-    target.CopyFrom(changes, memory);
-    return;
-  }
-  if (!target.IsObject()) target.SetObject();
-  for (const auto& each : changes.GetObject()) {
-    if (each.value.IsNull()) {
-      target.RemoveMember(each.name);
-      continue;
-    }
-    if (!target.HasMember(each.name)) target.AddMember(Value(each.name, memory), Value(), memory);
-    patch(target[each.name], each.value, memory);
-  }
-}
-
 }  // namespace
 
 std::string cloneSpec(std::string_view original, std::string_view changes) {
@@ -59,7 +44,7 @@ std::string cloneSpec(std::string_view original, std::string_view changes) {
   labels.RemoveMember("io.drover.answered-by");
   setText(labels, "io.drover.clone-of", name, memory);
   setText(spec, "Name", name + "-clone", memory);
-  patch(spec, changed, memory);
+  base::mergePatch(spec, changed, memory);
   return textOf(spec);
 }
 

@@ -181,7 +181,10 @@ constexpr Route table[] = {
     {"DELETE", "/plugins/{name...}", engine},
 
     // The cluster; Docker's swarm mode as droverd understands it
-    {"GET", "/drover/balance", inCluster<&SystemCalls::balance>, forClients},
+    {"GET", "/drover/balance", inCluster<&BalanceCalls::report>, forClients},
+    {"GET", "/drover/balance/weights", inCluster<&BalanceCalls::weights>, forClients},
+    {"POST", "/drover/balance/weights", inCluster<&BalanceCalls::setWeights>, forClients},
+    {"POST", "/containers/{id}/clone", inCluster<&BalanceCalls::clone>, forClients},
     {"GET", "/drover/certificates", inCluster<&CertificateCalls::list>, forClients},
     {"POST", "/drover/certificates", inCluster<&CertificateCalls::put>, forClients},
     {"DELETE", "/drover/certificates/{name}", inCluster<&CertificateCalls::remove>, forClients},

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <vector>
 
+#include "proxy/api/balance_calls.h"
 #include "proxy/api/certificate_calls.h"
 #include "proxy/api/client_certificates.h"
 #include "proxy/api/container_calls.h"
@@ -32,10 +33,10 @@ namespace proxy {
 
 // Those whose members the rows name. All must outlive it.
 struct Handlers {
-  std::tuple<CertificateCalls&, ClientCertificates&, ContainerCalls&, ContainerListCalls&,
-             CreateCalls&, DataCalls&, GlobalCalls&, ImageCalls&, LocalApi&, NetworkCalls&,
-             ObjectCalls&, PeerApi&, RenameCalls&, ServiceCalls&, SwarmApi&, SystemCalls&,
-             VolumeCalls&, WebhookCalls&>
+  std::tuple<BalanceCalls&, CertificateCalls&, ClientCertificates&, ContainerCalls&,
+             ContainerListCalls&, CreateCalls&, DataCalls&, GlobalCalls&, ImageCalls&, LocalApi&,
+             NetworkCalls&, ObjectCalls&, PeerApi&, RenameCalls&, ServiceCalls&, SwarmApi&,
+             SystemCalls&, VolumeCalls&, WebhookCalls&>
       all;
 };
 

@@ -143,11 +143,6 @@ base::Task<> SystemCalls::testHook(Exchange& exchange, RouteMatch) {
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), "{}");
 }
 
-base::Task<> SystemCalls::balance(Exchange& exchange, RouteMatch) {
-  std::string report = parts_.balancer.report();
-  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), report);
-}
-
 base::Task<> SystemCalls::rebalance(Exchange& exchange, RouteMatch) {
   base::HttpReply reply = co_await parts_.rebalancing.run(exchange.upstream);
   co_await sendJson(exchange, reply.status, parts_.local.commonHeaders(), reply.body);

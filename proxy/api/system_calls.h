@@ -68,8 +68,6 @@ class SystemCalls {
   base::Task<> heal(Exchange& exchange, RouteMatch match);
   // POST /drover/hook: runs it with a test.
   base::Task<> testHook(Exchange& exchange, RouteMatch match);
-  // GET /drover/balance: which requests are sent to which containers, and why not.
-  base::Task<> balance(Exchange& exchange, RouteMatch match);
   // POST /drover/rebalance
   base::Task<> rebalance(Exchange& exchange, RouteMatch match);
 

@@ -1,0 +1,112 @@
+#include "proxy/api/balance_calls.h"
+
+#include <utility>
+
+#include "base/json.h"
+#include "base/url.h"
+#include "catalog/container_spec.h"
+#include "cluster/agent_error.h"
+#include "docker/merge_json.h"
+#include "docker/query.h"
+#include "orchestrator/container_clone.h"
+#include "proxy/http/json_body.h"
+#include "proxy/http/respond.h"
+
+namespace proxy {
+namespace {
+
+constexpr size_t maxChanges = 64 * 1024;  // bytes
+
+// Throws cluster::AgentError.
+orchestrator::CreateOrder cloneOrder(const std::string& inspection, std::string_view query,
+                                     std::string_view changes) {
+  const rapidjson::Document inspected = base::parseJson(inspection);
+  std::string original(base::text(inspected, "Name"));
+  original.erase(0, 1);
+  std::optional<std::string> body = orchestrator::cloneRequest(
+      catalog::specOf(base::text(inspected, "Id"), inspection).value_or(""), original, changes);
+  if (!body)
+    throw cluster::AgentError(400,
+                              R"(the changes must be a JSON object, such as {"Image": "web:2"})");
+  orchestrator::CreateOrder order;
+  order.name = docker::parseQuery(query).value("name");
+  if (order.name.empty()) order.name = original + "-clone";
+  order.target = "/containers/create?name=" + base::encodeQueryValue(order.name);
+  order.headers = "Content-Type: application/json\r\n";
+  order.balances = true;
+  order = orchestrator::withBody(std::move(order), *body);
+  if (order.asked.policy.isTask)
+    throw cluster::AgentError(
+        409, "container " + original + " is a task; clone its service: POST /services/NAME/clone");
+  return order;
+}
+
+}  // namespace
+
+base::Task<> BalanceCalls::report(Exchange& exchange, RouteMatch) {
+  std::string report = parts_.balancer.report();
+  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), report);
+}
+
+ingress::Weights BalanceCalls::present() const {
+  const cluster::ObjectVersion* version =
+      parts_.objects.findObject(std::string(ingress::weightsObject));
+  return version ? ingress::decodeWeights(version->value) : ingress::Weights();
+}
+
+base::Task<> BalanceCalls::changeWeights(std::string changes) {
+  const std::string key(ingress::weightsObject);
+  std::function<uint64_t()> index = [&] {
+    const cluster::ObjectVersion* version = parts_.objects.findObject(key);
+    return version ? version->index : 0;
+  };
+  services::ObjectEdits::Change change = [&] {
+    base::Result<ingress::Weights> changed = ingress::withChanges(present(), changes);
+    if (!changed.ok()) throw cluster::AgentError(400, changed.why());
+    return ingress::encode(changed.value());
+  };
+  co_await parts_.edits.edit(key, std::move(index), std::move(change));
+  co_await parts_.withdrawal.tellAll();
+}
+
+base::Task<> BalanceCalls::weights(Exchange& exchange, RouteMatch) {
+  std::string body = ingress::encode(present());
+  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
+}
+
+base::Task<> BalanceCalls::setWeights(Exchange& exchange, RouteMatch match) {
+  std::string changes = co_await readBody(exchange, maxChanges);
+  co_await changeWeights(std::move(changes));
+  co_await weights(exchange, match);
+}
+
+base::Task<> BalanceCalls::clone(Exchange& exchange, RouteMatch match) {
+  static constexpr base::GoType anyObject = base::go::object({});
+  std::string body = co_await readBody(exchange, maxChanges);
+  const std::string changes = understoodObject(body.empty() ? "{}" : body, anyObject);
+  const std::string object(match.object);
+  catalog::Located located = co_await parts_.locator.find(catalog::Kind::container, object);
+  if (!located.node) {
+    co_await sendJson(exchange, located.status, parts_.local.commonHeaders(), located.body);
+    co_return;
+  }
+  std::string original = base::decodePath(object).value_or(object);
+  catalog::NodeReply inspected =
+      co_await parts_.nodeClient.inspect(*located.node, std::move(original));
+  if (!inspected.done)
+    throw cluster::AgentError(catalog::refusalOf(inspected).status, inspected.why());
+  orchestrator::CreateOrder order = cloneOrder(inspected.body, match.query, changes);
+  const std::string name = order.name;
+  orchestrator::ContainerCreate::Created created =
+      co_await parts_.creation.create(std::move(order), exchange.upstream);
+  if (created.refusal.status)
+    throw cluster::AgentError(created.refusal.status, created.refusal.message);
+  // An earlier container of that name may have left its weight.
+  if (created.reply.status == 201 && present().contains(name)) {
+    std::string none = "{" + docker::jsonString(name) + ":null}";
+    co_await changeWeights(std::move(none));
+  }
+  co_await sendAnswer(exchange, created.reply.status, created.reply.head, created.reply.body);
+}
+
+}  // namespace proxy

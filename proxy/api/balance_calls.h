@@ -1,0 +1,53 @@
+#pragma once
+
+// What clients ask of the balancer: where requests go, and that they go over to a new version.
+
+#include <string>
+
+#include "base/task.h"
+#include "catalog/locator.h"
+#include "catalog/node_client.h"
+#include "cluster/object_service.h"
+#include "ingress/balance/balancer.h"
+#include "orchestrator/container_create.h"
+#include "orchestrator/withdrawal.h"
+#include "proxy/api/local_api.h"
+#include "proxy/http/exchange.h"
+#include "proxy/http/route.h"
+#include "services/object_edits.h"
+
+namespace proxy {
+
+class BalanceCalls {
+ public:
+  struct Parts {
+    LocalApi& local;
+    catalog::NodeClient nodeClient;
+    catalog::Locator& locator;
+    const cluster::ObjectService& objects;
+    services::ObjectEdits& edits;
+    orchestrator::ContainerCreate& creation;
+    orchestrator::Withdrawal& withdrawal;
+    const ingress::Balancer& balancer;
+  };
+  // All must outlive it.
+  explicit BalanceCalls(Parts parts) : parts_(parts) {}
+
+  // GET /drover/balance: which requests are sent to which containers, and why not.
+  base::Task<> report(Exchange& exchange, RouteMatch match);
+  // GET /drover/balance/weights
+  base::Task<> weights(Exchange& exchange, RouteMatch match);
+  // POST to the same, with changes (ingress/balance/weights.h). Answers when all nodes go by them.
+  base::Task<> setWeights(Exchange& exchange, RouteMatch match);
+  // POST /containers/{id}/clone?name=NAME, with changes (orchestrator/container_clone.h). Answers
+  // as a create does.
+  base::Task<> clone(Exchange& exchange, RouteMatch match);
+
+ private:
+  ingress::Weights present() const;
+  base::Task<> changeWeights(std::string changes);
+
+  Parts parts_;
+};
+
+}  // namespace proxy
