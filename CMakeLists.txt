@@ -133,7 +133,8 @@ endfunction()
 drover_room(base USES flags
             WITH PkgConfig::UV PkgConfig::YAML PkgConfig::SYSTEMD llhttp::llhttp OpenSSL::SSL
                  spdlog::spdlog)
-drover_room(docker USES base)
+include(pause_image)
+drover_room(docker USES base WITH drover-pause-image)
 drover_room(labels USES docker WITH PkgConfig::RE2)
 drover_room(cluster USES base wire WITH OpenSSL::SSL PkgConfig::SQLITE
             LAYERS . transport "membership state claims objects" ca agent)

@@ -3,6 +3,7 @@
 #include "base/url.h"
 #include "docker/heads.h"
 #include "docker/image_reference.h"
+#include "docker/pseudo_image.h"
 
 namespace docker {
 namespace {
@@ -13,6 +14,7 @@ constexpr size_t maxProgress = 16 * 1024 * 1024;
 }  // namespace
 
 base::HttpCall pullCall(const std::string& image, std::string headers) {
+  if (pseudoImageOf(image) != PseudoImage::none) return pseudoImageCall(image);
   base::HttpCall call;
   call.method = "POST";
   call.target = "/images/create?fromImage=" + base::encodeQueryValue(listedImageName(image));

@@ -8,6 +8,7 @@
 #include "labels/identity.h"
 #include "labels/problem.h"
 #include "labels/quantity.h"
+#include "labels/rancher_balancer.h"
 #include "labels/text.h"
 #include "labels/traefik_labels.h"
 #include "labels/virtual_hosts.h"
@@ -61,7 +62,8 @@ RouteSource routeSource(const docker::CreateRequest& request, std::string name) 
 }
 
 bool mayAskForRoutes(std::string_view spec) {
-  for (std::string_view hint : {"traefik.", "Traefik.", "io.drover.lb.", "VIRTUAL_HOST"}) {
+  for (std::string_view hint :
+       {"traefik.", "Traefik.", "io.drover.lb.", "VIRTUAL_HOST", "io.rancher.lb_"}) {
     if (spec.find(hint) != spec.npos) return true;
   }
   return false;
@@ -72,6 +74,7 @@ Routes routesOf(const RouteSource& source) {
   readTraefikLabels(source, routes);
   readBalanceLabels(source, routes);
   readVirtualHosts(source, routes);
+  readRancherBalancer(source, routes);
   uint16_t otherwise = source.tcpPorts.empty() ? 80 : source.tcpPorts.front();
   for (RoutedService& each : routes.services) {
     if (each.port == 0) each.port = otherwise;

@@ -9,6 +9,7 @@
 #include "catalog/moving_name.h"
 #include "docker/filtered_query.h"
 #include "docker/query.h"
+#include "labels/rancher_balancer.h"
 #include "orchestrator/name_claims.h"
 
 namespace orchestrator {
@@ -97,6 +98,7 @@ CreateOrder readHead(const base::Head& request, std::string_view query) {
 
 CreateOrder withBody(CreateOrder order, std::string_view body) {
   order.request = docker::CreateRequest(body);
+  labels::keepPseudoContainer(order.request);
   order.asked = labels::decode(order.request, {order.platform, order.balances});
   labels::Policy& policy = order.asked.policy;
   // What runs once is nothing that is made again, be it of the same name.

@@ -11,6 +11,8 @@
 #include "catalog/stale_tags.h"
 #include "docker/heads.h"
 #include "docker/image_reference.h"
+#include "docker/pseudo_image.h"
+#include "docker/query.h"
 #include "docker/status_text.h"
 #include "proxy/api/chosen_answer.h"
 #include "proxy/http/json_body.h"
@@ -309,7 +311,15 @@ base::Task<> ImageCalls::pushAll(Exchange& exchange, RouteMatch match, std::stri
 
 base::Task<> ImageCalls::pull(Exchange& exchange, RouteMatch match) {
   std::optional<cluster::Node> node = parts_.creation.nodeForPull(match.query);
-  if (node) {
+  const docker::Query query = docker::parseQuery(match.query);
+  std::optional<docker::ImageReference> image =
+      docker::parseImageReference(query.value("fromImage"), query.value("tag"));
+  if (image && docker::pseudoImageOf(image->listed()) != docker::PseudoImage::none) {
+    base::HttpCall call = docker::pseudoImageCall(image->listed());
+    base::HttpReply reply =
+        co_await parts_.local.change(std::move(call), docker::Effect::containers, "");
+    co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
+  } else if (node) {
     co_await parts_.objects.send(exchange, match, std::move(*node));
   } else {
     co_await parts_.local.passThrough(exchange, match);

@@ -6,14 +6,22 @@
 
 #include "ingress/balance/balance_plan.h"
 #include "ingress/balance/haproxy_config.h"
+#include "ingress/balance/weights.h"
 #include "labels/problem.h"
+#include "labels/rancher_balancer.h"
+#include "orchestrator/container_clone.h"
 #include "test/fuzz/feed.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   std::string_view body(reinterpret_cast<const char*>(data), size);
+  const ingress::Weights weights = ingress::decodeWeights(body);
+  fuzz::require(ingress::decodeWeights(ingress::encode(weights)) == weights);
+  orchestrator::cloneRequest(body, "web", body);
   ingress::Served served;
   try {
-    served.routes = labels::routesOf(labels::routeSource(docker::CreateRequest(body), "web"));
+    docker::CreateRequest request(body);
+    labels::keepPseudoContainer(request);
+    served.routes = labels::routesOf(labels::routeSource(request, "web"));
   } catch (const labels::Problem&) {
     return 0;
   }

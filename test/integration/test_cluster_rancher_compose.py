@@ -89,7 +89,7 @@ db: {image: postgres}
     assert services["web"]["labels"] == {
         "traefik.tcp.routers.lb1.rule": "HostSNI(`a.example`)",
         "traefik.tcp.routers.lb1.tls.passthrough": "true",
-        "traefik.tcp.routers.lb1.entrypoints": "port8443",
+        "traefik.tcp.routers.lb1.entrypoints": "8443/tcp",
         "traefik.tcp.routers.lb1.service": "lb1",
         "traefik.tcp.services.lb1.loadbalancer.server.port": "443",
     }
