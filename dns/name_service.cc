@@ -227,7 +227,9 @@ std::optional<Answer> NameService::own(const NameDirectory::Asker& asker, const 
     if (each.alias) {
       addElsewhere(*each.alias, isV4 ? 32 : 128, addresses, answer.elsewhere);
     } else if (each.virtualIp) {
-      if (isV4) addresses.insert(*each.virtualIp);
+      std::optional<overlay::Address> one =
+          isV4 ? *each.virtualIp : each.network->virtualV6(*each.virtualIp);
+      if (one) addresses.insert(*one);
     } else if (std::optional<overlay::Address> address = addressOf(each, isV4 ? 32 : 128)) {
       addresses.insert(*address);
     }

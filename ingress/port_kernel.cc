@@ -79,8 +79,9 @@ PortsDone carryOut(const PortPlan& plan, PortsDone before) {
   for (const Port& each : done.taken.get()) ports.erase(each);
   done.ports = ports;
   bool hasNone = ports.empty() && plan.own.empty() && plan.virtualIps.empty();
-  done.rules =
-      hasNone ? noPortRules() : portRules(ports, plan.hosts, plan.own, rulesOf(plan.virtualIps));
+  done.rules = hasNone ? noPortRules()
+                       : portRules(ports, plan.hosts, plan.own, rulesOf(plan.virtualIps),
+                                   rulesOf(plan.virtualIps, 128));
   bool isNew = done.rules != before.rules || (plan.isDoubtful && !hasNone && !hasTable());
   try {
     if (isNew) base::runOrThrow({"nft", "-f", "-"}, done.rules);

@@ -207,9 +207,9 @@ std::string noPortRules() {
 }
 
 std::string portRules(const SharedPorts& ports, const MeshHosts& hosts, const OwnMeshPorts& own,
-                      const VirtualRules& virtualIps) {
+                      const VirtualRules& virtualIps, const VirtualRules& virtualV6) {
   return noPortRules() + rulesOf(32, ports, hosts, own, virtualIps) +
-         rulesOf(128, ports, hosts, {}, {}) + loopbackRules(ports, hosts);
+         rulesOf(128, ports, hosts, {}, virtualV6) + loopbackRules(ports, hosts);
 }
 
 std::vector<std::vector<std::string>> missingAccepts(std::string_view listed) {

@@ -43,7 +43,7 @@ struct Spread {
   void add(const std::string& element, uint32_t weight = 1);
 };
 
-// What virtual addresses of services add to the table of IPv4 (virtual_ips.h): chains, what the
+// What virtual addresses of services add to a table (virtual_ips.h): chains, what the
 // hooks of new connections begin with, and what the one for their source does.
 struct VirtualRules {
   std::string chains, jump, source;
@@ -52,7 +52,7 @@ struct VirtualRules {
 // For `nft -f`: both tables in the place of those that there are. Hosts that are not in `hosts` are
 // left out; where nobody is left there is no port.
 std::string portRules(const SharedPorts& ports, const MeshHosts& hosts, const OwnMeshPorts& own,
-                      const VirtualRules& virtualIps = {});
+                      const VirtualRules& virtualIps = {}, const VirtualRules& virtualV6 = {});
 // The same, to remove them.
 std::string noPortRules();
 

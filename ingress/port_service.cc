@@ -99,8 +99,10 @@ void PortService::learnTask(const catalog::FedRecord<catalog::ContainerFacts>& r
   const std::string* balance = catalog::findLabel(facts.labels, "io.drover.publish.balance");
   task.isChosenBySource = balance && *balance == "source";
   for (const catalog::Endpoint& each : facts.endpoints) {
-    if (std::optional<overlay::Address> address = overlay::Address::parse(each.address))
-      task.addresses.emplace(each.network, *address);
+    for (const std::string* text : {&each.address, &each.addressV6}) {
+      if (std::optional<overlay::Address> address = overlay::Address::parse(*text))
+        task.addresses.emplace(each.network, *address);
+    }
   }
   ServiceTask& known = services_.tasks[record.name];
   if (known == task) return;

@@ -33,7 +33,7 @@ struct ServiceTask {
   std::string service;
   bool isWell = false;  // its healthcheck has passed, or it has none
   bool isChosenBySource = false;
-  std::map<std::string, overlay::Address> addresses = {};  // of IPv4, by network
+  std::multimap<std::string, overlay::Address> addresses = {};  // by network
   bool operator==(const ServiceTask&) const = default;
 };
 using ServiceTasks = std::map<std::string, ServiceTask>;  // by container

@@ -13,19 +13,22 @@ void addTo(std::string& list, const std::string& element) {
 std::string chainFor(const overlay::Address& service) {
   std::string name = "vip_" + service.text();
   std::replace(name.begin(), name.end(), '.', '_');
+  std::replace(name.begin(), name.end(), ':', '_');
   return name;
 }
 
 // A host that is down counts only where no other has a task: it may be its droverd alone that is
 // away.
-VirtualService virtualService(const Answerers& answerers, const overlay::Network& network,
+VirtualService virtualService(const Answerers& answerers, const overlay::Network& network, int bits,
                               const ServiceTasks& tasks, const std::set<cluster::NodeId>& up) {
   VirtualService service;
   std::map<overlay::Address, std::string> answering, onOthers;  // and whose they are
   for (const auto& [container, task] : tasks) {
     auto answerer = answerers.find(task.service);
     if (answerer == answerers.end()) continue;
-    auto address = task.addresses.find(network.name);
+    auto address = std::find_if(
+        task.addresses.begin(), task.addresses.end(),
+        [&](const auto& each) { return each.first == network.name && each.second.bits == bits; });
     // What a node says of others' addresses is not believed.
     if (address == task.addresses.end() || network.ownerOf(address->second) != task.host) continue;
     service.standing.insert(address->second);
@@ -38,11 +41,11 @@ VirtualService virtualService(const Answerers& answerers, const overlay::Network
   return service;
 }
 
-std::string spreadOver(const VirtualService& service) {
+std::string spreadOver(const VirtualService& service, const std::string& ip) {
   Spread all;
   for (const auto& [address, weight] : service.tasks) all.add(address.text(), weight);
-  std::string choice = service.isChosenBySource ? "jhash ip saddr" : "numgen random";
-  return "dnat ip to " + choice + " mod " + std::to_string(all.sum) +
+  std::string choice = service.isChosenBySource ? "jhash " + ip + " saddr" : "numgen random";
+  return "dnat " + ip + " to " + choice + " mod " + std::to_string(all.sum) +
          (service.isChosenBySource ? " seed 0x1" : "") + " map { " + all.map + " }\n";
 }
 
@@ -56,12 +59,21 @@ VirtualNetworks virtualNetworks(const overlay::NetworkDirectory::All& networks,
   for (const auto& [id, network] : networks) {
     auto host = network.hostIps.find(self);
     if (host == network.hostIps.end() || network.virtualIps.empty()) continue;
-    VirtualNetwork& shown = all[id];
-    shown.subnet = network.pools.front().subnet;
-    shown.host = host->second;
-    for (const auto& [service, address] : network.virtualIps)
-      shown.services.emplace(address,
-                             virtualService(answerersOf(answerers, service), network, tasks, up));
+    for (const overlay::Pool& pool : network.pools) {
+      const int bits = pool.subnet.first.bits;
+      auto ofFamily = [bits, &network = network](const overlay::Address& v4) {
+        return bits == 32 ? v4 : network.virtualV6(v4);
+      };
+      VirtualServices services;
+      for (const auto& [service, v4] : network.virtualIps) {
+        if (std::optional<overlay::Address> address = ofFamily(v4))
+          services.emplace(
+              *address, virtualService(answerersOf(answerers, service), network, bits, tasks, up));
+      }
+      std::optional<overlay::Address> own = ofFamily(host->second);
+      if (own && !services.empty())
+        all.emplace(id, VirtualNetwork{pool.subnet, *own, std::move(services)});
+    }
   }
   return all;
 }
@@ -92,10 +104,12 @@ bool isStale(const Flow& flow, const VirtualService& service) {
   return mayGoOn ? !service.standing.contains(flow.answers) : !service.tasks.contains(flow.answers);
 }
 
-VirtualRules rulesOf(const VirtualNetworks& networks) {
+VirtualRules rulesOf(const VirtualNetworks& networks, int bits) {
+  const std::string ip = bits == 32 ? "ip" : "ip6";
   VirtualRules rules;
   std::string jumps, waiting;
   for (const auto& [id, network] : networks) {
+    if (network.host.bits != bits) continue;
     std::string targets, services;
     for (const auto& [address, service] : network.services) {
       addTo(services, address.text());
@@ -103,21 +117,23 @@ VirtualRules rulesOf(const VirtualNetworks& networks) {
         addTo(waiting, address.text());
         continue;
       }
-      rules.chains += "chain " + chainFor(address) + " {\n" + spreadOver(service) + "}\n";
+      rules.chains += "chain " + chainFor(address) + " {\n" + spreadOver(service, ip) + "}\n";
       addTo(targets, address.text() + " : goto " + chainFor(address));
     }
     if (!targets.empty())
-      jumps += "ip saddr " + network.subnet.text() + " ip daddr vmap { " + targets + " }\n";
-    rules.source += "ct status dnat ct original ip daddr { " + services + " } snat to " +
+      jumps +=
+          ip + " saddr " + network.subnet.text() + " " + ip + " daddr vmap { " + targets + " }\n";
+    rules.source += "ct status dnat ct original " + ip + " daddr { " + services + " } snat to " +
                     network.host.text() + "\n";
   }
-  if (networks.empty()) return rules;
+  if (rules.source.empty()) return rules;
   rules.chains += "chain virtual_ips {\n" + jumps + "}\n";
   rules.jump = "jump virtual_ips\n";
   // Who asks again finds the next task, which may be about to start. The host must not answer.
   if (!waiting.empty())
-    rules.chains += "chain waiting {\ntype filter hook prerouting priority -120;\nip daddr { " +
-                    waiting + " } meta l4proto { tcp, udp } ct state new counter drop\n}\n";
+    rules.chains += "chain waiting {\ntype filter hook prerouting priority -120;\n" + ip +
+                    " daddr { " + waiting +
+                    " } meta l4proto { tcp, udp } ct state new counter drop\n}\n";
   return rules;
 }
 

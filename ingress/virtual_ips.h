@@ -31,7 +31,8 @@ struct VirtualNetwork {
   VirtualServices services;
   bool operator==(const VirtualNetwork&) const = default;
 };
-using VirtualNetworks = std::map<std::string, VirtualNetwork>;  // by the network's id
+// By the network's id; one that has IPv6 is there twice.
+using VirtualNetworks = std::multimap<std::string, VirtualNetwork>;
 
 // For the host `self`; `up` are the nodes that are there.
 VirtualNetworks virtualNetworks(const overlay::NetworkDirectory::All& networks,
@@ -47,6 +48,7 @@ bool hasLostTasks(const VirtualNetworks& before, const VirtualNetworks& now);
 // Whether this connection to the service is to be passed on anew.
 bool isStale(const Flow& flow, const VirtualService& service);
 
-VirtualRules rulesOf(const VirtualNetworks& networks);
+// For the table of IPv4, or with 128 of IPv6.
+VirtualRules rulesOf(const VirtualNetworks& networks, int bits = 32);
 
 }  // namespace ingress

@@ -119,13 +119,20 @@ KernelReport carryOut(const KernelPlan& plan, KernelDone before) {
   Netlink netlink;
   const std::set<std::string> devices = netlink.devices();
   std::set<Address> own{plan.serviceAddress};
+  // Neighbor discovery, unlike ARP, answers only for addresses of the device that is asked.
+  std::map<std::string, std::set<Address>> onBridges;
   std::set<std::string> reflecting;  // bridges
   for (const auto& [name, tunnel] : plan.tunnels) {
     if (tunnel.ownIps.empty() || !devices.contains(tunnel.bridge)) continue;
-    own.insert(tunnel.ownIps.begin(), tunnel.ownIps.end());
+    for (const Address& each : tunnel.ownIps)
+      (each.bits == 32 ? own : onBridges[tunnel.bridge]).insert(each);
     if (tunnel.ownIps.size() > 1) reflecting.insert(tunnel.bridge);  // there are services
   }
   attempt([&] { netlink.makeLocal(serviceDevice, own, plan.isPartial); });
+  for (const auto& [name, tunnel] : plan.tunnels) {
+    if (tunnel.hasIpv6 && devices.contains(tunnel.bridge)) onBridges.try_emplace(tunnel.bridge);
+  }
+  if (!onBridges.empty()) attempt([&] { netlink.keepVirtualV6(onBridges); });
   attempt([&] {
     HostRoutes routes = plan.routes;
     std::erase_if(routes, [&](const auto& each) { return !devices.contains(each.second.device); });

@@ -390,6 +390,33 @@ void Netlink::makeLocal(const std::string& name, const std::set<Address>& addres
   setUp(socket_.get(), name, wanted, 0);
 }
 
+// They are deprecated from the beginning (RFC 4862, section 5.5.4), by which they are known again.
+void Netlink::keepVirtualV6(const std::map<std::string, std::set<Address>>& addresses) {
+  std::map<int, std::set<Address>> missing;
+  for (const auto& [device, all] : addresses) missing[indexOf(device)] = all;
+  nl_cache* present = nullptr;
+  check(rtnl_addr_alloc_cache(socket_.get(), &present), "list of addresses");
+  Cache owned(present);
+  each<rtnl_addr>(owned, [&](rtnl_addr* one) {
+    auto wanted = missing.find(rtnl_addr_get_ifindex(one));
+    std::optional<Address> address = addressOf(rtnl_addr_get_local(one));
+    bool isOurs = wanted != missing.end() && address && rtnl_addr_get_prefixlen(one) == 128 &&
+                  rtnl_addr_get_preferred_lifetime(one) == 0;
+    if (isOurs && wanted->second.erase(*address) == 0) rtnl_addr_delete(socket_.get(), one, 0);
+  });
+  for (const auto& [device, all] : missing) {
+    for (const Address& address : all) {
+      Owned<rtnl_addr, rtnl_addr_put> given(rtnl_addr_alloc());
+      rtnl_addr_set_ifindex(given.get(), device);
+      rtnl_addr_set_local(given.get(), addressFor(address).get());
+      rtnl_addr_set_flags(given.get(), IFA_F_NODAD);
+      rtnl_addr_set_valid_lifetime(given.get(), UINT32_MAX);
+      rtnl_addr_set_preferred_lifetime(given.get(), 0);
+      check(rtnl_addr_add(socket_.get(), given.get(), NLM_F_REPLACE), "address " + address.text());
+    }
+  }
+}
+
 void Netlink::reflect(const std::set<std::string>& bridges) {
   std::set<int> masters;
   for (const std::string& each : bridges) masters.insert(indexOf(each));

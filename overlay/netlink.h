@@ -77,6 +77,9 @@ class Netlink {
   // unless they are to be kept.
   void makeLocal(const std::string& name, const std::set<Address>& addresses,
                  bool keepsOthers = false);
+  // By device, addresses of IPv6 that it answers to and the host does not send from. Others that
+  // were given to these devices in this way go.
+  void keepVirtualV6(const std::map<std::string, std::set<Address>>& addresses);
   // Has these bridges send frames back to the container that they come from, too: one that asks a
   // service may be the one that answers.
   void reflect(const std::set<std::string>& bridges);

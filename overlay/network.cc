@@ -144,8 +144,18 @@ std::optional<cluster::NodeId> Network::ownerOf(const Address& address) const {
   return isOwned ? std::optional(owner->second) : std::nullopt;
 }
 
+// At the same place of its subnet, as with containers. One that was asked for before is that one's.
+std::optional<Address> Network::virtualV6(const Address& v4) const {
+  const Pool *four = pool(32), *six = pool(128);
+  if (!four || !six || four->subnet.placeOf(v4) >= six->subnet.size()) return std::nullopt;
+  Address address = six->subnet.at(four->subnet.placeOf(v4));
+  return fixed.contains(address) ? std::nullopt : std::optional(address);
+}
+
 bool Network::isVirtual(const Address& address) const {
-  auto isIt = [&](const auto& each) { return each.second == address; };
+  auto isIt = [&](const auto& each) {
+    return each.second == address || (address.bits == 128 && virtualV6(each.second) == address);
+  };
   return !virtualIps.empty() && (std::any_of(virtualIps.begin(), virtualIps.end(), isIt) ||
                                  std::any_of(hostIps.begin(), hostIps.end(), isIt));
 }

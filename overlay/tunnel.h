@@ -42,6 +42,7 @@ struct Tunnel : TunnelDevice {
   // Those of `hosts` that are containers', if nothing is to stand between them and ours.
   std::set<Mac> containers;
   std::set<Address> ownIps;  // that this host has for the network's services
+  bool hasIpv6 = false;
 };
 
 // By device.

@@ -46,17 +46,24 @@ Mac macOfHost(const TunnelHost& host) {
 // What this host answers to for services, and by which the others do that.
 void addVirtualIps(Tunnel& tunnel, const Network& network, const TunnelHost& self,
                    const std::vector<TunnelHost>& others) {
+  tunnel.hasIpv6 = network.pool(128) != nullptr;
   for (const TunnelHost& host : others) {
     auto address = network.hostIps.find(host.id);
     if (address == network.hostIps.end()) continue;
     Mac mac = macOfHost(host);
     tunnel.answers[address->second] = mac;
+    std::optional<Address> six = network.virtualV6(address->second);
+    if (six && !network.virtualIps.empty()) tunnel.answers[*six] = mac;
     tunnel.hosts[mac] = network.encrypted ? host.mesh : host.plain;
   }
   auto own = network.hostIps.find(self.id);
   if (own == network.hostIps.end()) return;
   tunnel.ownIps.insert(own->second);
   for (const auto& [service, address] : network.virtualIps) tunnel.ownIps.insert(address);
+  if (network.virtualIps.empty()) return;
+  for (const Address& each : std::set(tunnel.ownIps)) {
+    if (std::optional<Address> six = network.virtualV6(each)) tunnel.ownIps.insert(*six);
+  }
 }
 
 // It is about to start, and may speak to others before they hear that it has.
