@@ -92,7 +92,9 @@ Publication publicationOf(std::string_view id, const catalog::ContainerFacts& fa
   publication.created = facts.created;
   publication.isWell = facts.health.empty() || facts.health == "healthy";
   publication.isPaused = facts.state == "paused";
-  publication.onHost = policy.publishesOnHost;
+  // What an engine publishes of a task was asked for with mode=host.
+  publication.onHost =
+      policy.publishesOnHost || (policy.isTask && !policy.labels.contains("io.drover.publish"));
   publication.isChosenBySource = policy.isChosenBySource;
   publication.prefersLocal = policy.prefersLocal || global.has_value();
   return publication;

@@ -78,7 +78,11 @@ bool isLabelledFor(const Decision& decision, const NodeInfo& node, std::string* 
 
 bool isOfPlatform(const Decision& decision, const NodeInfo& node) {
   const std::string& asked = decision.policy.platform;
-  return asked.empty() || node.platform.empty() || runs(node.platform, asked);
+  if (asked.empty() || node.platform.empty()) return true;
+  // A service may name several, with commas.
+  const std::vector<labels::Part> all = labels::parts(asked);
+  return std::any_of(all.begin(), all.end(),
+                     [&](const labels::Part& each) { return runs(node.platform, each.text); });
 }
 
 bool runsPlatform(const Decision& decision, const NodeInfo& node, std::string* why) {

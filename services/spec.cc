@@ -319,6 +319,11 @@ Spec readSpec(std::string_view text_) {
   const Value& placement = part(task, "Placement");
   spec.constraints = base::texts(placement, "Constraints");
   spec.maxPerNode = base::number(placement, "MaxReplicas");
+  each(placement, "Platforms", [&](const Value& platform) {
+    std::string_view os = text(platform, "OS");
+    spec.platforms.push_back(
+        std::string(os.empty() ? "linux" : os).append("/").append(text(platform, "Architecture")));
+  });
   each(placement, "Preferences", [&](const Value& preference) {
     std::string_view over = text(part(preference, "Spread"), "SpreadDescriptor");
     if (!over.empty()) spec.spreadOver.emplace_back(over);

@@ -77,6 +77,7 @@ struct Spec {
   bool hasVirtualIps = true;             // or names mean its tasks (endpoint mode dnsrr)
   std::vector<std::string> constraints;  // as they are written, "node.role==worker"
   std::vector<std::string> spreadOver;   // keys, "node.labels.zone"
+  std::vector<std::string> platforms;    // "linux/arm64", one of which a node has to be; none: any
   uint64_t maxPerNode = 0;               // 0: any number
   labels::Resources reserve;             // on its node
   // By labels of its containers.

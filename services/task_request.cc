@@ -1,6 +1,7 @@
 #include "services/task_request.h"
 
 #include <algorithm>
+#include <cctype>
 #include <utility>
 #include <vector>
 
@@ -41,7 +42,7 @@ void copy(JsonWriter& json, const Value& from, const char* name, const char* as 
   if (found && !found->IsNull()) json.member(as ? as : name, *found);
 }
 
-void writeConfig(JsonWriter& json, const Value& container, Filler& fill) {
+void writeConfig(JsonWriter& json, const Value& container, const Spec& asked, Filler& fill) {
   json.member("Image", text(container, "Image"));
   // With a command of its own it does without all of the image's.
   copy(json, container, "Command", "Entrypoint");
@@ -49,6 +50,12 @@ void writeConfig(JsonWriter& json, const Value& container, Filler& fill) {
   json.member("Hostname", fill(text(container, "Hostname")));
   json.list("Env");
   for (const std::string& entry : base::texts(container, "Env")) json.value(fill(entry));
+  for (const auto& [kind, count] : asked.reserve.generic) {
+    std::string name = "DOCKER_RESOURCE_" + kind;
+    for (char& each : name)
+      each = static_cast<char>(std::toupper(static_cast<unsigned char>(each)));
+    json.value(name + "=" + std::to_string(count));
+  }
   json.endList();
   copy(json, container, "Dir", "WorkingDir");
   copy(json, container, "User");
@@ -237,7 +244,7 @@ TaskRequest requestOf(const Service& service, const Task& task, const TaskNode& 
   Filler fill(valuesOf(service, task, node));
   JsonWriter json;
   json.object();
-  writeConfig(json, container, fill);
+  writeConfig(json, container, service.asked, fill);
   writeLabels(json, container, service, task, node);
   json.object("ExposedPorts");
   for (const ServicePort& port : service.asked.ports)

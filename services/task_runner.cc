@@ -204,6 +204,8 @@ labels::Policy TaskRunner::policyOf(const Service& service, const Task& task) co
   if (!service.asked.spreadOver.empty())
     policy.spreadBy = spreadKey(service.asked.spreadOver.front()).label;
   if (service.asked.maxPerNode) policy.maxPerNode = service.asked.maxPerNode;
+  for (const std::string& each : service.asked.platforms)
+    policy.platform += (policy.platform.empty() ? "" : ",") + each;
   policy.reserve = service.asked.reserve;
   // What the only one has written is found again, as long as its node is there.
   if (service.asked.replicas == 1) {
