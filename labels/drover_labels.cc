@@ -219,6 +219,11 @@ void readAutoscale(Reading& reading) {
   tellUnlessTask(reading);
 }
 
+void readScale(Reading& reading) {
+  if (parseCount(reading.value).value_or(0) == 0)
+    throw BadValue{0, shown(reading.value) + " is not a number of 1 or more"};
+}
+
 void readCanary(Reading& reading) {
   if (!parseCount(reading.value))
     throw BadValue{0, shown(reading.value) + " is no number of tasks"};

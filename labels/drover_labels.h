@@ -37,6 +37,7 @@ void readHostConfig(Reading& reading);
 void readDependsOn(Reading& reading);
 void readImageWatch(Reading& reading);
 void readAutoscale(Reading& reading);
+void readScale(Reading& reading);
 void readCanary(Reading& reading);
 // How deep an object in a label may be nested.
 constexpr size_t maxMetadataDepth = 32;

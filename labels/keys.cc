@@ -96,6 +96,14 @@ constexpr Key keyTable[] = {
      "use this share of their CPU or `memory`, in percent, on average; see "
      "[services](design/services.md).",
      drover::readAutoscale},
+    {drover, containerLabel, "io.drover.task.sidekicks", "JSON object",
+     "Of a service's containers: create requests, by name, of further containers that each task "
+     "has; "
+     "see [services](design/services.md#ranchers-forms).",
+     drover::readHostConfig},
+    {drover, containerLabel, "io.drover.scale", "number, 1 or more",
+     "So many like it run: the others are tasks of a service, of which it is the template.",
+     drover::readScale},
     {drover, containerLabel, "io.drover.update.canary", "number of tasks",
      "Of a service's containers: an update stops when so many are new and run well, until `docker "
      "service update` is called again.",

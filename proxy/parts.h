@@ -102,7 +102,9 @@
 #include "services/service_edits.h"
 #include "services/service_events.h"
 #include "services/service_ingress.h"
+#include "services/sidekick_keeper.h"
 #include "services/task_runner.h"
+#include "services/template_watch.h"
 #include "services/virtual_ips.h"
 #include "services/webhooks.h"
 
@@ -256,6 +258,8 @@ struct Parts {
         virtualIps({loop, agent, serviceDirectory, serviceDriver, networks, networkEdits, log,
                     options.settings.spanningNetworks}),
         localRestarts({loop, nodeClient, agent, index, serviceDirectory, fileDelivery, log}),
+        sidekicks({loop, nodeClient, agent, index, serviceDirectory, log}),
+        templates({loop, agent, agent, index, serviceDirectory, serviceDriver, serviceEdits, log}),
         hookRunner(loop, log, options.settings.hook),
         hookWatch({loop, state, agent, agent, index, hookRunner, options.agent.stateDir,
                    [this] { return certificateEnds(); }}),
@@ -353,6 +357,8 @@ struct Parts {
     imageWatch.follow(feed);
     autoscaler.follow(feed);
     localRestarts.follow(feed);
+    sidekicks.follow(feed);
+    templates.follow(feed);
     hookWatch.follow(feed);
     overlay::addMetrics(dataPath, networks, metrics);
     dns::addMetrics(nameService, metrics);
@@ -473,6 +479,8 @@ struct Parts {
   services::Webhooks webhooks;
   services::VirtualIps virtualIps;
   services::LocalRestarts localRestarts;
+  services::SidekickKeeper sidekicks;
+  services::TemplateWatch templates;
 
   // What people are told of.
   hooks::Runner hookRunner;

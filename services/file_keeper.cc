@@ -14,6 +14,7 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "cluster/agent_error.h"
+#include "services/sidekicks.h"
 #include "services/task.h"
 
 namespace services {
@@ -59,7 +60,8 @@ void FileKeeper::follow(catalog::RecordFeed& feed) {
   feed.on(catalog::containerKind,
           {[this](const catalog::FedRecord<catalog::ContainerFacts>& record) {
              const std::string* task = catalog::findLabel(record.value.labels, label::taskId);
-             if (task && record.owner == nodes_.self()) tasks_[record.name] = *task;
+             bool isSidekick = catalog::findLabel(record.value.labels, sidekickOfLabel);
+             if (task && !isSidekick && record.owner == nodes_.self()) tasks_[record.name] = *task;
            },
            [this](const cluster::NodeId& owner, const std::string& container) {
              if (owner != nodes_.self()) return;

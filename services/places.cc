@@ -50,7 +50,10 @@ void forgetOld(const Service& service, const Places& places, uint64_t kept,
   for (const auto& [key, place] : places) {
     uint64_t ended = 0;
     for (const Task* each : place.tasks) {
-      bool isKept = !isOver(each->state) || each->state == State::complete || ended++ < most;
+      bool isForRollback = service.asked.keepsOld && each->state == State::shutdown &&
+                           each->revision != service.revision;
+      bool isKept =
+          isForRollback || !isOver(each->state) || each->state == State::complete || ended++ < most;
       if (!isKept) orders.push_back({.what = Order::What::remove, .task = each->id});
     }
   }

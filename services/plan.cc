@@ -20,6 +20,12 @@ constexpr Instant stopWait = seconds(60);
 constexpr Instant firstRun = seconds(1);
 // By then each task of an update runs, or it counts as one that failed.
 constexpr Instant runsWithin = minutes(10);
+// By then a task was tried again on a node that has room by now.
+constexpr Instant findsRoom = seconds(3);
+
+bool isRunning(const Task* task) {
+  return isWanted(*task) && task->state == State::running;
+}
 
 class Planner {
  public:
@@ -30,6 +36,8 @@ class Planner {
     // On one host two of them cannot have the same port.
     for (const ServicePort& each : service.asked.ports)
       policy_.startsFirst = policy_.startsFirst && !each.onHost;
+    for (const auto& [key, place] : places_)
+      running_ += std::any_of(place.tasks.begin(), place.tasks.end(), isRunning);
     trial_ = isProven() ? Instant(0) : firstRun;
   }
 
@@ -37,6 +45,7 @@ class Planner {
     choosePlaces();
     for (const auto& [key, place] : places_) settle(key, place);
     update();
+    forgetKept();
     forgetOld(service_, places_, kept_, plan_.orders);
     return std::move(plan_);
   }
@@ -59,10 +68,54 @@ class Planner {
   }
   void make(const PlaceKey& key, Instant notBefore, bool waits = false) {
     lookAt(notBefore);
+    if (const Task* kept = keptFor(places_.at(key))) {
+      plan_.orders.push_back({What::revive, kept->id, key.first, key.second, notBefore, waits});
+      return;
+    }
     plan_.orders.push_back({What::make, "", key.first, key.second, notBefore, waits});
   }
   void stop(const Task& task) {
     if (isWanted(task)) plan_.orders.push_back({.what = What::stop, .task = task.id});
+  }
+
+  // The one that a rollback starts again, with what is in its container; mostly there is none.
+  const Task* keptFor(const Place& place) const {
+    if (!service_.asked.keepsOld || service_.status.state != Status::rollbackStarted)
+      return nullptr;
+    for (const Task* each : place.tasks) {
+      if (each->revision != service_.revision) continue;
+      bool isKept = each->state == State::shutdown && each->ran.count() != 0 && isCurrent(*each) &&
+                    !node(each->node).isLost;
+      return isKept ? each : nullptr;
+    }
+    return nullptr;
+  }
+
+  void forgetKept() {
+    const UpdateStatus& status = service_.status;
+    if (!service_.asked.keepsOld || status.isUnderWay() || status.isPaused()) return;
+    for (const auto& [key, place] : places_) {
+      for (const Task* each : place.tasks) {
+        if (each->state != State::shutdown || each->revision == service_.revision) continue;
+        Instant until = std::max(each->changed, status.completed) + *service_.asked.keepsOld;
+        lookAt(until);
+        if (now_ >= until) plan_.orders.push_back({.what = What::remove, .task = each->id});
+      }
+    }
+  }
+
+  // It finds no room, not even what its place has freed, and enough others run: nothing waits for
+  // it.
+  bool isSpare(const Task& task, const Place& place) {
+    if (running_ < service_.asked.leastReplicas || task.state != State::pending) return false;
+    Instant since = task.created;
+    for (const Task* each : place.tasks) {
+      if (each == &task) continue;
+      if (!isOver(each->state)) return false;
+      since = std::max(since, each->changed);
+    }
+    lookAt(since + findsRoom);
+    return !task.error.empty() && now_ >= since + findsRoom;
   }
 
   // Whether a task of this update has run for a while.
@@ -162,7 +215,7 @@ class Planner {
       othersEnd = false;
       // It has to go though there is nowhere else to be.
       bool isStranded = isLeaving(*each) && task.state == State::pending && !task.error.empty();
-      if (takesOver || !goesFirst || isStranded) stop(*each);
+      if (takesOver || !goesFirst || isStranded || each->state == State::pending) stop(*each);
     }
     if (task.desired == Desired::ready) {
       bool isDue = (othersEnd || goesFirst || now_ >= task.created + stopWait);
@@ -173,7 +226,7 @@ class Planner {
     lookAt(runs ? task.ran + trial_ : task.notBefore);
     bool isOfUpdate = task.created >= service_.status.started;
     (isOfUpdate ? updated_ : updatedBefore_)++;
-    if (!isOfUpdate) return;
+    if (!isOfUpdate || isSpare(task, place)) return;
     bool isDone = runs && othersEnd && now_ >= task.ran + std::max(policy_.delay, trial_);
     if (!isDone) inFlight_++;
     if (runs) {
@@ -263,6 +316,7 @@ class Planner {
         bool isOfUpdate =
             each->revision == service_.revision && each->created >= service_.status.started;
         if (!isOfUpdate || !isWanted(*each)) continue;
+        if (isSpare(*each, place)) continue;
         bool hasEnded = isOver(each->state) &&
                         (each->ran.count() == 0 || each->changed < each->ran + policy_.monitor);
         bool isLate = !isOver(each->state) && each->ran.count() == 0;
@@ -301,7 +355,8 @@ class Planner {
   const Instant now_;
   const uint64_t kept_;  // tasks that have ended
   UpdatePolicy policy_;
-  Instant trial_{0};  // for so long a new task has to run before anything goes by it
+  Instant trial_{0};      // for so long a new task has to run before anything goes by it
+  uint64_t running_ = 0;  // places in which a task does
   Plan plan_;
   std::vector<PlaceKey> outdated_;            // whose task another spec has made
   uint64_t inFlight_ = 0;                     // places in which one task gives way to another

@@ -32,6 +32,7 @@ using PlanNodes = std::map<std::string, PlanNode>;  // by id
 struct Order {
   enum class What {
     make,    // a new task in this place
+    revive,  // one that an update has stopped, as if it was new
     start,   // one that was made and waits for this
     stop,    // and keep it as history
     remove,  // and forget it

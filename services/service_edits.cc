@@ -8,6 +8,7 @@
 #include "base/rfc3339.h"
 #include "cluster/agent_error.h"
 #include "labels/decode.h"
+#include "services/sidekicks.h"
 #include "services/spec_json.h"
 #include "services/task_files.h"
 #include "services/task_request.h"
@@ -114,6 +115,12 @@ void ServiceEdits::tryContainer(const Service& service) const {
   container.setLabels(std::move(given));
   labels::Decoded asked = labels::decode(container);
   if (asked.problem) throw AgentError(400, asked.problem->message());
+  base::Result<std::vector<UnitMember>> unit = unitOf(request.body);
+  if (!unit.ok()) throw AgentError(400, unit.why());
+  for (const UnitMember& each : unit.value()) {
+    if (auto problem = labels::decode(each.request).problem)
+      throw AgentError(400, problem->message());
+  }
 }
 
 // Whose tasks are to answer for it (clone.h). Its name is its own tasks', without which nobody

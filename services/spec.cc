@@ -314,8 +314,12 @@ Spec readSpec(std::string_view text_) {
   spec.watch = labels::parseDuration(text(given, "io.drover.image.watch")).value_or(spec.watch);
   spec.canaries = labels::parseCount(text(given, "io.drover.update.canary")).value_or(0);
   spec.autoscale = readAutoscale(text(given, "io.drover.autoscale"));
-  spec.cloneOf = text(part(json, "Labels"), "io.drover.clone-of");
-  readAnsweredBy(text(part(json, "Labels"), "io.drover.answered-by"), spec);
+  const Value& own = part(json, "Labels");
+  spec.keepsOld = labels::parseDuration(text(own, "io.drover.upgrade.keep"));
+  spec.leastReplicas = labels::parseCount(text(own, "io.drover.scale.min")).value_or(UINT64_MAX);
+  spec.madeOf = text(own, "io.drover.template");
+  spec.cloneOf = text(own, "io.drover.clone-of");
+  readAnsweredBy(text(own, "io.drover.answered-by"), spec);
   const Value& placement = part(task, "Placement");
   spec.constraints = base::texts(placement, "Constraints");
   spec.maxPerNode = base::number(placement, "MaxReplicas");
@@ -353,6 +357,10 @@ std::string specFault(std::string_view text_) {
   for (const char* name : {"Replicated", "Global", "ReplicatedJob", "GlobalJob"})
     modes += isGiven(mode, name);
   if (modes > 1) return "must specify only one service mode";
+  if (!spec.keepsOld && isGiven(part(json, "Labels"), "io.drover.upgrade.keep"))
+    return "label io.drover.upgrade.keep must be a duration, such as 24h";
+  if (spec.leastReplicas == UINT64_MAX && isGiven(part(json, "Labels"), "io.drover.scale.min"))
+    return "label io.drover.scale.min must be a number of tasks";
   std::string fault = nameFault(spec.name);
   if (fault.empty()) fault = resourcesFault(part(task, "Resources"));
   if (fault.empty()) fault = containerFault(part(task, "ContainerSpec"));

@@ -88,6 +88,10 @@ struct Spec {
   // By labels of its own (clone.h): names or ids; empty: none.
   std::string cloneOf, answeredBy;
   uint32_t answeredShare = 100;  // per cent of what comes
+  // For so long the tasks that an update has stopped are there for a rollback to start again.
+  std::optional<std::chrono::milliseconds> keepsOld;
+  uint64_t leastReplicas = UINT64_MAX;  // more than so many run only as far as there is room
+  std::string madeOf;  // NODE/CONTAINER, ids, if it has a template (container_template.h)
   bool operator==(const Spec&) const = default;
 };
 

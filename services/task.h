@@ -24,7 +24,7 @@ inline Instant instantNow() {
   return std::chrono::duration_cast<Instant>(std::chrono::system_clock::now().time_since_epoch());
 }
 
-// In swarm mode's order and words. A task never goes back.
+// In swarm mode's order and words. A task goes back only when a rollback revives it.
 enum class State : uint8_t {
   pending,    // there is no node for it yet
   assigned,   // to a node

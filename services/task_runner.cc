@@ -10,6 +10,8 @@
 #include "labels/fields.h"
 #include "services/constraint.h"
 #include "services/dependencies.h"
+#include "services/sidekicks.h"
+#include "services/task_containers.h"
 #include "services/task_request.h"
 #include "services/unplaced.h"
 
@@ -41,6 +43,7 @@ void TaskRunner::erase(std::string id) {
   missing_.erase(id);
   unhealthy_.erase(id);
   runAgain_.erase(id);
+  revived_.erase(id);
   tasks_.erase(std::move(id));
 }
 
@@ -65,6 +68,7 @@ void TaskRunner::giveUp(bool eraseRecords) {
   missing_.clear();
   unhealthy_.clear();
   runAgain_.clear();
+  revived_.clear();
   pausedUntil_.clear();
   making_ = 0;
   waiting_.clear();
@@ -86,13 +90,22 @@ void TaskRunner::carryOut(const Service& service, const Order& order) {
     task.desired = order.waits ? Desired::ready : Desired::running;
     task.notBefore = order.notBefore;
     // Clients sort by it.
-    latest_ = std::max(instantNow(), latest_ + Instant(1));
-    task.created = task.changed = latest_;
+    task.created = task.changed = latest_ = std::max(instantNow(), latest_ + Instant(1));
     adopt(std::move(task));
     return;
   }
   Task* task = tasks_.find(order.task);
   if (!task) return;
+  if (order.what == What::revive) {
+    task->desired = order.waits ? Desired::ready : Desired::running;
+    task->created = latest_ = std::max(instantNow(), latest_ + Instant(1));
+    task->ran = Instant(0);
+    task->notBefore = order.notBefore;
+    runAgain_.erase(order.task);
+    revived_.insert(order.task);
+    tasks_.enter(*task, State::ready);
+    return advance(order.task);
+  }
   Desired wanted = order.what == What::start  ? Desired::running
                    : order.what == What::stop ? Desired::shutdown
                                               : Desired::remove;
@@ -199,6 +212,7 @@ labels::Policy TaskRunner::policyOf(const Service& service, const Task& task) co
   TaskRequest request = this->request(service, task);
   labels::Policy policy = labels::decode(docker::CreateRequest(request.body)).policy;
   policy.bind = labels::Bind::any;
+  if (policy.labels.contains(sidekicksLabel)) policy.containers.clear();  // they come with it
   for (const std::string& each : service.asked.constraints)
     policy.constraints.push_back(readConstraint(each).rule);
   if (!service.asked.spreadOver.empty())
@@ -270,7 +284,7 @@ base::Task<> TaskRunner::make(std::string id) {
   TaskRequest request = this->request(*service, *task);
   task->image = request.image;
   tasks_.enter(*task, State::preparing);
-  std::string called = nameOf(*task, service->asked.name), auth = service->auth;
+  std::string auth = service->auth;
   labels::Policy policy = policyOf(*service, *task);
   std::string fault = std::move(request.fault);
   if (fault.empty()) {
@@ -280,10 +294,9 @@ base::Task<> TaskRunner::make(std::string id) {
   }
   orchestrator::CreateAttempt made;
   if (fault.empty()) {
-    docker::CreateRequest body(request.body);
-    made = co_await parts_.creation.createPlaced(std::move(policy), std::move(body),
-                                                 std::move(called), *node, std::move(reservation),
-                                                 std::move(auth), parts_.directory.term());
+    PlacedTask placed{std::move(request.body), std::move(policy), *node,
+                      std::move(reservation),  std::move(auth),   parts_.directory.term()};
+    made = co_await createContainers(parts_.creation, std::move(placed));
     if (!made.isDone()) fault = made.why();
   }
   // By then it is known if the node is down, or that there is a container after all.
@@ -306,11 +319,14 @@ base::Task<> TaskRunner::start(std::string id) {
   const Task* task = tasks_.find(id);
   std::string container = task->container;
   std::optional<cluster::Node> node = parts_.locator.node(*cluster::NodeId::parse(task->node));
-  catalog::NodeReply reply = co_await parts_.nodeClient.start(std::move(*node), container);
+  const Service* service = parts_.directory.service(task->service).object;
+  std::string asked = service ? request(*service, *task).body : "{}";
+  catalog::NodeReply reply =
+      co_await startContainers(parts_.nodeClient, std::move(*node), std::move(asked), container);
   Task* now = tasks_.find(id);
-  if (!now || now->state != State::ready) co_return;
+  if (!now || isOver(now->state)) co_return;
   if (reply.done) {
-    tasks_.enter(*now, State::starting);
+    if (now->state == State::ready) tasks_.enter(*now, State::starting);
   } else if (reply.status == 0 || reply.outcomeUnknown()) {
     pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
   } else {
@@ -448,6 +464,7 @@ void TaskRunner::learn(const cluster::NodeId& owner, const std::string& containe
     if (!facts.running) runAgain_.erase(*id);
     return;
   }
+  if (task->state == State::ready && revived_.contains(*id)) return;
   bool hasEnded = !facts.running && facts.state != "created" && task->state >= State::ready;
   if (hasEnded) {
     if (busy_.insert(*id).second) steps_.spawn(endAlone(*id));

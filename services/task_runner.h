@@ -99,10 +99,11 @@ class TaskRunner {
   Parts parts_;
   TaskBook tasks_;
   std::map<std::string, scheduler::Scheduler::Reservation> reserved_;  // by task
-  std::set<std::string> busy_;                     // tasks for which a step is under way
-  std::set<std::string> missing_;                  // tasks of whose containers nobody tells
-  std::set<std::string> unhealthy_;                // tasks that are stopped for that
-  std::set<std::string> runAgain_;                 // tasks that are over, and their containers run
+  std::set<std::string> busy_;       // tasks for which a step is under way
+  std::set<std::string> missing_;    // tasks of whose containers nobody tells
+  std::set<std::string> unhealthy_;  // tasks that are stopped for that
+  std::set<std::string> runAgain_;   // tasks that are over, and their containers run
+  std::set<std::string> revived_;    // tasks whose containers have ended before their start
   std::map<std::string, base::Time> pausedUntil_;  // tasks of which a step has failed
   size_t making_ = 0;
   std::set<std::pair<Instant, std::string>> waiting_;  // tasks that wait for their turn to be made

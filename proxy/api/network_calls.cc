@@ -20,6 +20,7 @@
 #include "proxy/http/respond.h"
 #include "proxy/merge/merge_lists.h"
 #include "proxy/merge/merge_usage.h"
+#include "services/sidekicks.h"
 
 namespace proxy {
 namespace {
@@ -269,14 +270,24 @@ base::Task<> NetworkCalls::untilTasksLeft(std::string id) {
 }
 
 bool NetworkCalls::hasLeavingTask(const overlay::Network& network) const {
+  // It is about to follow its task, its service or its template, which is gone.
+  auto isLeaving = [this](const catalog::ContainerFacts& facts) {
+    if (const std::string* main = catalog::findLabel(facts.labels, services::sidekickOfLabel))
+      return !parts_.index.find(*main).entry;
+    const std::string* id = catalog::findLabel(facts.labels, services::label::serviceId);
+    if (!id || !catalog::findLabel(facts.labels, services::label::revision)) return false;
+    auto service = parts_.services.services().find(*id);
+    if (service == parts_.services.services().end()) return true;
+    const std::string& origin = service->second.asked.madeOf;
+    const auto* entry = parts_.index.find(origin.substr(origin.find('/') + 1)).entry;
+    return !origin.empty() && (!entry || !entry->second.running);
+  };
   for (const cluster::Node& node : parts_.nodes.nodes()) {
     for (const auto& [id, entry] : parts_.index.of(node.id)) {
       const catalog::ContainerFacts& facts = entry->second;
-      const std::string* service = catalog::findLabel(facts.labels, services::label::serviceId);
-      bool isLeaving = service && catalog::findLabel(facts.labels, services::label::revision) &&
-                       !parts_.services.services().contains(*service);
-      if (isLeaving && std::any_of(facts.endpoints.begin(), facts.endpoints.end(),
-                                   [&](const auto& each) { return each.network == network.name; }))
+      if (isLeaving(facts) &&
+          std::any_of(facts.endpoints.begin(), facts.endpoints.end(),
+                      [&](const auto& each) { return each.network == network.name; }))
         return true;
     }
   }

@@ -11,11 +11,13 @@
 #include "docker/create_request.h"
 #include "docker/request_types.h"
 #include "services/clone.h"
+#include "services/container_template.h"
 #include "services/data_object.h"
 #include "services/plan.h"
 #include "services/push_notice.h"
 #include "services/service.h"
 #include "services/shown.h"
+#include "services/sidekicks.h"
 #include "services/task_request.h"
 #include "services/webhook.h"
 #include "test/fuzz/feed.h"
@@ -36,6 +38,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   services::decodeService("id", 1, text);
   services::decodeTask("0123456789abcdefghijklmno", text);
   services::pushedImages(text);
+  base::Result<std::vector<services::UnitMember>> unit = services::unitOf(text);
+  fuzz::require(!unit.ok() || !unit.value().empty());
+  services::specFromTemplate(text, "web", "node/container");
   if (std::optional<services::Webhook> hook = services::decodeWebhook("id", text))
     fuzz::require(services::decodeWebhook("id", services::encode(*hook)) == hook);
   std::string dataSpec = base::readAsGo(text, docker::dataSpecType).text;
