@@ -15,7 +15,8 @@ namespace {
 
 constexpr std::string_view droverPrefix = "io.drover.";
 constexpr std::string_view rancherScheduling = "io.rancher.scheduler.";
-constexpr size_t maxValue = 64 * 1024;  // bytes of a value that is for us
+constexpr std::string_view ofServices = "io.drover.service.";  // what droverd notes on tasks
+constexpr size_t maxValue = 64 * 1024;                         // bytes of a value that is for us
 constexpr const char* replaceLabel = "com.docker.compose.replace";
 constexpr const char* taskLabel = "com.docker.swarm.task.id";
 
@@ -95,6 +96,7 @@ class Decoder {
   // Labels of others are not ours to judge.
   void checkUnknown(const std::string& name) {
     std::string lower = lowered(name);
+    if (result_.policy.isTask && name.starts_with(ofServices)) return;
     if (lower.starts_with(droverPrefix)) {
       if (result_.problem) return;
       bool isOfNodes = findKey(name, Where::nodeLabel) != nullptr;

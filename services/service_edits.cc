@@ -108,13 +108,6 @@ void ServiceEdits::tryContainer(const Service& service) const {
   TaskRequest request = requestOf(service, task, {"node", "node", "linux", "x86_64"},
                                   [](const std::string& network) { return network; });
   if (!request.fault.empty()) refuse(400, "InvalidArgument", request.fault);
-  docker::CreateRequest container(request.body);
-  docker::LabelPairs given = container.labels();
-  // Our own is no label that clients may use.
-  std::erase_if(given, [](const auto& each) { return each.first == label::revision; });
-  container.setLabels(std::move(given));
-  labels::Decoded asked = labels::decode(container);
-  if (asked.problem) throw AgentError(400, asked.problem->message());
   base::Result<std::vector<UnitMember>> unit = unitOf(request.body);
   if (!unit.ok()) throw AgentError(400, unit.why());
   for (const UnitMember& each : unit.value()) {
