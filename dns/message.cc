@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <charconv>
 #include <cstdlib>
 #include <initializer_list>
@@ -39,17 +40,43 @@ Packet parse(std::string_view message) {
 }
 
 std::string wireOf(const ldns_pkt* packet) {
-  uint8_t* bytes = nullptr;
-  size_t size = 0;
-  if (ldns_pkt2wire(&bytes, packet, &size) != LDNS_STATUS_OK) return {};
-  std::unique_ptr<uint8_t, Free> owned(bytes);
-  return {reinterpret_cast<const char*>(bytes), size};
+  // ldns_pkt2wire() begins with 64 KiB, and to compress one name costs more than it saves.
+  std::unique_ptr<ldns_buffer, Ender<ldns_buffer, ldns_buffer_free>> buffer(
+      ldns_buffer_new(usualRoom));
+  if (!buffer) return {};
+  auto written = [&] {
+    return std::string(reinterpret_cast<const char*>(ldns_buffer_begin(buffer.get())),
+                       ldns_buffer_position(buffer.get()));
+  };
+  bool isShort = ldns_pkt_ancount(packet) <= 1 &&
+                 ldns_pkt2buffer_wire_compress(buffer.get(), packet, nullptr) == LDNS_STATUS_OK &&
+                 ldns_buffer_position(buffer.get()) <= usualRoom;
+  if (isShort) return written();
+  ldns_buffer_clear(buffer.get());
+  return ldns_pkt2buffer_wire(buffer.get(), packet) == LDNS_STATUS_OK ? written() : std::string();
+}
+
+// Its labels with a dot behind each, unless one needs escapes: ldns calls printf for each letter.
+std::optional<std::string> plainTextOf(const ldns_rdf* name) {
+  std::string_view wire(reinterpret_cast<const char*>(ldns_rdf_data(name)), ldns_rdf_size(name));
+  auto isPlain = [](unsigned char each) {
+    return std::isalnum(each) || each == '-' || each == '_';
+  };
+  std::string text;
+  while (!wire.empty() && wire.front() != 0) {
+    std::string_view label = wire.substr(1, static_cast<uint8_t>(wire.front()));
+    if (!std::all_of(label.begin(), label.end(), isPlain)) return std::nullopt;
+    text.append(label).push_back('.');
+    wire.remove_prefix(label.size() + 1);
+  }
+  return text;
 }
 
 // As text in lower case, without the dot at its end.
 std::string textOf(const ldns_rdf* name) {
-  std::unique_ptr<char, Free> given(ldns_rdf2str(name));
-  std::string text = given ? given.get() : "";
+  std::optional<std::string> plain = plainTextOf(name);
+  std::unique_ptr<char, Free> given(plain ? nullptr : ldns_rdf2str(name));
+  std::string text = given ? given.get() : std::move(plain).value_or("");
   if (text.ends_with('.')) text.pop_back();
   for (char& each : text) {
     if (each >= 'A' && each <= 'Z') each = static_cast<char>(each - 'A' + 'a');
@@ -97,10 +124,13 @@ ldns_rdf* dataOf(const overlay::Address& address) {
 
 // Says for how long it may be remembered that there is nothing.
 void addAuthority(ldns_pkt* answer) {
-  ldns_rr* record = nullptr;
-  if (ldns_rr_new_frm_str(&record, "drover.internal. 1 IN SOA drover.internal. . 1 60 60 60 1", 0,
-                          nullptr, nullptr) == LDNS_STATUS_OK)
-    ldns_pkt_push_rr(answer, LDNS_SECTION_AUTHORITY, record);
+  static const std::unique_ptr<ldns_rr, Ender<ldns_rr, ldns_rr_free>> authority([] {
+    ldns_rr* record = nullptr;
+    ldns_rr_new_frm_str(&record, "drover.internal. 1 IN SOA drover.internal. . 1 60 60 60 1", 0,
+                        nullptr, nullptr);
+    return record;
+  }());
+  if (authority) ldns_pkt_push_rr(answer, LDNS_SECTION_AUTHORITY, ldns_rr_clone(authority.get()));
 }
 
 void drop(ldns_pkt* packet, ldns_pkt_section section, ldns_rr_list* records, size_t kept) {
