@@ -94,13 +94,16 @@ Container containerFact(const cluster::NodeId& owner, const std::string& id,
   Container container;
   container.id = id;
   container.node = owner.text();
-  container.image = facts.image;
   if (!facts.names.empty()) container.name = facts.names.front();
+  container.volumes = facts.volumes;
+  // A task that has ended is history: it reserves nothing, and is in no other's way.
+  if (facts.state == "exited" && catalog::findLabel(facts.labels, "com.docker.swarm.task.id"))
+    return container;
+  container.image = facts.image;
   for (const auto& [key, value] : facts.labels)
     container.labels.emplace(catalog::shownLabel(key), value);
   container.running = facts.running;
   for (const catalog::HostPort& each : facts.ports) container.ports.push_back(portFact(each));
-  container.volumes = facts.volumes;
   container.binds = facts.binds;
   container.reserved = reservedBy(facts.reserves);
   takeReserveLabel(container);
