@@ -220,8 +220,7 @@ void ServiceEdits::takeSpec(Service& service, std::string spec, const Update& up
 // Only the number of tasks stays, unless nothing else was changed.
 void ServiceEdits::goBack(Service& service) const {
   if (service.previous.empty())
-    refuse(400, "FailedPrecondition",
-           "service " + service.asked.name + " does not have a previous spec");
+    refuse(400, "FailedPrecondition", "service " + service.id + " does not have a previous spec");
   std::string before = std::move(service.spec);
   std::string next = withModeOf(service.previous, before);
   if (isSame(next, before)) next = std::move(service.previous);

@@ -171,7 +171,9 @@ std::string shown(const Task& task, const Service* service,
                                                             docker::jsonString(task.image) + "}}");
   if (template_.IsObject()) template_.RemoveMember("Runtime");
   json.member("Spec", template_).member("ServiceID", task.service);
-  if (task.slot) json.member("Slot", task.slot);
+  // Swarm mode counts the slots of a job from 0, and the CLI waits for that one: it is our last.
+  if (task.slot && !(isOfJob && task.slot == service->asked.replicas))
+    json.member("Slot", task.slot);
   if (!task.node.empty()) json.member("NodeID", task.node);
   json.object("Status").member("Timestamp", base::rfc3339(task.changed));
   json.member("State", services::nameOf(task.state));

@@ -20,6 +20,7 @@
 #include "proxy/http/respond.h"
 #include "proxy/merge/merge_lists.h"
 #include "proxy/merge/merge_usage.h"
+#include "services/object_edits.h"
 #include "services/sidekicks.h"
 
 namespace proxy {
@@ -62,6 +63,17 @@ bool isPruned(const overlay::Network& network, const docker::FilteredQuery& quer
   };
   return matches(wanted) && std::none_of(unwanted.begin(), unwanted.end(),
                                          [&](const auto& each) { return matches({each}); });
+}
+
+// The id of one that is on this network, be it without a task; empty if there is none. That of a
+// template follows its container, and does not count.
+std::string serviceOn(const std::string& network, const services::ServiceDirectory& directory) {
+  for (const auto& [id, service] : directory.services()) {
+    for (const services::ServiceNetwork& each : service.asked.networks) {
+      if (each.target == network && service.asked.madeOf.empty()) return id;
+    }
+  }
+  return {};
 }
 
 }  // namespace
@@ -124,7 +136,8 @@ base::Task<> NetworkCalls::prune(Exchange& exchange, RouteMatch match) {
   std::optional<docker::FilteredQuery> query = docker::parseFilteredQuery(match.query);
   std::vector<std::string> unused, removed;
   for (const auto& [id, network] : parts_.here.directory().all()) {
-    bool isMeant = query && isPruned(network, *query) && !isUsed(network);
+    bool isMeant = query && isPruned(network, *query) && !isUsed(network) &&
+                   serviceOn(id, parts_.services).empty();
     if (isMeant) unused.push_back(id);
   }
   for (const std::string& id : unused) {
@@ -250,6 +263,8 @@ base::Task<> NetworkCalls::remove(Exchange& exchange, RouteMatch match) {
   }
   std::string id = network->id;
   co_await untilTasksLeft(id);
+  if (std::string user = serviceOn(id, parts_.services); !user.empty())
+    services::refuse(400, "FailedPrecondition", "network " + id + " is in use by service " + user);
   docker::Refusal refusal = co_await parts_.networks.remove(std::move(id));
   if (refusal.status) {
     co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(refusal));
