@@ -105,35 +105,41 @@ void readSticky(Asked& asked, std::string_view value) {
 }
 
 struct Option {
-  std::string_view name;
+  std::string_view name, help;
   void (*read)(Asked& asked, std::string_view value);
 };
 
 constexpr Option options[] = {
-    {"host", readHosts},
-    {"path", readPaths},
-    {"rule", readRule},
-    {"port",
+    {"host", "Host names, with commas; `*.example.com` for any one label.", readHosts},
+    {"path", "What the path begins with, several with commas.", readPaths},
+    {"rule", "Instead of `host` and `path`, a rule as Traefik has them.", readRule},
+    {"port", "Of the container. Default: the lowest that it exposes, or 80.",
      [](Asked& asked, std::string_view value) {
        asked.service.port = static_cast<uint16_t>(countUpTo(value, 65'535));
      }},
-    {"scheme",
+    {"scheme", "`http`, `https` or `h2c`, as the container speaks.",
      [](Asked& asked, std::string_view value) {
        asked.service.scheme = chosen<std::string>(
            value, "scheme", {{"http", "http"}, {"https", "https"}, {"h2c", "h2c"}});
      }},
-    {"entry", [](Asked& asked, std::string_view value) { asked.router.entries = names(value); }},
-    {"tls", readTls},
-    {"priority",
+    {"entry",
+     "Names of entries, or ports as `8080` and `8443/tls`. Default: the first entry of its kind.",
+     [](Asked& asked, std::string_view value) { asked.router.entries = names(value); }},
+    {"tls", "`true` for HTTPS; `redirect` also redirects HTTP there.", readTls},
+    {"priority", "Higher ones are matched first. Default: the length of the rule.",
      [](Asked& asked, std::string_view value) {
        asked.router.priority = static_cast<int64_t>(countUpTo(value, 1'000'000));
      }},
-    {"weight", [](Asked& asked,
-                  std::string_view value) { asked.service.weight = countUpTo(value, maxWeight); }},
-    {"sticky", readSticky},
-    {"least",
+    {"weight", "From 0 to 256: its share beside the other containers.",
+     [](Asked& asked, std::string_view value) {
+       asked.service.weight = countUpTo(value, maxWeight);
+     }},
+    {"sticky", "`true`, or the name of a cookie: a client stays with its container, on every node.",
+     readSticky},
+    {"least", "`true`: to the container with the fewest connections, not in turn.",
      [](Asked& asked, std::string_view value) { asked.service.usesLeast = yesOrNo(value); }},
     {"prefer",
+     "`local`: a node uses its own containers if it has any. `only-local`: never others'.",
      [](Asked& asked, std::string_view value) {
        asked.service.locality = chosen<Locality>(value, "choice",
                                                  {{"local", Locality::preferLocal},
@@ -141,28 +147,30 @@ constexpr Option options[] = {
                                                   {"any", Locality::any}});
      }},
     {"url",
+     "A server outside of the cluster that gets the requests, as `https://example.com:8443`.",
      [](Asked& asked, std::string_view value) {
        readServerUrl(trimmed(value), asked.service);
        asked.service.passesHost = false;
      }},
-    {"service",
+    {"service", "Another service, or container, that gets the requests.",
      [](Asked& asked, std::string_view value) { asked.service.target.name = trimmed(value); }},
-    {"certificate",
+    {"certificate", "The name of the certificate to show, whichever hosts it is for.",
      [](Asked& asked, std::string_view value) { asked.router.certificate = trimmed(value); }},
-    {"proxy-protocol",
+    {"proxy-protocol", "`1` or `2`: the container is told of the client by the PROXY protocol.",
      [](Asked& asked, std::string_view value) {
        asked.service.proxyProtocol = countUpTo(value, 2);
      }},
-    {"slow-start",
+    {"slow-start", "A duration over which a new container's share grows to its weight.",
      [](Asked& asked, std::string_view value) {
        std::optional<std::chrono::milliseconds> time = parseDuration(value);
        if (!time) throw BadValue{0, shown(value) + " is not a duration, such as 30s"};
        asked.service.slowStart = *time;
      }},
-    {"strip", [](Asked& asked, std::string_view value) { asked.strips = yesOrNo(value); }},
-    {"users", readUsers},
-    {"allow", readAllowed},
-    {"rate",
+    {"strip", "`true`: `path` is taken off the request.",
+     [](Asked& asked, std::string_view value) { asked.strips = yesOrNo(value); }},
+    {"users", "Who may ask, as `htpasswd -nB NAME` writes them.", readUsers},
+    {"allow", "Addresses and subnets that may ask.", readAllowed},
+    {"rate", "Requests a second from one address.",
      [](Asked& asked, std::string_view value) {
        std::string rate = std::to_string(countUpTo(value, 1'000'000));
        asked.middleware.steps.push_back({Step::Kind::rateLimit, {rate, "1000", rate}});
@@ -232,6 +240,19 @@ void add(Asked asked, Routes& routes) {
 }
 
 }  // namespace
+
+std::string balanceLabelRows() {
+  std::string rows;
+  for (const Option& each : options)
+    rows.append("| `")
+        .append(ownPrefix)
+        .append("<name>.")
+        .append(each.name)
+        .append("` | ")
+        .append(each.help)
+        .append(" |\n");
+  return rows;
+}
 
 void readBalanceLabels(const RouteSource& source, Routes& routes) {
   Identity identity = identityOf(source.labels);

@@ -9,4 +9,7 @@ namespace labels {
 // Adds what they ask for; what has no effect here is said in the warnings. Throws Problem.
 void readBalanceLabels(const RouteSource& source, Routes& routes);
 
+// For the reference: each key and its meaning, as rows of a table in Markdown.
+std::string balanceLabelRows();
+
 }  // namespace labels

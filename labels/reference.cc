@@ -1,5 +1,8 @@
 #include "labels/reference.h"
 
+#include <utility>
+
+#include "labels/balance_labels.h"
 #include "labels/fields.h"
 #include "labels/keys.h"
 
@@ -20,6 +23,38 @@ constexpr Section sections[] = {
     {"Classic Swarm's expressions in the environment", Dialect::swarm, Where::environment},
     {"Classic Swarm's labels of containers", Dialect::swarm, Where::containerLabel},
     {"Labels of nodes and engines that others use", Dialect::swarm, Where::nodeLabel},
+};
+
+// Those of other balancers, which are read as groups (routes.h).
+constexpr std::pair<const char*, const char*> routeKeys[] = {
+    {"traefik.enable", "`false`: its other labels of Traefik do not count."},
+    {"traefik.http.routers.<name>.*",
+     "`rule`, `entrypoints`, `priority`, `service`, `middlewares`, `tls`, `tls.certresolver`, "
+     "`tls.domains[n].{main,sans}`"},
+    {"traefik.http.services.<name>.loadbalancer.*",
+     "`server.{port,scheme,url,weight}`, `passhostheader`, `strategy`, "
+     "`sticky.cookie.{name,secure,httponly,samesite,domain,path,maxage}`, "
+     "`healthcheck.{path,method,status,hostname,headers.*,interval,timeout}`"},
+    {"traefik.http.services.<name>.weighted.*", "`services[n].{name,weight}`, `sticky.cookie.*`"},
+    {"traefik.http.middlewares.<name>.*",
+     "`addprefix`, `basicauth`, `buffering`, `chain`, `compress`, `forwardauth`, `headers`, "
+     "`ipallowlist`, `ratelimit`, `redirectregex`, `redirectscheme`, `replacepath`, "
+     "`replacepathregex`, `retry`, `stripprefix`"},
+    {"traefik.tcp.routers.<name>.*", "As for HTTP, with `HostSNI` and `tls.passthrough`."},
+    {"traefik.tcp.services.<name>.loadbalancer.*", "`server.port`, `proxyprotocol.version`"},
+    {"traefik.tcp.middlewares.<name>.*", "`ipallowlist.sourcerange`"},
+    {"traefik.udp.routers.<name>.*", "`entrypoints`, `service`"},
+    {"traefik.udp.services.<name>.loadbalancer.*", "`server.port`"},
+    {"VIRTUAL_HOST",
+     "In the environment, as for nginx-proxy; with `VIRTUAL_PORT`, `VIRTUAL_PATH`, `VIRTUAL_DEST`, "
+     "`VIRTUAL_PROTO`, `VIRTUAL_HOST_MULTIPORTS`, `CERT_NAME`, `HTTPS_METHOD`, `NETWORK_ACCESS`."},
+    {"io.rancher.loadbalancer.target.<service>",
+     "Of Rancher's balancers: `HOST:PORT/PATH=PORT`, each part optional, several with commas."},
+    {"io.rancher.loadbalancer.ssl.ports", "Its ports that take HTTPS."},
+    {"io.rancher.loadbalancer.proxy-protocol.ports",
+     "Its ports at which those of `balance_trust` use the PROXY protocol."},
+    {"io.rancher.lb_service.target", "`any`, `prefer-local` or `only-local`."},
+    {"io.rancher.lb_config", "Its `lb_config` as JSON: `port_rules`, `stickiness_policy`."},
 };
 
 std::string row(const Key& key) {
@@ -46,6 +81,10 @@ std::string reference() {
     }
     text += "\n";
   }
+  text += "### Load balancing\n\n| Key | Meaning |\n|---|---|\n" + balanceLabelRows();
+  for (const auto& [key, help] : routeKeys)
+    text += std::string("| `") + key + "` | " + help + " |\n";
+  text += "\n";
   for (Use use : {Use::constraint, Use::affinity}) {
     text +=
         use == Use::constraint ? "### What constraints look at\n" : "### What affinities look at\n";
