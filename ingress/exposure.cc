@@ -28,17 +28,13 @@ uint16_t checkedPort(const labels::Labels& all) {
 // Most specs need not be read.
 std::optional<Exposure> exposureOf(std::string_view spec) {
   bool isChecked = spec.find(".health") != spec.npos;
-  bool asksMore = isChecked || labels::mayAskForRoutes(spec);
-  if (!asksMore && spec.find("\"HostPort\"") == spec.npos) return std::nullopt;
-  const docker::CreateRequest request(spec);
+  if (!isChecked && !labels::mayAskForRoutes(spec)) return std::nullopt;
   Exposure exposure;
-  exposure.published = tcpPortsOf(catalog::requestedFacts(request));
-  if (!asksMore) return exposure;
-  exposure.source = labels::routeSource(request, {});
+  exposure.source = labels::routeSource(docker::CreateRequest(spec), {});
   exposure.checked = checkedPort(exposure.source.labels);
   try {
     labels::Routes routes = labels::routesOf(exposure.source);
-    if (routes.empty() && !exposure.checked && exposure.published.empty()) return std::nullopt;
+    if (routes.empty() && !exposure.checked) return std::nullopt;
     for (labels::RoutedService& each : routes.services) {
       if (!each.target.empty() && exposure.ofOthers.size() < maxPorts)
         exposure.ofOthers.push_back({std::move(each.target), each.port});
@@ -47,14 +43,6 @@ std::optional<Exposure> exposureOf(std::string_view spec) {
     // The balancer tells of it.
   }
   return exposure;
-}
-
-std::set<uint16_t> tcpPortsOf(const catalog::ContainerFacts& facts) {
-  std::set<uint16_t> ports;
-  for (const catalog::HostPort& each : facts.ports) {
-    if (each.protocol == "tcp") ports.insert(each.port);
-  }
-  return ports;
 }
 
 std::set<uint16_t> portsOf(const Exposure& exposure) {

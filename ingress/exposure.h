@@ -12,7 +12,6 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/container_record.h"
 #include "catalog/container_spec.h"
 #include "catalog/record_kind.h"
 #include "labels/routes.h"
@@ -30,16 +29,11 @@ struct Exposure {
   labels::RouteSource source;  // without the container's name
   uint16_t checked = 0;        // 0: nodes do not check it
   std::vector<TargetPort> ofOthers;
-  // TCP ports of its host that it has whenever it runs; the record of a stopped one has none.
-  std::set<uint16_t> published;
 };
-// Nothing for a container of which nothing is to be reached.
+// Nothing for a container of which nothing more is to be reached.
 std::optional<Exposure> exposureOf(std::string_view spec);
 inline constexpr catalog::RecordKind<Exposure> exposureKind{
     catalog::specRecords, catalog::decodeNamed<Exposure, exposureOf>};
-
-// Of its host.
-std::set<uint16_t> tcpPortsOf(const catalog::ContainerFacts& facts);
 
 // All of its own ports that are meant. None for labels that cannot be read.
 std::set<uint16_t> portsOf(const Exposure& exposure);

@@ -130,7 +130,10 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
     admission.reservation.commit(id);
     names_.expectHere(id);
     if (networks_.concern(order.request)) co_await networks_.made();
-    if (vacate_ && !order.facts.ports.empty()) co_await vacate_(order.facts.ports);
+    if (vacate_ && !asked.policy.ports.empty()) {
+      std::vector<catalog::HostPort> ports = catalog::reservesOf(order.request).ports;
+      co_await vacate_(id, std::move(ports));
+    }
   }
   co_return made;
 }
@@ -140,16 +143,16 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
 base::Task<base::HttpReply> LocalCreate::byEngine(const CreateOrder& order,
                                                   std::string publishAddress) {
   EngineRequest asked = co_await engineRequest(order, std::move(publishAddress));
-  if (order.asked.policy.clusterDns || order.asked.policy.dnsPriority) {
-    std::ifstream file("/etc/resolv.conf");
-    applyRancherDns(asked.request, order.asked.policy,
-                    std::string(std::istreambuf_iterator<char>(file), {}));
-    asked.body = asked.request.body();
-  }
   if (networks_.concern(asked.request)) {
     docker::Refusal refusal = co_await networks_.prepare(
         asked.request, order.asked.policy.requestedIps, order.asked.policy.replaces);
     if (refusal.status) co_return refused(refusal.status, refusal.message);
+    asked.body = asked.request.body();
+  }
+  if (order.asked.policy.clusterDns || order.asked.policy.dnsPriority) {
+    std::ifstream file("/etc/resolv.conf");
+    applyRancherDns(asked.request, order.asked.policy,
+                    std::string(std::istreambuf_iterator<char>(file), {}));
     asked.body = asked.request.body();
   }
   base::HttpReply reply = co_await byEngineOnAll(order, asked);

@@ -66,8 +66,9 @@ class LocalCreate {
 
   // `order` must outlive the task. Throws StreamError if the engine breaks off.
   base::Task<CreateAttempt> create(const CreateOrder& order);
-  // `vacate` is awaited when a container was made that publishes these ports, so that it can start.
-  using Vacate = std::function<base::Task<>(std::vector<catalog::HostPort> ports)>;
+  // `vacate` is awaited when a container was made that publishes ports, so that it can start.
+  using Vacate =
+      std::function<base::Task<>(std::string container, std::vector<catalog::HostPort> ports)>;
   void onPublished(Vacate vacate) { vacate_ = std::move(vacate); }
 
  private:

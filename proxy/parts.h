@@ -341,7 +341,10 @@ struct Parts {
     certificateOrders.follow(feed);
     certificateOrders.onChange([this] { balancer.changed(); });
     balancer.follow(feed);
-    localCreate.onPublished([this](auto published) { return vacate(std::move(published)); });
+    localCreate.onPublished(
+        [this](std::string container, std::vector<catalog::HostPort> published) {
+          return balancer.leavePorts(std::move(container), std::move(published));
+        });
     observations.follow(feed);
     healthEvents.follow(feed);
     observer.follow(feed);
@@ -386,11 +389,6 @@ struct Parts {
   base::Task<> settled() {
     co_await balancer.settled();
     co_await ports.settled();
-  }
-  // Waits until the balancer has left these ports to the container that was just made.
-  base::Task<> vacate(std::vector<catalog::HostPort> published) {
-    if (balancer.listensOn(published)) co_await publisher.published();
-    co_await balancer.settled();
   }
   ingress::Authority authority() const {
     const cluster::ClusterConfig& config = agent.config();

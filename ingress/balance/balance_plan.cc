@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <string_view>
 #include <tuple>
+#include <unordered_map>
 #include <utility>
 
 #include "base/hash.h"
@@ -23,16 +24,17 @@ using Container = std::pair<const std::string, Served>;
 
 // The best first, then the oldest.
 std::vector<const Container*> inOrder(const AllServed& all) {
-  std::vector<const Container*> sorted;
+  // Those of one age stay in the order of their ids.
+  std::vector<std::tuple<bool, int64_t, size_t, const Container*>> ranked;
   for (const Container& each : all) {
-    if (each.second.share > 0) sorted.push_back(&each);
+    const Served& served = each.second;
+    if (served.share > 0)
+      ranked.emplace_back(served.standing == Served::Standing::out, served.created, ranked.size(),
+                          &each);
   }
-  std::sort(sorted.begin(), sorted.end(), [](const Container* one, const Container* other) {
-    bool isOneOut = one->second.standing == Served::Standing::out;
-    bool isOtherOut = other->second.standing == Served::Standing::out;
-    return std::tie(isOneOut, one->second.created, one->first) <
-           std::tie(isOtherOut, other->second.created, other->first);
-  });
+  std::sort(ranked.begin(), ranked.end());
+  std::vector<const Container*> sorted;
+  for (const auto& each : ranked) sorted.push_back(std::get<const Container*>(each));
   return sorted;
 }
 
@@ -62,11 +64,21 @@ class Definitions {
  private:
   const char* kind_;
   std::vector<std::string>& conflicts_;
-  std::map<std::string, std::pair<const Thing*, const Container*>> all_;
+  std::unordered_map<std::string_view, std::pair<const Thing*, const Container*>> all_;
   std::set<std::string> told_;
 };
 
 using Services = Definitions<labels::RoutedService, labels::ServiceOptions>;
+
+// In the order in which they are asked.
+std::vector<const Router*> byPriority(const Definitions<Router>& routers) {
+  std::vector<const Router*> all;
+  for (const auto& [name, definition] : routers.all()) all.push_back(definition.first);
+  std::sort(all.begin(), all.end(), [](const Router* one, const Router* other) {
+    return std::tie(other->priority, one->name) < std::tie(one->priority, other->name);
+  });
+  return all;
+}
 
 // Whether a container gets at another one by this name, as both are on a network.
 bool isKnownAs(const Served& asked, const std::string& name, const Served& by) {
@@ -182,13 +194,15 @@ Route guardOf(const Step& step, const Served& definer, const AllServed& all,
     if (served.standing == Served::Standing::out || served.address.empty()) continue;
     auto reach = served.reach.find(static_cast<uint16_t>(std::stoul(port)));
     if (reach != served.reach.end() && isKnownAs(served, host, definer))
-      asked.push_back({&served, {each.first, served.address, reach->second}});
+      asked.push_back({&served,
+                       {each.first, served.address, reach->second, 1,
+                        served.standing == Served::Standing::stopping}});
   }
   // Names within a network have no dot, and are nobody else's to take.
   bool isPublic = host.find('.') != host.npos;
-  for (const auto& [name, definition] : routers.all()) {
+  for (const Router* listed : byPriority(routers)) {
     if (!asked.empty() || !isPublic) break;
-    const Router& router = *definition.first;
+    const Router& router = *listed;
     bool isIts =
         !router.isTcp && std::any_of(router.any.begin(), router.any.end(),
                                      [&](const auto& each) { return exactHost(each) == host; });
@@ -285,9 +299,9 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
   plan.routes.reserve(routers.all().size());
   std::vector<Entry> known = entries;
   std::map<std::string, Route> guards;  // by the name of the middleware
-  for (const auto& [name, definition] : routers.all()) {
+  for (const Router* router : byPriority(routers)) {
     Route route;
-    route.router = *definition.first;
+    route.router = *router;
     route.id = idOf(route.router.name);
     takeService(services, route);
     addSteps(route.router.middlewares, middlewares, 0, route);
@@ -313,10 +327,6 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
     route.servers = chooseServers(members.of(route.service), route.service.locality);
     (route.router.isUdp ? plan.udpRoutes : plan.routes).push_back(std::move(route));
   }
-  std::sort(plan.routes.begin(), plan.routes.end(), [](const Route& one, const Route& other) {
-    return std::tie(other.router.priority, one.router.name) <
-           std::tie(one.router.priority, other.router.name);
-  });
   tellOfShadowed(plan);
   plan.hasGuards = !guards.empty();
   for (auto& [name, guard] : guards) plan.routes.push_back(std::move(guard));

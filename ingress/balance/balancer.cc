@@ -34,6 +34,11 @@ std::vector<const Route*> routesOf(const BalancePlan& plan) {
   return all;
 }
 
+bool isDefinedAlike(const Route& one, const Route& other) {
+  const labels::ServiceOptions &its = one.service, &others = other.service;
+  return one.router == other.router && one.steps == other.steps && its == others;
+}
+
 // Of two routers at one port the first.
 RoutedPorts udpPortsOf(const BalancePlan& plan) {
   RoutedPorts ports;
@@ -89,11 +94,10 @@ void Balancer::follow(catalog::RecordFeed& feed) {
                      }});
 }
 
-bool Balancer::listensOn(const std::vector<catalog::HostPort>& ports) const {
-  if (ports.empty()) return false;
-  const std::set<uint16_t> ours = plan_.ports();
-  return std::any_of(ports.begin(), ports.end(),
-                     [&](const auto& each) { return ours.contains(each.port); });
+base::Task<> Balancer::leavePorts(std::string container, std::vector<catalog::HostPort> ports) {
+  if (!isIn_) co_return;
+  containers_.publishes(container, ports);
+  if (done_.isRunning || !plan_.routes.empty()) co_await settled();
 }
 
 bool Balancer::opensEntries() const {
@@ -171,7 +175,7 @@ HaproxyOrder Balancer::order() const {
 base::Task<> Balancer::carryOut() {
   isPartial_ = isIn_ && !parts_.knowsAll();
   if (isPartial_) co_return;
-  plan_ = plan();
+  const BalancePlan before = std::exchange(plan_, plan());
   auto isKnown = [this](const std::string& host) { return addresses_.contains(host); };
   if (!std::all_of(plan_.externalHosts.begin(), plan_.externalHosts.end(), isKnown)) {
     lookUp_.changed();
@@ -183,7 +187,10 @@ base::Task<> Balancer::carryOut() {
   bool hasWork = done_.isRunning || !plan_.routes.empty() || !plan_.opened.empty() ||
                  !done_.certificates.all.empty() || !parts_.certificates.all().empty();
   if (hasWork) {
-    auto work = [carryOut = parts_.haproxy, order = order(), done = done_]() mutable {
+    HaproxyOrder next = order();
+    next.hasSameRoutes = std::equal(before.routes.begin(), before.routes.end(),
+                                    plan_.routes.begin(), plan_.routes.end(), isDefinedAlike);
+    auto work = [carryOut = parts_.haproxy, order = std::move(next), done = done_]() mutable {
       return carryOut(std::move(order), std::move(done));
     };
     std::string certificates = done_.certificates.state;

@@ -60,9 +60,9 @@ class Balancer {
   base::Task<> settled() { return work_.settled(); }
   // Whether requests may be sent to this container.
   bool serves(const std::string& container) const { return containers_.serves(container); }
-  // Whether HAProxy may have one of these ports of this host. It gives up those that a container's
-  // record tells of.
-  bool listensOn(const std::vector<catalog::HostPort>& ports) const;
+  // Waits until HAProxy has let go of the ports that a container is going to publish, which was
+  // just made on this host.
+  base::Task<> leavePorts(std::string container, std::vector<catalog::HostPort> ports);
 
   // See ServedContainers.
   void setServices(ServiceLabels services, Answerers shares) {

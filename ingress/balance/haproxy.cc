@@ -175,19 +175,27 @@ void reload(const Files& files, const std::string& structure) {
   throw std::runtime_error("HAProxy does not take over its new configuration");
 }
 
-// The first process that the master tells of is itself.
+// Waits for its end: a container may be waiting for its ports. Its master, the first process that
+// it tells of, hears nobody for a moment after a reload.
 void stop(const Files& files) {
-  std::optional<std::string> processes = askHaproxy(files.master, "show proc");
-  if (!processes) return;
-  size_t line = processes->find('\n');
-  pid_t master = 0;
-  if (line != processes->npos)
-    std::from_chars(processes->data() + line + 1, processes->data() + processes->size(), master);
-  if (master > 1) ::kill(master, SIGTERM);
-  // A container may be waiting for its ports.
-  for (Clock::time_point until = Clock::now() + reloadAgain;
-       Clock::now() < until && askHaproxy(files.master, "show proc");)
+  for (Clock::time_point until = Clock::now() + reloadsWithin; runningStructure(files);) {
+    if (Clock::now() >= until) throw std::runtime_error("HAProxy does not end");
+    const std::string processes = askHaproxy(files.master, "show proc").value_or("");
+    pid_t master = 0;
+    if (size_t line = processes.find('\n'); line != processes.npos)
+      std::from_chars(processes.data() + line + 1, processes.data() + processes.size(), master);
+    if (master > 1) ::kill(master, SIGTERM);
     std::this_thread::sleep_for(askEvery);
+  }
+}
+
+// Its former worker lets go of them a moment after the next one has taken over.
+void awaitClosed(const std::set<uint16_t>& before, const std::set<uint16_t>& kept) {
+  const Clock::time_point until = Clock::now() + reloadAgain;
+  for (uint16_t port : before) {
+    while (!kept.contains(port) && hostPorts().contains({"tcp", port}) && Clock::now() < until)
+      std::this_thread::sleep_for(askEvery);
+  }
 }
 
 void keepFile(const std::string& path, std::string_view content) {
@@ -219,6 +227,7 @@ void writeCertificates(const HaproxyOrder& order, const Files& files, HaproxySet
 }
 
 void apply(HaproxyOrder& order, const HaproxyDone& before, HaproxyDone& done) {
+  const Clock::time_point began = Clock::now();
   const Files files(order.directory);
   std::filesystem::create_directories(order.directory);
   HaproxySettings settings = settingsOf(order, files);
@@ -229,24 +238,33 @@ void apply(HaproxyOrder& order, const HaproxyDone& before, HaproxyDone& done) {
   done.taken = leaveTaken(plan, running ? portsIn(*running) : std::set<uint16_t>());
   if (plan.ports().empty()) {
     stop(files);
+    if (running) awaitClosed(portsIn(*running), {});
     done.isRunning = false;
     return;
   }
   refuseAgain(plan, before, done);
   done.slots = placeServers(plan.routes, before.slots);
+  auto setServers = [&](const AllSlots* known) {
+    std::string complaint = tellHaproxy(files.socket, slotCommands(known, done.slots));
+    if (!complaint.empty()) throw std::runtime_error("HAProxy: " + complaint);
+    done.took = Clock::now() - began;
+  };
+  // Servers first: with thousands of them the text takes longer than all else.
+  const bool isKnown = running == before.structure && order.hasSameRoutes &&
+                       haveSamePlaces(before.slots, done.slots);
+  if (isKnown) setServers(&before.slots);
   HaproxyConfig config = haproxyConfig(plan, done.slots, settings);
   if (running == config.structure) {
     // What is there after a restart of ours may be in other places.
-    bool isKnown = before.structure == config.structure;
-    std::string complaint =
-        tellHaproxy(files.socket, slotCommands(isKnown ? &before.slots : nullptr, done.slots));
-    if (!complaint.empty()) throw std::runtime_error("HAProxy: " + complaint);
+    if (!isKnown) setServers(nullptr);
     if (!isKnown || before.slots != done.slots) base::writePrivateFile(files.config, config.text);
   } else {
     config = soundConfig(plan, done.slots, settings, files, done);
     base::writePrivateFile(files.config, config.text);
     (running ? reload : start)(files, config.structure);
+    if (running) awaitClosed(portsIn(*running), plan.ports());
     done.reloads++;
+    done.took = Clock::now() - began;
   }
   done.structure = config.structure;
   done.isRunning = true;

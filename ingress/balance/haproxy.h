@@ -4,6 +4,7 @@
 // droverd is away; whoever comes finds by its description what it does. Servers come and go by
 // commands, everything else by a reload, in which no connection is lost. Blocks: for base::offload.
 
+#include <chrono>
 #include <functional>
 #include <map>
 #include <set>
@@ -20,7 +21,8 @@ namespace ingress {
 
 struct HaproxyOrder {
   BalancePlan plan;
-  std::string directory;  // for its files
+  bool hasSameRoutes = false;  // as the order before, but for their servers
+  std::string directory;       // for its files
   CertificateSources certificates;
   std::string challenge;  // the certificate for TLS-ALPN-01 and its key, PEM; may be empty
   std::string thumbprint, webhooks;  // as HaproxySettings has them
@@ -48,6 +50,7 @@ struct HaproxyDone {
   std::set<uint16_t> taken;                     // ports on which others listen
   std::string fault;                            // why it is not as the plan wants it; else empty
   uint64_t reloads = 0;
+  std::chrono::duration<double> took{0};  // from the order until HAProxy went by it
 };
 
 // Carries out an order. With no port to listen on HAProxy is ended.

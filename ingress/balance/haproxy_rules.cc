@@ -201,9 +201,8 @@ void write(Writer& out, const Step& step, const std::string& users) {
       // Bodies are not buffered, so one that does not tell its length could have any.
       out.line(request +
                "wait-for-body time 10s at-least 1 unless { req.hdr(content-length) -m found }");
-      out.line(
-          request +
-          "deny deny_status 411 if { req.body_len gt 0 } !{ req.hdr(content-length) -m found }");
+      out.line(request +
+               "return status 411 if { req.body_len gt 0 } !{ req.hdr(content-length) -m found }");
       return out.line(request + "deny deny_status 413 if { req.hdr_val(content-length) gt " +
                       words[0] + " }");
     case Kind::compress:

@@ -42,6 +42,7 @@ std::optional<std::string> askHaproxy(const std::string& path, std::string_view 
   if (::send(socket.get(), line.data(), line.size(), MSG_NOSIGNAL) !=
       static_cast<ssize_t>(line.size()))
     return std::nullopt;
+  ::shutdown(socket.get(), SHUT_WR);  // or its master waits for more
   std::string answer;
   char buffer[16 * 1024];
   for (;;) {

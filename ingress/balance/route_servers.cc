@@ -1,6 +1,7 @@
 #include "ingress/balance/route_servers.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 namespace ingress {
@@ -96,8 +97,9 @@ std::vector<Server> chooseServers(std::vector<Member> members, labels::Locality 
   });
   // Several containers may name the same server.
   auto idOf = [](const Member& each) -> const std::string& { return each.server.container; };
-  std::stable_sort(members.begin(), members.end(),
-                   [&](const Member& a, const Member& b) { return idOf(a) < idOf(b); });
+  auto isBefore = [&](const Member& a, const Member& b) { return idOf(a) < idOf(b); };
+  if (!std::is_sorted(members.begin(), members.end(), isBefore))
+    std::stable_sort(members.begin(), members.end(), isBefore);
   members.erase(std::unique(members.begin(), members.end(),
                             [&](const Member& a, const Member& b) { return idOf(a) == idOf(b); }),
                 members.end());

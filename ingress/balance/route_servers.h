@@ -2,10 +2,10 @@
 
 // Which servers a route has, and their weights. Internal to balance_plan.h. Pure.
 
-#include <map>
 #include <set>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "ingress/balance/balance_plan.h"
@@ -35,7 +35,7 @@ class Members {
   void add(const labels::RoutedService& service, const AllServed::value_type& container);
 
   const HostAddresses& addresses_;
-  std::map<std::string_view, std::vector<Member>> byService_;
+  std::unordered_map<std::string_view, std::vector<Member>> byService_;
   std::set<std::string> externalHosts_;
 };
 

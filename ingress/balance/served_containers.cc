@@ -52,15 +52,11 @@ void ServedContainers::follow(catalog::RecordFeed& feed) {
           {[this](const auto& record) { learn(record.name, record.value); },
            [this](const cluster::NodeId&, const std::string& id) { forget(id); }});
   feed.on(exposureKind, {[this](const auto& record) {
-                           const std::set<uint16_t>& ports = record.value.published;
-                           if (!ports.empty())
-                             published_[record.name].insert(ports.begin(), ports.end());
                            sources_[record.name] = record.value.source;
                            readRoutes(record.name);
                          },
                          [this](const cluster::NodeId&, const std::string& id) {
                            if (sources_.erase(id)) readRoutes(id);
-                           if (!index_.find(id).entry) forget(id);
                          }});
   feed.on(reachKind, {[this](const auto& record) {
                         all_[record.name].reach = record.value;
@@ -80,14 +76,18 @@ void ServedContainers::follow(catalog::RecordFeed& feed) {
 }
 
 void ServedContainers::learn(const std::string& id, const catalog::ContainerFacts& facts) {
-  if (std::set<uint16_t> ports = tcpPortsOf(facts); !ports.empty()) {
-    published_[id] = std::move(ports);
-    changed_();
-  }
+  publishes(id, facts.reserves.ports);
   bool isMeant = all_.contains(id) || sources_.contains(id) ||
                  services_.contains(serviceIdOf(facts)) ||
                  catalog::findLabel(facts.labels, externalLabel);
   if (isMeant) readRoutes(id);
+}
+
+void ServedContainers::publishes(const std::string& container,
+                                 const std::vector<catalog::HostPort>& ports) {
+  for (const catalog::HostPort& each : ports) {
+    if (each.protocol == "tcp" && published_[container].insert(each.port).second) changed_();
+  }
 }
 
 void ServedContainers::forget(const std::string& id) {
@@ -164,7 +164,9 @@ bool ServedContainers::serves(const std::string& container) const {
 
 std::set<uint16_t> ServedContainers::published() const {
   std::set<uint16_t> all;
-  for (const auto& [id, ports] : published_) all.insert(ports.begin(), ports.end());
+  for (const auto& [id, ports] : published_) {
+    if (!index_.wasRemoved(id)) all.insert(ports.begin(), ports.end());
+  }
   return all;
 }
 

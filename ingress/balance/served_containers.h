@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "catalog/container_index.h"
 #include "catalog/record_feed.h"
@@ -30,6 +31,8 @@ class ServedContainers {
   void follow(catalog::RecordFeed& feed);
   // `shares`: of requests that several services answer, per cent.
   void setServices(ServiceLabels services, Answerers shares);
+  // Also before its record tells of them.
+  void publishes(const std::string& container, const std::vector<catalog::HostPort>& ports);
 
   // As they stand now; valid until the index changes. `addressOf`: of a node, in the mesh.
   const AllServed& all(const Weights& weights,

@@ -9,11 +9,13 @@ namespace {
 constexpr size_t fewest = 4;
 
 Slots placeServers(const std::vector<Server>& servers, Slots slots) {
-  std::map<std::string, const Server*> coming;
+  std::map<std::string_view, const Server*> coming;
   for (const Server& each : servers) coming[each.container] = &each;
   for (Server& slot : slots) {
+    if (slot.container.empty()) continue;
     auto found = coming.find(slot.container);
-    slot = found == coming.end() ? Server() : *found->second;
+    if (found == coming.end() || slot != *found->second)
+      slot = found == coming.end() ? Server() : *found->second;
     if (found != coming.end()) coming.erase(found);
   }
   size_t taken = servers.size();
@@ -45,6 +47,13 @@ AllSlots placeServers(const std::vector<Route>& routes, const AllSlots& before) 
   return all;
 }
 
+bool haveSamePlaces(const AllSlots& one, const AllSlots& other) {
+  return std::equal(one.begin(), one.end(), other.begin(), other.end(),
+                    [](const auto& a, const auto& b) {
+                      return a.first == b.first && a.second.size() == b.second.size();
+                    });
+}
+
 std::string slotName(size_t place) {
   return "s" + std::to_string(place + 1);
 }
@@ -55,6 +64,7 @@ std::vector<std::string> slotCommands(const AllSlots* before, const AllSlots& no
   for (const auto& [route, slots] : now) {
     const Slots none;
     const Slots& known = before && before->contains(route) ? before->at(route) : none;
+    if (known == slots) continue;
     for (size_t place = 0; place < slots.size(); place++) {
       const Server& slot = slots[place];
       const Server last = place < known.size() ? known[place] : Server();

@@ -20,6 +20,9 @@ using AllSlots = std::map<std::string, Slots>;  // by the route's id
 // none in a route that is not served.
 AllSlots placeServers(const std::vector<Route>& routes, const AllSlots& before);
 
+// Whoever is in them.
+bool haveSamePlaces(const AllSlots& one, const AllSlots& other);
+
 // The name of a place in the configuration: "s1" for the first.
 std::string slotName(size_t place);
 

@@ -55,7 +55,7 @@ int main(int count, char** arguments) {
   const std::vector<ingress::Entry> entries = {{"web", 80}};
   ingress::AllServed all = containers(routes);
   ingress::HaproxyDone done;
-  std::vector<double> planned, taken;
+  std::vector<double> planned, applied, taken;
   for (int each = 0; each <= changes; each++) {
     all.begin()->second.standing =
         each % 2 ? ingress::Served::Standing::out : ingress::Served::Standing::ready;
@@ -63,6 +63,7 @@ int main(int count, char** arguments) {
     ingress::HaproxyOrder order;
     order.plan = ingress::balancePlan(all, entries, {}, [](const std::string&) { return false; });
     order.directory = directory;
+    order.hasSameRoutes = each > 0;
     order.cookieKey = "key";
     Clock::time_point made = Clock::now();
     done = haproxy(std::move(order), std::move(done));
@@ -71,6 +72,7 @@ int main(int count, char** arguments) {
       break;
     }
     planned.push_back(Milliseconds(made - begin).count());
+    applied.push_back(planned.back() + Milliseconds(done.took).count());
     taken.push_back(Milliseconds(Clock::now() - begin).count());
   }
   const std::string memory =
@@ -83,8 +85,10 @@ int main(int count, char** arguments) {
   if (!done.fault.empty() || done.reloads != 1) return 1;
   std::printf("start %.1f\n", taken.front());
   std::sort(taken.begin() + 1, taken.end());
+  std::sort(applied.begin(), applied.end());
   std::sort(planned.begin(), planned.end());
-  std::printf("plan %.1f\nchange %.1f\n", planned[planned.size() / 2], taken[taken.size() / 2]);
+  std::printf("plan %.1f\nchange %.1f\nwith its file %.1f\n", planned[planned.size() / 2],
+              applied[applied.size() / 2], taken[taken.size() / 2]);
   std::printf("HAProxy takes %ld MB\n", std::atol(memory.c_str()) / 1'000);
   return 0;
 }
