@@ -74,7 +74,8 @@ def test_certificates_are_ordered_and_shown_by_all(cluster, note):
         wait_until(lambda: "Pebble Intermediate" in shown(node, "shop.example"), 60, what=lambda: one.log()[-3000:])
     assert "Pebble" not in shown(one, "other.example")
     known = two.api.get("/drover/certificates").json()
-    assert [each["Hosts"] for each in known["Certificates"]] == [["shop.example"]] and not known["Troubles"]
+    assert [each["Hosts"] for each in known["Certificates"]] == [["shop.example"]]
+    assert [(each["Host"], each["Challenge"], each["Reason"]) for each in known["Orders"]] == [("shop.example", "http-01", "")]
     logs = "".join(each.log() for each in cluster)
     assert logs.count('"certificate ordered"') == 1, "servers allow a few a week"
     assert "PRIVATE KEY" not in logs
@@ -141,7 +142,12 @@ def test_requests_are_logged_and_counted(cluster, tmp_path):
     assert line["host"] == "near.example" and line["path"] == '/"x"' and line["route"].startswith("near_"), line
     assert line["status"] == 404 and line["client"] == "127.0.0.1"
     figures = inside(one, "curl", "--silent", "http://127.0.0.1:9323/metrics")
-    assert 'drover_route_requests_total{route="near",status="2xx"} 1' in figures
-    page = inside(one, "curl", "--silent", "http://127.0.0.1:9323/drover/balance/ui")
-    assert "<td>near<td>" in page and "<li>near1" in page
+    assert 'drover_route_requests_total{route="near",service="near",status="2xx"} 1' in figures
+    # What a browser makes of the page, with a rule that would be a script.
+    serve(one, one, "evil", {f"{RULES}.evil.rule": "Path(`/<script>document.body.remove()</script>`)"})
+    wait_until(lambda: "evil" in str(one.api.get("/drover/balance").json()), what="its route")
+    page = one.host.run("chromium", "--headless", "--no-sandbox", "--disable-gpu", "--disable-background-networking",
+                        "--disable-component-update", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+                        f"--user-data-dir={tmp_path}/browser", "--dump-dom", "http://127.0.0.1:9323/drover/balance/ui")  # fmt: skip
+    assert "<td>near</td>" in page and "<li>near1</li>" in page and "&lt;script&gt;" in page, page
     tidy(cluster)

@@ -189,3 +189,11 @@ Test(routes, say_for_which_names_they_want_certificates) {
   cr_expect(has(problemOf({{label + "main", "--config"}, {label + "sans", "a b"}}),
                 "is not a host name"));
 }
+
+Test(routes, servers_outside_have_a_url_without_a_path) {
+  RoutedService service =
+      routesOf(source({{"io.drover.lb.a.url", "https://[2001:DB8::1]/"}})).services.at(0);
+  cr_expect(service.host == "2001:db8::1" && service.port == 443 && service.scheme == "https");
+  for (const char* bad : {"", "a", "ftp://a", "http://", "http://a:0", "http://a/b", "http://a)"})
+    cr_expect(has(problemOf({{"io.drover.lb.a.url", bad}}), "is not a URL"), "%s", bad);
+}

@@ -10,9 +10,11 @@
 
 #include "base/command.h"
 #include "base/private_file.h"
+#include "ingress/balance/external_hosts.h"
 #include "ingress/balance/guard_script.h"
 #include "ingress/balance/haproxy_config.h"
 #include "ingress/balance/server_slots.h"
+#include "ingress/balance/weights.h"
 
 using namespace ingress;
 
@@ -274,4 +276,74 @@ Test(haproxy_config, its_structure_changes_with_all_but_servers) {
   all["c"] = served(router("other", "Host(`y`)"), 3);
   cr_expect_neq(structure(planOf(all)), one);
   cr_expect(one.ends_with(" 80"));
+}
+
+Test(balance_plan, containers_may_differ_in_weight_without_a_conflict) {
+  AllServed all = {{"a", served({{"io.drover.lb.web.weight", "3"}}, 1)},
+                   {"b", served({{"io.drover.lb.web.weight", "5"}}, 2)}};
+  all["b"].weight = 0;
+  BalancePlan plan = planOf(all);
+  cr_expect(plan.conflicts.empty());
+  cr_expect(plan.routes[0].servers.at(0).weight == 3 && plan.routes[0].servers.at(1).weight == 0);
+}
+
+Test(balance_plan, of_two_routers_with_one_rule_the_idle_one_is_named) {
+  BalancePlan plan = planOf(
+      {{"a", served(router("one", "Host(`x`)"))}, {"b", served(router("two", "Host(`x`)"))}});
+  cr_expect_eq(plan.conflicts.at(0),
+               "router two gets no requests at entry web: router one has the same rule");
+}
+
+Test(balance_plan, a_port_that_labels_name_is_one_entry) {
+  BalancePlan plan = planOf({{"a", served({{"io.drover.lb.a.entry", "8080,80"},
+                                           {"io.drover.lb.b.entry", "8080/tls"},
+                                           {"io.drover.lb.b.tls", "true"}})}});
+  cr_expect(plan.ports() == (std::set<uint16_t>{80, 8080}));
+  cr_expect_eq(plan.routes[0].entries.at(1).name, "web");
+  cr_expect_eq(plan.routes[1].problem, "entry 8080/tls is of another kind");
+}
+
+Test(balance_plan, a_router_for_tcp_is_not_served_without_its_middleware) {
+  BalancePlan plan = planOf(
+      {{"a", served({{"traefik.tcp.routers.t.rule", "HostSNI(`*`)"},
+                     {"traefik.tcp.routers.t.entrypoints", "db"},
+                     {"traefik.tcp.routers.t.middlewares", "m"},
+                     {"traefik.http.middlewares.m.ipallowlist.sourcerange", "10.0.0.0/8"}})}});
+  cr_expect_eq(plan.routes.at(0).problem, "there is no middleware tcp/m");
+}
+
+Test(haproxy_config, verifies_servers_outside_and_quotes_checks_and_cookies) {
+  labels::Labels all = router("a", "Host(`x`)");
+  const std::string of = "traefik.http.services.a.loadbalancer.";
+  all[of + "server.url"] = "https://far.example:8443";
+  for (const char* each : {"healthcheck.path", "healthcheck.hostname", "healthcheck.headers.x-a",
+                           "sticky.cookie.path", "sticky.cookie.domain"})
+    all[of + each] = "/' \" # $HOME %[env(HOME)]";
+  BalancePlan plan =
+      balancePlan({{"a", served(all)}}, entries, {}, {}, {{"far.example", {"2001:db8::1"}}});
+  std::string config = configOf(plan);
+  cr_expect_eq(complaintOf(config), "", "%s", complaintOf(config).c_str());
+  cr_expect(has(config, "2001:db8::1:8443 ssl verify required") && has(config, "%%[env(HOME)]"));
+}
+
+Test(haproxy_config, keeps_the_users_of_two_middlewares_apart) {
+  labels::Labels all = router("a", "Host(`x`)");
+  all["traefik.http.routers.a.middlewares"] = "m,n";
+  all["traefik.http.middlewares.m.basicauth.users"] = "ann:$5$a$b";
+  all["traefik.http.middlewares.n.basicauth.users"] = "bob:$5$a$b";
+  std::string config = configOf(planOf({{"a", served(all)}}));
+  cr_expect(has(config, "_0) }") && has(config, "_1) }"), "%s", config.c_str());
+}
+
+Test(weights, are_changed_within_bounds) {
+  cr_expect_eq(encode(withChanges({{"a", 1}, {"b", 2}}, R"({"a":null,"c":256})").value()),
+               R"({"b":2,"c":256})");
+  for (const char* bad : {"", "[]", R"({"a":257})", R"({"a":-1})", R"({"a":"1"})", R"({"":1})"})
+    cr_expect_not(withChanges({}, bad).ok(), "%s", bad);
+}
+
+Test(external_hosts, are_never_this_host_alone) {
+  for (const char* each : {"localhost", "127.1", "0", "::1", "::ffff:127.0.0.1", "169.254.169.254"})
+    cr_expect(lookUpHosts({each}, {}).at(each).empty(), "%s", each);
+  cr_expect_eq(lookUpHosts({"192.0.2.7"}, {}).at("192.0.2.7").at(0), "192.0.2.7");
 }

@@ -1,0 +1,70 @@
+"""Certificates for https: ordered by TLS-ALPN-01, chosen by name, stapled, and told of before they end."""
+
+import subprocess
+import time
+
+import pytest
+
+from harness.cluster import await_agreement, clustered
+from harness.engine import wait_until
+from harness.spanning import inside, tidy
+from test_cluster_balance import ask, serve
+from test_cluster_balance_settings import authority, make_certificate, shown  # noqa: F401  (authority is a fixture)
+
+
+@pytest.fixture(scope="module")
+def cluster(lab, workdir, config_dir, authority):  # noqa: F811
+    with clustered(lab, workdir, config_dir, f"--acme-server={authority}", "--acme-tls-alpn=on",
+                   "--metrics-listen=127.0.0.1:9323") as nodes:  # fmt: skip
+        yield nodes
+
+
+def orders(node):
+    return {each["Host"]: each for each in node.api.get("/drover/certificates").json()["Orders"]}
+
+
+def test_certificates_are_ordered_at_port_443_and_failures_are_remembered(cluster):
+    one, two, three = cluster
+    serve(one, three, "shop", {"io.drover.lb.shop.host": "alpn.example,*.all.example", "io.drover.lb.shop.tls": "true"})
+    for node in cluster:
+        wait_until(lambda: "Pebble Intermediate" in shown(node, "alpn.example"), 60, what=lambda: str(orders(one)))  # noqa: B023
+        wait_until(lambda: orders(node)["alpn.example"]["State"] == "valid", 5, what="told by all")  # noqa: B023
+    assert ask(two, "alpn.example")[0] == 0, "nobody listens at port 80"
+    before = orders(two)
+    assert before["alpn.example"]["Challenge"] == "tls-alpn-01"
+    assert before["*.all.example"]["State"] == "invalid" and "acme_dns_hook" in before["*.all.example"]["Reason"]
+    orderer = min(cluster, key=lambda each: each.id())
+    orderer.kill()
+    orderer.start()
+    await_agreement(cluster)
+    time.sleep(3)
+    assert orders(orderer) == before, "nothing is ordered again"
+    tidy(cluster)
+
+
+def test_a_certificate_is_chosen_by_name_stapled_and_told_of_before_it_ends(cluster, tmp_path):
+    one, two, _ = cluster
+    began = time.time()
+    issuer, issuer_key = make_certificate(tmp_path, "issuer", "DNS:issuer")
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "9",
+                    "-subj", "/CN=stapled", "-set_serial", "7", "-CA", issuer, "-CAkey", issuer_key, "-keyout", "key", "-out", "own",
+                    "-addext", f"authorityInfoAccess=OCSP;URI:http://{one.host.address}:8890"],
+                   cwd=tmp_path, check=True, capture_output=True)  # fmt: skip
+    (tmp_path / "index").write_text("V\t491231000000Z\t\t07\tunknown\t/CN=stapled\n")
+    responder = subprocess.Popen([*one.host.inside("net"), "openssl", "ocsp", "-port", "8890", "-index", tmp_path / "index", "-CA", issuer,
+                                  "-rsigner", issuer, "-rkey", issuer_key, "-ndays", "1"], stdout=subprocess.DEVNULL)  # fmt: skip
+    try:
+        wait_until(lambda: ":8890" in inside(one, "ss", "-ltn"), what="the responder")
+        serve(one, two, "web", {}, ["VIRTUAL_HOST=named.example", "CERT_NAME=mine"])
+        body = {"Name": "mine", "Certificate": (tmp_path / "own").read_text() + issuer.read_text(), "Key": (tmp_path / "key").read_text()}
+        assert one.api.post("/drover/certificates", body).status == 201
+        status = "openssl s_client -connect 127.0.0.1:443 -servername named.example -status </dev/null"
+        for node in cluster:
+            wait_until(lambda: "Cert Status: good" in inside(node, "sh", "-c", status, check=False), 15, what=lambda: node.log()[-2000:])  # noqa: B023
+    finally:
+        responder.kill()
+        responder.wait()
+    assert any("certificate mine is valid until" in each for each in two.api.get("/info").json()["Warnings"])
+    assert two.docker("events", "--since", str(began), "--until", str(time.time())).count("certificate=mine") == 1
+    assert 'drover_certificate_expiry_timestamp_seconds{name="mine"' in inside(two, "curl", "-s", "http://127.0.0.1:9323/metrics")
+    tidy(cluster)
