@@ -58,10 +58,13 @@ class Hosts:
     def socket(self, number, daemon="drover"):
         return f"/run/drover-lab/{self.name}/{number}/{daemon}.sock"
 
+    def holder(self, number):
+        """The pid of the process that holds the host's namespaces."""
+        return pathlib.Path(f"/run/drover-lab/{self.name}/{number}/holder.pid").read_text().strip()
+
     def inside(self, number):
         """The start of a command line that runs in the host's network."""
-        holder = pathlib.Path(f"/run/drover-lab/{self.name}/{number}/holder.pid").read_text().strip()
-        return ["nsenter", f"--target={holder}", "--net"]
+        return ["nsenter", f"--target={self.holder(number)}", "--net"]
 
     def __enter__(self):
         self.__exit__()  # what a killed run may have left

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""usage: steady_client.py PORT HOST RATE: asks 127.0.0.1:PORT so many times a second, each time by a connection of its
+"""usage: steady_client.py PORT HOST RATE ADDRESS: asks ADDRESS:PORT so many times a second, each time by a connection of its
 own, for http://HOST/ready, until its input ends. Then prints JSON: how many there were, and of each that had no 200
 within a second when it was sent and what became of it."""
 
@@ -16,7 +16,7 @@ async def ask():
     sent, met = time.time(), "not connected"
     try:
         async with asyncio.timeout(1):
-            reader, writer = await asyncio.open_connection("127.0.0.1", PORT)
+            reader, writer = await asyncio.open_connection(sys.argv[4], PORT)
             met = "not answered"
             writer.write(f"GET /ready HTTP/1.0\r\nHost: {HOST}\r\n\r\n".encode())
             answer = await reader.read()
