@@ -195,10 +195,15 @@
 #  - ""
 
 # Where requests come in that labels lead to containers: names and ports, as web=80,
-# websecure=443/tls, db=5432/tcp. A port is opened when a container asks for it. Must be the same on
-# every node. With /proxy behind it those of balance_trust say by the PROXY protocol who asks. Takes
-# a list of entries, such as web=80, websecure=443/tls, db=5432/tcp. Default: no balancing.
-#balance_entries: ""
+# websecure=443/tls, db=5432/tcp, dns=53/udp. A port is opened when a container asks for it. Must be
+# the same on every node. With /proxy behind it those of balance_trust say by the PROXY protocol who
+# asks. Takes a list of entries, such as web=80, websecure=443/tls, db=5432/tcp. Default: web=80,
+# websecure=443/tls.
+#balance_entries: web=80, websecure=443/tls
+
+# Only nodes with this label (docker node update --label-add) open entries. Without a value any will
+# do. Takes KEY=VALUE. Default: all nodes.
+#balance_nodes: ""
 
 # Directory with certificates for https, each a file NAME.pem with its chain and its key. Changes
 # are noticed. Takes a path. Default: /etc/drover/certificates.
@@ -225,5 +230,9 @@
 # that it need not reach them: a hook of dehydrated, as there are for most DNS providers. On every
 # node. Takes a path. Default: the server asks the hosts by HTTP.
 #acme_dns_hook: ""
+
+# Whether that server verifies hosts at port 443 (TLS-ALPN-01) instead of port 80. No effect with
+# acme_dns_hook. Takes on or off. Default: off.
+#acme_tls_alpn: off
 
 # reference:end
