@@ -146,29 +146,18 @@ class Planner {
   // Those first in which nothing runs; then on the nodes that have most.
   void dropPlaces() {
     std::map<std::string, uint64_t> perNode;
-    auto running = [this](const Place& place) -> const Task* {
-      for (const Task* each : place.tasks) {
-        if (isHere(*each) && each->state == State::running) return each;
-      }
-      return nullptr;
-    };
+    std::vector<std::pair<uint64_t, PlaceKey>> ranked;  // by its rank on its node
     for (const auto& [key, place] : places_) {
-      if (const Task* task = running(place)) perNode[task->node]++;
+      auto task = std::find_if(place.tasks.begin(), place.tasks.end(), [this](const Task* each) {
+        return isHere(*each) && isRunning(each);
+      });
+      ranked.emplace_back(task == place.tasks.end() ? UINT64_MAX : ++perNode[(*task)->node], key);
     }
-    while (places_.size() > service_.asked.replicas) {
-      auto worst = places_.begin();
-      std::pair<uint64_t, uint64_t> worstRank;
-      for (auto place = places_.begin(); place != places_.end(); ++place) {
-        const Task* task = running(place->second);
-        std::pair rank(task ? perNode[task->node] : UINT64_MAX, place->first.first);
-        if (place != places_.begin() && rank < worstRank) continue;
-        worst = place;
-        worstRank = rank;
-      }
-      if (const Task* task = running(worst->second)) perNode[task->node]--;
-      for (const Task* each : worst->second.tasks)
+    std::sort(ranked.begin(), ranked.end());
+    for (; ranked.size() > service_.asked.replicas; ranked.pop_back()) {
+      for (const Task* each : places_.at(ranked.back().second).tasks)
         plan_.orders.push_back({.what = What::remove, .task = each->id});
-      places_.erase(worst);
+      places_.erase(ranked.back().second);
     }
   }
 

@@ -351,12 +351,14 @@ def test_docker_py_finds_what_it_expects(cluster):
     client.close()
 
 
-def test_a_thousand_tasks_that_nobody_takes_disturb_nobody(cluster):
+def test_ten_thousand_tasks_that_nobody_takes_disturb_nobody(cluster):
     one, two, _ = cluster
-    service(one, "many", "--constraint", "node.labels.none==1", replicas=1000)
-    wait_until(lambda: len(tasks(two, "many")) == 1000, 30, what="they are known")
+    service(one, "many", "--constraint", "node.labels.none==1", replicas=10_000)
+    wait_until(lambda: len(tasks(two, "many")) == 10_000, 60, every=1, what="they are known")
     service(two, "web", replicas=3)
     await_running(one, "web", 3, timeout=20)
+    one.docker("service", "scale", "--detach", "many=1")
+    wait_until(lambda: len(tasks(two, "many")) == 1, 60, every=1, what="they are gone")
 
 
 def test_tasks_are_on_all_their_networks(cluster):
