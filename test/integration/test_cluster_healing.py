@@ -96,6 +96,33 @@ def test_what_a_lost_host_ran_goes_on_elsewhere_and_once(three, note):
         wait_until(lambda: set(node.containers()) == names and runs(node, "web", "beside", "data"), what="known")
 
 
+def test_classic_swarms_cases_and_a_host_that_boots_again(three):
+    """Its engine starts the old container before its droverd knows better."""
+    one, two, lost = three
+    heals = ("--env", "reschedule:on-node-failure")
+    with only(lost, three):
+        for name, options in (("web", (*heals, "--restart", "always", "-p", "8080:80")), ("off", ("--env", "reschedule:off")),
+                              ("held", (*heals, "--env", f"constraint:node=={lost.name}"))):  # fmt: skip
+            lost.docker("run", "-d", "--init", "--name", name, *options, "busybox", "sh", "-c", SERVE)
+    old = lost.containers()["web"][0]
+    wait_until(lambda: len(one.api.post(f"/drover/heal?dry-run&node={lost.name}").json()["Containers"]) == 3, what="known")
+    lost.host.cut()
+    try:
+        lost.kill_hard()
+        wait_until(lambda: any(where((one, two), "web").values()), 30, what="running elsewhere")
+        wait_until(lambda: one.host.run("sh", "-c", "curl -sm1 http://127.0.0.1:8080 || true") == "here\n", what="its port")
+        assert two.docker("inspect", "--format", "{{.Name}}", old) == "/web"
+        assert one.containers()["off"][1] == one.containers()["held"][1] == "Host Down"
+        lost.host.stop()
+    finally:
+        lost.host.mend()
+        lost.host.up()
+    wait_until(lambda: where([lost], "web") == {lost.name: True}, 20, what="its engine has started it")
+    lost.start()
+    wait_until(lambda: not lost.has("web"), 30, what="the old one is gone")
+    assert list(where(three, "web").values()) == [True] and lost.has("off") and lost.has("held")
+
+
 def test_nothing_is_made_again_while_the_host_stands(three):
     """Its droverd is away alone, as for an upgrade."""
     one, two, away = three
