@@ -194,7 +194,7 @@ std::string serverOptions(const labels::RoutedService& service) {
   if (service.scheme == "https" && !service.host.empty())
     options += " ssl verify required ca-file @system-ca sni " + word("str(" + service.host + ")") +
                " check-sni " + word(service.host);
-  if (service.scheme == "https") options += " alpn h2,http/1.1";
+  if (service.scheme == "https") options += " alpn h2,http/1.1 check-alpn http/1.1";
   if (service.scheme == "h2c") options += " proto h2";
   if (service.proxyProtocol)
     options += service.proxyProtocol == 1 ? " send-proxy" : " send-proxy-v2";
