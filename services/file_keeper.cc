@@ -22,12 +22,12 @@ namespace {
 
 constexpr base::milliseconds tidyEvery(60'000);
 
-[[noreturn]] void refuse(const std::string& why) {
+[[noreturn]] void refuseFile(const std::string& why) {
   throw cluster::AgentError(500, "secrets and configs cannot be kept on this node: " + why);
 }
 
 void check(int result, const std::string& path) {
-  if (result != 0) refuse(path + ": " + std::generic_category().message(errno));
+  if (result != 0) refuseFile(path + ": " + std::generic_category().message(errno));
 }
 
 // What is on a disk may be found there later.
@@ -35,7 +35,7 @@ void requireMemory(const std::string& path) {
   struct statfs found {};
   check(::statfs(path.c_str(), &found), path);
   if (found.f_type != TMPFS_MAGIC && found.f_type != RAMFS_MAGIC)
-    refuse(path + " is not in memory (tmpfs)");
+    refuseFile(path + " is not in memory (tmpfs)");
 }
 
 void write(const std::string& path, std::string_view data) {
@@ -103,7 +103,7 @@ base::Task<> FileKeeper::keep(std::string request) {
   if (!cluster::NodeId::parse(task) || !data) throw cluster::AgentError(400, "no file of a task");
   std::error_code failed;
   std::filesystem::create_directories(directory_ / task, failed);
-  if (failed) refuse((directory_ / task).string() + ": " + failed.message());
+  if (failed) refuseFile((directory_ / task).string() + ": " + failed.message());
   requireMemory(directory_);
   std::string path = directory_ / task / std::to_string(base::number(json, "number"));
   write(path, *data);
