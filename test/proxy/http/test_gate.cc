@@ -56,9 +56,10 @@ bool mayPass(Sender sender, const Route& route) {
     case Sender::node:
       return !certificates && pattern != "other" && !clusters.contains(first) &&
              pattern != "/drover/placement" && pattern != "/drover/rebalance" &&
-             pattern != "/drover/balance" && !pattern.starts_with("/drover/certificates") &&
-             pattern != "/drover/heal" && !pattern.starts_with("/drover/hook") &&
-             pattern != "/drover/network" && pattern != "/drover/names";
+             !pattern.starts_with("/drover/balance") && pattern != "/containers/{id}/clone" &&
+             !pattern.starts_with("/drover/certificates") && pattern != "/drover/heal" &&
+             !pattern.starts_with("/drover/hook") && pattern != "/drover/network" &&
+             pattern != "/drover/names";
   }
   return false;
 }
