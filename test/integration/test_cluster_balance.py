@@ -132,7 +132,8 @@ class Clients:
             stderr=self.told.open("w"), start_new_session=True)  # fmt: skip
 
     def answers(self):
-        return collections.Counter(self.told.read_text().split())
+        # curl writes digit by digit, and is killed at any time.
+        return collections.Counter(self.told.read_text().split("\n")[:-1])
 
     def end(self):
         """The answers, of which there are at least 200, however slow the machine is."""
