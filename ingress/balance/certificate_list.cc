@@ -17,7 +17,8 @@ constexpr const char* defaultHost = "drover.invalid";
 // Has exactly these files in the directory. One that is there stays as it is.
 using WantedFiles = std::map<std::string, std::function<std::string()>>;
 void keepFiles(const std::string& directory, WantedFiles wanted) {
-  std::filesystem::create_directories(directory);
+  if (std::filesystem::create_directories(directory))
+    std::filesystem::permissions(directory, std::filesystem::perms::owner_all);
   for (const auto& each : std::filesystem::directory_iterator(directory)) {
     if (wanted.erase(each.path()) == 0) std::filesystem::remove(each.path());
   }

@@ -229,7 +229,8 @@ void writeCertificates(const HaproxyOrder& order, const Files& files, HaproxySet
 void apply(HaproxyOrder& order, const HaproxyDone& before, HaproxyDone& done) {
   const Clock::time_point began = Clock::now();
   const Files files(order.directory);
-  std::filesystem::create_directories(order.directory);
+  if (std::filesystem::create_directories(order.directory))
+    std::filesystem::permissions(order.directory, std::filesystem::perms::owner_all);
   HaproxySettings settings = settingsOf(order, files);
   writeCertificates(order, files, settings, done);
   if (order.plan.hasGuards) keepFile(files.script, guardScript);
