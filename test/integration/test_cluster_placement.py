@@ -312,8 +312,8 @@ def test_the_choice_is_explained_on_request(cluster):
     assert answer.status == 400 and "io.drover.node" in answer.message
 
 
-def test_what_has_no_effect_yet_is_told(cluster):
-    answer = make(cluster[0], "asking", {"io.rancher.container.dns": "true"})
+def test_what_has_no_effect_is_told(cluster):
+    answer = make(cluster[0], "asking", {"io.rancher.container.dns": "perhaps"})
     assert answer.status == 201
     assert any("io.rancher.container.dns" in each for each in answer.json()["Warnings"])
 
