@@ -310,8 +310,8 @@ base::Task<> TaskRunner::make(std::string id) {
     tasks_.enter(*task, State::rejected, std::move(fault));
     co_return;
   }
-  tasks_.setContainer(*task, made.id());
-  // Its record may have come before.
+  // Its record may have come before, or that of one which the driver before us had made.
+  if (task->container.empty()) tasks_.setContainer(*task, made.id());
   if (task->state == State::preparing) tasks_.enter(*task, State::ready);
 }
 
@@ -440,11 +440,11 @@ void TaskRunner::learn(const cluster::NodeId& owner, const std::string& containe
   const std::string* id = catalog::findLabel(facts.labels, label::taskId);
   bool isOurs = id && catalog::findLabel(facts.labels, label::revision);
   if (!isOurs || parts_.index.wasRemoved(container)) return;
+  // A host may have been in another cluster before.
+  const std::string* node = catalog::findLabel(facts.labels, label::nodeId);
+  bool isOfHere = node && *node == owner.text();
   Task* task = tasks_.find(*id);
   if (!task) {
-    // A host may have been in another cluster before.
-    const std::string* node = catalog::findLabel(facts.labels, label::nodeId);
-    bool isOfHere = node && *node == owner.text();
     std::optional<Task> found = taskOf(container, facts, std::string(owner.text()));
     if (!isOfHere || !found) return;
     adopt(std::move(*found));
@@ -457,7 +457,11 @@ void TaskRunner::learn(const cluster::NodeId& owner, const std::string& containe
     // One of which nobody heard that it was made goes with its task.
     if (isOver(task->state)) tasks_.put(*task);
   }
-  if (task->container != container) return;
+  if (task->container != container) {
+    bool isDuplicate = isOfHere && task->node != owner.text() && facts.state == "created";
+    if (isDuplicate) steps_.spawn(removeDuplicate(owner, container));
+    return;
+  }
   missing_.erase(*id);
   if (isOver(task->state)) {
     if (facts.running) runAgain_.insert(*id);
@@ -479,6 +483,20 @@ void TaskRunner::learn(const cluster::NodeId& owner, const std::string& containe
   } else if (task->state < State::running && facts.health != catalog::stoppingHealth) {
     tasks_.enter(*task, State::running);
   }
+}
+
+// Two drivers in turn have each made a container for one task. This one was never started.
+base::Task<> TaskRunner::removeDuplicate(cluster::NodeId owner, std::string container) {
+  for (;;) {
+    std::optional<cluster::Node> node = parts_.locator.node(owner);
+    if (!node || tasks_.ofContainer(container)) co_return;
+    catalog::NodeReply reply =
+        co_await parts_.nodeClient.removeWithVolumes(std::move(*node), container);
+    if (reply.done) break;
+    co_await base::sleepFor(parts_.loop, pauseAfterFailure);
+  }
+  parts_.index.remove(owner, container);
+  parts_.log.info("removed a duplicate container of a task", {{"container", container}});
 }
 
 base::Task<> TaskRunner::endAlone(std::string id) {

@@ -53,10 +53,11 @@ def cleaned(nodes):
             assert api.call("DELETE", f"/{kind}/{each['ID']}").status in (200, 204)
 
     def left():
-        return [each["Names"] for node in nodes for each in node.direct.get("/containers/json?all=1").json()
+        return [(each["Names"], each["State"]) for node in nodes
+                for each in node.direct.get("/containers/json?all=1").json()
                 if "com.docker.swarm.service.id" in each["Labels"]]  # fmt: skip
 
-    wait_until(lambda: not left(), 30, what="no container of a task is left")
+    wait_until(lambda: not left(), 30, what=lambda: f"no container of a task is left, but {left()}")
 
 
 def ask(host, url, count=1, timeout=2):
