@@ -103,10 +103,13 @@ class Droverd:
         return subprocess.Popen(command, **options)
 
     def _listens(self):
+        """On all its sockets: they are opened one after the other, and served when all are open."""
         try:
             with socket.socket(socket.AF_UNIX) as sock:
+                sock.settimeout(15)
                 sock.connect(str(self.socket))
-                return True
+                sock.shutdown(socket.SHUT_WR)
+                return sock.recv(1) == b""
         except OSError:
             return False
 
