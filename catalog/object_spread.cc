@@ -19,6 +19,7 @@ base::Task<> ObjectSpread::untilAllKnow(std::string key, uint64_t index) {
   base::JsonWriter json;
   json.object().member("key", key).member("index", index).endObject();
   base::HttpCall call = changeCall("POST", "/drover/v1/objects/know", json.text(), limit);
+  call.idempotent = true;
   call.headers += cluster::seenLine(causality_);
   co_await askAll(nodeClient_.engine(), std::move(others), std::move(call));
 }

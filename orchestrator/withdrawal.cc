@@ -92,9 +92,10 @@ base::Task<> Withdrawal::tell(cluster::Node node) {
   }
   base::JsonWriter json;
   json.object().member("seen", parts_.causality.published()).endObject();
-  std::string request = json.text();
-  co_await catalog::postToPeer(parts_.causality, std::move(node), "/drover/v1/settle",
-                               std::move(request), limit);
+  base::HttpCall call = catalog::changeCall("POST", "/drover/v1/settle", json.text(), limit);
+  call.idempotent = true;
+  call.headers += cluster::seenLine(parts_.causality);
+  co_await parts_.nodeClient.call(std::move(node), std::move(call));
 }
 
 }  // namespace orchestrator
