@@ -1,9 +1,19 @@
 #include "ingress/host_ports.h"
 
+#include <linux/inet_diag.h>
+#include <linux/sock_diag.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <netlink/msg.h>
+#include <netlink/netlink.h>
+
 #include <algorithm>
 #include <charconv>
 #include <fstream>
+#include <memory>
 #include <sstream>
+
+#include "overlay/netlink.h"
 
 namespace ingress {
 namespace {
@@ -16,6 +26,30 @@ std::string_view nextWord(std::string_view& line) {
   std::string_view word = line.substr(0, line.find(' '));
   line.remove_prefix(word.size());
   return word;
+}
+
+// By sock_diag(7), which looks at listeners alone: for /proc/net/tcp the kernel walks its table of
+// all connections, which takes milliseconds. Empty if the kernel lacks that module.
+std::set<uint16_t> tcpListeners(uint8_t family) {
+  std::unique_ptr<nl_sock, decltype(&nl_socket_free)> socket(nl_socket_alloc(), nl_socket_free);
+  inet_diag_req_v2 request{};
+  request.sdiag_family = family;
+  request.sdiag_protocol = IPPROTO_TCP;
+  request.idiag_states = 1U << TCP_LISTEN;
+  if (!socket || nl_connect(socket.get(), NETLINK_SOCK_DIAG) < 0 ||
+      nl_send_simple(socket.get(), SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, &request, sizeof request) < 0)
+    return {};
+  std::set<uint16_t> ports;
+  try {
+    overlay::eachAnswer(socket.get(), "list of sockets", [&](nl_msg* message) {
+      const nlmsghdr* header = nlmsg_hdr(message);
+      if (nlmsg_valid_hdr(header, sizeof(inet_diag_msg)))
+        ports.insert(ntohs(static_cast<inet_diag_msg*>(nlmsg_data(header))->id.idiag_sport));
+    });
+  } catch (const overlay::KernelError&) {
+    return {};
+  }
+  return ports;
 }
 
 }  // namespace
@@ -48,13 +82,18 @@ std::set<uint16_t> listeningPorts(std::string_view table) {
 
 HostPorts hostPorts() {
   HostPorts all;
-  for (const char* protocol : {"tcp", "udp"}) {
+  auto read = [&all](const std::string& protocol) {
     for (const char* family : {"", "6"}) {
       std::stringstream table;
-      table << std::ifstream(std::string("/proc/self/net/") + protocol + family).rdbuf();
+      table << std::ifstream("/proc/self/net/" + protocol + family).rdbuf();
       for (uint16_t port : listeningPorts(table.view())) all.emplace(protocol, port);
     }
+  };
+  for (uint8_t family : {AF_INET, AF_INET6}) {
+    for (uint16_t port : tcpListeners(family)) all.emplace("tcp", port);
   }
+  if (all.empty()) read("tcp");  // droverd listens itself, so the kernel could not tell
+  read("udp");
   return all;
 }
 

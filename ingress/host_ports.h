@@ -1,6 +1,6 @@
 #pragma once
 
-// The ports at which processes of this host listen, as the kernel lists them of them.
+// The ports at which processes of this host listen, as the kernel lists them.
 
 #include <cstdint>
 #include <functional>
