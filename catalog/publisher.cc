@@ -14,7 +14,7 @@
 namespace catalog {
 namespace {
 
-// Changes that come together are published together: what others may ask for by its id or name
+// Changes that come together are published together: what others wait for
 // soon, and else, while they keep coming, not more often than this, since each time the engine is
 // asked for all that changed within the last second.
 constexpr base::milliseconds soon(10);
@@ -73,7 +73,7 @@ Publisher::Publisher(base::Loop& loop, docker::Engine& engine, docker::EngineSta
                   if (std::optional<std::string> name = docker::removedVolume(event))
                     records_.erase(std::string(docker::recordsOf(docker::ObjectKind::volume)) +
                                    *name);
-                  if (docker::isNamed(event)) publishBy(loop_.now() + soon);
+                  if (docker::isUrgent(event)) publishBy(loop_.now() + soon);
                   if (std::optional<docker::ObjectKind> kind = docker::objectChange(event))
                     objectPublisher_.changed(*kind);
                 },

@@ -35,10 +35,12 @@ std::optional<ObjectKind> objectChange(std::string_view event) {
   return std::nullopt;
 }
 
-bool isNamed(std::string_view event) {
+bool isUrgent(std::string_view event) {
   rapidjson::Document json = base::parseJson(event);
   return base::text(json, "Type") == "container" &&
-         isOneOf(base::text(json, "Action"), {"create", "rename"});
+         isOneOf(base::text(json, "Action"),
+                 {"create", "rename", "start", "die", "health_status: healthy",
+                  "health_status: unhealthy"});
 }
 
 std::optional<std::string> removedContainer(std::string_view event) {

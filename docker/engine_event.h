@@ -13,8 +13,9 @@ namespace docker {
 // The kind of which something may have changed; nothing for most events.
 std::optional<ObjectKind> objectChange(std::string_view event);
 
-// Whether others have to know another container, or another name, than before.
-bool isNamed(std::string_view event);
+// Whether other nodes wait for it: a container is new, has another name, or begins or ceases to
+// serve.
+bool isUrgent(std::string_view event);
 
 // The id of the container, or the name of the volume, that is gone.
 std::optional<std::string> removedContainer(std::string_view event);

@@ -43,13 +43,13 @@ Test(engine_event, tells_the_kind_that_may_have_changed) {
     cr_expect_not(objectChange(wrong).has_value(), "%s", wrong);
 }
 
-Test(engine_event, a_container_that_is_new_or_has_another_name) {
-  for (const char* action : {"create", "rename"})
-    cr_expect(isNamed(std::string(R"({"Type":"container","Action":")") + action + "\"}"), "%s",
+Test(engine_event, other_nodes_wait_for_names_and_for_who_serves) {
+  for (const char* action : {"create", "rename", "start", "die", "health_status: healthy"})
+    cr_expect(isUrgent(std::string(R"({"Type":"container","Action":")") + action + "\"}"), "%s",
               action);
-  for (const char* other : {R"({"Type":"container","Action":"start"})", "", "{",
+  for (const char* other : {R"({"Type":"container","Action":"exec_die"})", "", "{",
                             R"({"Type":"volume","Action":"create"})"})
-    cr_expect_not(isNamed(other), "%s", other);
+    cr_expect_not(isUrgent(other), "%s", other);
 }
 
 Test(engine_event, a_container_that_is_gone) {
