@@ -85,11 +85,10 @@ std::map<std::string, bool> namesOf(std::string_view id, const catalog::Containe
   return names;
 }
 
-// From which it may ask.
+// From which it may ask: from the fixed ones before its record says that it runs.
 std::vector<std::string> addressesOf(const catalog::ContainerFacts& facts) {
   std::vector<std::string> addresses;
-  if (!facts.running) return addresses;
-  addresses = facts.drawnAddresses;
+  if (facts.running) addresses = facts.drawnAddresses;
   for (const catalog::Endpoint& each : facts.endpoints) {
     if (!each.address.empty()) addresses.push_back(each.address);
     if (!each.addressV6.empty()) addresses.push_back(each.addressV6);
@@ -234,7 +233,7 @@ void NameDirectory::put(const std::string& id, Known known) {
   const auto& kept = *known_.emplace(id, std::move(known)).first;
   for (const auto& [name, isEverywhere] : kept.second.names)
     byName_.emplace(name, Named{&kept, isEverywhere});
-  for (const std::string& each : kept.second.addresses) byAddress_[each] = &kept.first;
+  for (const std::string& each : kept.second.addresses) byAddress_.emplace(each, &kept.first);
 }
 
 void NameDirectory::erase(const std::string& id) {
@@ -246,8 +245,9 @@ void NameDirectory::erase(const std::string& id) {
     if (at != end) byName_.erase(at);
   }
   for (const std::string& each : known->second.addresses) {
-    auto at = byAddress_.find(each);
-    if (at != byAddress_.end() && at->second == &known->first) byAddress_.erase(at);
+    auto [at, end] = byAddress_.equal_range(each);
+    while (at != end && at->second != &known->first) ++at;
+    if (at != end) byAddress_.erase(at);
   }
   onHost_.erase(id);
   adopting_.erase(id);
@@ -256,9 +256,14 @@ void NameDirectory::erase(const std::string& id) {
 
 NameDirectory::Asker NameDirectory::whoHas(const overlay::Address& address) const {
   if (address == overlay::serviceAddress) return onHostNetwork();
-  auto found = byAddress_.find(address.text());
-  if (found != byAddress_.end()) return asContainer(*found->second);
-  // One that has just started.
+  // One that is being replaced shares its address with its successor.
+  auto [first, end] = byAddress_.equal_range(address.text());
+  for (auto at = first; at != end; ++at) {
+    Asker owner = asContainer(*at->second);
+    if (owner.container && (owner.container->second.running || std::next(first) == end))
+      return owner;
+  }
+  // One of which there is no record yet.
   Asker asker;
   for (const auto& [id, network] : networks_.all()) {
     const overlay::Pool* pool = network.pool(address.bits);

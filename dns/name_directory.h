@@ -129,7 +129,7 @@ class NameDirectory {
   std::set<std::string> onHost_,
       adopting_;  // ids of those with asksFromHost, with a containerSelector
   std::unordered_multimap<std::string, Named> byName_;
-  std::unordered_map<std::string, const std::string*> byAddress_;  // keys of known_
+  std::unordered_multimap<std::string, const std::string*> byAddress_;  // keys of known_
 };
 
 }  // namespace dns
