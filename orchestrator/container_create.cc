@@ -79,6 +79,10 @@ base::Task<ContainerCreate::Created> ContainerCreate::create(CreateOrder order,
   const labels::Policy& policy = order.asked.policy;
   CreateClaims claimed(names_, volumes_);
   docker::Refusal refusal = malformed(order);
+  if (refusal.status == 0 && networkService_.isOn()) {
+    std::string why = scheduler::whyNotPublished(policy);
+    if (!why.empty()) refusal = {400, std::move(why)};
+  }
   if (refusal.status == 0) refusal = co_await claimed.takeName(order.name);
   if (refusal.status == 0)
     refusal = co_await networkService_.joinDefault(order.request, policy.clusterNetwork);
@@ -177,8 +181,7 @@ base::Task<bool> ContainerCreate::createOnOne(std::string& upstream, Choice& cho
       const labels::Decoded& asked = order.asked;
       std::vector<std::string> warnings = asked.warnings;
       std::string alone = usedAlone(asked.policy, index_);
-      for (std::string& each : scheduler::unheeded(asked.policy, alone))
-        warnings.push_back(std::move(each));
+      if (!alone.empty()) warnings.push_back(scheduler::whyNotEverywhere(alone));
       std::string moved = scheduler_.otherBinds(asked.policy, order.name, candidate.id);
       if (!moved.empty()) warnings.push_back(std::move(moved));
       if (asked.policy.explain) warnings.push_back(node->name + ": " + candidate.reason);

@@ -49,8 +49,8 @@ base::Task<docker::Refusal> NetworkService::joinDefault(docker::CreateRequest& r
   std::string mode = request.networkMode();
   bool asksForOne =
       (!mode.empty() && mode != "default" && mode != "bridge") || !request.endpoints().empty();
-  bool isOn = parts_.settings.spanningNetworks && isWanted.value_or(parts_.settings.clusterNetwork);
-  if (!isOn || asksForOne) co_return refusal;
+  bool joins = isOn() && isWanted.value_or(parts_.settings.clusterNetwork);
+  if (!joins || asksForOne) co_return refusal;
   std::string name(defaultNetwork);
   if (!parts_.directory.find(name)) {
     Network network;

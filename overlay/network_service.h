@@ -48,6 +48,9 @@ class NetworkService {
   // All must outlive it.
   explicit NetworkService(Parts parts) : parts_(std::move(parts)) {}
 
+  // Whether networks and published ports span hosts.
+  bool isOn() const { return parts_.settings.spanningNetworks; }
+
   struct Created {
     docker::Refusal refusal;
     std::string id;

@@ -9,19 +9,21 @@
 
 namespace scheduler {
 
-std::vector<std::string> unheeded(const labels::Policy& policy, const std::string& alone) {
-  std::vector<std::string> all;
-  auto isSctp = [](const labels::PortRequest& each) {
-    return each.protocol == labels::Protocol::sctp;
+std::string whyNotEverywhere(const std::string& alone) {
+  return "this global container uses one that is neither global nor a sidekick of it (" + alone +
+         "), so it is on that one's node only";
+}
+
+std::string whyNotPublished(const labels::Policy& policy) {
+  auto isSctpEverywhere = [](const labels::PortRequest& each) {
+    bool isAny = each.ip.empty() || each.ip == "0.0.0.0" || each.ip == "::";
+    return each.protocol == labels::Protocol::sctp && isAny;
   };
-  if (!policy.publishesOnHost && std::any_of(policy.ports.begin(), policy.ports.end(), isSctp))
-    all.emplace_back(
-        "SCTP ports are published on the container's own node only: other nodes forward TCP and "
-        "UDP");
-  if (!alone.empty())
-    all.push_back("this global container uses one that is neither global nor a sidekick of it (" +
-                  alone + "), so it is on that one's node only");
-  return all;
+  if (policy.publishesOnHost ||
+      std::none_of(policy.ports.begin(), policy.ports.end(), isSctpEverywhere))
+    return {};
+  return "SCTP ports cannot be published on every node: add the label io.drover.publish=host to "
+         "publish them on the container's own node";
 }
 
 std::string withWarnings(const std::string& body, const std::vector<std::string>& warnings) {

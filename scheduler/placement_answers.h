@@ -9,9 +9,11 @@
 
 namespace scheduler {
 
-// What the policy asks for and nothing here does, a warning each. `alone`: a container
-// that a global one uses and that has no copies; empty if there is none.
-std::vector<std::string> unheeded(const labels::Policy& policy, const std::string& alone);
+// The warning for a global container that uses `alone`, which has no copies.
+std::string whyNotEverywhere(const std::string& alone);
+
+// Why its ports cannot answer on every node, as they are asked to; empty if they can.
+std::string whyNotPublished(const labels::Policy& policy);
 
 // The engine's answer to a create, with more warnings. As it was, if it is no object.
 std::string withWarnings(const std::string& body, const std::vector<std::string>& warnings);

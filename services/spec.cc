@@ -181,6 +181,8 @@ std::string portsFault(const Value& endpoint) {
     if (!fault.empty()) return;
     if (isDnsrr && !port.onHost)
       fault = "EndpointSpec: port published with ingress mode can't be used with dnsrr mode";
+    if (port.protocol == "sctp" && !port.onHost)
+      fault = "EndpointSpec: SCTP ports cannot be published on every node, use mode=host";
     if (port.target == 0 || number > UINT16_MAX || !isKnown)
       fault = "EndpointSpec: a published port needs a TargetPort, and numbers from 1 to 65535";
     if (number != 0 && !published.emplace(port.protocol, number).second)

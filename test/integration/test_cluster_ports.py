@@ -186,3 +186,11 @@ def test_datagrams_reach_who_is_there(cluster):
     one.docker("kill", "third")
     echo(two, "second")
     wait_until(lambda: ask_udp(one, "127.0.0.1", 5353) == "second", 10, what="an answer by the other")
+
+
+def test_sctp_is_refused_unless_it_stays_on_its_node(cluster):
+    one = cluster[0]
+    for command, advice in ((["create"], b"io.drover.publish=host"), (["service", "create", "--detach"], b"mode=host")):
+        refused = one.cli(*command, "-p", "9999:9/sctp", "busybox", "true")
+        assert refused.returncode and advice in refused.stderr
+    one.docker("create", "-p", "9999:9/sctp", "--label", "io.drover.publish=host", "busybox", "true")

@@ -20,21 +20,17 @@ Test(placement_answers, warnings_are_added_to_those_of_the_engine) {
   cr_expect_eq(withWarnings("nonsense", {"y"}), "nonsense");
 }
 
-Test(placement_answers, what_has_no_effect_is_named) {
-  auto warned = [](const std::string& labels) {
-    return unheeded(labels::decode("{\"Labels\":{" + labels + "}}").policy, "");
+Test(placement_answers, sctp_is_published_on_one_node_or_not_at_all) {
+  auto why = [](const std::string& port, const std::string& ip, const std::string& given = "") {
+    std::string body = R"({"Labels":{)" + given + R"(},"HostConfig":{"PortBindings":{")" + port +
+                       R"(":[{"HostPort":"9","HostIp":")" + ip + R"("}]}}})";
+    return scheduler::whyNotPublished(labels::decode(body).policy);
   };
-  cr_expect(warned("").empty());
-  cr_expect(warned(R"("io.drover.strategy":"binpack")").empty());
-  cr_expect(warned(R"("io.rancher.scheduler.global":"true")").empty());
-  cr_expect(warned(R"("io.drover.rebalance":"true")").empty());
-  std::vector<std::string> alone = unheeded(labels::Policy(), "data");
-  cr_assert_eq(alone.size(), 1);
-  cr_expect(alone[0].find("(data)") != alone[0].npos, "%s", alone[0].c_str());
-  cr_expect(warned(R"("io.drover.reschedule":"on-node-failure")").empty());
-  cr_expect(warned(R"("io.rancher.container.dns":"true")").empty());
-  const char* sctp = R"({"HostConfig":{"PortBindings":{"9/sctp":[{"HostPort":"9"}]}}})";
-  cr_expect(unheeded(labels::decode(sctp).policy, "").at(0).starts_with("SCTP ports"));
+  cr_expect(why("9/sctp", "").starts_with("SCTP ports"));
+  cr_expect(why("9/sctp", "0.0.0.0").starts_with("SCTP ports"));
+  cr_expect(why("9/sctp", "10.0.0.5").empty());
+  cr_expect(why("9/sctp", "", R"("io.drover.publish":"host")").empty());
+  cr_expect(why("9/udp", "").empty());
 }
 
 Test(placement_answers, an_explanation_has_candidates_and_who_was_left_out) {
