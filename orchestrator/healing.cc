@@ -9,6 +9,7 @@
 #include "base/json.h"
 #include "catalog/container_spec.h"
 #include "catalog/moving_name.h"
+#include "catalog/offline_lists.h"
 #include "docker/short_id.h"
 #include "labels/decode.h"
 #include "orchestrator/fencing.h"
@@ -105,6 +106,20 @@ void Healing::look() {
   for (const cluster::Node& each : nodes) {
     if ((each.up || drives) && parts_.hosts.isLost(each)) healAll(each);
   }
+  retractReasons(drives);
+}
+
+// Of containers that are elsewhere by now, whose host is back, or that another node sees to.
+void Healing::retractReasons(bool drives) {
+  std::vector<std::string> over;
+  parts_.records.eachOfOurs(catalog::unhealedRecords, [&](const std::string& key, const auto&) {
+    const catalog::ContainerIndex::Entry* entry =
+        parts_.index.find(key.substr(catalog::unhealedRecords.size())).entry;
+    std::optional<cluster::Node> home =
+        entry ? parts_.locator.node(entry->second.owner) : std::nullopt;
+    if (!drives || !home || home->up) over.push_back(key);
+  });
+  for (const std::string& each : over) parts_.records.erase(each);
 }
 
 std::vector<Healing::Known> Healing::known() const {
@@ -165,6 +180,9 @@ base::Task<> Healing::carryOut(std::string container,
   if (!isNew && !trouble.isTold)
     parts_.log.warn("container of a lost node is not elsewhere yet",
                     {{"container", container}, {"reason", done.why()}});
+  // It may quote the container's spec, so it is as confidential.
+  if (!isNew && parts_.index.find(container).entry)
+    parts_.records.put(std::string(catalog::unhealedRecords) + container, done.why(), true);
   trouble.isTold = !isNew;
   trouble.why = done.why();
   trouble.pause = std::clamp(trouble.pause * 2, firstPause, longestPause);

@@ -42,7 +42,7 @@ class Healing {
     base::Loop& loop;
     catalog::NodeClient nodeClient;
     const cluster::Nodes& nodes;
-    const cluster::Records& records;
+    cluster::Records& records;
     cluster::ClaimService& claims;
     cluster::ObjectService& objects;
     const catalog::ContainerIndex& index;
@@ -82,6 +82,7 @@ class Healing {
 
   void learn(const std::string& key);
   void look();
+  void retractReasons(bool drives);
   std::vector<Known> known() const;
   void healAll(const cluster::Node& lost);
   bool isComplete(const Healed& healed) const;

@@ -231,7 +231,7 @@ ContainerListCalls::Body ContainerListCalls::merged(const std::string& target,
     bodies.push_back(each.body);
     if (each.status == 0)
       down.push_back(
-          answerOf(each.node, catalog::recordedContainers(records_, index_, each.node.id)));
+          answerOf(each.node, catalog::recordedContainers(records_, index_, nodes_, each.node.id)));
   }
   auto kept = keptMerges_.find(target);
   if (down.empty() && kept != keptMerges_.end() && kept->second.parts == bodies &&

@@ -124,7 +124,10 @@ std::string mergeContainers(const ContainerListPlan& plan,
   if (plan.showsStopped()) {
     for (const catalog::NodeAnswer& node : unreachable) collect(plan, node, false, all);
   }
-  for (size_t i = live; i < all.size(); i++) all[i].entry.set("Status", "\"Host Down\"");
+  for (size_t i = live; i < all.size(); i++) {
+    bool hasReason = all[i].entry.find("Status").starts_with("\"Host Down");
+    if (!hasReason) all[i].entry.set("Status", "\"Host Down\"");
+  }
 
   std::stable_sort(all.begin(), all.end(), [](const Listed& a, const Listed& b) {
     if (a.created != b.created) return a.created > b.created;

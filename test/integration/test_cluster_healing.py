@@ -72,9 +72,10 @@ def test_what_a_lost_host_ran_goes_on_elsewhere_and_once(three, note):
         note(f"what a lost host ran goes on elsewhere after {time.monotonic() - began:.1f} s")
         wait_until(lambda: "stopped" in {**where([one], "stopped"), **where([two], "stopped")} or
                    where((one, two), "stopped"), what="made again")  # fmt: skip
+        wait_until(lambda: two.containers()["data"][1] == "Host Down (it has a volume on that node)", what="the reason")
+        wait_until(lambda: set(two.containers()) == names, what="all have their names")
         shown = two.containers()
-        assert set(shown) == names
-        assert shown["data"][1] == shown["plain"][1] == "Host Down" and shown["stopped"][1] == "Created"
+        assert shown["plain"][1] == "Host Down" and shown["stopped"][1] == "Created"
         assert len(where((one, two), "web")) == 1 and where((one, two), "web") == where((one, two), "beside")
         assert one.docker("exec", "cache", "cat", "/seen") == ""
         for node in (one, two):
@@ -100,19 +101,25 @@ def test_classic_swarms_cases_and_a_host_that_boots_again(three):
     """Its engine starts the old container before its droverd knows better."""
     one, two, lost = three
     heals = ("--env", "reschedule:on-node-failure")
+    lost.docker("node", "update", "--label-add", "disk=ssd", lost.name)
     with only(lost, three):
         for name, options in (("web", (*heals, "--restart", "always", "-p", "8080:80")), ("off", ("--env", "reschedule:off")),
+                              ("picky", (*heals, "--env", "constraint:disk==ssd")),
                               ("held", (*heals, "--env", f"constraint:node=={lost.name}"))):  # fmt: skip
             lost.docker("run", "-d", "--init", "--name", name, *options, "busybox", "sh", "-c", SERVE)
     old = lost.containers()["web"][0]
-    wait_until(lambda: len(one.api.post(f"/drover/heal?dry-run&node={lost.name}").json()["Containers"]) == 3, what="known")
+    wait_until(lambda: len(one.api.post(f"/drover/heal?dry-run&node={lost.name}").json()["Containers"]) == 4, what="known")
     lost.host.cut()
     try:
         lost.kill_hard()
         wait_until(lambda: any(where((one, two), "web").values()), 30, what="running elsewhere")
         wait_until(lambda: one.host.run("sh", "-c", "curl -sm1 http://127.0.0.1:8080 || true") == "here\n", what="its port")
         assert two.docker("inspect", "--format", "{{.Name}}", old) == "/web"
-        assert one.containers()["off"][1] == one.containers()["held"][1] == "Host Down"
+        assert one.containers()["off"][1] == "Host Down"
+        for node in (one, two):
+            wait_until(lambda: "constraint" in node.containers()["held"][1], what=node.containers)
+        one.docker("node", "update", "--label-add", "disk=ssd", two.name)
+        wait_until(lambda: where([two], "picky") == {two.name: True}, 20, what="it runs when a node fits")
         lost.host.stop()
     finally:
         lost.host.mend()
