@@ -15,6 +15,8 @@ constexpr base::milliseconds lookEvery(250), together(2);
 constexpr base::milliseconds allTellWithin(30'000);
 // A node that was away has all objects again by then.
 constexpr base::milliseconds knownWithin(10'000);
+// A node that was cut off finds the others again one by one, perhaps the driver last.
+constexpr base::milliseconds findsAllWithin(3'000);
 constexpr size_t servicesPerTurn = 50, ordersPerTurn = 200;
 constexpr int attempts = 20;  // to write a status that others write, too
 
@@ -68,6 +70,7 @@ void ServiceDriver::look() {
   if (!parts_.nodes.clustered()) return;
   bool isNamed = parts_.directory.driver() == parts_.nodes.self();
   bool hasMajority = !orchestrator::hasNoMajority(parts_.nodes);
+  if (!hasMajority) inMinorityAt_ = parts_.loop.now();
   if (drives_ && !(isNamed && hasMajority)) resign();
   if (!drives_ && hasMajority && mayTakeOver() && !isTakingOver_) {
     isTakingOver_ = true;
@@ -101,6 +104,7 @@ bool ServiceDriver::mayTakeOver() const {
   if (parts_.directory.services().empty() && parts_.directory.term() == 0) return false;
   const cluster::NodeId& driver = parts_.directory.driver();
   if (driver == parts_.nodes.self()) return true;
+  if (parts_.loop.now() < inMinorityAt_ + findsAllWithin) return false;
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     if (each.id == driver && each.up) return false;
   }

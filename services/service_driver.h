@@ -74,6 +74,7 @@ class ServiceDriver {
   bool isTakingOver_ = false;
   bool knowsAll_ = false;                         // which tasks there are
   base::Time since_;                              // when we began to drive
+  base::Time inMinorityAt_;                       // when we last saw no majority
   std::set<std::string> changed_;                 // services to look at
   std::map<std::string, Instant> due_;            // services, and when to look at them anyway
   std::map<cluster::NodeId, std::string> fleet_;  // the nodes as they were when we looked last

@@ -458,7 +458,7 @@ void TaskRunner::learn(const cluster::NodeId& owner, const std::string& containe
     if (isOver(task->state)) tasks_.put(*task);
   }
   if (task->container != container) {
-    bool isDuplicate = isOfHere && task->node != owner.text() && facts.state == "created";
+    bool isDuplicate = isOfHere && task->node != owner.text();
     if (isDuplicate) steps_.spawn(removeDuplicate(owner, container));
     return;
   }
@@ -485,11 +485,12 @@ void TaskRunner::learn(const cluster::NodeId& owner, const std::string& containe
   }
 }
 
-// Two drivers in turn have each made a container for one task. This one was never started.
+// Two drivers in turn have each made a container for one task. The first that was heard of stays.
 base::Task<> TaskRunner::removeDuplicate(cluster::NodeId owner, std::string container) {
   for (;;) {
     std::optional<cluster::Node> node = parts_.locator.node(owner);
     if (!node || tasks_.ofContainer(container)) co_return;
+    co_await parts_.nodeClient.stop(*node, container);
     catalog::NodeReply reply =
         co_await parts_.nodeClient.removeWithVolumes(std::move(*node), container);
     if (reply.done) break;
