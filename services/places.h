@@ -32,6 +32,11 @@ std::optional<Instant> restartOf(const RestartPolicy& policy, const Place& place
 void forgetOld(const Service& service, const Places& places, uint64_t kept,
                std::vector<Order>& orders);
 
+// Of a service that asks to be rebalanced and is at rest: orders one task to relieve another on a
+// node that has at least two more, or says when to look again.
+void planMove(const Service& service, const Places& places, const PlanNodes& nodes, Instant now,
+              Plan& plan);
+
 Plan planJob(const Service& service, const Places& places, const PlanNodes& nodes, Instant now,
              uint64_t kept);
 

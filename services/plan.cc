@@ -10,7 +10,6 @@ namespace {
 
 using What = Order::What;
 using Status = UpdateStatus::State;
-using std::chrono::minutes;
 using std::chrono::seconds;
 
 // A new task waits for the one that it replaces for so long at most, as in swarm mode.
@@ -18,8 +17,6 @@ constexpr Instant stopWait = seconds(60);
 // For so long the first tasks of an update have to run before others follow: most that are bad end
 // at once.
 constexpr Instant firstRun = seconds(1);
-// By then each task of an update runs, or it counts as one that failed.
-constexpr Instant runsWithin = minutes(10);
 // By then a task was tried again on a node that has room by now.
 constexpr Instant findsRoom = seconds(3);
 
@@ -45,6 +42,8 @@ class Planner {
     choosePlaces();
     for (const auto& [key, place] : places_) settle(key, place);
     update();
+    if (service_.asked.rebalancesAfter && plan_.orders.empty() && !plan_.status)
+      planMove(service_, places_, nodes_, now_, plan_);
     forgetKept();
     forgetOld(service_, places_, kept_, plan_.orders);
     return std::move(plan_);
@@ -169,6 +168,7 @@ class Planner {
       bool isGone = isLive(*each) && !isHere(*each) && key.first != 0;
       if (isGone) stop(*each);
     }
+    if (isMoving(here)) return;
     auto best = std::find_if(here.begin(), here.end(), [this](const Task* each) {
       return isCurrent(*each) && each->state == State::running;
     });
@@ -191,6 +191,18 @@ class Planner {
     }
   }
 
+  // Whether the later of two is to relieve one that runs (planMove), and may still do so.
+  bool isMoving(const std::vector<const Task*>& here) {
+    if (!service_.asked.rebalancesAfter || here.size() != 2) return false;
+    const Task &next = *here[0], &old = *here[1];
+    if (!isCurrent(next) || !isCurrent(old) || !isRunning(&old)) return false;
+    if (next.state == State::pending && !next.error.empty()) return false;
+    Instant until =
+        isRunning(&next) ? next.ran + firstRun : next.created + service_.asked.progressDeadline;
+    lookAt(until);
+    return now_ < until;
+  }
+
   // There is the one that should be there: the others go, as soon as it takes over.
   void keep(const Task& task, const Place& place, const std::vector<const Task*>& here) {
     bool runs = task.state == State::running, othersEnd = true;
@@ -206,6 +218,9 @@ class Planner {
       bool isStranded = isLeaving(*each) && task.state == State::pending && !task.error.empty();
       if (takesOver || !goesFirst || isStranded || each->state == State::pending) stop(*each);
     }
+    // It was to relieve one that has ended meanwhile, and its node has no room: any other will do.
+    if (task.slot && !task.node.empty() && task.state == State::pending && !task.error.empty())
+      stop(task);
     if (task.desired == Desired::ready) {
       bool isDue = (othersEnd || goesFirst || now_ >= task.created + stopWait);
       if (isDue && now_ >= task.notBefore)
@@ -309,8 +324,8 @@ class Planner {
         bool hasEnded = isOver(each->state) &&
                         (each->ran.count() == 0 || each->changed < each->ran + policy_.monitor);
         bool isLate = !isOver(each->state) && each->ran.count() == 0;
-        if (isLate) lookAt(each->created + runsWithin);
-        isLate = isLate && now_ >= each->created + runsWithin;
+        if (isLate) lookAt(each->created + service_.asked.progressDeadline);
+        isLate = isLate && now_ >= each->created + service_.asked.progressDeadline;
         if (!hasEnded && !isLate) continue;
         failures++;
         last = each;

@@ -191,6 +191,23 @@ std::string portsFault(const Value& endpoint) {
   return fault;
 }
 
+// Of the service's own labels.
+std::string labelsFault(const Value& own, const Spec& spec) {
+  for (const char* key :
+       {"io.drover.upgrade.keep", "io.drover.update.deadline", "io.drover.rebalance.after"}) {
+    if (isGiven(own, key) && !labels::parseDuration(text(own, key)))
+      return std::string("label ") + key + " must be a duration, such as 5m or 24h";
+  }
+  if (spec.leastReplicas == UINT64_MAX && isGiven(own, "io.drover.scale.min"))
+    return "label io.drover.scale.min must be a number of tasks";
+  bool canMove = spec.mode == Mode::replicated && spec.spreadOver.empty() &&
+                 spec.restart.condition == RestartPolicy::Condition::any;
+  if (spec.rebalancesAfter && !canMove)
+    return "label io.drover.rebalance.after needs a replicated service with restart condition any "
+           "and no placement preferences";
+  return {};
+}
+
 std::string updateFault(const Value& spec, Mode mode) {
   if (isJob(mode) && isGiven(spec, "UpdateConfig"))
     return "update config may not be set for services in ReplicatedJob or GlobalJob mode";
@@ -318,6 +335,9 @@ Spec readSpec(std::string_view text_) {
   spec.autoscale = readAutoscale(text(given, "io.drover.autoscale"));
   const Value& own = part(json, "Labels");
   spec.keepsOld = labels::parseDuration(text(own, "io.drover.upgrade.keep"));
+  spec.progressDeadline =
+      labels::parseDuration(text(own, "io.drover.update.deadline")).value_or(spec.progressDeadline);
+  spec.rebalancesAfter = labels::parseDuration(text(own, "io.drover.rebalance.after"));
   spec.leastReplicas = labels::parseCount(text(own, "io.drover.scale.min")).value_or(UINT64_MAX);
   spec.madeOf = text(own, "io.drover.template");
   spec.cloneOf = text(own, "io.drover.clone-of");
@@ -346,6 +366,13 @@ Spec readSpec(std::string_view text_) {
   return spec;
 }
 
+std::vector<std::string> warningsOf(const Spec& spec) {
+  auto isOnHost = [](const ServicePort& each) { return each.onHost; };
+  if (!spec.update.startsFirst || std::none_of(spec.ports.begin(), spec.ports.end(), isOnHost))
+    return {};
+  return {"tasks are updated stop-first, since two of them cannot share a host-mode port"};
+}
+
 std::string specFault(std::string_view text_) {
   const rapidjson::Document json = base::parseJson(text_);
   if (!json.IsObject()) return "invalid JSON";
@@ -359,11 +386,8 @@ std::string specFault(std::string_view text_) {
   for (const char* name : {"Replicated", "Global", "ReplicatedJob", "GlobalJob"})
     modes += isGiven(mode, name);
   if (modes > 1) return "must specify only one service mode";
-  if (!spec.keepsOld && isGiven(part(json, "Labels"), "io.drover.upgrade.keep"))
-    return "label io.drover.upgrade.keep must be a duration, such as 24h";
-  if (spec.leastReplicas == UINT64_MAX && isGiven(part(json, "Labels"), "io.drover.scale.min"))
-    return "label io.drover.scale.min must be a number of tasks";
   std::string fault = nameFault(spec.name);
+  if (fault.empty()) fault = labelsFault(part(json, "Labels"), spec);
   if (fault.empty()) fault = resourcesFault(part(task, "Resources"));
   if (fault.empty()) fault = containerFault(part(task, "ContainerSpec"));
   if (fault.empty()) fault = updateFault(json, spec.mode);

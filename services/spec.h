@@ -90,6 +90,10 @@ struct Spec {
   uint32_t answeredShare = 100;  // per cent of what comes
   // For so long the tasks that an update has stopped are there for a rollback to start again.
   std::optional<std::chrono::milliseconds> keepsOld;
+  // By then each task of an update runs, or it counts as one that failed.
+  std::chrono::milliseconds progressDeadline = std::chrono::minutes(10);
+  // When no task has changed for so long, one may move to a node that has fewer; nothing: never.
+  std::optional<std::chrono::milliseconds> rebalancesAfter;
   uint64_t leastReplicas = UINT64_MAX;  // more than so many run only as far as there is room
   std::string madeOf;  // NODE/CONTAINER, ids, if it has a template (container_template.h)
   bool operator==(const Spec&) const = default;
@@ -101,6 +105,9 @@ Spec readSpec(std::string_view json);
 // Why no service can be made of this ServiceSpec, in dockerd's words; empty if one can. It may be
 // without a name.
 std::string specFault(std::string_view json);
+
+// What will be done otherwise than it asks.
+std::vector<std::string> warningsOf(const Spec& spec);
 
 // The spec as it is kept and shown: with what swarm mode fills in.
 std::string normalizedSpec(std::string_view json);

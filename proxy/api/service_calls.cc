@@ -11,6 +11,7 @@
 #include "proxy/api/service_logs.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
+#include "scheduler/placement_answers.h"
 #include "services/clone.h"
 
 namespace proxy {
@@ -67,9 +68,11 @@ base::Task<> ServiceCalls::create(Exchange& exchange, RouteMatch) {
   std::string auth(exchange.request().find("X-Registry-Auth").value_or(""));
   std::string body = co_await readBody(exchange, maxSpec);
   std::string spec = understoodObject(body, docker::serviceSpecType);
+  const std::vector<std::string> warnings = services::warningsOf(services::readSpec(spec));
   std::string id = co_await parts_.edits.createService(std::move(spec), std::move(auth));
   base::JsonWriter json;
-  std::string answer = json.object().member("ID", id).endObject().text() + "\n";
+  std::string answer =
+      scheduler::withWarnings(json.object().member("ID", id).endObject().text(), warnings) + "\n";
   co_await sendJson(exchange, 201, parts_.local.commonHeaders(), answer);
 }
 
@@ -101,8 +104,11 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
   std::string service = objectOf(match);
   std::string body = co_await readBody(exchange, maxSpec);
   std::string spec = understoodObject(body, docker::serviceSpecType);
+  std::string answer = scheduler::withWarnings(R"({"Warnings":null})",
+                                               services::warningsOf(services::readSpec(spec))) +
+                       "\n";
   co_await parts_.edits.updateService(std::move(service), std::move(spec), std::move(update));
-  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), "{\"Warnings\":null}\n");
+  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), answer);
 }
 
 base::Task<> ServiceCalls::clone(Exchange& exchange, RouteMatch match) {

@@ -46,7 +46,8 @@ struct ServiceWorld {
   services::PlanNodes nodes;
   Instant now = seconds(1'000'000);
   std::mt19937 random;
-  std::string badArgs = "bad";  // tasks with this command end at once
+  std::string badArgs = "bad";    // tasks with this command end at once
+  std::string fullNode = "none";  // has no room for a task
   int made = 0;
 
   std::vector<const services::Task*> all() const {
@@ -122,6 +123,10 @@ struct ServiceWorld {
         if (node.takes && !node.isLost) free.push_back(id);
       if (free.empty()) return;
       task.node = free[random() % free.size()];
+    }
+    if (task.node == fullNode) {
+      task.error = "no suitable node";
+      return;
     }
     enter(task, services::State::assigned);
   }

@@ -113,6 +113,26 @@ Test(plan, tasks_leave_a_drained_node_when_others_have_their_place) {
     cr_expect(!isLive(task) || task.node != drained, "%s", id.c_str());
 }
 
+Test(plan, tasks_move_to_nodes_that_join_if_that_is_asked_for) {
+  for (bool asks : {false, true}) {
+    const char* labels = asks ? R"(,"Labels":{"io.drover.rebalance.after":"2s"})" : "";
+    ServiceWorld world(serviceOf(specJson(R"({"Replicated":{"Replicas":6}})", "sleep", labels)));
+    world.nodes = {{"a", {}}};
+    world.run(seconds(2));
+    world.nodes = {{"a", {}}, {"b", {}}, {"c", {}}, {"d", {}}};
+    world.fullNode = "b";
+    for (int i = 0; i < 600; i++) {
+      world.tick();
+      cr_assert_eq(world.running().size(), 6, "no place is ever empty");
+    }
+    std::map<std::string, int> perNode, even{{"a", 2}, {"c", 2}, {"d", 2}}, asBefore{{"a", 6}};
+    for (const auto& [id, task] : world.tasks) {
+      if (task.state == State::running) perNode[task.node]++;
+    }
+    cr_expect(perNode == (asks ? even : asBefore));
+  }
+}
+
 Test(plan, who_has_to_leave_goes_also_if_there_is_no_other_node) {
   ServiceWorld world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
   world.run(seconds(2));
@@ -315,14 +335,17 @@ Test(plan, comes_to_what_the_spec_says_from_wherever_it_is) {
       R"({"Parallelism":1})", R"({"Parallelism":2,"Order":"start-first"})",
       R"({"Parallelism":0,"FailureAction":"rollback"})",
       R"({"Parallelism":3,"FailureAction":"continue","Delay":500000000})"};
-  for (unsigned seed = 1; seed <= 300; seed++) {
+  const char* asked = std::getenv("DROVER_TEST_SEEDS");
+  const unsigned long seeds = asked ? std::stoul(asked) : 300;
+  for (unsigned seed = 1; seed <= seeds; seed++) {
+    const char* labels = seed % 2 ? "" : R"(,"Labels":{"io.drover.rebalance.after":"1s"})";
     ServiceWorld world(serviceOf(specJson(three, "zero")), seed);
     auto draw = [&](size_t below) { return world.random() % below; };
     for (int i = 0; i < 400; i++) {
       if (draw(40) == 0) {
         std::string mode = R"({"Replicated":{"Replicas":)" + std::to_string(draw(7)) + "}}";
         std::string args = draw(5) == 0 ? "bad" : "args" + std::to_string(draw(4));
-        world.write(specJson(mode, args, updating(updates[draw(updates.size())].c_str())));
+        world.write(specJson(mode, args, updating(updates[draw(updates.size())].c_str()) + labels));
       }
       if (draw(50) == 0) {
         PlanNode& node = std::next(world.nodes.begin(), static_cast<long>(draw(3)))->second;
@@ -337,7 +360,7 @@ Test(plan, comes_to_what_the_spec_says_from_wherever_it_is) {
       world.tick();
     }
     for (auto& [id, node] : world.nodes) node = {};
-    world.write(specJson(three, "last", updating(updates[draw(updates.size())].c_str())));
+    world.write(specJson(three, "last", updating(updates[draw(updates.size())].c_str()) + labels));
     world.run(seconds(120));
     cr_assert_eq(world.running().size(), 3, "seed %u", seed);
     for (const auto& [id, task] : world.tasks) {
