@@ -2,6 +2,7 @@
 // table of contents: it reads the configuration, builds the parts, wires them and runs until told
 // to stop.
 
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <systemd/sd-daemon.h>
 #include <csignal>
@@ -277,6 +278,7 @@ int run(int argc, char** argv) {
   if (commandLine.exitCode) return *commandLine.exitCode;
 
   ::signal(SIGPIPE, SIG_IGN);
+  ::prctl(PR_SET_DUMPABLE, 0);  // a core dump would hold the cluster's keys and secrets
   raiseDescriptorLimit();
   base::Log log;
   log.setLevel(commandLine.config.logLevel);

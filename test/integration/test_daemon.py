@@ -4,6 +4,7 @@ import grp
 import os
 import re
 import shutil
+import resource
 import signal
 import socket
 import subprocess
@@ -426,6 +427,14 @@ def test_sigterm_ends_an_idle_droverd_at_once(start_droverd, config_dir):
     assert time.monotonic() - began < 3
     assert not daemon.socket.exists()
     assert idle[0].recv() == b""
+
+
+def test_a_crash_leaves_no_core_dump(start_droverd, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    daemon = start_droverd()
+    resource.prlimit(daemon.pid, resource.RLIMIT_CORE, (resource.getrlimit(resource.RLIMIT_CORE)[1],) * 2)
+    daemon.signal(signal.SIGABRT)
+    assert os.waitid(os.P_PID, daemon.pid, os.WEXITED | os.WNOWAIT).si_code == os.CLD_KILLED
 
 
 def test_a_stream_gets_its_grace_time(start_droverd, config_dir, direct):
