@@ -252,3 +252,14 @@ Test(name_directory, who_has_links_knows_others_by_their_aliases) {
   cr_expect_eq(names.find("hidden", "10.1.0.5"), "", "it is on no network of his");
   cr_expect_eq(names.find("web", "10.1.0.5"), "10.1.0.17 10.1.0.3", "whose link means nothing");
 }
+
+Test(name_directory, links_count_before_the_record_tells_of_the_start) {
+  Names names;
+  const std::string endpoint = "{" + NameHouse::on("app", "10.1.0.5") + "}";
+  names.run('a', "old", endpoint, R"({"Links":["web1:store"]})", "created");
+  cr_expect_eq(names.find("store", "10.1.0.5"), "10.1.0.17");
+  names.run('a', "next", endpoint, R"({"Links":["web2:store"]})");
+  cr_expect_eq(names.find("store", "10.1.0.5"), "10.1.0.3", "of two the one that runs asks");
+  names.remove('a', "old");
+  cr_expect_eq(names.find("store", "10.1.0.5"), "10.1.0.3");
+}

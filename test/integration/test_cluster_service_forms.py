@@ -7,7 +7,7 @@ import pytest
 
 from harness.compose import Project
 from harness.engine import wait_until
-from harness.services import ask, await_running, cleaned, running, service, tasks, update_state
+from harness.services import ask, await_running, await_update, cleaned, running, service, tasks
 from harness.spanning import networked, tidy
 from test_cluster_rancher_compose import done
 
@@ -23,10 +23,6 @@ def _tidy(cluster):
 
 def containers(node, name):
     return {each["Status"]["ContainerStatus"]["ContainerID"] for each in running(node, name).values()}
-
-
-def await_update(node, name, state="completed"):
-    wait_until(lambda: update_state(node, name) == state, 60, what=lambda: node.docker("service", "ps", "--no-trunc", name))
 
 
 UNIT = """

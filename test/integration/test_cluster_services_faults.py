@@ -10,6 +10,7 @@ import pytest
 from harness.cluster import await_agreement
 from harness.engine import wait_until
 from harness.services import ask, await_running, cleaned, inspect, running, service, tasks, timed, update_state
+from harness.spanning import inside
 
 pytestmark = pytest.mark.alone
 
@@ -146,6 +147,34 @@ def test_tasks_of_a_lost_host_run_elsewhere(three, note):
                        for each in three)  # fmt: skip
 
         wait_until(lambda: containers() == 6, 30, what="those of the host that is back have ended")
+
+
+def test_logs_wait_for_no_lost_host_and_its_task_has_its_secret_after_a_boot(three, note):
+    one, _, lost = three
+    with cleaned(three):
+        one.docker("secret", "create", "pw", "-", input=b"s3cret")
+        service(one, "talk", "--mode", "global", "--secret", "pw", command=("sh", "-c", "cat /run/secrets/pw; echo; exec sleep 1d"))
+        home = lost.id()
+        old = await_running(one, "talk", 3)[home]
+        wait_until(lambda: one.docker("service", "logs", "--raw", "talk").split() == ["s3cret"] * 3, what="all have said it")
+        lost.host.cut()
+        try:
+            began = time.monotonic()
+            assert one.cli("service", "logs", "--raw", "talk").stdout.split() == [b"s3cret"] * 2
+            waited = time.monotonic() - began
+            lost.kill_hard()
+            lost.host.stop()
+            inside(lost, "rm", "-r", "/run/drover/tasks")
+        finally:
+            lost.host.mend()
+            lost.host.up()
+        assert lost.direct.post(f"/containers/{old['Status']['ContainerStatus']['ContainerID']}/start").status >= 400
+        lost.start()
+        took = timed(lambda: wait_until(lambda: running(one, "talk").get(home, old)["ID"] != old["ID"], 20, what="a new task"))
+        new = running(one, "talk")[home]["Status"]["ContainerStatus"]["ContainerID"]
+        assert one.docker("exec", new, "cat", "/run/secrets/pw") == "s3cret"
+        note(f"logs with a host cut off take {waited:.1f} s; its task runs {took:.1f} s after its boot")
+        assert waited < 3 and took < 10
 
 
 def test_all_droverds_start_anew_and_no_task_does(three):

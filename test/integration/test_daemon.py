@@ -3,8 +3,8 @@
 import grp
 import os
 import re
-import shutil
 import resource
+import shutil
 import signal
 import socket
 import subprocess

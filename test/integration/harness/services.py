@@ -43,6 +43,10 @@ def update_state(node, name):
     return inspect(node, name).get("UpdateStatus", {}).get("State")
 
 
+def await_update(node, name, state="completed"):
+    wait_until(lambda: update_state(node, name) == state, 60, what=lambda: node.docker("service", "ps", "--no-trunc", name))
+
+
 @contextlib.contextmanager
 def cleaned(nodes):
     """Afterwards there are no services, secrets and configs, and no container of a task anywhere."""
