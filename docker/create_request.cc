@@ -330,6 +330,8 @@ void CreateRequest::setEndpoints(const Endpoints& endpoints) {
   } else {
     document_.put(document_.root(), "NetworkingConfig", "{\"EndpointsConfig\":" + all.text() + "}");
   }
+  // The document does not look into what is put into it.
+  *this = CreateRequest(document_.text() + after());
 }
 
 void CreateRequest::setNameServers(const NameServers& asked) {

@@ -174,8 +174,6 @@ base::Task<base::HttpReply> LocalCreate::byEngineOnAll(const CreateOrder& order,
   docker::CreateRequest::Endpoints further;
   bool takesOne = docker::isOlderVersion(local_.engineVersion(), severalNetworks);
   if (takesOne && asked.request.endpoints().size() > 1) {
-    // With what was changed.
-    asked.request = docker::CreateRequest(asked.body);
     further = asked.request.endpoints();
     std::string main = asked.request.networkMode();
     auto first = std::find_if(further.begin(), further.end(),

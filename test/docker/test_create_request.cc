@@ -299,3 +299,13 @@ Test(create_request, copies_change_apart) {
   cr_expect_eq(given.body(), R"({"Image":"a","Env":["A"]})");
   cr_expect_eq(copy.body(), R"({"Image":"b","Env":[]})");
 }
+
+Test(create_request, endpoints_are_read_as_they_were_set) {
+  const docker::CreateRequest::Endpoints endpoints{{"app", R"({"Aliases":["new"]})"}};
+  for (const char* body : {"{}", R"({"NetworkingConfig":null})", R"({"NetworkingConfig":{}})",
+                           R"({"NetworkingConfig":{"EndpointsConfig":{"app":{},"old":{}}}})"}) {
+    docker::CreateRequest request(body);
+    request.setEndpoints(endpoints);
+    cr_expect(request.endpoints() == endpoints, "%s", body);
+  }
+}

@@ -49,8 +49,8 @@ def test_units_are_upgraded_whole_and_a_rollback_starts_the_old_ones(cluster, tm
 
     def counted(total, up):
         def count():
-            all_ = one.containers().values()
-            return len(all_), sum(status.startswith("Up") for _, status in all_)
+            all_ = one.containers().items()
+            return len(all_), sum(status.startswith("Up") for name, (_, status) in all_ if not name.endswith(".data"))
 
         wait_until(lambda: count() == (total, up), 30, what=lambda: f"{one.containers()} {tasks(one, 'shop_web')}")
 
@@ -58,8 +58,9 @@ def test_units_are_upgraded_whole_and_a_rollback_starts_the_old_ones(cluster, tm
         return {one.docker("exec", each, "wget", "-qO-", url) for each in containers(one, "shop_web")}
 
     done("up", "-d", node=one, file=file)
-    done("scale", "web=2", node=two, file=file)
-    counted(8, 6)
+    done("scale", "web=3", node=two, file=file)  # so one is on the node that drives
+    await_running(one, "shop_web", 3)
+    counted(12, 9)
     assert fetched("http://127.0.0.1:81") == {"1"}
     besides = {id[:12] for name, (id, _) in one.containers().items() if name.endswith(".beside")}
     assert fetched("http://beside/hostname") == besides, "each has its own"
@@ -67,14 +68,14 @@ def test_units_are_upgraded_whole_and_a_rollback_starts_the_old_ones(cluster, tm
     old = containers(one, "shop_web")
     done("up", "-d", "--upgrade", node=two, file=file, version="2")
     await_update(one, "shop_web")
-    counted(16, 6)
+    counted(24, 9)
     assert fetched("http://127.0.0.1:81") == {"2"}
     one.docker("service", "rollback", "--detach", "shop_web")
     await_update(one, "shop_web", "rollback_completed")
     assert containers(one, "shop_web") == old and fetched("http://127.0.0.1:81") == {"1"}
-    counted(16, 6)
+    counted(24, 9)
     done("up", "--confirm-upgrade", node=one, file=file)
-    counted(8, 6)
+    counted(12, 9)
     done("rm", node=one, file=file)
     counted(0, 0)
 
