@@ -52,7 +52,7 @@ def test_a_stack_comes_changes_and_goes(cluster, registry, name, sizes, port):
     before = networks(cluster)
 
     def deploy(node):
-        node.docker("stack", "deploy", "--compose-file", FILES / f"{name}.yml", name, env={"REGISTRY": registry})
+        node.docker("stack", "deploy", "--prune", "--compose-file", FILES / f"{name}.yml", name, env={"REGISTRY": registry})
 
     def all_tasks():
         return {task["ID"] for each in sizes for task in tasks(two, f"{name}_{each}")}
@@ -64,7 +64,10 @@ def test_a_stack_comes_changes_and_goes(cluster, registry, name, sizes, port):
     for node in cluster:
         wait_until(lambda: ask(node.host, f"http://127.0.0.1:{port}/") == ["here"], what=f"{port} on {node.name}")
     known = all_tasks()
+    one.docker("service", "create", "--detach", "--replicas", "0", "--name", f"{name}_old", "--label",
+               f"com.docker.stack.namespace={name}", "busybox")  # fmt: skip
     deploy(three)
+    assert two.api.get(f"/services/{name}_old").status == 404
     time.sleep(1)
     assert all_tasks() == known, "nothing has changed"
     scaled = next(iter(sizes)) if name != "monitoring" else "figures"
