@@ -6,6 +6,7 @@
 
 #include "base/fault.h"
 #include "base/hash.h"
+#include "base/http_client.h"
 #include "health/probe.h"
 #include "health/wall_clock.h"
 #include "labels/decode.h"
@@ -20,6 +21,8 @@ constexpr milliseconds unsettledEvery(500);
 // So many at a time: each has a socket.
 constexpr size_t maxUnderWay = 500;
 constexpr milliseconds waitForOthers(10);
+constexpr milliseconds pingTimeout(1'000);
+constexpr size_t maxPingAnswer = 4'096;
 
 // Whether it runs for so long that it is no longer about to start.
 bool hasStarted(const Check& check, const labels::HealthCheck& how) {
@@ -57,7 +60,8 @@ void Observer::learn(const catalog::FedRecord<Check>& record) {
   if (known != watches_.end() && known->second->check == check) return;
   labels::HealthCheck how = labels::decode(check.asked).policy.health;
   if (how.kind == labels::HealthCheck::Kind::none) return end(record.name);
-  bool isKnown = hasStarted(check, how);
+  // One probe of another node's container is too little: the way there may just be coming up.
+  bool isKnown = record.owner == parts_.nodes.self() && hasStarted(check, how);
   auto watch = std::make_unique<Watch>(record.owner, std::move(check), std::move(how), isKnown,
                                        base::tellFaults(parts_.log, "health checks"));
   Watch& begun = *watch;
@@ -79,6 +83,12 @@ base::Task<> Observer::observe(const std::string& container, Watch& watch) {
     Finding finding = co_await look(watch);
     bool passed = finding.passed;
     (passed ? counts_.passed : counts_.failed)++;
+    bool isOfContainer = passed || watch.opinion.isWell() == false;
+    if (!isOfContainer) isOfContainer = co_await reaches(watch.owner);
+    if (!isOfContainer) {
+      co_await base::sleepFor(parts_.loop, watch.how.interval);
+      continue;
+    }
     watch.findings.push_back(std::move(finding));
     if (watch.findings.size() > maxFindings) watch.findings.erase(watch.findings.begin());
     if (watch.opinion.take(passed, watch.how, parts_.loop.now())) tell(id, watch);
@@ -109,6 +119,23 @@ base::Task<Finding> Observer::look(const Watch& watch) {
   finding.passed = probed.passed;
   finding.said = std::move(probed.said);
   co_return finding;
+}
+
+// A probe that fails on the way to a node says nothing about that node's container.
+base::Task<bool> Observer::reaches(cluster::NodeId node) {
+  if (node == parts_.nodes.self()) co_return true;
+  std::shared_ptr<base::HttpClient> peer;
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    if (each.id == node && each.up) peer = each.http;
+  }
+  if (!peer) co_return false;
+  base::HttpCall ping = base::httpGet("/_ping", pingTimeout, maxPingAnswer);
+  try {
+    co_await peer->call(std::move(ping));
+  } catch (const std::exception&) {
+    co_return false;
+  }
+  co_return true;
 }
 
 // A tenth more or less, so that those which began together do not stay so.

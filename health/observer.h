@@ -62,6 +62,7 @@ class Observer {
   void end(const std::string& container);
   base::Task<> observe(const std::string& container, Watch& watch);
   base::Task<Finding> look(const Watch& watch);
+  base::Task<bool> reaches(cluster::NodeId node);
   base::milliseconds pause(const std::string& container, const Watch& watch);
   void tell(const std::string& container, const Watch& watch);
 

@@ -1,7 +1,8 @@
-// drover-faults: clusters of five whole droverds whose hosts lose their power, their droverds and
+// drover-faults: clusters of whole droverds whose hosts lose their power, their droverds and
 // their links, as seeds draw it, and what has to hold of their containers all the while and after.
 // Exits with 1 if a seed failed, and prints what was wrong. Needs root, for a network of its own.
 
+#include <openssl/ssl.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -14,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "test/faults/checked_container.h"
 #include "test/faults/healed_containers.h"
 #include "test/faults/random_numbers.h"
 #include "test/faults/updated_service.h"
@@ -22,21 +24,28 @@
 namespace faults {
 namespace {
 
-// Most seeds take one or two.
-constexpr unsigned trueSeconds = 60;
+// Of each host; most seeds take one or two in all.
+constexpr unsigned trueSeconds = 12;
 
-// The first ones lose the one that heals after each of its steps; then healing and services take
-// turns.
-std::unique_ptr<Scenario> scenarioOf(uint64_t seed, bool isVerbose) {
+struct Options {
+  bool isVerbose = false;
+  int hosts = 5;
+};
+
+// The first ones lose the one that heals after each of its steps; then healing, services and health
+// checks take turns.
+std::unique_ptr<Scenario> scenarioOf(uint64_t seed, Options options) {
+  const auto [isVerbose, hosts] = options;
   constexpr uint64_t losesHealer = 2 * HealedContainers::steps;
   int step = seed <= losesHealer ? static_cast<int>(seed % HealedContainers::steps) + 1 : 0;
-  if (step == 0 && seed % 2 == 0) return std::make_unique<UpdatedService>(seed, isVerbose);
-  return std::make_unique<HealedContainers>(seed, isVerbose, step);
+  if (step == 0 && seed % 3 == 0) return std::make_unique<UpdatedService>(seed, isVerbose, hosts);
+  if (step == 0 && seed % 3 == 1) return std::make_unique<CheckedContainer>(seed, isVerbose, hosts);
+  return std::make_unique<HealedContainers>(seed, isVerbose, hosts, step);
 }
 
-bool passes(uint64_t seed, bool isVerbose) {
+bool passes(uint64_t seed, Options options) {
   drawFrom(seed);
-  std::unique_ptr<Scenario> scenario = scenarioOf(seed, isVerbose);
+  std::unique_ptr<Scenario> scenario = scenarioOf(seed, options);
   try {
     scenario->run();
     return true;
@@ -49,15 +58,15 @@ bool passes(uint64_t seed, bool isVerbose) {
 }
 
 // In a process of its own, whose clocks begin anew. It ends with us, and when it hangs.
-bool passesApart(uint64_t seed, bool isVerbose) {
+bool passesApart(uint64_t seed, Options options) {
   std::fflush(stdout);
   pid_t child = ::fork();
   if (child == 0) {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    ::alarm(trueSeconds);
+    ::alarm(trueSeconds * options.hosts);
     bool isWell = false;
     try {
-      isWell = passes(seed, isVerbose);
+      isWell = passes(seed, options);
     } catch (const std::exception& fault) {
       std::printf("seed %llu: %s\n", static_cast<unsigned long long>(seed), fault.what());
     }
@@ -82,18 +91,24 @@ bool readNumber(std::string_view text, uint64_t& number) {
 
 int main(int count, char** arguments) {
   std::vector<std::string_view> words(arguments + 1, arguments + count);
-  bool isVerbose = std::erase(words, "--verbose") > 0;
+  faults::Options options;
+  options.isVerbose = std::erase(words, "--verbose") > 0;
+  if (std::erase(words, "--large") > 0) options.hosts = 50;
   uint64_t from = 0, to = 0;
   size_t dots = words.size() == 1 ? words[0].find("..") : 0;
   bool isRead =
       words.size() == 1 && faults::readNumber(words[0].substr(0, dots), from) &&
       faults::readNumber(dots == std::string_view::npos ? words[0] : words[0].substr(dots + 2), to);
   if (!isRead || from < 1 || from > to) {
-    std::fprintf(stderr, "usage: drover-faults SEED[..SEED] [--verbose]\n");
+    std::fprintf(stderr,
+                 "usage: drover-faults SEED[..SEED] [--verbose] [--large]\nClusters have 5 hosts, "
+                 "large ones 50.\n");
     return 2;
   }
+  // Handshakes draw from the seed, so a run must not depend on the curves that a host prefers.
+  ::OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
   uint64_t failed = 0;
-  for (uint64_t seed = from; seed <= to; seed++) failed += !faults::passesApart(seed, isVerbose);
+  for (uint64_t seed = from; seed <= to; seed++) failed += !faults::passesApart(seed, options);
   std::printf("%llu seeds, %llu failed\n", static_cast<unsigned long long>(to - from + 1),
               static_cast<unsigned long long>(failed));
   return failed > 0 ? 1 : 0;

@@ -16,8 +16,8 @@ class HealedContainers : public Scenario {
  public:
   // 1: a container is to be made again; 2: it was; 3: all are told; 4: it has its name; 5: it was
   // started; 0: faults by chance.
-  HealedContainers(uint64_t seed, bool isVerbose, int step)
-      : Scenario(seed, isVerbose), step_(step) {}
+  HealedContainers(uint64_t seed, bool isVerbose, int hosts, int step)
+      : Scenario(seed, isVerbose, hosts), step_(step) {}
   static constexpr int steps = 5;
 
   void run() override;

@@ -20,6 +20,7 @@ namespace faults {
 namespace {
 
 in_addr actor{};
+sockaddr_in forwarded{};
 
 [[noreturn]] void fail(const char* what) {
   throw std::system_error(errno, std::generic_category(), what);
@@ -42,6 +43,12 @@ Links::Links() {
 
 void Links::actAs(const std::string& address) {
   ::inet_pton(AF_INET, address.c_str(), &actor);
+}
+
+void Links::forwardTo(const std::string& address, uint16_t port) {
+  forwarded.sin_family = AF_INET;
+  forwarded.sin_port = htons(port);
+  ::inet_pton(AF_INET, address.c_str(), &forwarded.sin_addr);
 }
 
 void Links::cut(const std::string& one, const std::string& other) {
@@ -81,6 +88,10 @@ extern "C" int connect(int fd, const sockaddr* to, socklen_t size) {
     int yes = 1;
     ::setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &yes, sizeof yes);
     ::bind(fd, reinterpret_cast<const sockaddr*>(&from), sizeof from);
+    bool isHost =
+        ntohl(reinterpret_cast<const sockaddr_in*>(to)->sin_addr.s_addr) >> 24 == IN_LOOPBACKNET;
+    if (!isHost && faults::forwarded.sin_port)
+      to = reinterpret_cast<const sockaddr*>(&faults::forwarded);
   }
   return static_cast<int>(::syscall(SYS_connect, fd, to, size));
 }

@@ -4,6 +4,7 @@
 // of the host that makes it, and packets between two hosts whose link is cut vanish. The process
 // has a network of its own for that, which needs root.
 
+#include <cstdint>
 #include <set>
 #include <string>
 #include <utility>
@@ -17,6 +18,9 @@ class Links {
 
   // Whose code runs from now on.
   static void actAs(const std::string& address);
+
+  // Stands in for bridges and the mesh: connections to any address that is no host's go there.
+  static void forwardTo(const std::string& address, uint16_t port);
 
   // Both ways.
   void cut(const std::string& one, const std::string& other);

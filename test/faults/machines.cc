@@ -39,13 +39,13 @@ bool restartsAtBoot(const test::LivingContainers::One& container) {
 
 }  // namespace
 
-Machines::Machines(int count) {
+Machines::Machines(int count, bool hasMesh) {
   for (int number = 1; number <= count; number++) {
     Machine& made = *all_.emplace_back(std::make_unique<Machine>());
     made.stage.turn = [this] { turn(); };
     made.address = test::loopback(number);
     Links::actAs(made.address);
-    made.host.emplace(made.stage, number);
+    made.host.emplace(made.stage, number, cluster::StateOptions(), hasMesh);
     made.containers.emplace(made.host->engine);
   }
   test::Host& first = *all_[0]->host;

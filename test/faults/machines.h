@@ -31,7 +31,8 @@ struct Machine {
 
 class Machines {
  public:
-  explicit Machines(int count);
+  // With `hasMesh` networks span hosts, as far as records go.
+  Machines(int count, bool hasMesh);
 
   size_t size() const { return all_.size(); }
   Machine& operator[](size_t number) { return *all_[number]; }

@@ -44,7 +44,7 @@ void Scenario::settle(milliseconds within) {
   milliseconds end = passed() + within;
   // What was under way at the last repair may still change it once more.
   for (bool stays = false; !stays;) {
-    if (!machines_.until([this] { return isWhole(); }, end - passed()))
+    if (!machines_.until([this] { return isWhole() || !harm().empty(); }, end - passed()))
       throw std::runtime_error("it is not as it was asked for");
     stays = !machines_.until([this] { return !isWhole() || !harm().empty(); }, staysFor);
     if (std::string found = harm(); !found.empty()) throw std::runtime_error(found);

@@ -1,6 +1,6 @@
 #pragma once
 
-// A cluster of five machines to which a seed does harm, and how it is watched and judged. What runs
+// A cluster of machines to which a seed does harm, and how it is watched and judged. What runs
 // on it is for those that derive from it.
 
 #include <chrono>
@@ -16,7 +16,8 @@ namespace faults {
 
 class Scenario {
  public:
-  Scenario(uint64_t seed, bool isVerbose) : random_(seed), isVerbose_(isVerbose) {}
+  Scenario(uint64_t seed, bool isVerbose, int hosts, bool hasMesh = false)
+      : random_(seed), isVerbose_(isVerbose), machines_(hosts, hasMesh) {}
   Scenario(const Scenario&) = delete;
   Scenario& operator=(const Scenario&) = delete;
   virtual ~Scenario() = default;
@@ -51,7 +52,7 @@ class Scenario {
 
   std::mt19937_64 random_;
   bool isVerbose_;
-  Machines machines_{5};
+  Machines machines_;
 
  private:
   void strikeOnce(bool endsDroverds);
