@@ -52,7 +52,7 @@ def test_what_a_lost_host_ran_goes_on_elsewhere_and_once(three, note):
                     "busybox", "sleep", "1d")  # fmt: skip
         lost.docker("create", "--name", "stopped", "--label", HEALS, "busybox", "true")
         lost.docker("run", "-d", "--init", "--name", "data", "--label", HEALS, "-v", "data:/d", "busybox",
-                    "sleep", "1d")  # fmt: skip
+                    "sh", "-c", "echo kept >>/d/file; exec sleep 1d")  # fmt: skip
         lost.docker("run", "-d", "--init", "--name", "cache", "--label", HEALS, "--label", "io.drover.volumes=empty",
                     "-v", "cache:/d", "-v", "/nameless", "busybox", "sh", "-c",
                     "ls /d > /seen; touch /d/old; exec sleep 1d")  # fmt: skip
@@ -95,6 +95,8 @@ def test_what_a_lost_host_ran_goes_on_elsewhere_and_once(three, note):
     assert where(three, "other") == {one.name: True}
     for node in three:
         wait_until(lambda: set(node.containers()) == names and runs(node, "web", "beside", "data"), what="known")
+    assert one.docker("exec", "data", "cat", "/d/file") == "kept"
+    assert lost.direct.docker("run", "--rm", "-v", "cache:/d", "busybox", "ls", "/d") == "old"
 
 
 def test_classic_swarms_cases_and_a_host_that_boots_again(three):
