@@ -24,6 +24,11 @@ bool isRunning(const Task* task) {
   return isWanted(*task) && task->state == State::running;
 }
 
+// Of one that does not run yet: its last step, or when the present driver took it over.
+Instant waitsSince(const Task& task) {
+  return std::max(task.created, task.changed);
+}
+
 class Planner {
  public:
   Planner(const Service& service, Places places, const PlanNodes& nodes, Instant now, uint64_t kept)
@@ -198,7 +203,7 @@ class Planner {
     if (!isCurrent(next) || !isCurrent(old) || !isRunning(&old)) return false;
     if (next.state == State::pending && !next.error.empty()) return false;
     Instant until =
-        isRunning(&next) ? next.ran + firstRun : next.created + service_.asked.progressDeadline;
+        isRunning(&next) ? next.ran + firstRun : waitsSince(next) + service_.asked.progressDeadline;
     lookAt(until);
     return now_ < until;
   }
@@ -222,10 +227,10 @@ class Planner {
     if (task.slot && !task.node.empty() && task.state == State::pending && !task.error.empty())
       stop(task);
     if (task.desired == Desired::ready) {
-      bool isDue = (othersEnd || goesFirst || now_ >= task.created + stopWait);
+      bool isDue = (othersEnd || goesFirst || now_ >= waitsSince(task) + stopWait);
       if (isDue && now_ >= task.notBefore)
         plan_.orders.push_back({.what = What::start, .task = task.id});
-      lookAt(isDue ? task.notBefore : task.created + stopWait);
+      lookAt(isDue ? task.notBefore : waitsSince(task) + stopWait);
     }
     lookAt(runs ? task.ran + trial_ : task.notBefore);
     bool isOfUpdate = task.created >= service_.status.started;
@@ -324,8 +329,8 @@ class Planner {
         bool hasEnded = isOver(each->state) &&
                         (each->ran.count() == 0 || each->changed < each->ran + policy_.monitor);
         bool isLate = !isOver(each->state) && each->ran.count() == 0;
-        if (isLate) lookAt(each->created + service_.asked.progressDeadline);
-        isLate = isLate && now_ >= each->created + service_.asked.progressDeadline;
+        if (isLate) lookAt(waitsSince(*each) + service_.asked.progressDeadline);
+        isLate = isLate && now_ >= waitsSince(*each) + service_.asked.progressDeadline;
         if (!hasEnded && !isLate) continue;
         failures++;
         last = each;

@@ -19,6 +19,12 @@ constexpr base::milliseconds knownWithin(10'000);
 constexpr base::milliseconds findsAllWithin(3'000);
 constexpr size_t servicesPerTurn = 50, ordersPerTurn = 200;
 constexpr int attempts = 20;  // to write a status that others write, too
+constexpr std::chrono::seconds leastJump(1);
+
+// It changes only when the wall clock is set.
+Instant bootedAt() {
+  return instantNow() - std::chrono::steady_clock::now().time_since_epoch();
+}
 
 }  // namespace
 
@@ -71,7 +77,7 @@ void ServiceDriver::look() {
   bool isNamed = parts_.directory.driver() == parts_.nodes.self();
   bool hasMajority = !orchestrator::hasNoMajority(parts_.nodes);
   if (!hasMajority) inMinorityAt_ = parts_.loop.now();
-  if (drives_ && !(isNamed && hasMajority)) resign();
+  if (drives_ && (!isNamed || !hasMajority || hasClockJumped())) resign();
   if (!drives_ && hasMajority && mayTakeOver() && !isTakingOver_) {
     isTakingOver_ = true;
     tasks_.spawn(takeOver());
@@ -121,6 +127,8 @@ base::Task<> ServiceDriver::takeOver() {
   drives_ = true;
   knowsAll_ = false;
   since_ = parts_.loop.now();
+  sinceByDate_ = instantNow();
+  bootedAt_ = bootedAt();
   adoptAll();
 }
 
@@ -131,6 +139,8 @@ void ServiceDriver::adoptAll() {
   const ServiceDirectory& directory = parts_.directory;
   directory.eachTaskOf(directory.formerDriver(), [&](const Task& task) { told.push_back(task); });
   directory.eachTaskOf(parts_.nodes.self(), [&](const Task& task) { own.push_back(task.id); });
+  std::sort(told.begin(), told.end(),
+            [](const Task& a, const Task& b) { return a.created < b.created; });
   for (Task& each : told) parts_.runner.adopt(std::move(each));
   parts_.runner.eraseUnknown(own);
   for (const cluster::Node& node : parts_.nodes.nodes()) {
@@ -140,7 +150,11 @@ void ServiceDriver::adoptAll() {
     }
     for (const auto& [id, facts] : containers) parts_.runner.learn(node.id, id, facts);
   }
-  for (const auto& [id, service] : parts_.directory.services()) changed_.insert(id);
+  ahead_.clear();
+  for (const auto& [id, service] : parts_.directory.services()) {
+    changed_.insert(id);
+    if (service.status.isUnderWay() && service.status.started > sinceByDate_) ahead_.insert(id);
+  }
   for (const std::string& each : parts_.runner.tasks().services()) changed_.insert(each);
   work_.changed();
 }
@@ -154,6 +168,22 @@ void ServiceDriver::resign() {
   changed_.clear();
   due_.clear();
   fleet_.clear();
+}
+
+// Plans go by the wall clock. When it is set we take over from ourselves, as from a node with
+// another clock.
+bool ServiceDriver::hasClockJumped() const {
+  return std::chrono::abs(bootedAt() - bootedAt_) > leastJump;
+}
+
+// Tasks belong to an update if they were made since it began, so that cannot lie ahead. Nothing if
+// it does not.
+std::optional<UpdateStatus> ServiceDriver::statusByOurClock(const Service& service) {
+  const Instant latest = ahead_.erase(service.id) ? sinceByDate_ : instantNow();
+  if (!service.status.isUnderWay() || service.status.started <= latest) return std::nullopt;
+  UpdateStatus status = service.status;
+  status.started = latest;
+  return status;
 }
 
 // ---- what is done
@@ -185,7 +215,7 @@ base::Task<> ServiceDriver::work() {
 // What a service of thousands of tasks needs takes several turns, in which others may change it:
 // then the rest is void, and it is planned anew.
 base::Task<> ServiceDriver::workOn(std::string id) {
-  if (!drives_) co_return;
+  if (!drives_ || hasClockJumped()) co_return;
   const std::vector<Order> orders = ordersFor(id);
   Service service;
   service.id = id;
@@ -205,7 +235,9 @@ std::vector<Order> ServiceDriver::ordersFor(const std::string& id) {
   if (writing_.contains(id)) return {};
   std::vector<const Task*> tasks;
   for (const auto& [task, each] : parts_.runner.tasks().tasksOf(id)) tasks.push_back(&each);
-  Plan next = plan(*service, tasks, nodesFor(*service), instantNow(), parts_.kept());
+  Plan next;
+  next.status = statusByOurClock(*service);
+  if (!next.status) next = plan(*service, tasks, nodesFor(*service), instantNow(), parts_.kept());
   if (next.next != Instant::max()) due_[id] = next.next;
   if (!next.status) return std::move(next.orders);
   // What it leads to is done when that is kept.

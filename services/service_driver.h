@@ -8,6 +8,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -61,6 +62,8 @@ class ServiceDriver {
   base::Task<> takeOver();
   void adoptAll();
   void resign();
+  bool hasClockJumped() const;
+  std::optional<UpdateStatus> statusByOurClock(const Service& service);
   bool knowsAll();
   base::Task<> work();
   base::Task<> workOn(std::string id);
@@ -74,6 +77,9 @@ class ServiceDriver {
   bool isTakingOver_ = false;
   bool knowsAll_ = false;                         // which tasks there are
   base::Time since_;                              // when we began to drive
+  Instant sinceByDate_{0};                        // the same by the wall clock
+  Instant bootedAt_{0};                           // by the wall clock as it was then
+  std::set<std::string> ahead_;                   // services whose update began later than that
   base::Time inMinorityAt_;                       // when we last saw no majority
   std::set<std::string> changed_;                 // services to look at
   std::map<std::string, Instant> due_;            // services, and when to look at them anyway

@@ -53,9 +53,12 @@ void TaskRunner::adopt(Task task) {
     task.state = State::pending;
     if (task.slot) task.node.clear();
   }
-  // Whose clock may be another.
+  // Whose clock may be another. Tasks keep their order, and deadlines begin anew.
   Instant now = instantNow();
-  for (Instant* each : {&task.created, &task.changed, &task.ran}) *each = std::min(*each, now);
+  if (task.created > now && task.notBefore.count()) task.notBefore -= task.created - now;
+  if (task.created > now) task.created = std::max(now, latest_ + Instant(1));
+  task.changed = task.state < State::running ? now : std::min(task.changed, now);
+  task.ran = std::min(task.ran, now);
   latest_ = std::max(latest_, task.created);
   advance(tasks_.add(std::move(task)).id);
 }
@@ -70,6 +73,7 @@ void TaskRunner::giveUp(bool eraseRecords) {
   runAgain_.clear();
   revived_.clear();
   pausedUntil_.clear();
+  latest_ = Instant(0);
   making_ = 0;
   waiting_.clear();
   nowhere_.clear();

@@ -105,7 +105,7 @@ int main(int count, char** arguments) {
                  "large ones 50.\n");
     return 2;
   }
-  // Handshakes draw from the seed, so a run must not depend on the curves that a host prefers.
+  // OpenSSL's defaults: on a host that prefers P-384, handshakes take half the time of a run.
   ::OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
   uint64_t failed = 0;
   for (uint64_t seed = from; seed <= to; seed++) failed += !faults::passesApart(seed, options);

@@ -61,6 +61,7 @@ bool Machines::runAll() {
   bool isBusy = false;
   for (const std::unique_ptr<Machine>& each : all_) {
     Links::actAs(each->address);
+    skewDate(each->dateSkew);
     each->stage.turns(1);
   }
   for (const std::unique_ptr<Machine>& each : all_) {
@@ -139,6 +140,7 @@ void Machines::startDroverd(size_t number) {
   Machine& machine = *all_[number];
   if (!machine.hasPower || machine.host->droverd) return;
   Links::actAs(machine.address);
+  skewDate(machine.dateSkew);
   machine.host->start();
 }
 

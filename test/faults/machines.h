@@ -24,6 +24,7 @@ struct Machine {
   std::optional<test::Host> host;
   std::optional<test::LivingContainers> containers;
   bool hasPower = true;
+  std::chrono::hours dateSkew{0};
 
   ~Machine() { stage.cancel(); }
   bool isUp() const { return hasPower && host->droverd; }

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <sstream>
 #include <stdexcept>
+#include <utility>
 
 #include "test/faults/virtual_time.h"
 
@@ -96,7 +97,17 @@ void Scenario::strikeOnce(bool endsDroverds) {
 void Scenario::strike(size_t faults, bool endsDroverds) {
   for (; faults > 0; faults--) {
     strikeOnce(endsDroverds);
+    jumpClocks();
     live(milliseconds(draw(20'000)));
+  }
+}
+
+void Scenario::jumpClocks() {
+  for (size_t i = 0; hasBadClocks_ && i < machines_.size(); i++) {
+    const std::chrono::hours skew(draw(2));
+    if (std::exchange(machines_[i].dateSkew, skew) != skew)
+      tell("the clock of host " + std::to_string(i + 1) +
+           (skew.count() ? " jumps forward" : " jumps back"));
   }
 }
 

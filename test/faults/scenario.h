@@ -44,6 +44,8 @@ class Scenario {
   size_t leader() const;
   // So many faults that overlap, and their ends. With `endsDroverds` droverds are killed as well.
   void strike(size_t faults, bool endsDroverds);
+  // Of some hosts, in every other seed: by an hour, forward or back again.
+  void jumpClocks();
   // Everything that is broken.
   void repair();
 
@@ -57,6 +59,7 @@ class Scenario {
  private:
   void strikeOnce(bool endsDroverds);
 
+  const bool hasBadClocks_ = draw(2) == 0;
   std::multimap<std::chrono::milliseconds, std::function<void()>> repairs_;  // by their time
 };
 

@@ -35,8 +35,11 @@ void UpdatedService::loseDrivers() {
   least_ = replicas_ - (startsFirst_ ? 0 : parallelism);
   most_ = replicas_ + (startsFirst_ ? parallelism : 0);
   for (int i = 0; i < 2; i++) {
+    jumpClocks();
     update();
-    live(milliseconds(draw(4'000)));
+    live(milliseconds(draw(2'000)));
+    jumpClocks();
+    live(milliseconds(draw(2'000)));
     size_t driver = leader();
     tell("the driver on host " + std::to_string(driver + 1) + " is killed");
     machines_.killDroverd(driver);

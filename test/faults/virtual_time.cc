@@ -16,17 +16,21 @@ constexpr int64_t second = 1'000'000'000;
 // Any date, and a host that was booted long before.
 constexpr int64_t dateAtStart = 1'800'000'000 * second, sinceBoot = 1'000'000 * second;
 
-std::atomic<int64_t> gone{0};  // nanoseconds
+std::atomic<int64_t> gone{0}, dateSkew{0};  // nanoseconds
 
 int64_t nanoseconds(clockid_t clock) {
   bool isDate = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
-  return (isDate ? dateAtStart : sinceBoot) + gone;
+  return (isDate ? dateAtStart + dateSkew : sinceBoot) + gone;
 }
 
 }  // namespace
 
 void letPass(std::chrono::milliseconds time) {
   gone += std::chrono::nanoseconds(time).count();
+}
+
+void skewDate(std::chrono::milliseconds skew) {
+  dateSkew = std::chrono::nanoseconds(skew).count();
 }
 
 std::chrono::milliseconds passed() {

@@ -12,4 +12,7 @@ void letPass(std::chrono::milliseconds time);
 // Since the process began.
 std::chrono::milliseconds passed();
 
+// From now on the date is wrong by so much, as on the host whose code runs.
+void skewDate(std::chrono::milliseconds skew);
+
 }  // namespace faults
