@@ -44,6 +44,9 @@ void LocalContainers::setStopping(const std::string& id, bool isStopping) {
 }
 
 void LocalContainers::event(std::string_view json) {
+  // Most need no parsing, and may have megabytes of labels.
+  auto has = [json](std::string_view word) { return json.find(word) != json.npos; };
+  if (!has("update") && !has("rename") && !has("network")) return;
   rapidjson::Document event = base::parseJson(json);
   std::string_view type = base::text(event, "Type");
   std::string_view action = base::text(event, "Action");

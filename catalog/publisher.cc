@@ -66,9 +66,10 @@ Publisher::Publisher(base::Loop& loop, docker::Engine& engine, docker::EngineSta
                   objectPublisher_.allChanged();
                   factsChanged();
                 },
-                [this](std::string_view event) {
+                [this](std::string_view json) {
+                  const docker::EventHead event = docker::readEventHead(json);
                   if (docker::isReload(event)) factsChanged();
-                  own_.event(event);
+                  own_.event(json);
                   if (std::optional<std::string> id = docker::removedContainer(event)) forget(*id);
                   if (std::optional<std::string> name = docker::removedVolume(event))
                     records_.erase(std::string(docker::recordsOf(docker::ObjectKind::volume)) +

@@ -13,21 +13,22 @@ bool isOneOf(std::string_view action, std::initializer_list<std::string_view> ac
 }
 
 // The id of what is gone, if that is of this type.
-std::optional<std::string> destroyed(std::string_view event, std::string_view type) {
-  rapidjson::Document json = base::parseJson(event);
-  if (base::text(json, "Type") != type || base::text(json, "Action") != "destroy")
-    return std::nullopt;
-  const rapidjson::Value* actor = base::member(json, "Actor");
-  std::string_view id = actor ? base::text(*actor, "ID") : "";
-  return id.empty() ? std::nullopt : std::optional<std::string>(id);
+std::optional<std::string> destroyed(const EventHead& event, std::string_view type) {
+  if (event.type != type || event.action != "destroy" || event.actor.empty()) return std::nullopt;
+  return event.actor;
 }
 
 }  // namespace
 
-std::optional<ObjectKind> objectChange(std::string_view event) {
-  rapidjson::Document json = base::parseJson(event);
-  std::string_view type = base::text(json, "Type");
-  std::string_view action = base::text(json, "Action");
+EventHead readEventHead(std::string_view event) {
+  const rapidjson::Document json = base::parseJson(event);
+  const rapidjson::Value* actor = base::member(json, "Actor");
+  return {std::string(base::text(json, "Type")), std::string(base::text(json, "Action")),
+          std::string(actor ? base::text(*actor, "ID") : "")};
+}
+
+std::optional<ObjectKind> objectChange(const EventHead& event) {
+  std::string_view type = event.type, action = event.action;
   if (type == "network" && !isOneOf(action, {"connect", "disconnect"})) return ObjectKind::network;
   if (type == "volume" && !isOneOf(action, {"mount", "unmount"})) return ObjectKind::volume;
   if (type == "image" && !isOneOf(action, {"save", "push"})) return ObjectKind::image;
@@ -35,25 +36,22 @@ std::optional<ObjectKind> objectChange(std::string_view event) {
   return std::nullopt;
 }
 
-bool isUrgent(std::string_view event) {
-  rapidjson::Document json = base::parseJson(event);
-  return base::text(json, "Type") == "container" &&
-         isOneOf(base::text(json, "Action"),
-                 {"create", "rename", "start", "die", "health_status: healthy",
-                  "health_status: unhealthy"});
+bool isUrgent(const EventHead& event) {
+  return event.type == "container" &&
+         isOneOf(event.action, {"create", "rename", "start", "die", "health_status: healthy",
+                                "health_status: unhealthy"});
 }
 
-std::optional<std::string> removedContainer(std::string_view event) {
+std::optional<std::string> removedContainer(const EventHead& event) {
   return destroyed(event, "container");
 }
 
-std::optional<std::string> removedVolume(std::string_view event) {
+std::optional<std::string> removedVolume(const EventHead& event) {
   return destroyed(event, "volume");
 }
 
-bool isReload(std::string_view event) {
-  rapidjson::Document json = base::parseJson(event);
-  return base::text(json, "Type") == "daemon" && base::text(json, "Action") == "reload";
+bool isReload(const EventHead& event) {
+  return event.type == "daemon" && event.action == "reload";
 }
 
 }  // namespace docker

@@ -10,18 +10,26 @@
 
 namespace docker {
 
+// An event without its attributes, which hold all labels of a container.
+struct EventHead {
+  std::string type, action;
+  std::string actor;  // its id
+};
+// What is missing, or is no text, is empty.
+EventHead readEventHead(std::string_view event);
+
 // The kind of which something may have changed; nothing for most events.
-std::optional<ObjectKind> objectChange(std::string_view event);
+std::optional<ObjectKind> objectChange(const EventHead& event);
 
 // Whether other nodes wait for it: a container is new, has another name, or begins or ceases to
 // serve.
-bool isUrgent(std::string_view event);
+bool isUrgent(const EventHead& event);
 
 // The id of the container, or the name of the volume, that is gone.
-std::optional<std::string> removedContainer(std::string_view event);
-std::optional<std::string> removedVolume(std::string_view event);
+std::optional<std::string> removedContainer(const EventHead& event);
+std::optional<std::string> removedVolume(const EventHead& event);
 
 // Whether its configuration, and with it its labels, may have changed.
-bool isReload(std::string_view event);
+bool isReload(const EventHead& event);
 
 }  // namespace docker

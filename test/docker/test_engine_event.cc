@@ -37,39 +37,45 @@ Test(engine_event, tells_the_kind_that_may_have_changed) {
   for (const auto& each : cases) {
     std::string event = std::string("{\"Type\":\"") + each.type + "\",\"Action\":\"" + each.action +
                         "\",\"Actor\":{\"ID\":\"1\"}}";
-    cr_expect(objectChange(event) == each.expected, "%s", event.c_str());
+    cr_expect(objectChange(readEventHead(event)) == each.expected, "%s", event.c_str());
   }
   for (const char* wrong : {"", "[]", "{", "{\"Type\":5,\"Action\":\"create\"}"})
-    cr_expect_not(objectChange(wrong).has_value(), "%s", wrong);
+    cr_expect_not(objectChange(readEventHead(wrong)).has_value(), "%s", wrong);
 }
 
 Test(engine_event, other_nodes_wait_for_names_and_for_who_serves) {
   for (const char* action : {"create", "rename", "start", "die", "health_status: healthy"})
-    cr_expect(isUrgent(std::string(R"({"Type":"container","Action":")") + action + "\"}"), "%s",
-              action);
+    cr_expect(
+        isUrgent(readEventHead(std::string(R"({"Type":"container","Action":")") + action + "\"}")),
+        "%s", action);
   for (const char* other : {R"({"Type":"container","Action":"exec_die"})", "", "{",
                             R"({"Type":"volume","Action":"create"})"})
-    cr_expect_not(isUrgent(other), "%s", other);
+    cr_expect_not(isUrgent(readEventHead(other)), "%s", other);
 }
 
 Test(engine_event, a_container_that_is_gone) {
   auto event = [](const std::string& type, const std::string& action, const std::string& actor) {
     return R"({"Type":")" + type + R"(","Action":")" + action + R"(","Actor":)" + actor + "}";
   };
-  cr_expect_eq(removedContainer(event("container", "destroy", R"({"ID":"abc"})")).value_or(""),
+  cr_expect_eq(removedContainer(readEventHead(event("container", "destroy", R"({"ID":"abc"})")))
+                   .value_or(""),
                "abc");
-  cr_expect_eq(removedVolume(event("volume", "destroy", R"({"ID":"data"})")).value_or(""), "data");
-  cr_expect_not(removedVolume(event("container", "destroy", R"({"ID":"abc"})")).has_value());
+  cr_expect_eq(
+      removedVolume(readEventHead(event("volume", "destroy", R"({"ID":"data"})"))).value_or(""),
+      "data");
+  cr_expect_not(
+      removedVolume(readEventHead(event("container", "destroy", R"({"ID":"abc"})"))).has_value());
   for (const std::string& other :
        {event("container", "die", R"({"ID":"abc"})"), event("volume", "destroy", R"({"ID":"abc"})"),
         event("container", "destroy", "{}"), event("container", "destroy", R"({"ID":""})"),
         event("container", "destroy", "5"), std::string("{"), std::string()})
-    cr_expect_not(removedContainer(other).has_value(), "%s", other.c_str());
+    cr_expect_not(removedContainer(readEventHead(other)).has_value(), "%s", other.c_str());
 }
 
 Test(engine_event, a_reload_of_the_engine_s_configuration) {
-  cr_expect(isReload("{\"Type\":\"daemon\",\"Action\":\"reload\",\"Actor\":{\"ID\":\"1\"}}"));
+  cr_expect(isReload(
+      readEventHead("{\"Type\":\"daemon\",\"Action\":\"reload\",\"Actor\":{\"ID\":\"1\"}}")));
   for (const char* other : {"{\"Type\":\"container\",\"Action\":\"reload\"}", "", "[]", "{",
                             "{\"Type\":\"daemon\",\"Action\":5}"})
-    cr_expect_not(isReload(other), "%s", other);
+    cr_expect_not(isReload(readEventHead(other)), "%s", other);
 }
