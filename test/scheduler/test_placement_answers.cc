@@ -20,6 +20,10 @@ Test(placement_answers, warnings_are_added_to_those_of_the_engine) {
   cr_expect_eq(withWarnings("nonsense", {"y"}), "nonsense");
 }
 
+Test(placement_answers, a_global_container_is_told_what_holds_it) {
+  cr_expect_neq(whyNotEverywhere("data").find("(data)"), std::string::npos);
+}
+
 Test(placement_answers, sctp_is_published_on_one_node_or_not_at_all) {
   auto why = [](const std::string& port, const std::string& ip, const std::string& given = "") {
     std::string body = R"({"Labels":{)" + given + R"(},"HostConfig":{"PortBindings":{")" + port +
