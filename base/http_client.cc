@@ -11,6 +11,11 @@ namespace {
 // A body that is longer is not copied, to go out in one piece with its head.
 constexpr size_t sentWithHead = 64 * 1024;
 
+// After an exchange.
+bool isReusable(HttpConnection& connection) {
+  return connection.rest.empty() && !connection.halfSent && connection.reader.head().keepAlive();
+}
+
 }  // namespace
 
 Task<> HttpConnection::readHead(bool toHead) {
@@ -68,6 +73,27 @@ Task<std::unique_ptr<HttpConnection>> HttpClient::connect(bool fresh, bool isPro
     why = failed.what();
   }
   throw Unreachable("Cannot connect to the " + name_ + ": " + why);
+}
+
+void HttpClient::validateIdleBy(std::string_view target, milliseconds timeout) {
+  validation_ = "HEAD " + std::string(target) + " HTTP/1.1\r\nHost: docker\r\n\r\n";
+  validationTimeout_ = timeout;
+}
+
+// Nothing if there is none, or it does not answer. Any status will do.
+Task<std::unique_ptr<HttpConnection>> HttpClient::validatedIdle(bool isProbe) {
+  if (validation_.empty() || idle_.empty()) co_return nullptr;
+  std::unique_ptr<HttpConnection> connection = co_await connect(false, isProbe);
+  Timer deadline(loop_);
+  deadline.start(validationTimeout_, [&connection] { connection->stream->cancel("stale"); });
+  try {
+    co_await callOn(*connection, validation_, "", 0);
+  } catch (const StreamError&) {
+    co_return nullptr;
+  }
+  if (!isReusable(*connection)) co_return nullptr;
+  expectAnswer(*connection);
+  co_return connection;
 }
 
 void HttpClient::expectAnswer(HttpConnection& connection) {
@@ -185,13 +211,14 @@ Task<HttpReply> HttpClient::call(HttpCall call) {
     if (stream) stream->cancel("no answer in time");
   });
   for (bool fresh = !call.idempotent;; fresh = true) {
-    std::unique_ptr<HttpConnection> connection = co_await connect(fresh, call.isProbe);
+    std::unique_ptr<HttpConnection> connection;
+    if (!call.idempotent) connection = co_await validatedIdle(call.isProbe);
+    if (!connection) connection = co_await connect(fresh, call.isProbe);
     if (late) throw StreamError("no answer in time");
     stream = connection->stream.get();
     try {
       HttpReply reply = co_await callOn(*connection, request, call.body, call.maxAnswer);
-      bool isWhole = connection->rest.empty() && !connection->halfSent;
-      if (isWhole && connection->reader.head().keepAlive()) giveBack(std::move(connection));
+      if (isReusable(*connection)) giveBack(std::move(connection));
       co_return reply;
     } catch (const StreamError&) {
       // An idle connection may have been closed just as it was taken.

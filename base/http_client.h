@@ -104,6 +104,9 @@ class HttpClient {
   Task<std::unique_ptr<HttpConnection>> connect(bool fresh, bool isProbe = false);
   // Takes back a connection whose exchange is complete.
   void giveBack(std::unique_ptr<HttpConnection> connection);
+  // Calls that are not idempotent go by new connections. Where those are dear, an idle one will do
+  // that has just answered a HEAD of `target` within `timeout`.
+  void validateIdleBy(std::string_view target, milliseconds timeout);
   // Called when the server closes an idle connection, which it does when it goes away.
   void onIdleClosed(std::function<void()> callback) { idleClosed_ = std::move(callback); }
   // Called when a server has not begun to answer for so long, once for each exchange. It may be
@@ -129,6 +132,7 @@ class HttpClient {
   size_t idle() const { return idle_.size(); }
 
  private:
+  Task<std::unique_ptr<HttpConnection>> validatedIdle(bool isProbe);
   Task<HttpReply> callOn(HttpConnection& connection, std::string_view head, std::string_view body,
                          size_t most);
   void expectAnswer(HttpConnection& connection);
@@ -139,6 +143,8 @@ class HttpClient {
   Connector connector_;
   HttpLimits limits_;
   size_t maxIdle_;
+  std::string validation_;  // a request; empty: none
+  milliseconds validationTimeout_{0};
   std::function<void()> idleClosed_;
   std::function<void()> silence_;
   milliseconds patience_{0};

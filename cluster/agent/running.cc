@@ -12,7 +12,9 @@ namespace cluster {
 namespace {
 
 constexpr base::milliseconds connectTimeout(1'000);
-constexpr size_t idleConnections = 5;  // to a peer; as many come from there
+constexpr size_t idleConnections = 12;  // to a peer, after a burst; as many come from there
+// An idle connection that takes longer over a ping is given up for a new one.
+constexpr base::milliseconds validationTimeout(250);
 constexpr base::milliseconds saveMembersAfter(1'000);
 // A call that a node has not begun to answer by then makes us see whether it is there. So what
 // hangs when a node vanishes is over within two seconds: this, a probe, the shortest suspicion.
@@ -232,6 +234,7 @@ std::shared_ptr<base::HttpClient> Agent::Running::clientFor(const NodeId& id) {
           return connectPeer(loop, trust, id, {api, nullptr, reach, fault});
         },
         base::HttpLimits(), idleConnections);
+    link.http->validateIdleBy("/_ping", validationTimeout);
     auto look = [this, id] {
       membership.silent(now(), id);
       runDeferred();

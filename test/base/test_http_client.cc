@@ -144,6 +144,30 @@ Test(http_client, what_a_stale_connection_did_not_answer_is_asked_anew_if_it_may
   }
 }
 
+Test(http_client, what_must_not_be_repeated_takes_an_idle_connection_that_answers) {
+  const std::string ping = "HEAD /ping HTTP/1.1\r\nHost: docker\r\n\r\n";
+  struct {
+    Script then;
+    const char* body;
+  } cases[] = {
+      {{says(answer("")), hears(getA), says(answer("idle")), hearsEnd()}, "idle"},
+      {{says(answer("", "Connection: close\r\n")), hearsEnd()}, "new"},
+      {{hearsEnd()}, "new"},  // silent
+      {{}, "new"},            // closes
+  };
+  for (const auto& each : cases) {
+    Script first = {hears(getA), says(answer("1")), hears(ping)};
+    first.insert(first.end(), each.then.begin(), each.then.end());
+    Caller caller({first, {hears(getA), says(answer("new")), hearsEnd()}});
+    caller.client.validateIdleBy("/ping", milliseconds(1000));
+    cr_expect_eq(caller.get("/a"), "200 1");
+    HttpCall call = callFor("/a");
+    call.idempotent = false;
+    HttpReply reply = caller.stage.run(caller.client.call(call));
+    cr_expect_eq(reply.body, each.body);
+  }
+}
+
 Test(http_client, a_connection_that_is_found_closed_is_replaced) {
   Cue cue;
   Caller caller({{hears(getA), says(answer("1")), awaits(cue)},
