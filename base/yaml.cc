@@ -85,11 +85,17 @@ class Reader {
       document();
     } catch (const NotYaml&) {
       syntaxProblem();
+    } catch (const TooDeep&) {
+      problem(events_.line(), "lists or mappings are nested too deeply");
     }
     return std::move(result_);
   }
 
  private:
+  // libyaml takes square time over nesting.
+  static constexpr int maxDepth = 64;
+
+  struct TooDeep {};
   struct NotYaml {};  // unwinds to read() from wherever the text stops to be YAML
 
   void advance() {
@@ -177,6 +183,7 @@ class Reader {
   void skip() {
     int depth = events_.opens() ? 1 : 0;
     while (depth > 0) {
+      if (depth > maxDepth) throw TooDeep{};
       advance();
       depth += events_.opens() ? 1 : events_.closes() ? -1 : 0;
     }

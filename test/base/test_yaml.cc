@@ -118,7 +118,9 @@ Test(yaml, what_is_not_yaml_is_named_with_its_line) {
 
 Test(yaml, deep_nesting_is_a_problem_and_no_more) {
   std::string text = "a: " + std::string(100000, '[');
-  cr_assert_eq(base::parseYaml(text, "f").problems.size(), 2u);
+  base::YamlFile file = base::parseYaml(text, "f");
+  cr_assert_eq(file.problems.size(), 2u);
+  cr_expect_eq(file.problems.back(), "f:1: lists or mappings are nested too deeply");
 }
 
 Test(yaml, many_keys_take_no_square_time) {
