@@ -3,6 +3,8 @@
 // The few values that every part of the cluster speaks of: who a node is, where it is reached, how
 // it is, and when something happened.
 
+#include <endian.h>
+
 #include <array>
 #include <chrono>
 #include <compare>
@@ -44,10 +46,20 @@ class NodeId {
     return std::memcmp(text_.data(), other.text_.data(), length) == 0;
   }
   std::strong_ordering operator<=>(const NodeId& other) const {
-    return std::memcmp(text_.data(), other.text_.data(), length) <=> 0;
+    for (size_t at = 0; at + sizeof(uint64_t) <= length; at += sizeof(uint64_t)) {
+      if (word(at) != other.word(at)) return word(at) <=> other.word(at);
+    }
+    return text_.back() <=> other.text_.back();
   }
 
  private:
+  // Eight letters as a number that sorts as they do, without the call that memcmp() would be.
+  uint64_t word(size_t at) const {
+    uint64_t letters;
+    std::memcpy(&letters, text_.data() + at, sizeof letters);
+    return be64toh(letters);
+  }
+
   std::array<char, length> text_;
 };
 

@@ -6,7 +6,9 @@ std::optional<Voters> Voters::parse(std::string_view text) {
   Voters voters;
   while (!text.empty()) {
     std::optional<NodeId> id = NodeId::parse(text.substr(0, NodeId::length));
-    if (!id || !voters.members_.insert(*id).second) return std::nullopt;
+    const size_t before = voters.members_.size();
+    if (id) voters.members_.insert(voters.members_.end(), *id);  // text() writes them in order
+    if (voters.members_.size() == before) return std::nullopt;
     text.remove_prefix(NodeId::length);
     if (text.empty()) break;
     if (text.front() != ' ' || text.size() == 1) return std::nullopt;
