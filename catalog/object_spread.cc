@@ -43,4 +43,26 @@ base::Task<> ObjectSpread::know(std::string request) {
   co_await loop_.nextTurn();
 }
 
+base::Task<bool> ObjectSpread::isUnknownToMost(std::string key) {
+  std::vector<cluster::Node> others = nodes_.nodes();
+  const size_t all = others.size();
+  std::erase_if(others, [](const cluster::Node& each) { return each.self; });
+  base::JsonWriter json;
+  json.object().member("key", key).endObject();
+  base::HttpCall call = changeCall("POST", "/drover/v1/objects/lack", json.text(), limit);
+  call.idempotent = true;
+  std::vector<NodeReply> replies =
+      co_await askAll(nodeClient_.engine(), std::move(others), std::move(call));
+  size_t lacking = objects_.findObject(key) ? 0 : 1;
+  for (const NodeReply& each : replies)
+    lacking += each.done && base::isTrue(base::parseJson(each.body), "lacks");
+  co_return lacking * 2 >= all;
+}
+
+std::string ObjectSpread::lacks(std::string_view request) const {
+  std::string key(base::text(base::parseJson(request), "key"));
+  base::JsonWriter json;
+  return json.object().member("lacks", objects_.findObject(key) == nullptr).endObject().text();
+}
+
 }  // namespace catalog

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "base/loop.h"
 #include "base/task.h"
@@ -33,6 +34,12 @@ class ObjectSpread {
   base::Task<> untilAllKnowRecords();
   // What nodes ask of each other: {"key":...,"index":N}. Ends when it is known here.
   base::Task<> know(std::string request);
+
+  // Whether so many nodes say that they have no such object that no majority can have it. That
+  // others are up may be hearsay, so they are asked; ends within a second.
+  base::Task<bool> isUnknownToMost(std::string key);
+  // What they are asked, {"key":...}, and answer: {"lacks":true}.
+  std::string lacks(std::string_view request) const;
 
  private:
   base::Loop& loop_;

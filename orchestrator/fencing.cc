@@ -1,12 +1,9 @@
 #include "orchestrator/fencing.h"
 
-#include <algorithm>
 #include <utility>
 #include <vector>
 
 #include "base/fault.h"
-#include "base/json.h"
-#include "catalog/fan_out.h"
 #include "orchestrator/healed.h"
 
 namespace orchestrator {
@@ -17,7 +14,6 @@ constexpr base::milliseconds lookForCuts(500);
 constexpr const char* stopWithin = "3";
 // By then a node that is back has heard what was made again elsewhere meanwhile.
 constexpr base::milliseconds heardWithin(5'000);
-constexpr base::milliseconds answerWithin(700);
 
 // Whether those that are not reached could be most of them, and so make containers again.
 bool isCutOff(const cluster::Nodes& nodes) {
@@ -27,24 +23,6 @@ bool isCutOff(const cluster::Nodes& nodes) {
     if (each.up) up++;
   }
   return (all - up) * 2 > all;
-}
-
-// Whether no majority can have this object: that others are up may be hearsay, so they are asked. A
-// node that has it waits a second for it to go (catalog/object_spread.h), and so is too late.
-base::Task<bool> isUnknownToMost(docker::Engine& engine, std::vector<cluster::Node> nodes,
-                                 std::string key) {
-  const size_t all = nodes.size();
-  std::erase_if(nodes, [](const cluster::Node& each) { return each.self; });
-  base::JsonWriter json;
-  json.object().member("key", key).endObject();
-  base::HttpCall call =
-      catalog::changeCall("POST", "/drover/v1/objects/know", json.text(), answerWithin);
-  call.idempotent = true;
-  std::vector<catalog::NodeReply> replies =
-      co_await catalog::askAll(engine, std::move(nodes), std::move(call));
-  size_t silent =
-      std::count_if(replies.begin(), replies.end(), [](const auto& each) { return !each.done; });
-  co_return silent * 2 <= all;
 }
 
 }  // namespace
@@ -103,10 +81,7 @@ base::Task<> Fencing::startAgain() {
   while (!stopped_.empty()) {
     const std::string id = *stopped_.begin(), key = std::string(healedObjects) + id;
     bool isFree = !parts_.nodes.clustered();
-    if (!isFree) {
-      std::vector<cluster::Node> nodes = parts_.nodes.nodes();
-      isFree = co_await isUnknownToMost(parts_.nodeClient.engine(), std::move(nodes), key);
-    }
+    if (!isFree) isFree = co_await parts_.spread.isUnknownToMost(key);
     bool isHealed = parts_.objects.findObject(key) != nullptr;
     if (!isFree && !isHealed) break;
     stopped_.erase(id);

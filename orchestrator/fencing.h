@@ -14,6 +14,7 @@
 #include "base/task.h"
 #include "catalog/container_index.h"
 #include "catalog/node_client.h"
+#include "catalog/object_spread.h"
 #include "cluster/nodes.h"
 #include "cluster/object_service.h"
 #include "orchestrator/healing_settings.h"
@@ -38,6 +39,7 @@ class Fencing {
     catalog::NodeClient nodeClient;
     const cluster::Nodes& nodes;
     const cluster::ObjectService& objects;
+    catalog::ObjectSpread& spread;
     const catalog::ContainerIndex& index;
     base::Log& log;
     HealingSettings settings;

@@ -230,7 +230,7 @@ struct Parts {
         lostHosts(loop, agent, log),
         healing({loop, nodeClient, agent, agent, agent, agent, index, locator, scheduler, names,
                  creation, moves, lostHosts, log, options.settings, agent, spread}),
-        fencing({loop, nodeClient, agent, agent, index, log, options.settings}),
+        fencing({loop, nodeClient, agent, agent, spread, index, log, options.settings}),
         relocation({loop, agent, agent, agent, catchUp, index, locator, scheduler, moves, log}),
         rebalancing(
             {loop, nodeClient, agent, agent, index, locator, scheduler, moves, relocation, log},

@@ -98,6 +98,10 @@ base::Task<std::string> PeerApi::knowObject(cluster::NodeId, std::string body) {
   co_return "{}";
 }
 
+base::Task<std::string> PeerApi::lackObject(cluster::NodeId, std::string body) {
+  co_return spread_.lacks(body);
+}
+
 base::Task<std::string> PeerApi::removeNetworkPart(cluster::NodeId, std::string body) {
   co_await networks_.removePart(std::move(body));
   co_return "{}";

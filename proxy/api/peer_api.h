@@ -62,6 +62,7 @@ class PeerApi {
   base::Task<std::string> fetchImage(cluster::NodeId from, std::string body);
   base::Task<std::string> settle(cluster::NodeId from, std::string body);
   base::Task<std::string> knowObject(cluster::NodeId from, std::string body);
+  base::Task<std::string> lackObject(cluster::NodeId from, std::string body);
   base::Task<std::string> removeNetworkPart(cluster::NodeId from, std::string body);
   base::Task<std::string> lendAddress(cluster::NodeId from, std::string body);
   base::Task<std::string> keepFiles(cluster::NodeId from, std::string body);

@@ -246,6 +246,7 @@ constexpr Route table[] = {
     {"POST", "/drover/v1/volumes/take", peer<&PeerApi::takeVolume>},
     {"POST", "/drover/v1/settle", peer<&PeerApi::settle>},
     {"POST", "/drover/v1/objects/know", peer<&PeerApi::knowObject>},
+    {"POST", "/drover/v1/objects/lack", peer<&PeerApi::lackObject>},
     {"POST", "/drover/v1/networks/remove-part", peer<&PeerApi::removeNetworkPart>},
     {"POST", "/drover/v1/networks/address", peer<&PeerApi::lendAddress>},
     {"POST", "/drover/v1/tasks/files", peer<&PeerApi::keepFiles>},
