@@ -62,6 +62,15 @@ class Decoder {
           "io.drover.health: has no effect without io.drover.health.http or io.drover.health.tcp");
   }
 
+  void compareFence(const std::string& restartPolicy) {
+    auto fence = result_.policy.labels.find("io.drover.fence");
+    bool isStrict = fence != result_.policy.labels.end() && fence->second == "strict";
+    if (isStrict && !restartPolicy.empty() && restartPolicy != "no")
+      result_.warnings.emplace_back(
+          "io.drover.fence: with a restart policy, a host that boots starts the container even if "
+          "it runs elsewhere by then; use --restart no");
+  }
+
   // Who goes by them reads them again, of the container's spec.
   void checkRoutes(const docker::CreateRequest& request) {
     if (result_.problem) return;
@@ -139,6 +148,7 @@ Decoded decode(const docker::CreateRequest& request, const Defaults& defaults) {
   decoder.readLabels();
   decoder.readEnvironment(request.env());
   decoder.compareHealthchecks(request.hasHealthcheck());
+  decoder.compareFence(request.restartPolicy());
   if (defaults.balances) decoder.checkRoutes(request);
   return result;
 }

@@ -9,6 +9,7 @@
 #include "docker/drawn_address.h"
 #include "docker/heads.h"
 #include "labels/decode.h"
+#include "orchestrator/fencing.h"
 #include "orchestrator/healed.h"
 #include "overlay/endpoint_config.h"
 
@@ -93,6 +94,7 @@ base::Task<base::Result<std::string>> ContainerMove::attempt(std::string contain
   if (!entry || entry->second.names.empty() || !record)
     co_return base::Status::failed("its spec is not known");
   uint64_t version = record->version;
+  bool runsOnce = isFenced(entry->second.labels);
   std::string name = entry->second.names.front();
   std::vector<std::string> addresses =
       parts_.scheduler.publishAddresses(std::string(from.id.text()));
@@ -108,7 +110,7 @@ base::Task<base::Result<std::string>> ContainerMove::attempt(std::string contain
   std::string successor = made.value();
   Pair pair{std::move(name), std::move(container), std::move(from), successor, std::move(to)};
   base::Status done;
-  if (fixed.empty()) {
+  if (fixed.empty() && !runsOnce) {
     done = co_await startBeside(pair, version);
   } else {
     done = co_await startInstead(pair, version, std::move(fixed));
@@ -369,7 +371,9 @@ base::Task<base::Status> ContainerMove::cleanUpOne(Left left) {
         parts_.records.find(from->id, std::string(catalog::specRecords) + old);
     std::vector<FixedAddress> fixed;
     if (spec) fixed = fixedAddresses(docker::CreateRequest(spec->value));
-    bool wasStopped = isOld && !isRunning && !isHealthy(mine.body) && !fixed.empty();
+    const catalog::ContainerIndex::Entry* entry = parts_.index.find(old).entry;
+    bool stopsFirst = !fixed.empty() || (entry && isFenced(entry->second.labels));
+    bool wasStopped = isOld && !isRunning && !isHealthy(mine.body) && stopsFirst;
     if (wasStopped) {
       Pair pair{name.name, old, *from, successor, to};
       base::Status back = co_await goBack(pair, std::move(fixed));

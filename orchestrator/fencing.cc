@@ -45,34 +45,33 @@ void Fencing::look() {
   if (isOff) backSince_.reset();
   if (isOff && !cutOffSince_) cutOffSince_ = now;
   if (!isOff && !backSince_) backSince_ = now;
-  if (isBusy_) return;
   if (isOff && now >= *cutOffSince_ + parts_.settings.fenceAfter) {
-    isBusy_ = true;
-    tasks_.spawn(stopAll());
-  } else if (!isOff && !stopped_.empty() && now >= *backSince_ + heardWithin) {
-    isBusy_ = true;
+    stopAll();
+  } else if (!isOff && !stopped_.empty() && tasks_.empty() && now >= *backSince_ + heardWithin) {
     tasks_.spawn(startAgain());
   }
 }
 
-base::Task<> Fencing::stopAll() {
+// Side by side: however many there are, the others wait for one stop only (fencedWithin).
+void Fencing::stopAll() {
   std::vector<std::string> running;
   for (const auto& [id, entry] : parts_.index.of(parts_.nodes.self())) {
     if (entry->second.running && isFenced(entry->second.labels)) running.push_back(entry->first);
   }
+  for (std::string& id : running) {
+    if (stopping_.insert(id).second) tasks_.spawn(stop(std::move(id)));
+  }
+}
+
+base::Task<> Fencing::stop(std::string id) {
   const cluster::Node here = catalog::NodeClient::here();
-  for (const std::string& id : running) {
-    base::HttpCall call = catalog::changeCall("POST", "/containers/" + id + "/stop?t=" + stopWithin,
-                                              {}, catalog::changeTimeout);
-    std::string object = id;
-    catalog::NodeReply reply = co_await parts_.nodeClient.change(
-        here, std::move(call), docker::Effect::stop, std::move(object));
-    if (!reply.done) continue;
-    stopped_.insert(id);
+  base::HttpCall call = catalog::changeCall("POST", "/containers/" + id + "/stop?t=" + stopWithin);
+  catalog::NodeReply reply =
+      co_await parts_.nodeClient.change(here, std::move(call), docker::Effect::stop, id);
+  stopping_.erase(id);
+  if (reply.done && stopped_.insert(id).second)
     parts_.log.warn("container stopped, since this node is cut off from most others",
                     {{"container", id}});
-  }
-  isBusy_ = false;
 }
 
 // Those that nobody has made again. What was, is removed by Healing.
@@ -91,7 +90,6 @@ base::Task<> Fencing::startAgain() {
       parts_.log.info("container started again, since this node reaches the others",
                       {{"container", id}});
   }
-  isBusy_ = false;
 }
 
 }  // namespace orchestrator

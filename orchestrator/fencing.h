@@ -48,13 +48,14 @@ class Fencing {
 
  private:
   void look();
-  base::Task<> stopAll();
+  void stopAll();
+  base::Task<> stop(std::string id);
   base::Task<> startAgain();
 
   Parts parts_;
   std::optional<base::Time> cutOffSince_, backSince_;
   std::set<std::string> stopped_;  // containers that we have stopped, and that may go on
-  bool isBusy_ = false;
+  std::set<std::string> stopping_;
   base::Timer later_;
   base::Scope tasks_;
 };
