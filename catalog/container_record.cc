@@ -171,7 +171,10 @@ std::optional<ContainerFacts> containerFacts(std::string_view id, std::string_vi
       takeOwnNames(facts, own);
     }
   }
-  if (const Value* own = member(entry, ours)) facts.health = text(*own, "Health");
+  if (const Value* own = member(entry, ours)) {
+    facts.health = text(*own, "Health");
+    facts.restarts = base::number(*own, "RestartCount");
+  }
   if (facts.running) facts.ports = publishedPorts(entry);
   // Before its first run, and between two of one that restarts, the engine shows none; of what is
   // on the host's network it never does.

@@ -2,8 +2,8 @@
 
 // Records of the containers that an engine has: container/<id>. The value is the container's entry
 // in its engine's list, with an empty Status, and one more member, "Drover", if there is anything
-// to say: what it asks of its host (resource_request.h), what it is called (container_names.h), and
-// as "Health" what its healthcheck found. Pure.
+// to say: what it asks of its host (resource_request.h), what it is called (container_names.h), its
+// "RestartCount", and as "Health" what its healthcheck found. Pure.
 
 #include <cstdint>
 #include <optional>
@@ -65,6 +65,7 @@ struct ContainerFacts {
   std::vector<docker::Link> linked;         // others, by names that it alone has for them
   // "starting", "healthy", "unhealthy", or stoppingHealth; empty: it has no healthcheck.
   std::string health;
+  uint64_t restarts = 0;  // by its restart policy, as its engine counts
   // As long as it exists, except when it is dead: then nothing.
   ResourceRequest reserves;
 };

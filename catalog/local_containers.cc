@@ -4,6 +4,7 @@
 #include "catalog/container_names.h"
 #include "catalog/container_record.h"
 #include "catalog/container_spec.h"
+#include "docker/merge_json.h"
 
 namespace catalog {
 namespace {
@@ -11,6 +12,13 @@ namespace {
 uint64_t saturated(uint64_t a, uint64_t b) {
   uint64_t sum = a + b;
   return sum < a ? UINT64_MAX : sum;
+}
+
+// An object for the record; empty if there were none.
+std::string restartsIn(std::string_view inspection) {
+  std::optional<docker::JsonObject> container = docker::JsonObject::parse(inspection);
+  int64_t count = docker::wholeNumber(container ? container->find("RestartCount") : "").value_or(0);
+  return count > 0 ? "{\"RestartCount\":" + std::to_string(count) + "}" : "";
 }
 
 }  // namespace
@@ -26,6 +34,7 @@ std::optional<LocalContainers::Told> LocalContainers::read(std::string_view id,
   if (!reserves) return std::nullopt;
   Told told{joined(encode(*reserves), encode(namesOf(id, json))), reserves->nanoCpus,
             reserves->memory, specOf(id, json)};
+  told.own = joined(std::move(told.own), restartsIn(json));
   if (told.spec && told.spec->size() > maxSpecSize) told.spec->clear();
   return told;
 }

@@ -16,7 +16,7 @@
 namespace orchestrator {
 namespace {
 
-// No record tells of restarts, so its engine is asked.
+// Records come late, so its engine is asked.
 constexpr base::milliseconds pollEvery(250);
 // Without a healthcheck it has to run for so long; with one to be healthy within so long.
 constexpr base::milliseconds steadyFor(2'000);
@@ -115,7 +115,9 @@ base::Task<base::Result<std::string>> ContainerMove::attempt(std::string contain
   } else {
     done = co_await startInstead(pair, version, std::move(fixed));
   }
-  if (done.ok()) done = co_await finish(std::move(pair));
+  if (!done.ok()) co_return done;
+  parts_.successors.inheritRestarts(pair.old, successor);
+  done = co_await finish(std::move(pair));
   if (!done.ok()) co_return done;
   co_return successor;
 }

@@ -288,6 +288,7 @@ base::Task<base::Status> Healing::heal(std::string container, cluster::Node from
   bool cameInTime = co_await parts_.causality.untilRecords(std::move(isKnown), toldWithin);
   if (!cameInTime) co_return base::Status::failed("its node does not tell of it");
   co_await parts_.spread.untilAllKnowRecords();
+  parts_.successors.inheritRestarts(container, healed.successor);
 
   // Making it took its time. Now or never. The name is claimed as that of the lost one, for as long
   // as its record stands for it.

@@ -31,6 +31,7 @@
 #include "orchestrator/healing_settings.h"
 #include "orchestrator/lost_hosts.h"
 #include "orchestrator/name_claims.h"
+#include "orchestrator/successors.h"
 #include "scheduler/scheduler.h"
 
 namespace orchestrator {
@@ -51,6 +52,7 @@ class Healing {
     NameClaims& names;
     ContainerCreate& creation;
     ContainerMove& moves;
+    Successors& successors;
     LostHosts& hosts;
     base::Log& log;
     HealingSettings settings;

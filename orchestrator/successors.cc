@@ -6,12 +6,13 @@
 
 #include "base/fault.h"
 #include "catalog/driver.h"
+#include "docker/merge_json.h"
 #include "docker/short_id.h"
 
 namespace orchestrator {
 namespace {
 
-constexpr std::string_view replacedObjects = "replaced/";
+constexpr std::string_view replacedObjects = "replaced/", restartsObjects = "restarts/";
 constexpr base::milliseconds lookForGone(60'000);
 // One that moved more often is not followed to its end.
 constexpr int mostFollowed = 100;
@@ -30,12 +31,27 @@ Successors::Successors(Parts parts)
   look();
 }
 
-base::Task<> Successors::tell(std::string old, std::string successor) {
-  std::string key = std::string(replacedObjects) + old;
-  cluster::EditResult noted =
-      co_await parts_.objects.createObject(std::move(key), std::move(successor), false);
+void Successors::note(const std::string& old, std::string successor) {
+  tasks_.spawn(tell(std::string(replacedObjects) + old, std::move(successor)));
+}
+
+void Successors::inheritRestarts(const std::string& old, const std::string& successor) {
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(old).entry;
+  uint64_t count = inheritedRestarts(old) + (entry ? entry->second.restarts : 0);
+  if (count > 0 && inheritedRestarts(successor) == 0)
+    tasks_.spawn(tell(std::string(restartsObjects) + successor, std::to_string(count)));
+}
+
+uint64_t Successors::inheritedRestarts(std::string_view id) const {
+  const cluster::ObjectVersion* kept =
+      parts_.objects.findObject(std::string(restartsObjects).append(id));
+  return kept ? std::max<int64_t>(docker::wholeNumber(kept->value).value_or(0), 0) : 0;
+}
+
+base::Task<> Successors::tell(std::string key, std::string value) {
+  cluster::EditResult noted = co_await parts_.objects.createObject(key, std::move(value), false);
   if (noted.verdict != cluster::EditResult::Verdict::done)
-    parts_.log.debug("old id of a container will not be found", {{"container", old}});
+    parts_.log.debug("history of a replaced container not saved", {{"key", key}});
 }
 
 // Each of both may be the beginning of the other.
@@ -71,6 +87,11 @@ void Successors::look() {
   parts_.objects.eachObject(replacedObjects,
                             [&](const std::string& key, const cluster::ObjectVersion& version) {
                               if (!parts_.index.find(version.value).entry && !find(version.value))
+                                tasks_.spawn(forget(key, version.index));
+                            });
+  parts_.objects.eachObject(restartsObjects,
+                            [&](const std::string& key, const cluster::ObjectVersion& version) {
+                              if (!parts_.index.find(key.substr(restartsObjects.size())).entry)
                                 tasks_.spawn(forget(key, version.index));
                             });
 }

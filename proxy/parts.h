@@ -229,7 +229,7 @@ struct Parts {
                }}),
         lostHosts(loop, agent, log),
         healing({loop, nodeClient, agent, agent, agent, agent, index, locator, scheduler, names,
-                 creation, moves, lostHosts, log, options.settings, agent, spread}),
+                 creation, moves, successors, lostHosts, log, options.settings, agent, spread}),
         fencing({loop, nodeClient, agent, agent, spread, index, log, options.settings}),
         relocation({loop, agent, agent, agent, catchUp, index, locator, scheduler, moves, log}),
         rebalancing(
@@ -274,9 +274,9 @@ struct Parts {
         renameCalls({local, index, names, objectCalls}),
         globalCalls(
             {nodeClient, agent, index, locator, names, objectCalls, log, options.maxBodyBytes}),
-        containerCalls({local, nodeClient, agent, index, locator, networks, observations, names,
-                        scheduler, objectCalls, globalCalls, allNodes, options.maxBodyBytes,
-                        options.settings.spanningNetworks}),
+        containerCalls({local, nodeClient, agent, index, locator, networks, observations,
+                        successors, names, scheduler, objectCalls, globalCalls, allNodes,
+                        options.maxBodyBytes, options.settings.spanningNetworks}),
         imageCalls({engine, local, nodeClient, lists, agent, locator, images, creation, scheduler,
                     objectCalls, allNodes, options.maxBodyBytes}),
         networkCalls({local, nodeClient, agent, index, locator, dataPath, networkParts,

@@ -12,6 +12,7 @@
 #include "health/observations.h"
 #include "labels/policy.h"
 #include "orchestrator/name_claims.h"
+#include "orchestrator/successors.h"
 #include "overlay/network_directory.h"
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/global_calls.h"
@@ -34,6 +35,7 @@ class ContainerCalls {
     catalog::Locator& locator;
     const overlay::NetworkDirectory& networks;
     const health::Observations& observations;
+    const orchestrator::Successors& successors;
     orchestrator::NameClaims& names;
     scheduler::Scheduler& scheduler;
     ObjectCalls& objects;
@@ -55,7 +57,7 @@ class ContainerCalls {
 
  private:
   base::Task<> inspectOn(Exchange& exchange, cluster::Node node);
-  std::string withHealth(std::string inspection) const;
+  std::string withClusterState(std::string inspection) const;
   base::Task<> removeWith(labels::VolumeCleanup cleanup, Exchange& exchange, RouteMatch match,
                           const cluster::Node& node);
   base::Task<> commitNamed(Exchange& exchange, std::string container);

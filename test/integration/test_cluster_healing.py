@@ -132,6 +132,42 @@ def test_classic_swarms_cases_and_a_host_that_boots_again(three):
     assert list(where(three, "web").values()) == [True] and lost.has("off") and lost.has("held")
 
 
+def test_units_restart_counts_and_an_image_that_is_gone(three):
+    one, two, lost = three
+    run = ("run", "-d", "--init", "--label", HEALS)
+    empty = "--label=io.drover.volumes=empty"
+    fails_twice = "echo >>/runs; [ $(wc -l </runs) -gt 2 ] && exec sleep 1d"
+    lost.direct.docker("tag", "busybox", "localhost:5000/rare")
+    with only(lost, three):
+        lost.docker(*run, "--name", "shaky", "--restart", "on-failure", "busybox", "sh", "-c", fails_twice)
+        lost.docker(*run, "--name", "rare", "localhost:5000/rare", "sleep", "1d")
+        lost.docker(*run, "--name", "store", empty, "-v", "/d", "busybox", "sleep", "1d")
+        lost.docker(*run, "--name", "reader", empty, "--volumes-from", "store", "busybox", "sleep", "1d")
+        for service, labels in (("main", ["--label=io.rancher.sidekicks=side"]), ("side", [])):
+            lost.docker(*run, "--name", service, "--label=com.docker.compose.project=unit", *labels,
+                        f"--label=com.docker.compose.service={service}", "--label=com.docker.compose.container-number=1",
+                        "busybox", "sleep", "1d")  # fmt: skip
+
+    def restarts(node):
+        return node.api.get("/containers/shaky/json").json().get("RestartCount")
+
+    wait_until(lambda: restarts(one) == 2 and runs(one, "shaky"), what="restarted twice")
+    time.sleep(1.5)  # by then its record says so
+    lost.host.cut()
+    try:
+        wait_until(lambda: all(any(where((one, two), name).values()) for name in ("shaky", "store", "reader", "main", "side")),
+                   30, what=one.containers)  # fmt: skip
+        assert where((one, two), "main") == where((one, two), "side")
+        one.docker("exec", "store", "touch", "/d/shared")
+        assert one.docker("exec", "reader", "ls", "/d") == "shared"
+        wait_until(lambda: restarts(one) == restarts(two) == 4, what=lambda: f"twice more: {restarts(one)}")
+        wait_until(lambda: "localhost:5000/rare" in two.containers()["rare"][1], 20, what=two.containers)
+        two.direct.docker("tag", "busybox", "localhost:5000/rare")
+        wait_until(lambda: any(where((one, two), "rare").values()), 20, what="it runs when somebody has its image")
+    finally:
+        lost.host.mend()
+
+
 def test_nothing_is_made_again_while_the_host_stands(three):
     """Its droverd is away alone, as for an upgrade."""
     one, two, away = three
