@@ -18,6 +18,7 @@ using base::milliseconds;
 
 // While it is not sure yet what to think, it asks this often.
 constexpr milliseconds unsettledEvery(500);
+constexpr int ticksInInterval = 25;
 // So many at a time: each has a socket.
 constexpr size_t maxUnderWay = 500;
 constexpr milliseconds waitForOthers(10);
@@ -138,13 +139,16 @@ base::Task<bool> Observer::reaches(cluster::NodeId node) {
   co_return true;
 }
 
-// A tenth more or less, so that those which began together do not stay so.
+// A tenth more or less, so that those which began together do not stay so. It ends on a
+// tick that a few others share, since waking up costs more than a probe.
 milliseconds Observer::pause(const std::string& container, const Watch& watch) {
   milliseconds every = watch.how.interval;
   if (!watch.opinion.isSettled()) every = std::min(every, unsettledEvery);
   uint64_t seed = counts_.passed + counts_.failed;
   auto tenths = static_cast<int64_t>(base::hashOf(container, seed) % 200);
-  return every * (900 + tenths) / 1'000;
+  milliseconds rest = every * (900 + tenths) / 1'000;
+  milliseconds tick = std::max(every / ticksInInterval, milliseconds(1));
+  return rest + tick / 2 - (parts_.loop.now().time_since_epoch() + rest + tick / 2) % tick;
 }
 
 void Observer::tell(const std::string& container, const Watch& watch) {

@@ -1,13 +1,22 @@
 #include "health/probe.h"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
 #include <algorithm>
-#include <memory>
+#include <cerrno>
+#include <cstring>
 #include <optional>
 #include <span>
 #include <utility>
+#include <vector>
 
+#include "base/fd.h"
 #include "base/http.h"
-#include "base/stream.h"
+#include "base/poll.h"
+#include "base/stream_error.h"
+#include "base/tcp.h"
 
 namespace health {
 namespace {
@@ -23,22 +32,65 @@ bool isExpected(uint64_t status, const labels::HealthCheck& check) {
   });
 }
 
-base::Task<Probed> ask(base::Stream& stream, const labels::HealthCheck& check,
-                       std::string request) {
-  co_await stream.write(request);
-  base::MessageReader reader(base::MessageReader::Kind::response, base::HttpLimits());
-  while (!reader.headDone()) {
-    co_await stream.readable();
-    std::span<char> buffer = stream.loop().scratch();
-    std::optional<size_t> got = stream.tryRead(buffer);
-    if (!got) continue;
-    if (*got == 0) co_return Probed{false, "the connection ended before an answer"};
-    reader.feedHead(std::string_view(buffer.data(), *got));
+// A connection for one question. Servers nearby answer before anybody waits for them, so it is
+// given to the loop only when it has to be: a base::Stream takes four times the system calls.
+class Connection {
+ public:
+  Connection(base::Loop& loop, const labels::HealthCheck& check, const base::SocketAddress& to)
+      : loop_(loop),
+        check_(check),
+        fd_(::socket(to.storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)),
+        deadline_(loop) {
+    if (!fd_) fail();
+    // The last packet of the handshake goes with the request (tcp(7)).
+    const int off = 0;
+    if (check.kind == labels::HealthCheck::Kind::http)
+      ::setsockopt(fd_.get(), IPPROTO_TCP, TCP_QUICKACK, &off, sizeof off);
+    if (::connect(fd_.get(), to.generic(), to.size) != 0 && errno != EINPROGRESS) fail();
+    deadline_.start(check.timeout, [this] {
+      isLate_ = true;
+      ::shutdown(fd_.get(), SHUT_RDWR);  // wakes who waits
+    });
   }
-  auto status = static_cast<uint64_t>(reader.head().status());
-  bool isGood = isExpected(status, check);
-  co_return Probed{isGood, std::to_string(status) + " " + std::string(reader.head().reason())};
-}
+
+  // Waits for the connection, even if there is nothing to send.
+  base::Task<> send(std::string_view bytes) {
+    for (;;) {
+      ssize_t sent = ::send(fd_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+      if (sent < 0 && errno != EAGAIN) fail();
+      if (sent == std::ssize(bytes)) co_return;
+      if (sent > 0) bytes.remove_prefix(sent);
+      co_await poll().writable();
+    }
+  }
+
+  base::Task<> readHead(base::MessageReader& reader) {
+    co_await loop_.nextTurn();
+    for (;;) {
+      std::span<char> buffer = loop_.scratch();
+      ssize_t got = ::recv(fd_.get(), buffer.data(), buffer.size(), 0);
+      if (got < 0 && errno != EAGAIN) fail();
+      if (got == 0) fail("the connection ended before an answer");
+      if (got > 0) reader.feedHead(std::string_view(buffer.data(), got));
+      if (reader.headDone()) co_return;
+      co_await poll().readable();
+    }
+  }
+
+ private:
+  base::Poll& poll() { return poll_ ? *poll_ : poll_.emplace(loop_, fd_.get()); }
+
+  [[noreturn]] void fail(const char* why = std::strerror(errno)) const {
+    throw base::StreamError(isLate_ ? late(check_) : why);
+  }
+
+  base::Loop& loop_;
+  const labels::HealthCheck& check_;
+  base::Fd fd_;
+  std::optional<base::Poll> poll_;
+  base::Timer deadline_;
+  bool isLate_ = false;
+};
 
 }  // namespace
 
@@ -52,17 +104,20 @@ std::string requestOf(const labels::HealthCheck& check, const std::string& addre
 
 base::Task<Probed> probe(base::Loop& loop, labels::HealthCheck check, std::string address,
                          uint16_t port) {
-  base::Time deadline = loop.now() + check.timeout;
   Probed probed;
   try {
-    std::string request = requestOf(check, address, port);
-    std::unique_ptr<base::Stream> stream =
-        co_await base::Stream::connectTcp(loop, std::move(address), port, check.timeout);
-    if (check.kind == labels::HealthCheck::Kind::tcp) co_return Probed{true, "connected"};
-    base::Timer timer(loop);
-    timer.start(std::max(deadline - loop.now(), base::milliseconds(1)),
-                [&] { stream->cancel(late(check)); });
-    probed = co_await ask(*stream, check, std::move(request));
+    const bool isHttp = check.kind != labels::HealthCheck::Kind::tcp;
+    const std::string request = isHttp ? requestOf(check, address, port) : "";
+    std::vector<base::SocketAddress> found =
+        co_await base::resolve(loop, std::move(address), port, check.timeout);
+    Connection connection(loop, check, found.front());
+    co_await connection.send(request);
+    if (!isHttp) co_return Probed{true, "connected"};
+    base::MessageReader reader(base::MessageReader::Kind::response, base::HttpLimits());
+    co_await connection.readHead(reader);
+    auto status = static_cast<uint64_t>(reader.head().status());
+    probed = {isExpected(status, check),
+              std::to_string(status) + " " + std::string(reader.head().reason())};
   } catch (const std::exception& failed) {
     probed = {false, failed.what()};
   }
