@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "base/offload.h"
 #include "base/url.h"
+#include "docker/list_query.h"
 
 namespace docker {
 namespace {
@@ -154,9 +155,11 @@ base::Task<std::optional<RenderedList>> ContainerListCache::answer(std::string_v
 
 base::Task<base::HttpReply> ContainerListCache::askEngine(std::string target,
                                                           base::milliseconds timeout) {
+  std::vector<std::string> healths;
+  if (cache_.hasFoundHealth()) healths = widenHealthFilter(target);
   base::HttpReply reply =
       co_await engine_.call(base::httpGet(std::move(target), timeout, maxBody_));
-  if (reply.status == 200) reply.body = cache_.withHealth(std::move(reply.body));
+  if (reply.status == 200) reply.body = cache_.withHealth(std::move(reply.body), healths);
   co_return reply;
 }
 

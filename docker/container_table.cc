@@ -371,23 +371,30 @@ bool ContainerTable::setHealth(std::string_view id, const std::string& health) {
   return true;
 }
 
-std::string ContainerTable::withHealth(std::string list) const {
-  auto ending = [](const Entry& entry) {
-    return healthEnding(foundHealth(entry.listed, entry.times));
-  };
-  bool hasAny = std::any_of(entries_.begin(), entries_.end(),
-                            [&](const Entry& entry) { return !ending(entry).empty(); });
+bool ContainerTable::hasFoundHealth() const {
+  return std::any_of(entries_.begin(), entries_.end(), [](const Entry& each) {
+    return !foundHealth(each.listed, each.times).empty();
+  });
+}
+
+std::string ContainerTable::withHealth(std::string list,
+                                       const std::vector<std::string>& wanted) const {
   std::optional<std::vector<ListedContainer>> listed;
-  if (hasAny) listed = parseList(list);
+  if (!wanted.empty() || hasFoundHealth()) listed = parseList(list);
   if (!listed) return list;
   std::string shown = "[";
   for (const ListedContainer& each : *listed) {
-    if (shown.size() > 1) shown.push_back(',');
     const Entry* known = find(each.id);
-    bool isUp = known && each.state == "running";
+    std::string_view found;
+    if (known && each.state == "running") found = foundHealth(known->listed, known->times);
+    bool isEngines = !healthIn(each.status).empty() || (known && known->times.health != "none");
+    bool isWanted = wanted.empty() || isEngines ||
+                    std::count(wanted.begin(), wanted.end(), found.empty() ? "none" : found) > 0;
+    if (!isWanted) continue;
+    if (shown.size() > 1) shown.push_back(',');
     // Before the quote that ends its Status.
     size_t end = each.statusAt + each.statusLength - 1;
-    shown.append(each.json, 0, end).append(isUp ? ending(*known) : "").append(each.json, end);
+    shown.append(each.json, 0, end).append(healthEnding(found)).append(each.json, end);
   }
   return shown + "]\n";
 }

@@ -118,8 +118,10 @@ class ContainerTable {
   // Others find it so from now on; see ListedContainer::health. False if that changes nothing.
   bool setHealth(std::string_view id, const std::string& health);
   // A list that the engine gave in another version of its API, with what others have found. As it
-  // is if they have found nothing, or it is no list as we know it.
-  std::string withHealth(std::string list) const;
+  // is if there is nothing to change, or it is no list as we know it.
+  // Of those without a healthcheck of the engine's only the `wanted` stay, if any are named.
+  std::string withHealth(std::string list, const std::vector<std::string>& wanted = {}) const;
+  bool hasFoundHealth() const;
 
   // Another one whenever answers may be others, but for what the clock does.
   uint64_t version() const { return version_; }

@@ -76,4 +76,24 @@ std::optional<ListQuery> parseListQuery(std::string_view text) {
   return parsed;
 }
 
+std::vector<std::string> widenHealthFilter(std::string& target) {
+  const size_t mark = target.find('?');
+  if (mark == target.npos) return {};
+  std::optional<FilteredQuery> query =
+      parseFilteredQuery(std::string_view(target).substr(mark + 1));
+  std::vector<std::string> asked = query ? query->values("health") : std::vector<std::string>();
+  if (asked.empty()) return asked;
+  for (ListFilter& each : query->filters) {
+    if (each.name == "health")
+      each.json.insert(1, each.json.starts_with('[') ? R"("none",)" : R"("none":true,)");
+  }
+  if (query->query.number("limit") > 0) {
+    query->query.erase("limit");
+    query->query.erase("all");
+    query->query.add("all", "1");
+  }
+  target = target.substr(0, mark + 1) + query->text();
+  return asked;
+}
+
 }  // namespace docker

@@ -23,4 +23,9 @@ struct ListQuery {
 // Nothing if a parameter, a filter or a value is one that only the engine understands.
 std::optional<ListQuery> parseListQuery(std::string_view query);
 
+// To an engine, containers that nodes check have the health "none". Changes the target of a list
+// that filters by health so that those are listed too, and no limit hides others for them. Gives
+// the values that were asked for; none if it has changed nothing.
+std::vector<std::string> widenHealthFilter(std::string& target);
+
 }  // namespace docker

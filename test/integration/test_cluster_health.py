@@ -58,6 +58,10 @@ def test_a_verdict_is_what_clients_and_names_go_by(three, note, tmp_path):
             assert node.docker("ps", "--filter", "health=healthy", "--format", "{{.Names}}") == "well"
             older = node.api.get("/v1.30/containers/json").json()
             assert [each["Status"].endswith("(unhealthy)") for each in older if each["Names"] == ["/ill"]] == [True]
+            # Lists that only an engine can make.
+            for health, name in (("unhealthy", "ill"), ("healthy", "well"), ("none", "asks")):
+                for more in (["--filter=network=app"], ["--size", "--last=1"]):
+                    assert node.docker("ps", f"--filter=health={health}", *more, "--format", "{{.Names}}") == name
         # It is asked by three nodes, and so is one that publishes no port.
         for name in ("ill", "well"):
             wait_until(lambda: len(observers(one, name)) > 1, what="others ask, too")
