@@ -1,7 +1,7 @@
 # drover: one build for the daemon, its tests, its fuzz targets and its packages.
 # Presets (CMakePresets.json): release, debug, asan, tsan, clang, fuzz, coverage. Those with sanitizers
 # compile a room, or its tests, as one unit (CMAKE_UNITY_BUILD), which takes a small part of the time. The
-# others compile file by file, so that an include that is missing is still found.
+# release compiles a dozen files as one; debug goes file by file, and so finds an include that is missing.
 cmake_minimum_required(VERSION 3.25)
 project(drover VERSION 0.1.0 LANGUAGES C CXX)
 
@@ -172,6 +172,11 @@ target_include_directories(drover-faults SYSTEM PRIVATE ${RapidJSON_INCLUDE_DIRS
 target_link_libraries(drover-faults PRIVATE drover-proxy PkgConfig::UV)
 
 if(DROVER_FUZZ)
+  set_target_properties(droverd PROPERTIES EXCLUDE_FROM_ALL ON)
+  # These are mostly coroutines that no target runs, and optimising them doubles their build.
+  foreach(room orchestrator proxy services)
+    target_compile_options(drover-${room} PRIVATE -O0)
+  endforeach()
   file(GLOB FUZZ_SOURCES CONFIGURE_DEPENDS test/fuzz/fuzz_*.cc)
   foreach(source ${FUZZ_SOURCES})
     get_filename_component(name ${source} NAME_WE)

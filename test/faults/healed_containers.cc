@@ -16,7 +16,7 @@ constexpr int containersOfKind = 3;
 // A host is lost after three seconds; the lease of who died over it lasts ten.
 constexpr seconds healsWithin(40);
 // From the last fault until all is as it was asked for.
-constexpr seconds settlesWithin(120);
+constexpr seconds healedWithin(120);
 
 }  // namespace
 
@@ -38,7 +38,7 @@ void HealedContainers::loseHealer() {
   tell("the healer lost its power after step " + std::to_string(step_));
   settle(healsWithin);
   repair();
-  settle(settlesWithin);
+  settle(healedWithin);
 }
 
 // What is fenced may run twice when its droverd ends while it is cut off, so only one of both kinds
@@ -51,7 +51,7 @@ void HealedContainers::meetFaults() {
   }
   strike(3 + draw(6), endsDroverds);
   repair();
-  settle(settlesWithin);
+  settle(healedWithin);
 }
 
 // A fenced one has to be started by somebody who knows that it runs nowhere, so no engine may start

@@ -12,7 +12,7 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr size_t parallelism = 2;
-constexpr seconds startsWithin(30), settlesWithin(180);
+constexpr seconds startsWithin(30), convergesWithin(180);
 
 }  // namespace
 
@@ -45,7 +45,7 @@ void UpdatedService::loseDrivers() {
     machines_.killDroverd(driver);
     live(milliseconds(draw(20'000)));
     machines_.startDroverd(driver);
-    settle(settlesWithin);
+    settle(convergesWithin);
   }
 }
 
@@ -55,7 +55,7 @@ void UpdatedService::meetFaults() {
     strike(1 + draw(3), true);
   }
   repair();
-  settle(settlesWithin);
+  settle(convergesWithin);
 }
 
 // As docker service ps shows them.

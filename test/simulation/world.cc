@@ -24,7 +24,7 @@ namespace wire = cluster::wire;
 // compared with the last one who missed something (two sync intervals).
 constexpr Time maxTrouble{60'000};
 constexpr Time troubleOfLarge{40'000};
-constexpr Time agreeWithin{90'000};
+constexpr Time settleWithin{90'000};
 
 constexpr size_t largeFrom = 500;
 constexpr Time joinAgainAfter{1'000};
@@ -83,15 +83,15 @@ void World::run() {
     network_.at(drawTime(Time(1), last), [this, place] { join(place); });
   }
   Time healed = joinsLast + troubleLasts();
-  states_.schedule(Time(100), healed + agreeWithin);
-  objects_.schedule(Time(100), healed + agreeWithin);
+  states_.schedule(Time(100), healed + settleWithin);
+  objects_.schedule(Time(100), healed + settleWithin);
   if (isLarge()) {
     scheduleLargeTrouble(joinsLast);
   } else {
     scheduleTrouble(joinsLast / 2, healed);
   }
   network_.at(healed + Time(1), [this] { heal(); });
-  network_.runUntil(healed + agreeWithin);
+  network_.runUntil(healed + settleWithin);
 }
 
 std::vector<std::string> World::problems() const {
