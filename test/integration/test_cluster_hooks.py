@@ -57,6 +57,14 @@ def test_a_listener_hears_what_happens(lab, start_node, tmp_path):
         three.start()
         wait_until(lambda: ("node-up", three.name) in names(), what="that it is back")
         assert len(events()) == 6, names()
+        url, text = config.read_text(), events()[0]["Text"]
+        for line, body in {
+            "FORMAT=slack": {"text": text},
+            "FORMAT=alertmanager": [{"labels": {"alertname": "test", "instance": one.name}, "annotations": {"summary": text}}],
+            'TEMPLATE=[{{node}},"&",{{event}},{{node}}]': [one.name, "&", "test", one.name],
+        }.items():
+            config.write_text(url + line)
+            assert one.api.post("/drover/hook").status == 200 and events()[-1] == body
     finally:
         listener.kill()
         listener.wait()
