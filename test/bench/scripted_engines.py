@@ -44,9 +44,13 @@ class ScriptedEngines:
                 asyncio.start_unix_server(lambda r, w, n=number: self.serve(n, r, w), path))
         self.ready.set()
         self.loop.run_forever()
+        serving = asyncio.all_tasks(self.loop)
+        for each in serving:
+            each.cancel()
+        self.loop.run_until_complete(asyncio.gather(*serving, return_exceptions=True))
 
     async def serve(self, number, reader, writer):
-        with contextlib.suppress(OSError, asyncio.IncompleteReadError):
+        with contextlib.suppress(OSError, asyncio.CancelledError, asyncio.IncompleteReadError):
             while True:
                 head = (await reader.readuntil(b"\r\n\r\n")).decode()
                 length = re.search(r"(?i)^content-length: *(\d+)", head, re.M)

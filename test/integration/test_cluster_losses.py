@@ -7,7 +7,7 @@ import statistics
 import threading
 import time
 
-from harness.cluster import await_agreement
+from harness.cluster import await_agreement, run_on
 from harness.engine import wait_until
 from harness.http1 import Closed
 
@@ -38,21 +38,27 @@ def load(via, over):
             via.api.call("DELETE", f"/containers/{name}?force=1")
 
 
-def test_each_container_is_there_once_however_often_hosts_are_lost(three, note):
-    """DROVER_TEST_LOSSES says how often (2), DROVER_TEST_SEED which hosts."""
+def test_each_container_is_there_once_however_often_hosts_are_lost(five, note):
+    """DROVER_TEST_LOSSES says how often (2), DROVER_TEST_SEED which hosts. Each is cut off; every
+    other one loses its droverd as well."""
     losses, draw = int(os.environ.get("DROVER_TEST_LOSSES", "2")), random.Random(int(os.environ.get("DROVER_TEST_SEED", "1")))
     for name in NAMES:
-        three[0].docker("run", "--detach", "--init", "--name", name, "--label", HEALS, "busybox", "sleep", "1d")
-    took = []
-    for _ in range(losses):
-        lost = draw.choice(three)
-        rest = [each for each in three if each is not lost]
+        five[0].docker("run", "--detach", "--init", "--name", name, "--label", HEALS, "busybox", "sleep", "1d")
+    for node in five:
+        run_on(node, node, f"data{node.host.number}", "sh", "-c", f"echo {node.name} >>/d/file; exec sleep 1d",
+               Labels=dict([HEALS.split("=")]), HostConfig={"Binds": [f"data{node.host.number}:/d"]})  # fmt: skip
+    took, twice = [], []
+    for loss in range(losses):
+        lost = draw.choice([each for each in five if any(copies([each]).values())])
+        rest = [each for each in five if each is not lost]
         over = threading.Event()
         busy = threading.Thread(target=load, args=(draw.choice(rest), over))
         busy.start()
         began = time.monotonic()
         lost.host.cut()
         try:
+            if loss % 2:
+                lost.kill_hard()
             most = dict.fromkeys(NAMES, 0)
 
             def all_run(rest=rest, most=most):
@@ -64,9 +70,18 @@ def test_each_container_is_there_once_however_often_hosts_are_lost(three, note):
             took.append(time.monotonic() - began)
             assert set(most.values()) == {1}, f"more than one at a time: {most}"
         finally:
-            lost.host.mend()
             over.set()
+            lost.host.mend()
+            began = time.monotonic()
+            if loss % 2:
+                lost.start()
             busy.join()
-        wait_until(lambda: set(copies(three).values()) == {1}, 40, what=lambda: f"one each: {copies(three)}")
-        await_agreement(three, 20)
-    note(f"{losses} hosts lost under load: all ran elsewhere after {statistics.median(took):.1f} s, at most {max(took):.1f} s")
+        wait_until(lambda: set(copies(five).values()) == {1}, 40, what=lambda: f"one each: {copies(five)}")
+        twice.append(time.monotonic() - began)
+        await_agreement(five, 20)
+    for node in five:
+        name = f"data{node.host.number}"
+        assert five[0].docker("exec", name, "cat", "/d/file") == node.name
+        assert node.direct.docker("volume", "ls", "--quiet") == name
+    note(f"{losses} hosts lost under load: all ran elsewhere after {statistics.median(took):.1f} s, at most {max(took):.1f} s; "
+         f"old copies ended {statistics.median(twice):.1f} s after their host was back, at most {max(twice):.1f} s")  # fmt: skip

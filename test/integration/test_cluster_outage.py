@@ -12,7 +12,7 @@ CHECK = ("--label", "io.drover.health.http=80/", "--label", "io.drover.health.in
          "--label", "com.docker.compose.service=web")  # fmt: skip
 SERVE = "echo here > /tmp/index.html; exec httpd -f -h /tmp"
 
-# A hundred requests a second, each on a connection of its own; prints when each one began that failed.
+# Two hundred requests a second, each on a connection of its own; prints when each one began that failed.
 CLIENT = """
 import os, socket, threading, time
 def ask(at):
@@ -28,7 +28,7 @@ def ask(at):
     if why: print(at, why.replace("\\n", " "), flush=True)
 began = time.time()
 for number in range(10**6):
-    at = began + number / 100
+    at = began + number / 200
     time.sleep(max(0, at - time.time()))
     threading.Thread(target=ask, args=(time.time(),), daemon=True).start()
 """
@@ -70,7 +70,8 @@ def test_requests_go_to_those_that_serve(three, note, tmp_path):
             time.sleep(5 if limit > 1 else 0)  # by then all requests have ended
             failed = [line for line in failed_since(began) if float(line.split()[0]) < over]
             late = [line for line in failed if float(line.split()[0]) > began + limit]
-            note(f"one of three containers behind a port was {what}: {len(failed)} of {100 * (limit + 2)} requests failed")
+            note(f"one of three containers behind a port was {what}: {len(failed)} of {200 * (limit + 2)} requests failed"
+                 + (f", the last one sent after {max(float(line.split()[0]) for line in failed) - began:.2f} s" if failed else ""))  # fmt: skip
             assert late == [], late[:3]
             asking.cli("kill", "--signal", "CONT", "web2")
             asking.cli("start", "web1", "web3")
