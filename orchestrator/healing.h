@@ -28,6 +28,7 @@
 #include "orchestrator/container_create.h"
 #include "orchestrator/container_move.h"
 #include "orchestrator/healed.h"
+#include "orchestrator/healing_rules.h"
 #include "orchestrator/healing_settings.h"
 #include "orchestrator/lost_hosts.h"
 #include "orchestrator/name_claims.h"
@@ -93,12 +94,6 @@ class Healing {
   // Does it for a container, unless something is being done for that or was in vain a moment ago.
   void begin(const std::string& container, std::function<base::Task<base::Status>()> work);
   base::Task<> carryOut(std::string container, std::function<base::Task<base::Status>()> work);
-  // Why it cannot be made again without its node; empty if it can.
-  std::string tied(const std::string& container, const cluster::NodeId& node) const;
-  // Where it would be made again, the name of a node; `places` of those that it may use. Empty, and
-  // why, if nowhere.
-  std::string placeFor(const catalog::ContainerIndex::Entry& container,
-                       std::map<std::string, std::string>& places, std::string& why) const;
   base::Task<base::Status> heal(std::string container, cluster::Node from);
   // What is to be taken over when a host is lost.
   struct Place {
@@ -115,6 +110,7 @@ class Healing {
   base::Task<base::Status> forget(std::string container, uint64_t version);
 
   Parts parts_;
+  HealingRules rules_;
   std::set<std::string> busy_;               // containers for which something is being done
   std::map<std::string, Trouble> troubles_;  // by container
   base::Timer later_;

@@ -1,0 +1,94 @@
+#include "orchestrator/healing_rules.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "base/json.h"
+#include "catalog/container_spec.h"
+#include "labels/decode.h"
+#include "orchestrator/healed.h"
+#include "orchestrator/relocation.h"
+
+namespace orchestrator {
+
+std::string specRecordOf(const std::string& container) {
+  return std::string(catalog::specRecords) + container;
+}
+
+std::string HealingRules::tied(const std::string& container, const cluster::NodeId& node) const {
+  const cluster::Record* spec = parts_.records.find(node, specRecordOf(container));
+  const scheduler::Container* placed = parts_.scheduler.container(container);
+  if (!spec) return "its spec is not known";
+  docker::CreateRequest request(spec->value);
+  bool keepsVolumes = placed && !parts_.scheduler.areShared(placed->volumes) &&
+                      !labels::decode(request).policy.losesVolumes;
+  return tiedToHost(request, keepsVolumes);
+}
+
+std::string HealingRules::forecast(const std::optional<cluster::NodeId>& node) const {
+  base::JsonWriter json;
+  json.object().list("Containers");
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    if (node && *node != each.id) continue;
+    // The oldest first: what others use was made before them.
+    std::vector<const catalog::ContainerIndex::Entry*> containers;
+    for (const auto& [id, entry] : parts_.index.of(each.id)) {
+      if (!parts_.index.globals().contains(id)) containers.push_back(entry);
+    }
+    std::stable_sort(containers.begin(), containers.end(), [](const auto* one, const auto* other) {
+      return one->second.created < other->second.created;
+    });
+    std::map<std::string, std::string> places;  // by id
+    for (const catalog::ContainerIndex::Entry* container : containers) {
+      std::string why;
+      std::string to = placeFor(*container, places, why);
+      json.object().member("Name", calledName(*container)).member("Id", container->first);
+      json.member("From", each.name).member("To", to).member("Reason", why).endObject();
+      places[container->first] = std::move(to);
+    }
+  }
+  return json.endList().endObject().text();
+}
+
+std::string HealingRules::placeFor(const catalog::ContainerIndex::Entry& container,
+                                   std::map<std::string, std::string>& places,
+                                   std::string& why) const {
+  const cluster::NodeId& home = container.second.owner;
+  bool asks = asksToBeHealed(container.second.labels, parts_.settings.reschedule);
+  why = asks ? tied(container.first, home) : "it does not ask for it";
+  if (!why.empty()) return {};
+  const cluster::Record* spec = parts_.records.find(home, specRecordOf(container.first));
+  docker::CreateRequest request(spec->value);
+  for (const std::string& each : request.containers()) {
+    const catalog::ContainerIndex::Entry* used = parts_.index.find(each).entry;
+    auto place = used ? places.find(used->first) : places.end();
+    // Of two that were made within a second the one that is used may come later.
+    if (used && place == places.end() && used->second.owner == home) {
+      place = places.emplace(used->first, std::string()).first;
+      std::string unsaid;
+      place->second = placeFor(*used, places, unsaid);
+    }
+    if (place == places.end()) continue;
+    if (place->second.empty()) why = "it uses container " + each + ", which stays";
+    return place->second;
+  }
+  request.dropPublishAddresses(parts_.scheduler.publishAddresses(std::string(home.text())));
+  labels::Decoded asked = labels::decode(request);
+  asked.policy.replaces = container.first;
+  // As long as its node stands they hold it there.
+  if (asked.policy.losesVolumes) {
+    asked.policy.replaces.clear();
+    asked.policy.volumes.clear();
+  }
+  scheduler::Placement placement = parts_.scheduler.place(asked.policy, calledName(container));
+  for (const scheduler::Candidate& each : placement.candidates) {
+    std::optional<cluster::NodeId> id = cluster::NodeId::parse(each.id);
+    std::optional<cluster::Node> node = id ? parts_.locator.node(*id) : std::nullopt;
+    if (node && node->up && *id != home) return node->name;
+  }
+  why = placement.why.empty() ? "no other node can run it" : placement.why;
+  return {};
+}
+
+}  // namespace orchestrator

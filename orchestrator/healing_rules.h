@@ -1,0 +1,49 @@
+#pragma once
+
+// Which containers are made again when their host is lost, and why others are not. Reads what is
+// known and changes nothing; Healing acts on it.
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "catalog/container_index.h"
+#include "catalog/locator.h"
+#include "cluster/nodes.h"
+#include "cluster/records.h"
+#include "orchestrator/healing_settings.h"
+#include "scheduler/scheduler.h"
+
+namespace orchestrator {
+
+// The key of the record that has a container's spec.
+std::string specRecordOf(const std::string& container);
+
+class HealingRules {
+ public:
+  // What it is made of; all must outlive it.
+  struct Parts {
+    const cluster::Nodes& nodes;
+    const cluster::Records& records;
+    const catalog::ContainerIndex& index;
+    const catalog::Locator& locator;
+    scheduler::Scheduler& scheduler;
+    HealingSettings settings;
+  };
+  explicit HealingRules(Parts parts) : parts_(parts) {}
+
+  // Why it cannot be made again without its node; empty if it can.
+  std::string tied(const std::string& container, const cluster::NodeId& node) const;
+  // See Healing::forecast.
+  std::string forecast(const std::optional<cluster::NodeId>& node) const;
+
+ private:
+  // Where it would be made again, the name of a node; `places` of those that it may use. Empty, and
+  // why, if nowhere.
+  std::string placeFor(const catalog::ContainerIndex::Entry& container,
+                       std::map<std::string, std::string>& places, std::string& why) const;
+
+  Parts parts_;
+};
+
+}  // namespace orchestrator
