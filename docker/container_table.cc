@@ -363,10 +363,9 @@ ContainerTable::Rendering ContainerTable::render(const ListQuery& query, int64_t
 }
 
 bool ContainerTable::setHealth(std::string_view id, const std::string& health) {
-  auto known = std::find_if(entries_.begin(), entries_.end(),
-                            [&](const Entry& each) { return each.listed.id == id; });
-  if (known == entries_.end() || known->listed.health == health) return false;
-  known->listed.health = health;
+  const Entry* known = find(id);
+  if (!known || known->listed.health == health) return false;
+  entries_[known - entries_.data()].listed.health = health;
   version_++;
   return true;
 }
