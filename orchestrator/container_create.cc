@@ -386,7 +386,10 @@ base::Task<base::Result<std::string>> ContainerCreate::createInternal(labels::Po
                                                                       std::string name,
                                                                       cluster::Node node) {
   CreateClaims claimed(names_, volumes_);
+  // Or all that are placed while the name is claimed would choose the same node.
+  std::optional meanwhile = scheduler_.reserve(std::string(node.id.text()), policy, {});
   docker::Refusal refusal = co_await claimed.takeName(name);
+  meanwhile.reset();
   if (refusal.status) co_return base::Status::failed(std::move(refusal.message));
   CreateOrder order = internalOrder(std::move(policy), std::move(request), std::move(name));
   freeOfLinks(order);

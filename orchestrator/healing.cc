@@ -78,7 +78,10 @@ void Healing::follow(catalog::RecordFeed& feed) {
 void Healing::learn(const std::string& key) {
   const cluster::ObjectVersion* version = parts_.objects.findObject(key);
   std::optional<Healed> healed = version ? decodeHealed(version->value) : std::nullopt;
-  if (healed) parts_.names.removed(healed->from, key.substr(healedObjects.size()), {});
+  if (!healed) return;
+  const std::string lost = key.substr(healedObjects.size());
+  parts_.names.removed(healed->from, lost, {});
+  parts_.scheduler.containerReplaced(lost);
 }
 
 void Healing::look() {
@@ -139,14 +142,17 @@ void Healing::healAll(const cluster::Node& lost) {
     bool isCopy = parts_.index.globals().contains(id);
     bool isHealed = parts_.objects.findObject(objectOf(entry->first));
     if (isFenced(entry->second.labels) && !areFencedStopped) continue;
-    bool asks = asksToBeHealed(entry->second.labels, parts_.settings.reschedule);
-    if (!isCopy && !isHealed && asks && placeOf(*entry))
+    if (!isCopy && !isHealed && rules_.asks(*entry) && placeOf(*entry))
       asking.emplace_back(entry->second.created, entry->first);
   }
   std::sort(asking.begin(), asking.end());
   for (const auto& each : asking) {
     if (busy_.size() >= healedAtOnce) return;
     std::string container = each.second;
+    // One of a unit at a time, so that the next one knows where to follow.
+    std::vector<const scheduler::Container*> unit = parts_.scheduler.restOfUnit(container);
+    auto isBusy = [this](const scheduler::Container* other) { return busy_.contains(other->id); };
+    if (std::any_of(unit.begin(), unit.end(), isBusy)) continue;
     begin(container, [this, container, lost] { return heal(container, lost); });
   }
 }
@@ -307,7 +313,7 @@ base::Task<base::Result<Healed>> Healing::makeAgain(std::string container, clust
     if (next != successors.end()) successor = next->second;
   }
   request.replaceContainers(successors);
-  for (const std::string& each : request.containers()) {
+  for (const std::string& each : rules_.before(container, request)) {
     const catalog::ContainerIndex::Entry* used = parts_.index.find(each).entry;
     if (used && used->second.owner == from.id)
       co_return base::Status::failed("it uses container " + each + ", which is on that node");

@@ -16,7 +16,42 @@ std::string specRecordOf(const std::string& container) {
   return std::string(catalog::specRecords) + container;
 }
 
+bool HealingRules::asks(const catalog::ContainerIndex::Entry& container) const {
+  bool byDefault = parts_.settings.reschedule;
+  for (const scheduler::Container* each : parts_.scheduler.restOfUnit(container.first))
+    byDefault = byDefault || asksToBeHealed({each->labels.begin(), each->labels.end()});
+  return asksToBeHealed(container.second.labels, byDefault);
+}
+
+// A service chooses the node for its sidekicks, unless it may need one of them to be made at all.
+std::vector<std::string> HealingRules::before(const std::string& container,
+                                              const docker::CreateRequest& spec) const {
+  std::vector<std::string> all = spec.containers();
+  const scheduler::Container* own = parts_.scheduler.container(container);
+  if (!own || !labels::sidekicksOf(own->labels).empty()) return all;
+  for (const scheduler::Container* each : parts_.scheduler.restOfUnit(container)) {
+    const catalog::ContainerIndex::Entry* entry = parts_.index.find(each->id).entry;
+    if (!entry || labels::sidekicksOf(each->labels).empty()) continue;
+    const cluster::Record* its = parts_.records.find(entry->second.owner, specRecordOf(each->id));
+    if (its && docker::CreateRequest(its->value).containers().empty()) all.push_back(each->name);
+  }
+  return all;
+}
+
 std::string HealingRules::tied(const std::string& container, const cluster::NodeId& node) const {
+  std::string why = tiedItself(container, node);
+  if (!why.empty()) return why;
+  for (const scheduler::Container* each : parts_.scheduler.restOfUnit(container)) {
+    const catalog::ContainerIndex::Entry* entry = parts_.index.find(each->id).entry;
+    if (!entry || entry->second.owner != node) continue;
+    if (!asks(*entry) || !tiedItself(each->id, node).empty())
+      return "it belongs with container " + each->name + ", which stays";
+  }
+  return {};
+}
+
+std::string HealingRules::tiedItself(const std::string& container,
+                                     const cluster::NodeId& node) const {
   const cluster::Record* spec = parts_.records.find(node, specRecordOf(container));
   const scheduler::Container* placed = parts_.scheduler.container(container);
   if (!spec) return "its spec is not known";
@@ -55,12 +90,11 @@ std::string HealingRules::placeFor(const catalog::ContainerIndex::Entry& contain
                                    std::map<std::string, std::string>& places,
                                    std::string& why) const {
   const cluster::NodeId& home = container.second.owner;
-  bool asks = asksToBeHealed(container.second.labels, parts_.settings.reschedule);
-  why = asks ? tied(container.first, home) : "it does not ask for it";
+  why = asks(container) ? tied(container.first, home) : "it does not ask for it";
   if (!why.empty()) return {};
   const cluster::Record* spec = parts_.records.find(home, specRecordOf(container.first));
   docker::CreateRequest request(spec->value);
-  for (const std::string& each : request.containers()) {
+  for (const std::string& each : before(container.first, request)) {
     const catalog::ContainerIndex::Entry* used = parts_.index.find(each).entry;
     auto place = used ? places.find(used->first) : places.end();
     // Of two that were made within a second the one that is used may come later.
@@ -73,10 +107,15 @@ std::string HealingRules::placeFor(const catalog::ContainerIndex::Entry& contain
     if (place->second.empty()) why = "it uses container " + each + ", which stays";
     return place->second;
   }
+  for (const scheduler::Container* each : parts_.scheduler.restOfUnit(container.first)) {
+    auto place = places.find(each->id);
+    if (place != places.end() && !place->second.empty()) return place->second;
+  }
   request.dropPublishAddresses(parts_.scheduler.publishAddresses(std::string(home.text())));
   labels::Decoded asked = labels::decode(request);
   asked.policy.replaces = container.first;
-  // As long as its node stands they hold it there.
+  // As long as its node stands, its unit and its volumes hold it there.
+  asked.policy.identity.number = "of no unit";
   if (asked.policy.losesVolumes) {
     asked.policy.replaces.clear();
     asked.policy.volumes.clear();

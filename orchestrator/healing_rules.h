@@ -6,11 +6,13 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "catalog/container_index.h"
 #include "catalog/locator.h"
 #include "cluster/nodes.h"
 #include "cluster/records.h"
+#include "docker/create_request.h"
 #include "orchestrator/healing_settings.h"
 #include "scheduler/scheduler.h"
 
@@ -32,12 +34,19 @@ class HealingRules {
   };
   explicit HealingRules(Parts parts) : parts_(parts) {}
 
-  // Why it cannot be made again without its node; empty if it can.
+  // Whether it asks to be made again, or another one of its unit does and it does not object.
+  bool asks(const catalog::ContainerIndex::Entry& container) const;
+  // The containers that have to be made before it, by name or id: those that it
+  // uses, and the one whose sidekick it is.
+  std::vector<std::string> before(const std::string& container,
+                                  const docker::CreateRequest& spec) const;
+  // Why it, or one of its unit, cannot be made again without its node; empty if all can.
   std::string tied(const std::string& container, const cluster::NodeId& node) const;
   // See Healing::forecast.
   std::string forecast(const std::optional<cluster::NodeId>& node) const;
 
  private:
+  std::string tiedItself(const std::string& container, const cluster::NodeId& node) const;
   // Where it would be made again, the name of a node; `places` of those that it may use. Empty, and
   // why, if nowhere.
   std::string placeFor(const catalog::ContainerIndex::Entry& container,

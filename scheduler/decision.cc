@@ -5,6 +5,7 @@
 #include "labels/fields.h"
 #include "labels/text.h"
 #include "scheduler/place.h"
+#include "scheduler/units.h"
 
 #include <algorithm>
 
@@ -25,6 +26,10 @@ std::vector<uint32_t> only(const World& world, const Container& container) {
   std::vector<uint32_t> counts(world.slots());
   counts[world.node(container.node)->slot] = 1;
   return counts;
+}
+
+bool isAway(const World& world, const Container* container) {
+  return container && !world.node(container->node)->facts.trouble.empty();
 }
 
 bool isOfMoreThanNodes(const labels::Rule& rule) {
@@ -110,6 +115,14 @@ void Decision::addDependencies() {
 
 // Those that it names as its sidekicks, and those that name it.
 void Decision::addSidekicks() {
+  // The first one to leave a lost node is free, and the others follow it.
+  if (isAway(world, replaced) && !policy.isTask) {
+    std::vector<uint32_t> counts(world.slots());
+    for (const Container* each : restOfUnit(*replaced, world))
+      counts[world.node(each->node)->slot] += !isAway(world, each);
+    if (hasAny(counts)) dependencies.push_back({"the rest of its unit", std::move(counts)});
+    return;
+  }
   const labels::Identity& identity = policy.identity;
   auto add = [&](std::string_view field, const std::string& unit, const std::string& what) {
     if (unit.empty()) return;
@@ -123,8 +136,7 @@ void Decision::addSidekicks() {
 }
 
 void Decision::addVolumes() {
-  bool isGivenUp =
-      policy.losesVolumes && replaced && !world.node(replaced->node)->facts.trouble.empty();
+  bool isGivenUp = policy.losesVolumes && isAway(world, replaced);
   bool isAnywhere = policy.isTask || isGivenUp;
   // One that is nowhere yet is made where the container goes.
   for (const std::string& volume : isAnywhere ? std::vector<std::string>() : policy.volumes) {

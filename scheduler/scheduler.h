@@ -135,6 +135,11 @@ class Scheduler {
   std::optional<Move> rebalance(std::span<const Movable> movables, Movers movers);
   // As it is known by record or expectation; nullptr if it is not. Valid until the next change.
   const Container* container(const std::string& id) const { return world_.container(id); }
+  // See scheduler/units.h; none if that one is not known.
+  std::vector<const Container*> restOfUnit(const std::string& id) const {
+    const Container* known = container(id);
+    return known ? scheduler::restOfUnit(*known, world_) : std::vector<const Container*>();
+  }
   // Nodes' ids.
   std::vector<std::string> fullestFirst() {
     takeNodes();
@@ -152,6 +157,8 @@ class Scheduler {
 
   // A client was told that it is removed; its record may say so later.
   void containerRemoved(const std::string& id);
+  // Another one has its place, whatever the records of its lost node say.
+  void containerReplaced(const std::string& id) { world_.eraseContainer(id); }
 
   // See scheduler/units.h.
   std::map<std::string, std::string> ownOfUnit(const labels::Policy& policy) const {

@@ -13,6 +13,11 @@ bool has(const World& world, std::string_view field, const std::string& value) {
   return !value.empty() && !world.find(field, value).empty();
 }
 
+std::string unitOf(const Container& container) {
+  labels::Identity identity = labels::identityOf(container.labels);
+  return identity.unit(identity.service);
+}
+
 // Whether the container names this unit's as its sidekick.
 bool claims(const Container& container, const std::string& unit) {
   bool found = false;
@@ -66,6 +71,27 @@ std::map<std::string, std::string> ownOfUnit(const labels::Policy& policy, const
     if (!id.empty()) own.emplace(name, std::move(id));
   }
   return own;
+}
+
+std::vector<const Container*> restOfUnit(const Container& container, const World& world) {
+  const std::string own = unitOf(container);
+  std::vector<std::string> units = labels::sidekickUnits(container.labels);
+  if (has(world, labels::field::claims, own)) {
+    world.eachContainer([&](const Container& each) {
+      std::vector<std::string> its = labels::sidekickUnits(each.labels);
+      if (std::erase(its, own) == 0) return;
+      units.insert(units.end(), its.begin(), its.end());
+      units.push_back(unitOf(each));
+    });
+  }
+  std::erase(units, own);
+  std::erase(units, "");
+  std::vector<const Container*> rest;
+  if (units.empty()) return rest;
+  world.eachContainer([&](const Container& each) {
+    if (std::find(units.begin(), units.end(), unitOf(each)) != units.end()) rest.push_back(&each);
+  });
+  return rest;
 }
 
 std::string predecessor(const labels::Policy& policy, std::string_view name, const World& world) {

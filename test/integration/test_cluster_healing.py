@@ -143,21 +143,29 @@ def test_units_restart_counts_and_an_image_that_is_gone(three):
         lost.docker(*run, "--name", "rare", "localhost:5000/rare", "sleep", "1d")
         lost.docker(*run, "--name", "store", empty, "-v", "/d", "busybox", "sleep", "1d")
         lost.docker(*run, "--name", "reader", empty, "--volumes-from", "store", "busybox", "sleep", "1d")
-        for service, labels in (("main", ["--label=io.rancher.sidekicks=side"]), ("side", [])):
-            lost.docker(*run, "--name", service, "--label=com.docker.compose.project=unit", *labels,
+        for service, *options in (("side",), ("logs",), ("main", "-l", HEALS, "-l", "io.rancher.sidekicks=side,logs"),
+                                  ("files", empty, "-v", "/d"),
+                                  ("user", empty, "-l", HEALS, "-l", "io.rancher.sidekicks=files", "--volumes-from", "files"),
+                                  ("disk", "-v", "disk:/d"), ("held", "-l", HEALS, "-l", "io.rancher.sidekicks=disk")):  # fmt: skip
+            lost.docker("run", "-d", "--init", "--name", service, "--label=com.docker.compose.project=unit", *options,
                         f"--label=com.docker.compose.service={service}", "--label=com.docker.compose.container-number=1",
                         "busybox", "sleep", "1d")  # fmt: skip
+    units = [("shaky",), ("store", "reader"), ("main", "side", "logs"), ("files", "user")]
 
     def restarts(node):
         return node.api.get("/containers/shaky/json").json().get("RestartCount")
 
     wait_until(lambda: restarts(one) == 2 and runs(one, "shaky"), what="restarted twice")
     time.sleep(1.5)  # by then its record says so
+    told = {each["Name"]: each for each in one.api.post(f"/drover/heal?dry-run&node={lost.name}").json()["Containers"]}
+    assert all({told[name]["To"] for name in unit} in ({one.name}, {two.name}) for unit in units), told
+    assert told["held"]["Reason"] == "it belongs with container disk, which stays"
     lost.host.cut()
     try:
-        wait_until(lambda: all(any(where((one, two), name).values()) for name in ("shaky", "store", "reader", "main", "side")),
+        wait_until(lambda: all(any(where((one, two), name).values()) for unit in units for name in unit),
                    30, what=one.containers)  # fmt: skip
-        assert where((one, two), "main") == where((one, two), "side")
+        assert all(where((one, two), name) == where((one, two), unit[0]) for unit in units for name in unit)
+        assert where((one, two), "held") == {}
         one.docker("exec", "store", "touch", "/d/shared")
         assert one.docker("exec", "reader", "ls", "/d") == "shared"
         wait_until(lambda: restarts(one) == restarts(two) == 4, what=lambda: f"twice more: {restarts(one)}")

@@ -161,6 +161,16 @@ Test(filters, sidekicks_share_a_node_whichever_comes_first) {
   World reversed = small::threeNodes();
   reversed.putContainer(small::container("data1", "c", of("data", "1")));
   cr_expect_eq(small::nodesFor(reversed, asking(web)), "c");
+
+  scheduler::Node lost = world.node("b")->facts;
+  lost.trouble = "it is down";
+  world.putNode(lost);
+  world.putContainer(small::container("logs1", "b", of("logs", "1")));
+  labels::Policy again = asking(of("logs", "1"));
+  again.replaces = "logs1";
+  cr_expect_eq(small::nodesFor(world, again), "a c", "the first to leave a lost node");
+  world.putContainer(small::container("data1", "c", of("data", "1")));
+  cr_expect_eq(small::nodesFor(world, again), "c", "follows the other sidekick");
 }
 
 Test(filters, max_per_node_counts_the_service_or_the_image) {
