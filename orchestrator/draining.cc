@@ -17,6 +17,8 @@ constexpr base::milliseconds lookForDrained(1'000);
 constexpr base::milliseconds leftAloneFor(60'000);
 // Of those that stay so many are named.
 constexpr size_t maxNamed = 10;
+// undrained/<container's id>, of the node that drives: why it was not moved, as plain text.
+constexpr std::string_view undrainedRecords = "undrained/";
 
 void append(std::string& list, const std::string& text) {
   list.append(list.empty() ? "" : ", ").append(text);
@@ -33,6 +35,7 @@ Draining::Draining(Parts parts)
 void Draining::look() {
   later_.start(lookForDrained, [this] { look(); });
   bool drove = std::exchange(drives_, catalog::drives(parts_.nodes));
+  if (parts_.nodes.clustered()) forgetFailures();
   if (!drove || !drives_ || busy_) return;
   std::erase_if(failedUntil_, [&](const auto& each) { return parts_.loop.now() >= each.second; });
   std::set<cluster::NodeId> drained;
@@ -47,6 +50,35 @@ void Draining::look() {
   std::erase_if(reports_, [&](const auto& each) { return !drained.contains(each.first); });
 }
 
+bool Draining::isDrained(const cluster::NodeId& node) const {
+  const std::vector<cluster::NodeView> views = parts_.nodes.nodeViews();
+  return std::any_of(views.begin(), views.end(), [&](const cluster::NodeView& each) {
+    return each.id == node && each.record.availability == "drain";
+  });
+}
+
+// Of containers that are gone, whose node is not drained any more, or that another node sees to.
+void Draining::forgetFailures() {
+  std::vector<std::string> over;
+  parts_.records.eachOfOurs(undrainedRecords, [&](const std::string& key, const auto&) {
+    const Entry* entry = parts_.index.find(key.substr(undrainedRecords.size())).entry;
+    if (!drives_ || !entry || !isDrained(entry->second.owner)) over.push_back(key);
+  });
+  for (const std::string& key : over) {
+    failedUntil_.erase(key.substr(undrainedRecords.size()));
+    parts_.records.erase(key);
+  }
+}
+
+std::string Draining::failureOf(const std::string& container) const {
+  const std::string key = std::string(undrainedRecords) + container;
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    const cluster::Record* told = each.up ? parts_.records.find(each.id, key) : nullptr;
+    if (told) return told->value;
+  }
+  return {};
+}
+
 base::Task<> Draining::drain(cluster::NodeId node, std::string name) {
   struct Busy {
     bool& flag;
@@ -55,10 +87,14 @@ base::Task<> Draining::drain(cluster::NodeId node, std::string name) {
   std::shared_ptr<void> turn = co_await parts_.relocation.turn();
   co_await parts_.moves.settle();
   while (const Entry* container = next(node)) {
+    if (!isDrained(node)) co_return;
     std::string id = container->first;
     std::string why = "node " + name + " is drained";
     Relocation::Moved moved = co_await parts_.relocation.moveAway(id, std::move(why));
-    if (moved.newId.empty()) failedUntil_[id] = parts_.loop.now() + leftAloneFor;
+    if (!moved.newId.empty() || !parts_.nodes.clustered()) continue;
+    failedUntil_[id] = parts_.loop.now() + leftAloneFor;
+    // It may quote the container's spec, so it is as confidential.
+    parts_.records.put(std::string(undrainedRecords) + id, std::move(moved.failed), true);
   }
   std::string left = report(node);
   if (std::exchange(reports_[node], left) != left || left.empty())
@@ -90,15 +126,12 @@ const Draining::Entry* Draining::next(const cluster::NodeId& node) const {
 
 std::vector<Draining::Remaining> Draining::remaining(const cluster::NodeId& node) const {
   std::vector<Remaining> all;
-  const std::vector<cluster::NodeView> views = parts_.nodes.nodeViews();
-  auto isDrained = [&](const cluster::NodeView& each) {
-    return each.id == node && each.record.availability == "drain";
-  };
-  if (std::none_of(views.begin(), views.end(), isDrained)) return all;
+  if (!isDrained(node)) return all;
   for (const auto& [id, container] : parts_.index.of(node)) {
     if (!container->second.running || parts_.index.globals().contains(id)) continue;
     // Tasks are moved by whoever drives services.
-    all.push_back({container, isTask(container->second.labels) ? "" : whyItStays(*container)});
+    std::string why = isTask(container->second.labels) ? "" : whyItStays(*container);
+    all.push_back({container, why.empty() ? failureOf(container->first) : std::move(why)});
   }
   return all;
 }

@@ -13,6 +13,7 @@
 #include "base/task.h"
 #include "catalog/container_index.h"
 #include "cluster/nodes.h"
+#include "cluster/records.h"
 #include "orchestrator/container_move.h"
 #include "orchestrator/healing_settings.h"
 #include "orchestrator/relocation.h"
@@ -25,6 +26,7 @@ class Draining {
   struct Parts {
     base::Loop& loop;
     const cluster::Nodes& nodes;
+    cluster::Records& records;
     const catalog::ContainerIndex& index;
     ContainerMove& moves;
     Relocation& relocation;
@@ -48,9 +50,13 @@ class Draining {
 
   void look();
   base::Task<> drain(cluster::NodeId node, std::string name);
+  bool isDrained(const cluster::NodeId& node) const;
+  void forgetFailures();
   bool mayLeave(const catalog::LabelList& labels) const;
   // Why it does not leave; empty if it does.
   std::string whyItStays(const Entry& container) const;
+  // Why its last move failed, by the word of whoever drives; empty if none did.
+  std::string failureOf(const std::string& container) const;
   const Entry* next(const cluster::NodeId& node) const;
 
   Parts parts_;

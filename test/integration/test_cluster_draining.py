@@ -105,11 +105,37 @@ def test_one_with_an_address_of_its_own_keeps_it(three, note):
     wait_until(lambda: answers("10.30.0.77"), 5, what="the address")
     note(f"a container with an address of its own answered {time.monotonic() - began:.1f} s after it had left")
     wait_until(lambda: any("does not keep running" in node.log() for node in three), 30, what="tried in vain")
-    assert leaves.has("once") and "once" in message(one, leaves)
+    assert leaves.has("once")
+    for node in three:
+        wait_until(lambda: "once (its successor" in message(node, leaves), what=lambda: message(node, leaves))
     wait_until(lambda: answers("10.30.0.78"), 5, what="it runs again")
     for name, address in {"web": "10.30.0.77", "wishes": "10.30.0.79"}.items():
         wait_until(lambda: not leaves.has(name), 30, what="left")
         assert two.docker("inspect", "--format", "{{.NetworkSettings.Networks.app.IPAddress}}", name) == address
+
+
+def test_a_drain_tells_what_fits_nowhere_and_ends_when_it_is_called_off(three):
+    one, two, leaves = three
+    run = ("run", "-d", "--init", "--label", LEAVES)
+    one.docker(*run, "--name", "picky", "--label", f"io.drover.constraint=node.name == {leaves.name}", "busybox", "sleep", "1d")
+    one.docker("node", "update", "--availability", "drain", leaves.name)
+    for node in three:
+        wait_until(lambda: "stay: picky (no node can run" in message(node, leaves), what=lambda: message(node, leaves))
+    one.docker("node", "update", "--availability", "active", leaves.name)
+    names = [f"web{number}" for number in range(4)]
+    for name in names:
+        one.docker(*run, "--name", name, "--label", f"io.drover.constraint.soft=node.name == {leaves.name}", "busybox", "sleep", "1d")
+
+    def begun():
+        return sum(len(each.direct.get("/containers/json?all=1").json()) for each in (one, two))
+
+    one.docker("node", "update", "--availability", "drain", leaves.name)
+    wait_until(begun, what="a move has begun")
+    one.docker("node", "update", "--availability", "active", leaves.name)
+    moving = begun()
+    wait_until(lambda: sum(map(leaves.has, names)) == len(names) - moving, 20, what="what was begun is done")
+    time.sleep(2)
+    assert begun() == moving < len(names)
 
 
 @pytest.mark.alone
