@@ -33,11 +33,12 @@ struct Options {
 };
 
 // The first ones lose the one that heals after each of its steps; then healing, services and health
-// checks take turns.
+// checks take turns. In every tenth of healing a host comes and goes.
 std::unique_ptr<Scenario> scenarioOf(uint64_t seed, Options options) {
   const auto [isVerbose, hosts] = options;
   constexpr uint64_t losesHealer = 2 * HealedContainers::steps;
   int step = seed <= losesHealer ? static_cast<int>(seed % HealedContainers::steps) + 1 : 0;
+  if (seed % 30 == 11) step = HealedContainers::flaps;
   if (step == 0 && seed % 3 == 0) return std::make_unique<UpdatedService>(seed, isVerbose, hosts);
   if (step == 0 && seed % 3 == 1) return std::make_unique<CheckedContainer>(seed, isVerbose, hosts);
   return std::make_unique<HealedContainers>(seed, isVerbose, hosts, step);

@@ -22,6 +22,7 @@ constexpr seconds healedWithin(120);
 
 void HealedContainers::run() {
   if (step_ > 0) return loseHealer();
+  if (step_ == flaps) return flap();
   meetFaults();
 }
 
@@ -39,6 +40,28 @@ void HealedContainers::loseHealer() {
   settle(healsWithin);
   repair();
   settle(healedWithin);
+}
+
+// No storm: what has left that host stays where it is, and nothing else is made again.
+void HealedContainers::flap() {
+  const size_t flapping = draw(machines_.size());
+  for (size_t i = 0; i < machines_.size(); i++) start("web-" + std::to_string(i + 1), i, false);
+  start("once", flapping, true);
+  growOld();
+  for (int round = 0; round < 6; round++) {
+    tell("host " + std::to_string(flapping + 1) + " goes");
+    if (draw(2) == 0) machines_.powerOff(flapping);
+    for (size_t i = 1; i < machines_.size(); i++)
+      machines_.cut(flapping, (flapping + i) % machines_.size());
+    live(seconds(10));
+    repair();
+    live(seconds(10));
+  }
+  settle(healedWithin);
+  size_t made = 0;
+  for (const std::unique_ptr<Machine>& each : machines_.all())
+    made += each->host->engine.count("POST /containers/create");
+  if (made != 1) throw std::runtime_error(std::to_string(made) + " containers were made, not 1");
 }
 
 // What is fenced may run twice when its droverd ends while it is cut off, so only one of both kinds

@@ -15,10 +15,10 @@ namespace faults {
 class HealedContainers : public Scenario {
  public:
   // 1: a container is to be made again; 2: it was; 3: all are told; 4: it has its name; 5: it was
-  // started; 0: faults by chance.
+  // started; 0: faults by chance; `flaps`: a host comes and goes every ten seconds.
   HealedContainers(uint64_t seed, bool isVerbose, int hosts, int step)
       : Scenario(seed, isVerbose, hosts), step_(step) {}
-  static constexpr int steps = 5;
+  static constexpr int steps = 5, flaps = -1;
 
   void run() override;
 
@@ -32,6 +32,7 @@ class HealedContainers : public Scenario {
   bool isWhole() override;
 
   void loseHealer();
+  void flap();
   void meetFaults();
   void start(const std::string& name, size_t machine, bool isFenced);
   std::vector<Place> copies(const std::string& name) const;

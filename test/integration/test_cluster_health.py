@@ -147,6 +147,21 @@ def test_an_unhealthy_container_is_started_anew(three):
     wait_until(lambda: is_shown(three, "sick", "healthy"), what="healthy again")
 
 
+def test_ranchers_quorum_holds_a_recreate_back(three):
+    one = three[0]
+    check = {"port": 80, "request_line": "GET /ready HTTP/1.0", "interval": 500, "strategy": "recreateOnQuorum", "quorum": 1}
+    labels = [f"--label=io.rancher.health_check.{key}={value}" for key, value in check.items()]
+    labels += ["--label=com.docker.compose.project=shop", "--label=com.docker.compose.service=web"]
+    made = one.docker("run", "-d", "--init", "--name", "sick", *labels, "busybox", "sh", "-c", SERVE)
+    wait_until(lambda: is_shown(three, "sick", "healthy"), what="healthy")
+    one.docker("exec", "sick", "rm", "/tmp/ready")
+    wait_until(lambda: is_shown(three, "sick", "unhealthy"), what="unhealthy")
+    time.sleep(2)
+    assert list(one.containers()) == ["sick"] and is_shown([one], "sick", "unhealthy")
+    one.docker("run", "-d", "--init", "--name", "well", *labels, "busybox", "sh", "-c", SERVE)
+    wait_until(lambda: one.containers().get("sick", (made,))[0] != made, 30, what="another one")
+
+
 def test_another_one_takes_the_place_of_an_unhealthy_one(three):
     one, two, far = three
     one.docker("node", "update", "--availability", "pause", far.name)
