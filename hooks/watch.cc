@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <csignal>
 #include <optional>
 #include <utility>
 
@@ -15,7 +16,7 @@
 namespace hooks {
 namespace {
 
-constexpr base::milliseconds nodesEvery(1'000), diskEvery(60'000);
+constexpr base::milliseconds nodesEvery(1'000), diskEvery(10'000);
 // So many seconds before its end a certificate is told of.
 constexpr int64_t beforeItsEnd = 30 * 24 * 3'600;
 // Shares of the disk that are used.
@@ -26,6 +27,14 @@ double usedShare(const std::string& directory) {
   struct statvfs disk {};
   if (::statvfs(directory.c_str(), &disk) != 0 || disk.f_blocks == 0) return 0;
   return 1 - static_cast<double>(disk.f_bavail) / static_cast<double>(disk.f_blocks);
+}
+
+// Whether a signal, by its number, is one after which servers go on.
+bool isHarmless(std::string_view signal) {
+  for (int each : {SIGHUP, SIGUSR1, SIGUSR2, SIGSTOP, SIGCONT}) {
+    if (signal == std::to_string(each)) return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -79,11 +88,11 @@ void Watch::engineEvent(std::string_view text) {
   if (base::text(json, "Type") != "container" || !attributes) return;
   std::string_view action = base::text(json, "Action");
   std::string id(base::text(*actor, "ID")), name(base::text(*attributes, "name"));
-  if (action == "kill") killed_.insert(id);
+  if (action == "kill" && !isHarmless(base::text(*attributes, "signal"))) killed_.insert(id);
   if (action == "destroy") killed_.erase(id);
   if (action != "die" && action != "oom") return;
   std::string status(base::text(*attributes, "exitCode"));
-  bool wasExpected = action == "die" && (status == "0" || killed_.erase(id) > 0);
+  bool wasExpected = action == "die" && (killed_.erase(id) > 0 || status == "0");
   if (wasExpected) return;
   std::string what = " on node " + here();
   Event event =

@@ -4,7 +4,7 @@ import json
 import subprocess
 import sys
 
-from harness.cluster import form, run_on
+from harness.cluster import Node, form, run_on
 from harness.engine import REPOSITORY, wait_until
 
 LISTENER = """
@@ -68,3 +68,42 @@ def test_a_listener_hears_what_happens(lab, start_node, tmp_path):
     finally:
         listener.kill()
         listener.wait()
+
+
+def test_memory_disks_certificates_and_lost_hosts_are_told_of(lab, start_node, workdir, config_dir, tmp_path, request):
+    heard, hook = tmp_path / "heard", tmp_path / "hook"
+    heard.touch()
+    hook.write_text(f'#!/bin/sh\necho "$1 $2" >>{heard}\n')
+    hook.chmod(0o755)
+    (tmp_path / "old.pem").write_bytes(subprocess.check_output(
+        ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "9", "-subj", "/CN=old.example",
+         "-addext", "subjectAltName=DNS:old.example", "-keyout", "-"], stderr=subprocess.DEVNULL))  # fmt: skip
+    one = Node(lab.hosts[0], workdir / "hooks", config_dir, ("--hook", hook, "--balance-certificates", tmp_path))
+    state, mounts = one.directory / "state", one.host.inside("mount", "pid")
+    subprocess.run([*mounts, "sh", "-c", f"mkdir {state}; mount -t tmpfs -o size=200m,mode=700 tmpfs {state}"], check=True)
+    request.addfinalizer(lambda: subprocess.run([*mounts, "umount", "--lazy", state], check=True))
+    subprocess.run([*mounts, "fallocate", "--length", "182M", state / "filler"], check=True)
+    request.addfinalizer(one.start().stop)
+    two, lost = (start_node(number, "--hook", str(hook)) for number in (2, 3))
+    form([one, two, lost])
+
+    def hears(text):
+        wait_until(lambda: text in heard.read_text(), 30, what=lambda: f"{text} in {heard.read_text()}")
+
+    one.docker("run", "-d", "--init", "--name", "web", "--label", "io.drover.reschedule=on-node-failure",
+               "--label", f"io.drover.constraint.soft=node.name == {lost.name}", "--label", "io.drover.lb.web.host=old.example",
+               "--label", "io.drover.lb.web.port=80", "busybox", "httpd", "-f")  # fmt: skip
+    run_on(one, two, "greedy", "sh", "-c", "sleep 1; dd if=/dev/zero of=/dev/null bs=64M; exec sleep 1d",
+           HostConfig={"Memory": 16 << 20, "MemorySwap": 16 << 20})  # fmt: skip
+    # Neither a stop that went well nor a signal to reload excuses a later death.
+    run_on(one, two, "frail", "sh", "-c", "trap 'exit 0' TERM; until [ -e /end ]; do sleep 0.1; done; exit 3")
+    two.docker("restart", "frail")
+    two.docker("kill", "--signal", "HUP", "frail")
+    two.cli("exec", "frail", "touch", "/end")
+    hears('container-died "container frail')
+    hears('container-oom "container greedy')
+    hears(f'disk-full "the disk of {state}')
+    hears('certificate-ends "certificate old')
+    request.addfinalizer(lost.host.mend)
+    lost.host.cut()
+    hears('container-healed "container web')
