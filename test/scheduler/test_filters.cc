@@ -162,7 +162,7 @@ Test(filters, sidekicks_share_a_node_whichever_comes_first) {
   reversed.putContainer(small::container("data1", "c", of("data", "1")));
   cr_expect_eq(small::nodesFor(reversed, asking(web)), "c");
 
-  scheduler::Node lost = world.node("b")->facts;
+  scheduler::Node lost = small::node("b");
   lost.trouble = "it is down";
   world.putNode(lost);
   world.putContainer(small::container("logs1", "b", of("logs", "1")));
