@@ -12,7 +12,7 @@ namespace cluster {
 namespace {
 
 constexpr base::milliseconds connectTimeout(1'000);
-constexpr size_t idleConnections = 12;  // to a peer, after a burst; as many come from there
+constexpr size_t idleConnections = 5;  // to a peer; as many come from there
 // An idle connection that takes longer over a ping is given up for a new one.
 constexpr base::milliseconds validationTimeout(250);
 constexpr base::milliseconds saveMembersAfter(1'000);
