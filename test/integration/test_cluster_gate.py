@@ -105,6 +105,7 @@ sys.stdin.read()
 """
 
 
+@pytest.mark.alone
 def test_strangers_in_great_number_lock_nobody_out(cluster):
     one, two, third = cluster
     run_on(one, two, "calm")
