@@ -13,6 +13,8 @@ namespace proxy {
 namespace {
 
 constexpr base::milliseconds lookForTasks(250);
+// Logs that are not followed all end, so only a node that hangs makes anybody wait this long.
+constexpr base::milliseconds pastLogsPatience(3'000);
 
 }  // namespace
 
@@ -23,7 +25,7 @@ ServiceLogs::ServiceLogs(Parts parts, std::string service, std::string task, doc
       task_(std::move(task)),
       query_(std::move(query)),
       format_(format),
-      merger_(format),
+      merger_(format, query_.flag("follow") ? LogMerger::livePatience : pastLogsPatience),
       streams_(base::tellFaults(parts.log, "logs of a service")) {}
 
 // `isNew`: it came while the client looked on, so all of it is told.

@@ -9,7 +9,6 @@ namespace {
 
 constexpr size_t header = 8;
 constexpr size_t maxFrame = 4 * 1024 * 1024, maxHeld = 256 * 1024;
-constexpr LogMerger::Time window(200);
 
 uint32_t lengthIn(std::string_view frame) {
   uint32_t length = 0;
@@ -65,7 +64,7 @@ void LogMerger::push(const std::string& name, std::string_view bytes, Time now) 
 void LogMerger::pushLine(Stream& stream, char number, std::string_view line, Time now) {
   size_t space = std::min(line.find(' '), line.size());
   Line kept{std::string(line.substr(0, space)), number,
-            std::string(line.substr(std::min(space + 1, line.size()))), now + window};
+            std::string(line.substr(std::min(space + 1, line.size()))), now + patience_};
   stream.bytes += line.size();
   stream.lines.push_back(std::move(kept));
 }

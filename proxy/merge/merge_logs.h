@@ -28,7 +28,10 @@ class LogMerger {
  public:
   using Time = std::chrono::milliseconds;  // since any moment
 
-  explicit LogMerger(LogFormat format) : format_(format) {}
+  // `patience`: for how long a line waits for streams that have told of no later one.
+  static constexpr Time livePatience{200};
+  explicit LogMerger(LogFormat format, Time patience = livePatience)
+      : format_(format), patience_(patience) {}
 
   // A stream begins. `details`: what its lines begin with if they are asked for.
   void add(const std::string& stream, std::string details);
@@ -63,6 +66,7 @@ class LogMerger {
   void append(std::string& out, const Stream& stream, const Line& line) const;
 
   LogFormat format_;
+  Time patience_;
   std::map<std::string, Stream> streams_;
 };
 
