@@ -258,11 +258,12 @@ class Planner {
     if (key.first == 0 && !node(key.second).takes) return;
     bool hasEnded = !place.tasks.empty() && isWanted(*place.tasks.front()) &&
                     isOver(place.tasks.front()->state);
-    if (!hasEnded) return make(key, Instant(0), isAwaited(place));
-    std::optional<Instant> again = restartOf(service_.asked.restart, place, false);
+    std::optional<Instant> again = Instant(0);
+    if (hasEnded) again = restartOf(service_.asked.restart, place, false);
     if (!again) return;
     make(key, *again, isAwaited(place));
-    if (place.tasks.front()->created >= service_.status.started) inFlight_++;
+    if (!place.tasks.empty() && place.tasks.front()->created >= service_.status.started)
+      inFlight_++;
   }
 
   // Replaces what another spec has made, a few at a time.
