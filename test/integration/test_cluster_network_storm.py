@@ -54,9 +54,9 @@ def test_addresses_and_entries_are_right_after_a_storm(lab_of_five, workdir, con
         await_agreement(nodes, 30)
         note(f"storm over networks: {len(alive)} containers left, {len(refused)} refused")
         assert len(alive) > count / 4, f"seed {seed}: too little was done: {refused}"
-        with contextlib.suppress(AssertionError):
-            wait_until(lambda: not wrong_entries(nodes), 20, what="entries as the engines have containers")
-        assert wrong_entries(nodes) == {}, f"seed {seed}"
+        # An engine may still be removing a container for a droverd that was killed, so one look is not enough.
+        wait_until(lambda: not any(wrong_entries(nodes) for _ in range(3)), 20,
+                   what=lambda: f"entries as the engines have containers, seed {seed}: {wrong_entries(nodes)}")  # fmt: skip
     finally:
         for each in nodes:
             if each.process and each.process.poll() is None:
