@@ -190,9 +190,11 @@ base::Task<> DataPath::followElsewhere() {
 
 base::Task<> DataPath::carryOut() {
   std::function<KernelReport()> job = parts_.kernel.removeAll;
+  bool isPartial = false;
   if (isActive_) {
     if (own_.addressV4 != addressV4()) tellFacts();
     KernelPlan wanted = plan();
+    isPartial = wanted.isPartial;
     probe(wanted);
     job = [carryOut = parts_.kernel.carryOut, wanted = std::move(wanted), done = done_] {
       return carryOut(wanted, done);
@@ -204,7 +206,7 @@ base::Task<> DataPath::carryOut() {
   lastTook_ = std::chrono::duration_cast<base::milliseconds>(parts_.loop.now() - began);
   if (!isActive_) co_return;
   tell(report);
-  again_.start(knowsAll() ? checkEvery : learnEvery, [this] { work_.changed(); });
+  again_.start(isPartial ? learnEvery : checkEvery, [this] { work_.changed(); });
   speedUp_.changed();
 }
 
