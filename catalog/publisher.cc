@@ -196,7 +196,10 @@ base::Task<> Publisher::publishContainers() {
   std::optional<std::vector<docker::ContainerTable::Plain>> entries = co_await lists_.entries();
   if (!nodes_.clustered()) co_return;
   ownNode_.setEngineError(entries ? "" : "its Docker Engine does not answer");
-  if (!entries) co_return;
+  if (!entries) {
+    settledAt_ = loop_.now() + settled;  // so it is asked again soon
+    co_return;
+  }
   uint64_t entered = entered_;
   size_t count = entries->size();
   co_await giveWay(count);
