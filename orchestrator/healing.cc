@@ -90,6 +90,7 @@ void Healing::look() {
                               [](const cluster::Node& each) { return each.isSuspect; });
   later_.start(isQuiet ? lookForLost : lookAtSuspect, [this] { look(); });
   if (!parts_.nodes.clustered()) return;
+  parts_.hosts.followMajority();
   auto driver =
       std::find_if(nodes.begin(), nodes.end(), [](const cluster::Node& each) { return each.up; });
   bool drives =

@@ -6,6 +6,7 @@
 #include "base/connection_refused.h"
 #include "base/fault.h"
 #include "base/stream.h"
+#include "orchestrator/held_claim.h"
 
 namespace orchestrator {
 namespace {
@@ -22,6 +23,7 @@ bool LostHosts::isLost(const cluster::Node& node) {
     hosts_.erase(node.id);
     return false;
   }
+  followMajority();
   Host& host = hosts_[node.id];
   if (!node.up && !host.downSince) host.downSince = loop_.now();
   if (!host.isAsked && loop_.now() >= host.askAt) {
@@ -35,6 +37,11 @@ base::milliseconds LostHosts::downFor(const cluster::NodeId& node) const {
   auto known = hosts_.find(node);
   bool isDown = known != hosts_.end() && known->second.downSince;
   return isDown ? loop_.now() - *known->second.downSince : base::milliseconds(0);
+}
+
+void LostHosts::followMajority() {
+  bool had = std::exchange(hadMajority_, !hasNoMajority(nodes_));
+  if (hadMajority_ && !had) clear();
 }
 
 void LostHosts::clear() {

@@ -26,6 +26,9 @@ class LostHosts {
   bool isLost(const cluster::Node& node);
   // How long it has been down, since this was first asked; 0 for one that is up.
   base::milliseconds downFor(const cluster::NodeId& node) const;
+  // Forgets what was found while this node was cut off itself, once it is back. To be called now
+  // and then.
+  void followMajority();
   void clear();
 
  private:
@@ -40,6 +43,7 @@ class LostHosts {
   base::Loop& loop_;
   const cluster::Nodes& nodes_;
   std::map<cluster::NodeId, Host> hosts_;
+  bool hadMajority_ = true;
   base::Scope tasks_;
 };
 
