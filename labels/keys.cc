@@ -148,7 +148,8 @@ constexpr Key keyTable[] = {
      "Whether it is created again on another node when its node fails.", drover::readReschedule},
     {drover, containerLabel, "io.drover.fence", "`strict`, `off`",
      "With `strict` a node that is cut off from most others stops it after `fence_after`, and only "
-     "then it is created again elsewhere: there are never two.",
+     "then it is created again elsewhere. So it never runs twice, as long as droverd runs on that "
+     "node and the container has no restart policy.",
      drover::readFence},
     {drover, containerLabel, "io.drover.volumes", "`keep`, `empty`",
      "With `empty` it is created again elsewhere although it has volumes on the node that failed: "
@@ -192,9 +193,8 @@ constexpr Key keyTable[] = {
      "That is done only while so many of its service are healthy.", drover::readHealthQuorum},
     {drover, containerLabel, "io.drover.drain", duration,
      "For how long at most its clients may end their connections before it is stopped: 2s for "
-     "tasks of "
-     "services, and not at all for others unless given. New ones go "
-     "elsewhere meanwhile.",
+     "tasks of services and 10s for others, unless it is unhealthy. New ones go elsewhere "
+     "meanwhile.",
      drover::readDrain},
     {drover, containerLabel, "io.drover.on.died", hookAction,
      "Whether the program of the setting `hook` is run when this container has died: not with "

@@ -63,11 +63,12 @@ void Fencing::stopAll() {
   }
 }
 
+// Not as Effect::stop, which waits for its clients: the other nodes do not.
 base::Task<> Fencing::stop(std::string id) {
   const cluster::Node here = catalog::NodeClient::here();
   base::HttpCall call = catalog::changeCall("POST", "/containers/" + id + "/stop?t=" + stopWithin);
   catalog::NodeReply reply =
-      co_await parts_.nodeClient.change(here, std::move(call), docker::Effect::stop, id);
+      co_await parts_.nodeClient.change(here, std::move(call), docker::Effect::container, id);
   stopping_.erase(id);
   if (reply.done && stopped_.insert(id).second)
     parts_.log.warn("container stopped, since this node is cut off from most others",

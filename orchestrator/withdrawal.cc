@@ -20,10 +20,16 @@ constexpr base::milliseconds lookForClients(100);
 // For so long swarm mode has every task wait before it is stopped, whether it has clients or not.
 constexpr base::milliseconds drainOfTasks(2'000);
 
-base::milliseconds drainOf(const catalog::LabelList& labels) {
-  const std::string* drain = catalog::findLabel(labels, "io.drover.drain");
-  bool isTask = catalog::findLabel(labels, overlay::serviceLabel) != nullptr;
-  base::milliseconds usual = isTask ? drainOfTasks : base::milliseconds(0);
+// As long as an engine waits for a container that was told to stop.
+constexpr base::milliseconds drainOfOthers(10'000);
+
+base::milliseconds drainOf(const catalog::ContainerFacts& container) {
+  // On its host's network its clients could not be told from others.
+  if (container.isOnHostNetwork || container.state != "running") return {};
+  const std::string* drain = catalog::findLabel(container.labels, "io.drover.drain");
+  bool isTask = catalog::findLabel(container.labels, overlay::serviceLabel) != nullptr;
+  base::milliseconds usual = isTask ? drainOfTasks : drainOfOthers;
+  if (container.health == "unhealthy") usual = {};
   return drain ? labels::parseDuration(*drain).value_or(usual) : usual;
 }
 
@@ -44,12 +50,10 @@ base::Task<std::shared_ptr<void>> Withdrawal::withdraw(std::string object) {
                      parts_.takesRequests(entry->first));
   if (!isAskedFor) co_return nullptr;
   std::string id = entry->first;
+  base::milliseconds drain = drainOf(entry->second);
   parts_.publisher.stopping(id);
   auto end = [publisher = &parts_.publisher, id](void*) { publisher->stopped(id); };
   std::shared_ptr<void> withdrawn(nullptr, std::move(end));
-  // On its host's network its clients could not be told from others.
-  bool mayDrain = !entry->second.isOnHostNetwork;
-  base::milliseconds drain = mayDrain ? drainOf(entry->second.labels) : base::milliseconds(0);
   co_await tellAll();
   if (drain.count() > 0) co_await awaitClients(std::move(id), drain);
   co_return withdrawn;
@@ -63,7 +67,7 @@ base::Task<> Withdrawal::awaitClients(std::string container, base::milliseconds 
   while (process && parts_.loop.now() < until) {
     auto count = [clientsOf = parts_.clientsOf, process] { return clientsOf(process); };
     std::optional<size_t> clients = co_await base::offload(parts_.loop, std::move(count));
-    if (clients == size_t{0}) co_return;
+    if (clients.value_or(0) == 0) co_return;
     co_await base::sleepFor(parts_.loop, lookForClients);
   }
 }

@@ -2,8 +2,8 @@
 
 // Before a container of this host is stopped nobody is to begin to ask for it: all nodes leave it
 // out of its names and of the ports that it shares, as long as there are others, and only then its
-// engine is told. So who is left takes over without a refused connection. With io.drover.drain
-// those who are connected already are waited for.
+// engine is told. So who is left takes over without a refused connection. Those who are connected
+// already are waited for, as long as io.drover.drain says.
 
 #include <functional>
 #include <memory>
@@ -41,8 +41,8 @@ class Withdrawal {
   explicit Withdrawal(Parts parts) : parts_(std::move(parts)) {}
 
   // `object`: a container as it stands in a request's path. Ends when all nodes send everybody
-  // elsewhere, or after three seconds. That lasts as long as what it gives; nullptr for a container
-  // for which nobody asks by way of other nodes.
+  // elsewhere, or after three seconds, and its clients have had their time. That lasts as long as
+  // what it gives; nullptr for a container for which nobody asks by way of other nodes.
   base::Task<std::shared_ptr<void>> withdraw(std::string object);
   // Waits until all nodes act on what this one has published by now; at most three seconds.
   base::Task<> tellAll();

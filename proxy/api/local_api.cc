@@ -1,14 +1,37 @@
 #include "proxy/api/local_api.h"
 
+#include <strings.h>
+
 #include <optional>
 
 #include "catalog/node_client.h"
+#include "docker/query.h"
 #include "docker/version.h"
 #include "proxy/api/routes.h"
 #include "proxy/http/relay.h"
 #include "proxy/http/respond.h"
 
 namespace proxy {
+namespace {
+
+// Of signals only SIGTERM asks for an orderly end, and a removal stops nothing unless it is forced.
+docker::Effect effectOf(const Route& route, std::string_view target) {
+  if (route.effect != docker::Effect::stop) return route.effect;
+  const size_t mark = target.find('?');
+  const docker::Query query =
+      docker::parseQuery(mark == target.npos ? "" : target.substr(mark + 1));
+  bool stops = true;
+  if (route.method == "DELETE") {
+    stops = query.flag("force") && !query.flag("link");
+  } else if (target.substr(0, mark).ends_with("/kill")) {
+    const std::string signal = query.value("signal");
+    stops = signal == "15" || ::strcasecmp(signal.c_str(), "TERM") == 0 ||
+            ::strcasecmp(signal.c_str(), "SIGTERM") == 0;
+  }
+  return stops ? docker::Effect::stop : docker::Effect::container;
+}
+
+}  // namespace
 
 // Answering in the engine's place is right only while it is there, for a request it would accept.
 bool LocalApi::canAnswer(const RouteMatch& match) {
@@ -75,7 +98,7 @@ bool LocalApi::isStill(std::string_view target, std::string_view tag) {
 }
 
 base::Task<> LocalApi::passThrough(Exchange& exchange, RouteMatch match) {
-  docker::Effect effect = match.route().effect;
+  docker::Effect effect = effectOf(match.route(), exchange.request().target());
   RelayOptions options;
   options.hijack = match.route().flow == Flow::hijack;
   std::shared_ptr<void> withdrawn = co_await withdraw(effect, match.object);

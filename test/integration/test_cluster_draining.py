@@ -164,19 +164,30 @@ def test_a_host_is_emptied_before_it_goes_down(three, tmp_path):
 
 
 def test_a_stop_waits_for_the_clients_that_there_are(three):
-    one = three[0]
-    one.docker("run", "-d", "--init", "--name", "web", "--label", "io.drover.drain=20s", "--label",
-               f"io.drover.node={one.name}", "-p", "8080:80", "busybox", "sh", "-c", SERVE)  # fmt: skip
-    wait_until(lambda: "here" in inside(one, "curl", "-s", "http://127.0.0.1:8080", check=False), what="serves")
-    connect = f"exec 3<>/dev/tcp/{one.host.address}/8080; echo connected; exec sleep 1d"
-    client = subprocess.Popen([*three[1].host.inside("net"), "bash", "-c", connect], stdout=subprocess.PIPE)
-    assert client.stdout.readline() == b"connected\n"
-    stopping = threading.Thread(target=one.docker, args=("stop", "web"))
-    stopping.start()
-    time.sleep(2)
-    goes_on = one.direct.get("/containers/web/json").json()["State"]["Running"]
-    client.kill()
-    client.wait()
-    stopping.join(5)
-    assert goes_on
-    assert not stopping.is_alive() and not one.direct.get("/containers/web/json").json()["State"]["Running"]
+    one, two, _ = three
+
+    def runs():
+        return one.direct.get("/containers/json").json() != []
+
+    def connect(*labels):
+        one.cli("rm", "web")
+        one.docker("run", "-d", "--init", "--name", "web", *labels, "--label", f"io.drover.node={one.name}",
+                   "-p", "8080:80", "busybox", "sh", "-c", SERVE)  # fmt: skip
+        wait_until(lambda: "here" in inside(two, "curl", "-s", f"http://{one.host.address}:8080", check=False), what="serves")
+        return two.host.client_of(one.host.address, 8080)
+
+    for command in (["stop"], ["kill", "--signal=TERM"], ["rm", "--force"]):
+        with connect():
+            began = time.monotonic()
+            two.docker("kill", "--signal=CONT", "web")
+            assert two.api.call("DELETE", "/containers/web").status == 409
+            assert time.monotonic() - began < 5, "what stops nothing waits for nobody"
+            stopping = threading.Thread(target=two.docker, args=(*command, "web"))
+            stopping.start()
+            time.sleep(2)
+            assert runs(), command
+        wait_until(lambda: not stopping.is_alive() and not runs(), 5, what=f"{command} after the last client")
+    with connect("--label=io.drover.drain=1s"):
+        began = time.monotonic()
+        two.docker("stop", "web")
+        assert 1 <= time.monotonic() - began < 9

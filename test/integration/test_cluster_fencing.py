@@ -28,6 +28,12 @@ def test_a_host_that_is_cut_off_stops_them_before_others_run(start_node, note):
                                {"Image": "busybox", "Cmd": ["sleep", "1d"], "Labels": labels, "HostConfig": host})  # fmt: skip
         assert created.status == 201 and one.api.post(f"/containers/{name}/start").status == 204
         assert running(lost, name)
+    # Its client does not hold the fence up.
+    one.docker("run", "-d", "--init", "--name", "busy", "-p", "8080:80", "--label=io.drover.drain=1m",
+               *(f"--label={key}={value}" for key, value in FENCED.items()), "busybox", "sh", "-c",
+               "httpd; while true; do sleep 1d | nc localhost 80; done")  # fmt: skip
+    webs.append("busy")
+    time.sleep(1)  # by then the others have its spec
     for node in (one, two):
         one.docker("node", "update", "--availability", "active", node.name)
     lost.host.cut()

@@ -65,6 +65,14 @@ class Host(Engine):
         return done.stdout.decode()
 
     @contextlib.contextmanager
+    def client_of(self, address, port):
+        """While it lasts the host has a TCP connection there, on which it says nothing."""
+        script = f"exec 3<>/dev/tcp/{address}/{port} && echo connected && read"
+        with subprocess.Popen([*self.inside("net"), "bash", "-c", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
+            assert client.stdout.readline() == b"connected\n"
+            yield
+
+    @contextlib.contextmanager
     def engine_labels(self, *labels):
         """While it lasts its engine has these labels, "key=value"."""
         self._reload(list(labels))
