@@ -95,7 +95,9 @@ void Healing::look() {
       std::find_if(nodes.begin(), nodes.end(), [](const cluster::Node& each) { return each.up; });
   bool drives =
       driver != nodes.end() && driver->self && !hasNoMajority(parts_.nodes) && !hasJustBooted();
+  std::set<cluster::NodeId> healedFrom;
   for (const Known& each : known()) {
+    healedFrom.insert(each.healed.from);
     if (each.healed.from == parts_.nodes.self() && isReplaced(each.healed)) {
       begin(each.id, [this, each] { return removeOwn(each); });
     } else if (drives && parts_.nodes.wasRemoved(each.healed.from)) {
@@ -107,6 +109,8 @@ void Healing::look() {
   // Suspects' hosts are asked by all: the driver's may be among them.
   for (const cluster::Node& each : nodes) {
     if ((each.up || drives) && parts_.hosts.isLost(each)) healAll(each);
+    if (!drives || !each.up || !healedFrom.contains(each.id)) continue;
+    for (const std::string& container : leftBehind(each.id)) healInTurn(container, each);
   }
   retractReasons(drives);
 }
@@ -147,15 +151,25 @@ void Healing::healAll(const cluster::Node& lost) {
       asking.emplace_back(entry->second.created, entry->first);
   }
   std::sort(asking.begin(), asking.end());
-  for (const auto& each : asking) {
-    if (busy_.size() >= healedAtOnce) return;
-    std::string container = each.second;
-    // One of a unit at a time, so that the next one knows where to follow.
-    std::vector<const scheduler::Container*> unit = parts_.scheduler.restOfUnit(container);
-    auto isBusy = [this](const scheduler::Container* other) { return busy_.contains(other->id); };
-    if (std::any_of(unit.begin(), unit.end(), isBusy)) continue;
-    begin(container, [this, container, lost] { return heal(container, lost); });
+  for (const auto& each : asking) healInTurn(each.second, lost);
+}
+
+// One of a unit at a time, so that the next one knows where to follow.
+void Healing::healInTurn(const std::string& container, const cluster::Node& from) {
+  if (busy_.size() >= healedAtOnce) return;
+  std::vector<const scheduler::Container*> unit = parts_.scheduler.restOfUnit(container);
+  auto isBusy = [this](const scheduler::Container* other) { return busy_.contains(other->id); };
+  if (std::none_of(unit.begin(), unit.end(), isBusy))
+    begin(container, [this, container, from] { return heal(container, from); });
+}
+
+// The rest of units that had begun to leave when their host came back.
+std::vector<std::string> Healing::leftBehind(const cluster::NodeId& node) const {
+  std::map<std::string, Healed> gone;
+  for (Known& each : known()) {
+    if (each.healed.from == node) gone.emplace(std::move(each.id), std::move(each.healed));
   }
+  return gone.empty() ? std::vector<std::string>() : rules_.leftBehind(node, gone);
 }
 
 void Healing::begin(const std::string& container, std::function<base::Task<base::Status>()> work) {
@@ -231,7 +245,11 @@ base::Task<base::Status> Healing::heal(std::string container, cluster::Node from
   base::Status kept = co_await parts_.names.keep(healed.name, holderOf(healed, container));
   std::optional<cluster::Node> now = parts_.locator.node(from.id);
   // What was made then waits for a name that it will not get: ContainerMove::settle() removes it.
-  if (!now || now->up) co_return base::Status();
+  if (!now) co_return base::Status();
+  if (now->up) {
+    const std::vector<std::string> left = leftBehind(from.id);
+    if (std::find(left.begin(), left.end(), container) == left.end()) co_return base::Status();
+  }
   if (granted.verdict != Verdict::granted) co_return base::Status::failed("too few nodes answer");
   if (!kept.ok()) co_return kept;
   cluster::EditResult known =
@@ -272,7 +290,7 @@ const catalog::ContainerIndex::Entry* Healing::leftFor(const catalog::ContainerI
                                                        const std::string& name) const {
   const catalog::MovingName waiting{name, std::string(docker::shortId(lost.first))};
   for (const cluster::Node& node : parts_.nodes.nodes()) {
-    if (!node.up) continue;
+    if (!node.up || node.id == lost.second.owner) continue;
     for (const auto& [id, entry] : parts_.index.of(node.id)) {
       if (entry->second.names.empty()) continue;
       const std::string& called = entry->second.names.front();
@@ -327,7 +345,7 @@ base::Task<base::Result<Healed>> Healing::makeAgain(std::string container, clust
   for (const scheduler::Candidate& each : placement.candidates) {
     std::optional<cluster::NodeId> id = cluster::NodeId::parse(each.id);
     std::optional<cluster::Node> node = id ? parts_.locator.node(*id) : std::nullopt;
-    if (!node || !node->up) continue;
+    if (!node || !node->up || node->id == from.id) continue;
     docker::CreateRequest again(body);
     base::Result<std::string> made =
         co_await parts_.creation.createInternal(asked.policy, std::move(again), waiting, *node);
@@ -387,6 +405,9 @@ base::Task<base::Status> Healing::removeOwn(Known known) {
                     {{"container", known.id},
                      {"name", known.healed.name},
                      {"successor", known.healed.successor}});
+  // By the object the healer knows that they have to follow.
+  if (!rules_.leftBehind(known.healed.from, {{known.id, known.healed}}).empty())
+    co_return base::Status::failed("the rest of its unit has not followed it");
   base::Status forgotten = co_await forget(std::move(known.id), known.version);
   co_return forgotten;
 }

@@ -88,6 +88,8 @@ class Healing {
   void retractReasons(bool drives);
   std::vector<Known> known() const;
   void healAll(const cluster::Node& lost);
+  void healInTurn(const std::string& container, const cluster::Node& from);
+  std::vector<std::string> leftBehind(const cluster::NodeId& node) const;
   bool isComplete(const Healed& healed) const;
   bool isReplaced(const Healed& healed) const;
 

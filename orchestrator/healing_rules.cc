@@ -1,13 +1,15 @@
 #include "orchestrator/healing_rules.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 #include <vector>
 
 #include "base/json.h"
 #include "catalog/container_spec.h"
+#include "docker/short_id.h"
 #include "labels/decode.h"
-#include "orchestrator/healed.h"
+#include "orchestrator/fencing.h"
 #include "orchestrator/relocation.h"
 
 namespace orchestrator {
@@ -59,6 +61,31 @@ std::string HealingRules::tiedItself(const std::string& container,
   bool keepsVolumes = placed && !parts_.scheduler.areShared(placed->volumes) &&
                       !labels::decode(request).policy.losesVolumes;
   return tiedToHost(request, keepsVolumes);
+}
+
+// A follower runs twice for a moment, which a fence or an address of its own rules out.
+std::vector<std::string> HealingRules::leftBehind(const cluster::NodeId& node,
+                                                  const std::map<std::string, Healed>& gone) const {
+  std::set<std::string> references;
+  for (const auto& [id, healed] : gone)
+    references.insert(
+        {id, std::string(docker::shortId(id)), healed.name, "/" + healed.name, healed.successor});
+  std::vector<std::string> left;
+  for (const auto& [id, entry] : parts_.index.of(node)) {
+    const cluster::Record* record = parts_.records.find(node, specRecordOf(entry->first));
+    if (!record || parts_.index.globals().contains(id) || isFenced(entry->second.labels) ||
+        !asks(*entry))
+      continue;
+    const docker::CreateRequest spec(record->value);
+    std::vector<std::string> unit = spec.containers();
+    for (const scheduler::Container* each : parts_.scheduler.restOfUnit(entry->first))
+      unit.push_back(each->id);
+    bool isSplit = std::any_of(unit.begin(), unit.end(),
+                               [&](const std::string& each) { return references.contains(each); });
+    if (isSplit && fixedAddresses(spec).empty() && tied(entry->first, node).empty())
+      left.push_back(entry->first);
+  }
+  return left;
 }
 
 std::string HealingRules::forecast(const std::optional<cluster::NodeId>& node) const {

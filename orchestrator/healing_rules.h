@@ -13,6 +13,7 @@
 #include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "docker/create_request.h"
+#include "orchestrator/healed.h"
 #include "orchestrator/healing_settings.h"
 #include "scheduler/scheduler.h"
 
@@ -42,6 +43,10 @@ class HealingRules {
                                   const docker::CreateRequest& spec) const;
   // Why it, or one of its unit, cannot be made again without its node; empty if all can.
   std::string tied(const std::string& container, const cluster::NodeId& node) const;
+  // The ids of those on a node that belong with one that has left it, and can follow though the
+  // node is back. `gone`: what was healed, by the lost ones' ids.
+  std::vector<std::string> leftBehind(const cluster::NodeId& node,
+                                      const std::map<std::string, Healed>& gone) const;
   // See Healing::forecast.
   std::string forecast(const std::optional<cluster::NodeId>& node) const;
 

@@ -113,13 +113,24 @@ void Decision::addDependencies() {
   }
 }
 
+// Whether the node of the one that it replaces is lost, or was until a part of its unit had left.
+bool Decision::leavesForGood() const {
+  if (!replaced) return false;
+  if (isAway(world, replaced)) return true;
+  std::vector<const Container*> unit = restOfUnit(*replaced, world);
+  for (const std::string& name : policy.containers) unit.push_back(world.container(name));
+  return std::any_of(unit.begin(), unit.end(), [this](const Container* each) {
+    return each && each->node != replaced->node && !isAway(world, each);
+  });
+}
+
 // Those that it names as its sidekicks, and those that name it.
 void Decision::addSidekicks() {
   // The first one to leave a lost node is free, and the others follow it.
-  if (isAway(world, replaced) && !policy.isTask) {
+  if (!policy.isTask && leavesForGood()) {
     std::vector<uint32_t> counts(world.slots());
     for (const Container* each : restOfUnit(*replaced, world))
-      counts[world.node(each->node)->slot] += !isAway(world, each);
+      counts[world.node(each->node)->slot] += each->node != replaced->node && !isAway(world, each);
     if (hasAny(counts)) dependencies.push_back({"the rest of its unit", std::move(counts)});
     return;
   }
@@ -136,7 +147,7 @@ void Decision::addSidekicks() {
 }
 
 void Decision::addVolumes() {
-  bool isGivenUp = policy.losesVolumes && isAway(world, replaced);
+  bool isGivenUp = policy.losesVolumes && leavesForGood();
   bool isAnywhere = policy.isTask || isGivenUp;
   // One that is nowhere yet is made where the container goes.
   for (const std::string& volume : isAnywhere ? std::vector<std::string>() : policy.volumes) {

@@ -60,6 +60,7 @@ struct Decision {
   void addPlugins();
   void countGroup();
   void countDomains();
+  bool leavesForGood() const;
   bool isMetByItself(const labels::Rule& rule) const;
 };
 

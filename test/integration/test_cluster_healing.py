@@ -1,6 +1,7 @@
 """Containers that ask for it outlive their host."""
 
 import contextlib
+import os
 import time
 
 from harness.cluster import await_agreement
@@ -174,6 +175,49 @@ def test_units_restart_counts_and_an_image_that_is_gone(three):
         wait_until(lambda: any(where((one, two), "rare").values()), 20, what="it runs when somebody has its image")
     finally:
         lost.host.mend()
+
+
+def test_a_host_that_comes_and_goes_leaves_units_whole(three):
+    """Only that host has the image of the followers, so it is back before they have left."""
+    one, two, flaps = three
+    rare, sleep = "localhost:5000/follower", ("sleep", "1d")
+    flaps.direct.docker("tag", "busybox", rare)
+
+    def run(name, *args):
+        return flaps.docker("run", "-d", "--init", "--name", name, "--label", HEALS, "--label=com.docker.compose.project=unit",
+                            f"--label=com.docker.compose.service={name}", "--label=com.docker.compose.container-number=1",
+                            *args, *sleep)  # fmt: skip
+
+    with only(flaps, three):
+        run("joins", f"--network=container:{run('net', 'busybox')}", rare)
+        run("main", "--label=io.rancher.sidekicks=side,logs", "busybox")
+        run("side", rare)
+        run("logs", rare)
+        run("data", "-v", "data:/d", "busybox")
+    flaps.docker("exec", "data", "touch", "/d/kept")
+    time.sleep(1)  # by then the others have all specs
+
+    def away(wait):
+        flaps.host.cut()
+        try:
+            wait()
+        finally:
+            flaps.host.mend()
+        await_agreement(three, 30)
+
+    def ids():
+        return [{each["Id"] for each in node.direct.get("/containers/json?all=1").json()} for node in three]
+
+    away(lambda: wait_until(lambda: all(any(where((one, two), name).values()) for name in ("net", "main")), 30, what=one.containers))
+    leaders = {"joins": "net", "side": "main", "logs": "main"}
+    wait_until(lambda: len(ids()[2]) == 1 and all(where(three, name) == where((one, two), first) for name, first in leaders.items()),
+               60, what=one.containers)  # fmt: skip
+    before = ids()
+    for _ in range(int(os.environ.get("DROVER_TEST_FLAPS", "1"))):
+        away(lambda: time.sleep(5))
+        time.sleep(5)
+    assert ids() == before and sum(map(len, before)) == 6
+    assert one.docker("exec", "data", "ls", "/d") == "kept"
 
 
 def test_nothing_is_made_again_while_the_host_stands(three):
