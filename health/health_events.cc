@@ -1,5 +1,6 @@
 #include "health/health_events.h"
 
+#include "catalog/recovery_step.h"
 #include "health/shown_health.h"
 #include "health/wall_clock.h"
 
@@ -17,6 +18,11 @@ void HealthEvents::follow(catalog::RecordFeed& feed) {
                                    [this](const cluster::NodeId&, const std::string& container) {
                                      health_.erase(container);
                                    }});
+  feed.on(catalog::recoveryKind, {[this](const auto& record) {
+            const catalog::RecoveryStep& step = record.value;
+            if (const catalog::ContainerIndex::Entry* entry = index_.find(step.container).entry)
+              add({++number_, step.at, *entry, "recovery: " + step.action, step.reason});
+          }});
   feed.onMembership({[this](const cluster::Endpoint&) {
                        enteredAt_ = static_cast<int64_t>(wallClock() / second);
                      },
@@ -34,7 +40,11 @@ void HealthEvents::learn(const std::string& container) {
   if (isKnown) return;
   known->second = health;
   if (health != "healthy" && health != "unhealthy") return;
-  changes_.push_back({++number_, wallClock(), *entry, health});
+  add({++number_, wallClock(), *entry, "health_status: " + health, {}});
+}
+
+void HealthEvents::add(Change change) {
+  changes_.push_back(std::move(change));
   if (changes_.size() > maxRemembered) changes_.pop_front();
   changed_.fire();
 }

@@ -1,7 +1,8 @@
 #pragma once
 
-// Events of containers that nodes check, whose engines have none to tell: made of their records
-// wherever a client asks for events. As engines do, it remembers the last few.
+// Events that no engine has: verdicts on containers that nodes check, and what is done about
+// unhealthy ones. Made of records wherever a client asks for events. As engines do, it remembers
+// the last few.
 
 #include <cstdint>
 #include <deque>
@@ -28,7 +29,8 @@ class HealthEvents {
     uint64_t number = 0;                       // each has one more than the one before
     uint64_t at = 0;                           // nanoseconds since 1970
     catalog::ContainerIndex::Entry container;  // as it was then
-    std::string health;
+    std::string action;                        // "health_status: healthy", "recovery: restart"
+    std::string reason;                        // of a recovery
   };
   // The oldest first. Valid until the next change.
   const std::deque<Change>& changes() const { return changes_; }
@@ -37,6 +39,7 @@ class HealthEvents {
 
  private:
   void learn(const std::string& container);
+  void add(Change change);
 
   const catalog::ContainerIndex& index_;
   std::map<std::string, std::string> health_;  // by container, as it was last told

@@ -17,8 +17,6 @@ namespace {
 
 using Entry = catalog::ContainerIndex::Entry;
 
-constexpr std::string_view eventName = "health_status";
-
 // As Go writes a time in JSON.
 std::string timeText(uint64_t nanoseconds) {
   constexpr uint64_t second = 1'000'000'000;
@@ -97,16 +95,18 @@ std::string shownInspection(std::string inspection, std::string_view health,
   return container->text();
 }
 
-std::string healthEvent(const Entry& container, std::string_view health, uint64_t at) {
+std::string healthEvent(const Entry& container, std::string_view action, uint64_t at,
+                        std::string_view reason) {
   const auto& [id, facts] = container;
-  std::string action = std::string(eventName) + ": " + std::string(health);
   base::JsonWriter json;
   json.object().member("status", action).member("id", id).member("from", facts.image);
   json.member("Type", "container").member("Action", action);
   json.object("Actor").member("ID", id).object("Attributes");
   for (const auto& [key, value] : facts.labels) {
-    if (key != "image" && key != "name") json.member(key, value);
+    if (key != "image" && key != "name" && (key != "reason" || reason.empty()))
+      json.member(key, value);
   }
+  if (!reason.empty()) json.member("reason", reason);
   json.member("image", facts.image).member("name", nameOfContainer(container));
   json.endObject().endObject().member("scope", "local");
   json.member("time", at / 1'000'000'000).member("timeNano", at).endObject();
@@ -114,7 +114,7 @@ std::string healthEvent(const Entry& container, std::string_view health, uint64_
 }
 
 bool passesFilters(const docker::FilteredQuery& query, const Entry& container,
-                   std::string_view health) {
+                   std::string_view action) {
   const auto& [id, facts] = container;
   std::string_view name = nameOfContainer(container);
   const catalog::LabelList& labels = facts.labels;  // clang 14 captures no structured binding
@@ -125,8 +125,7 @@ bool passesFilters(const docker::FilteredQuery& query, const Entry& container,
     if (each.name == "type") passes = has(values, "container");
     if (each.name == "scope") passes = has(values, "local");
     if (each.name == "event")
-      passes = has(values, eventName) ||
-               has(values, std::string(eventName) + ": " + std::string(health));
+      passes = has(values, action) || has(values, action.substr(0, action.find(':')));
     if (each.name == "container") passes = begins(id, values) || begins(name, values);
     if (each.name == "image") passes = has(values, facts.image) || begins(facts.imageId, values);
     if (each.name == "label")

@@ -24,12 +24,12 @@ using NodeNames = std::function<std::string(const cluster::NodeId& node)>;
 std::string shownInspection(std::string inspection, std::string_view health,
                             const Observations::ByNode& observations, const NodeNames& nameOf);
 
-// An event of GET /events, "health_status: healthy", a line without its end. `at`: nanoseconds
-// since 1970.
-std::string healthEvent(const catalog::ContainerIndex::Entry& container, std::string_view health,
-                        uint64_t at);
+// An event of GET /events, a line without its end. `action`: as "health_status: healthy". `at`:
+// nanoseconds since 1970. `reason`: an attribute, unless it is empty.
+std::string healthEvent(const catalog::ContainerIndex::Entry& container, std::string_view action,
+                        uint64_t at, std::string_view reason = {});
 // Whether the filters of a query let such an event through, as dockerd's do.
 bool passesFilters(const docker::FilteredQuery& query,
-                   const catalog::ContainerIndex::Entry& container, std::string_view health);
+                   const catalog::ContainerIndex::Entry& container, std::string_view action);
 
 }  // namespace health

@@ -1,10 +1,13 @@
 #include "orchestrator/recovery.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "base/fault.h"
 #include "catalog/driver.h"
+#include "catalog/recovery_step.h"
+#include "cluster/wall_clock.h"
 #include "labels/decode.h"
 
 namespace orchestrator {
@@ -20,6 +23,8 @@ constexpr size_t maxBusy = 4;
 constexpr milliseconds firstRest(10'000), longestRest(5 * 60'000), forgetAfter(10 * 60'000);
 // For so long it is waited whether it gets well before the next one of its service.
 constexpr milliseconds outcomeWithin(2 * 60'000);
+// By then every node that is up has made its event of a step.
+constexpr milliseconds stepsKeptFor(30'000);
 
 labels::Policy policyIn(const catalog::LabelList& labels) {
   return labels::decode(labels::Labels(labels.begin(), labels.end())).policy;
@@ -48,6 +53,10 @@ void Recovery::look() {
   std::erase_if(past_, [&](const auto& each) {
     return now >= each.second.actedAt + each.second.pause + forgetAfter;
   });
+  std::erase_if(heldBack_, [this](const std::string& each) {
+    const Entry* entry = parts_.index.find(each).entry;
+    return !entry || entry->second.health != "unhealthy";
+  });
   for (const cluster::Node& node : parts_.nodes.nodes()) {
     if (!node.up) continue;
     for (const auto& [id, container] : parts_.index.of(node.id)) {
@@ -63,7 +72,14 @@ void Recovery::consider(const Entry& container) {
   bool isTooSoon = past != past_.end() && parts_.loop.now() < past->second.notBefore;
   if (policy.unhealthyAction == UnhealthyAction::none || policy.isTask || isTooSoon) return;
   std::string service = serviceOf(container);
-  if (busy_.contains(service) || healthyOf(service) < policy.healthQuorum) return;
+  if (busy_.contains(service)) return;
+  if (size_t healthy = healthyOf(service); healthy < policy.healthQuorum) {
+    if (heldBack_.insert(container.first).second)
+      tell(container.first, "wait",
+           "its service has " + std::to_string(healthy) + " healthy containers and needs " +
+               std::to_string(policy.healthQuorum));
+    return;
+  }
   busy_.insert(service);
   bool isToMove = policy.unhealthyAction == UnhealthyAction::recreate;
   tasks_.spawn(recover(container.first, std::move(service), isToMove));
@@ -91,23 +107,44 @@ base::Task<> Recovery::recover(std::string container, std::string service, bool 
   past.actedAt = parts_.loop.now();
   past.pause = std::clamp(past.pause * 2, firstRest, longestRest);
   past.notBefore = past.actedAt + past.pause;
-  std::string name = calledName(*entry);
+  std::string reason = "it is unhealthy";
   if (isToMove) {
     std::shared_ptr<void> turn = co_await parts_.relocation.turn();
-    Relocation::Moved moved = co_await parts_.relocation.moveAway(container, "it is unhealthy");
+    tell(container, "recreate", reason);
+    Relocation::Moved moved = co_await parts_.relocation.moveAway(container, reason);
     if (!moved.newId.empty()) co_return;
-    parts_.log.info("unhealthy container is not made again elsewhere",
-                    {{"container", container}, {"name", name}, {"reason", moved.failed}});
+    reason += " and cannot be recreated elsewhere: " + moved.failed;
   }
+  tell(container, "restart", std::move(reason));
   base::Status done = co_await restart(container);
   if (done.ok()) {
-    parts_.log.info("container restarted, since it was unhealthy",
-                    {{"container", container}, {"name", name}});
     co_await awaitOutcome(container);
   } else {
-    parts_.log.warn("unhealthy container not restarted",
-                    {{"container", container}, {"name", name}, {"reason", done.why()}});
+    tell(container, "failed", done.why());
   }
+}
+
+void Recovery::tell(const std::string& container, std::string action, std::string reason) {
+  const Entry* entry = parts_.index.find(container).entry;
+  if (!entry) return;
+  parts_.log.line(action == "failed" ? base::Level::warn : base::Level::info,
+                  "recovery of an unhealthy container",
+                  {{"container", container},
+                   {"name", calledName(*entry)},
+                   {"action", action},
+                   {"reason", reason}});
+  const std::chrono::nanoseconds now = cluster::instantNow().time_since_epoch();
+  const catalog::RecoveryStep step{container, std::move(action), std::move(reason),
+                                   static_cast<uint64_t>(now.count())};
+  std::string key = std::string(catalog::recoveryKind.prefix) + std::to_string(++steps_);
+  // It may quote the container's spec, so it is as confidential.
+  parts_.records.put(key, catalog::encode(step), true);
+  tasks_.spawn(retractLater(std::move(key)));
+}
+
+base::Task<> Recovery::retractLater(std::string key) {
+  co_await base::sleepFor(parts_.loop, stepsKeptFor);
+  parts_.records.erase(key);
 }
 
 base::Task<base::Status> Recovery::restart(const std::string& container) {

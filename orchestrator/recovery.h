@@ -7,6 +7,7 @@
 // One of a service at a time, until it is well again or has failed: what makes all of them
 // unhealthy is not mended by stopping all of them.
 
+#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -19,6 +20,7 @@
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "cluster/nodes.h"
+#include "cluster/records.h"
 #include "orchestrator/relocation.h"
 
 namespace orchestrator {
@@ -30,6 +32,7 @@ class Recovery {
     base::Loop& loop;
     catalog::NodeClient nodeClient;
     const cluster::Nodes& nodes;
+    cluster::Records& records;
     const catalog::ContainerIndex& index;
     const catalog::Locator& locator;
     Relocation& relocation;
@@ -52,10 +55,15 @@ class Recovery {
   base::Task<> recover(std::string container, std::string service, bool isToMove);
   base::Task<base::Status> restart(const std::string& container);
   base::Task<> awaitOutcome(const std::string& container);
+  // A line in the log, and an event on every node; see catalog::RecoveryStep.
+  void tell(const std::string& container, std::string action, std::string reason);
+  base::Task<> retractLater(std::string key);
 
   Parts parts_;
-  bool drives_ = false;         // at the last look
-  std::set<std::string> busy_;  // services
+  uint64_t steps_ = 0;              // that were told
+  std::set<std::string> heldBack_;  // containers that were told to wait for a quorum
+  bool drives_ = false;             // at the last look
+  std::set<std::string> busy_;      // services
   std::map<std::string, Past> past_;
   base::Timer later_;
   base::Scope tasks_;

@@ -236,7 +236,7 @@ struct Parts {
             {loop, nodeClient, agent, agent, index, locator, scheduler, moves, relocation, log},
             options.settings.rebalanceInterval),
         draining({loop, agent, agent, index, moves, relocation, log, options.settings}),
-        recovery({loop, nodeClient, agent, index, locator, relocation, log}),
+        recovery({loop, nodeClient, agent, agent, index, locator, relocation, log}),
         serviceDirectory(agent),
         serviceEvents(serviceDirectory),
         nodeEvents(loop, agent, draining, serviceEvents),

@@ -113,7 +113,7 @@ base::Task<> EventStream::listen(cluster::Node node, std::string target) {
   }
 }
 
-// What no engine tells: verdicts on containers that nodes check.
+// What no engine tells: verdicts on containers that nodes check, and recoveries.
 base::Task<> EventStream::followHealth(std::string target, std::vector<std::string> wanted) {
   std::optional<docker::FilteredQuery> query = docker::parseFilteredQuery(queryOf(target));
   if (!query) co_return;
@@ -155,8 +155,9 @@ base::Task<> EventStream::followServices(std::string target) {
 void EventStream::tellHealth(const health::HealthEvents::Change& change,
                              const docker::FilteredQuery& query,
                              const std::vector<std::string>& wanted) {
-  if (!health::passesFilters(query, change.container, change.health)) return;
-  std::string event = health::healthEvent(change.container, change.health, change.at);
+  if (!health::passesFilters(query, change.container, change.action)) return;
+  std::string event =
+      health::healthEvent(change.container, change.action, change.at, change.reason);
   for (const cluster::Node& node : nodes_.nodes()) {
     bool isIts = node.id == change.container.second.owner;
     if (isIts && docker::wantsNode(wanted, node.id.text(), node.name))

@@ -11,6 +11,7 @@
 #include "catalog/network_record.h"
 #include "catalog/object_index.h"
 #include "catalog/record_feed.h"
+#include "catalog/recovery_step.h"
 #include "catalog/volume_record.h"
 #include "docker/merge_json.h"
 #include "health/check.h"
@@ -134,6 +135,8 @@ void check(std::string_view json) {
   if (asked) fuzz::require(health::decodeCheck(encode(*asked)) == asked);
   std::optional<health::Observation> observed = health::decodeObservation(json);
   if (observed) fuzz::require(health::decodeObservation(encode(*observed)) == observed);
+  std::optional<catalog::RecoveryStep> step = catalog::decodeRecoveryStep(json);
+  if (step) fuzz::require(catalog::decodeRecoveryStep(encode(*step)) == step);
   std::optional<health::Target> target = health::targetOf(json);
   if (target) fuzz::require(health::decodeCheck(encode(target->check)) == target->check);
 }

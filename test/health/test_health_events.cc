@@ -6,6 +6,7 @@
 
 #include <string>
 
+#include "catalog/recovery_step.h"
 #include "health/wall_clock.h"
 #include "test/node_id.h"
 
@@ -33,7 +34,7 @@ struct Told {
   std::string all() const {
     std::string text;
     for (const health::HealthEvents::Change& each : events.changes())
-      text += each.container.first + ":" + each.health + " ";
+      text += each.container.first + ":" + each.action.substr(each.action.find(' ') + 1) + " ";
     return text;
   }
 
@@ -60,4 +61,16 @@ Test(health_events, a_new_container_may_be_healthy_when_it_is_heard_of) {
   told.say("old", "unhealthy", 3'600);
   told.say("docker", "healthy", 0, "other");
   cr_expect_eq(told.all(), "new:healthy old:unhealthy ");
+}
+
+Test(health_events, tell_of_a_recovery_with_its_reason) {
+  Told told;
+  told.say("web", "unhealthy", 0, "other");
+  for (const std::string& record :
+       {encode(catalog::RecoveryStep{"web", "restart", "it is unhealthy", 5}),
+        encode(catalog::RecoveryStep{"gone", "restart", "", 6}),
+        std::string(R"({"Container":"web","Action":7})"), std::string("[")})
+    told.feed.recordChanged(node('b'), "recovery/1", {record, ++told.version});
+  cr_assert_eq(told.all(), "web:restart ");
+  cr_expect_eq(told.events.changes().front().reason, "it is unhealthy");
 }

@@ -33,7 +33,8 @@ const catalog::ContainerIndex::Entry web = [] {
 }();
 
 bool passes(const std::string& filters) {
-  return passesFilters(*docker::parseFilteredQuery("filters=" + filters), web, "healthy");
+  return passesFilters(*docker::parseFilteredQuery("filters=" + filters), web,
+                       "health_status: healthy");
 }
 
 }  // namespace
@@ -62,7 +63,8 @@ Test(shown_health, what_the_engine_says_itself_stays) {
 }
 
 Test(shown_health, an_event_is_like_an_engines) {
-  rapidjson::Document json = base::parseJson(healthEvent(web, "healthy", 5'000'000'001));
+  rapidjson::Document json =
+      base::parseJson(healthEvent(web, "health_status: healthy", 5'000'000'001));
   cr_expect_eq(base::text(json, "Action"), "health_status: healthy");
   cr_expect_eq(base::text(json["Actor"], "ID"), "0123");
   cr_expect_eq(base::text(json["Actor"]["Attributes"], "name"), "web");

@@ -135,6 +135,16 @@ def restarts(node, name):
     return node.api.get(f"/containers/{name}/json").json()["State"]["StartedAt"]
 
 
+def await_steps(nodes, name, *wanted):
+    """Until every node has these events of recovery."""
+    def steps(node):
+        return node.docker("events", "--since=10m", "--until=0s", "--filter=event=recovery", f"--filter=container={name}",
+                           "--format", "{{.Action}}: {{.Actor.Attributes.reason}}").splitlines()  # fmt: skip
+
+    for node in nodes:
+        wait_until(lambda: steps(node) == [f"recovery: {each}" for each in wanted], what=lambda: steps(node))
+
+
 def test_an_unhealthy_container_is_started_anew(three):
     """By Docker's healthcheck here, and by that of nodes below."""
     one, two, _ = three
@@ -145,6 +155,7 @@ def test_an_unhealthy_container_is_started_anew(three):
     one.docker("exec", "sick", "rm", "/tmp/ready")
     wait_until(lambda: restarts(one, "sick") != before, what="restarted")
     wait_until(lambda: is_shown(three, "sick", "healthy"), what="healthy again")
+    await_steps(three, "sick", "restart: it is unhealthy")
 
 
 def test_ranchers_quorum_holds_a_recreate_back(three):
@@ -160,6 +171,7 @@ def test_ranchers_quorum_holds_a_recreate_back(three):
     assert list(one.containers()) == ["sick"] and is_shown([one], "sick", "unhealthy")
     one.docker("run", "-d", "--init", "--name", "well", *labels, "busybox", "sh", "-c", SERVE)
     wait_until(lambda: one.containers().get("sick", (made,))[0] != made, 30, what="another one")
+    await_steps(three, made, "wait: its service has 0 healthy containers and needs 1", "recreate: it is unhealthy")
 
 
 def test_another_one_takes_the_place_of_an_unhealthy_one(three):
