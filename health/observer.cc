@@ -7,6 +7,8 @@
 #include "base/fault.h"
 #include "base/hash.h"
 #include "base/http_client.h"
+#include "base/json.h"
+#include "catalog/node_client.h"
 #include "health/probe.h"
 #include "health/wall_clock.h"
 #include "labels/decode.h"
@@ -22,13 +24,29 @@ constexpr int ticksInInterval = 25;
 // So many at a time: each has a socket.
 constexpr size_t maxUnderWay = 500;
 constexpr milliseconds waitForOthers(10);
-constexpr milliseconds pingTimeout(1'000);
+constexpr milliseconds pingTimeout(1'000), latestWithin(250);
 constexpr size_t maxPingAnswer = 4'096;
 
 // Whether it runs for so long that it is no longer about to start.
 bool hasStarted(const Check& check, const labels::HealthCheck& how) {
   std::chrono::nanoseconds period = how.startPeriod;
   return wallClock() > check.run + static_cast<uint64_t>(period.count());
+}
+
+// Leaves `seen` as it is unless the node answers.
+base::Task<> askObserver(std::shared_ptr<base::HttpClient> node, std::string container,
+                         Observation& seen) {
+  base::JsonWriter json;
+  json.object().member("container", container).endObject();
+  base::HttpCall call =
+      catalog::changeCall("POST", "/drover/v1/observation", json.text(), latestWithin);
+  call.idempotent = true;
+  try {
+    base::HttpReply reply = co_await node->call(std::move(call));
+    seen = decodeObservation(reply.body).value_or(seen);
+  } catch (const std::exception&) {
+    co_return;
+  }
 }
 
 }  // namespace
@@ -40,6 +58,10 @@ Observer::Watch::Watch(const cluster::NodeId& of, Check asked, labels::HealthChe
       how(std::move(kind)),
       opinion(isKnown),
       task(std::move(onFault)) {}
+
+Observation Observer::Watch::observation() const {
+  return {check.run, opinion.isWell().value_or(false), opinion.failedInARow(), findings};
+}
 
 Observer::Observer(Parts parts) : parts_(std::move(parts)) {}
 
@@ -152,9 +174,27 @@ milliseconds Observer::pause(const std::string& container, const Watch& watch) {
 }
 
 void Observer::tell(const std::string& container, const Watch& watch) {
-  Observation observation{watch.check.run, *watch.opinion.isWell(), watch.opinion.failedInARow(),
-                          watch.findings};
-  parts_.records.put(std::string(observationKind.prefix) + container, encode(observation));
+  parts_.records.put(std::string(observationKind.prefix) + container, encode(watch.observation()));
+}
+
+std::optional<Observation> Observer::latest(const std::string& container) const {
+  auto watch = watches_.find(container);
+  if (watch == watches_.end()) return std::nullopt;
+  return watch->second->observation();
+}
+
+base::Task<Observations::ByNode> Observer::askLatest(std::string container, cluster::NodeId owner,
+                                                     Observations::ByNode told) const {
+  if (std::optional<Observation> own = latest(container))
+    told[parts_.nodes.self()] = std::move(*own);
+  base::Scope asking(base::tellFaults(parts_.log, "health checks"));
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    bool observes = each.id == owner || told.contains(each.id);
+    if (observes && each.up && each.http)
+      asking.spawn(askObserver(each.http, container, told[each.id]));
+  }
+  while (!asking.empty()) co_await asking.taskEnded().wait();
+  co_return told;
 }
 
 }  // namespace health

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "base/log.h"
@@ -16,6 +17,7 @@
 #include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "health/check.h"
+#include "health/observations.h"
 #include "health/verdict.h"
 #include "labels/health_check.h"
 
@@ -39,6 +41,13 @@ class Observer {
   // The feed must be closed before this goes.
   void follow(catalog::RecordFeed& feed);
 
+  // What this node has seen of a container up to its last probe; nothing if it does not check it.
+  std::optional<Observation> latest(const std::string& container) const;
+  // `told`, as records have it, brought up to date by asking those observers and the container's
+  // node. One that takes more than a quarter of a second keeps what it told.
+  base::Task<Observations::ByNode> askLatest(std::string container, cluster::NodeId owner,
+                                             Observations::ByNode told) const;
+
   struct Counts {
     uint64_t passed = 0, failed = 0;
   };
@@ -50,6 +59,7 @@ class Observer {
   struct Watch {
     Watch(const cluster::NodeId& of, Check asked, labels::HealthCheck how, bool isKnown,
           base::Scope::OnFault onFault);
+    Observation observation() const;
     const cluster::NodeId owner;
     const Check check;
     const labels::HealthCheck how;

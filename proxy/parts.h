@@ -274,7 +274,7 @@ struct Parts {
         renameCalls({local, index, names, objectCalls}),
         globalCalls(
             {nodeClient, agent, index, locator, names, objectCalls, log, options.maxBodyBytes}),
-        containerCalls({local, nodeClient, agent, index, locator, networks, observations,
+        containerCalls({local, nodeClient, agent, index, locator, networks, observations, observer,
                         successors, names, scheduler, objectCalls, globalCalls, allNodes,
                         options.maxBodyBytes, options.settings.spanningNetworks}),
         imageCalls({engine, local, nodeClient, lists, agent, locator, images, creation, scheduler,
@@ -289,7 +289,7 @@ struct Parts {
                      serviceEvents, hookRunner, hookWatch, healing, rebalancing, balancer, swarmApi,
                      allNodes, log}),
         peerApi(agent, images, rebalancing, volumeMove, networkService, networkAddresses, ports,
-                balancer, publisher, spread, taskFiles),
+                balancer, publisher, spread, taskFiles, observer),
         clientCertificates(agent),
         balanceCalls(
             {local, nodeClient, locator, agent, objectEdits, creation, withdrawal, balancer}),

@@ -49,7 +49,7 @@ base::Task<> ContainerCalls::inspectOn(Exchange& exchange, cluster::Node node) {
     PublishedPorts ports;
     ports.asked = parts_.nodes.self().text();
     ports.rewrite = !parts_.hasSharedPorts;
-    std::string shown = withClusterState(std::move(reply.body));
+    std::string shown = co_await withClusterState(std::move(reply.body));
     shown = overlay::shownInspection(std::move(shown), parts_.networks);
     reply.body = inspectionOn(
         {std::string(node.id.text()), node.name, node.address, std::move(shown)}, ports);
@@ -58,23 +58,26 @@ base::Task<> ContainerCalls::inspectOn(Exchange& exchange, cluster::Node node) {
 }
 
 // Its engine does not know how one is that nodes check, nor of restarts on other hosts.
-std::string ContainerCalls::withClusterState(std::string inspection) const {
+base::Task<std::string> ContainerCalls::withClusterState(std::string inspection) const {
   std::optional<docker::JsonObject> container = docker::JsonObject::parse(inspection);
   std::string_view id = docker::insideQuotes(container ? container->find("Id") : "").value_or("");
   const catalog::ContainerIndex::Entry* entry = id.empty() ? nullptr : parts_.index.find(id).entry;
-  if (!entry) return inspection;
+  if (!entry) co_return inspection;
   if (uint64_t inherited = parts_.successors.inheritedRestarts(id)) {
     int64_t own = docker::wholeNumber(container->find("RestartCount")).value_or(0);
     container->set("RestartCount", std::to_string(inherited + own));
     inspection = container->text();
   }
-  if (!health::isCheckedByNodes(entry->second.labels)) return inspection;
+  if (!health::isCheckedByNodes(entry->second.labels)) co_return inspection;
+  const std::string verdict = entry->second.health;
+  const health::Observations::ByNode& told = parts_.observations.of(entry->first);
+  health::Observations::ByNode seen =
+      co_await parts_.observer.askLatest(entry->first, entry->second.owner, told);
   auto nameOf = [this](const cluster::NodeId& node) {
     std::optional<cluster::Node> known = parts_.locator.node(node);
     return known ? known->name : std::string(node.text());
   };
-  return health::shownInspection(std::move(inspection), entry->second.health,
-                                 parts_.observations.of(entry->first), nameOf);
+  co_return health::shownInspection(std::move(inspection), verdict, seen, nameOf);
 }
 
 // ---- remove

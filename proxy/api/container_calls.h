@@ -10,6 +10,7 @@
 #include "catalog/node_client.h"
 #include "cluster/nodes.h"
 #include "health/observations.h"
+#include "health/observer.h"
 #include "labels/policy.h"
 #include "orchestrator/name_claims.h"
 #include "orchestrator/successors.h"
@@ -35,6 +36,7 @@ class ContainerCalls {
     catalog::Locator& locator;
     const overlay::NetworkDirectory& networks;
     const health::Observations& observations;
+    const health::Observer& observer;
     const orchestrator::Successors& successors;
     orchestrator::NameClaims& names;
     scheduler::Scheduler& scheduler;
@@ -57,7 +59,7 @@ class ContainerCalls {
 
  private:
   base::Task<> inspectOn(Exchange& exchange, cluster::Node node);
-  std::string withClusterState(std::string inspection) const;
+  base::Task<std::string> withClusterState(std::string inspection) const;
   base::Task<> removeWith(labels::VolumeCleanup cleanup, Exchange& exchange, RouteMatch match,
                           const cluster::Node& node);
   base::Task<> commitNamed(Exchange& exchange, std::string container);

@@ -117,6 +117,12 @@ base::Task<std::string> PeerApi::keepFiles(cluster::NodeId, std::string body) {
   co_return "{}";
 }
 
+base::Task<std::string> PeerApi::observation(cluster::NodeId, std::string body) {
+  const std::string container(base::text(base::parseJson(body), "container"));
+  std::optional<health::Observation> latest = observer_.latest(container);
+  co_return latest ? health::encode(*latest) : std::string();
+}
+
 base::Task<std::string> PeerApi::fetchImage(cluster::NodeId, std::string body) {
   co_await images_.fetch(body);
   co_return "{}";

@@ -2,13 +2,14 @@
 
 // What nodes ask of each other beside the Docker API: to be let in, messages of the cluster's
 // protocols, what a node has published, changes of its settings, an image, moves of containers and
-// volumes, parts of networks.
+// volumes, parts of networks, the last probes of a container.
 
 #include <string>
 
 #include "catalog/object_spread.h"
 #include "catalog/publisher.h"
 #include "cluster/agent/agent.h"
+#include "health/observer.h"
 #include "ingress/balance/balancer.h"
 #include "ingress/port_service.h"
 #include "orchestrator/image_transfer.h"
@@ -29,7 +30,8 @@ class PeerApi {
           orchestrator::Rebalancing& rebalancing, orchestrator::VolumeMove& volumes,
           overlay::NetworkService& networks, overlay::NetworkAddresses& addresses,
           ingress::PortService& ports, ingress::Balancer& balancer, catalog::Publisher& publisher,
-          catalog::ObjectSpread& spread, services::FileKeeper& files)
+          catalog::ObjectSpread& spread, services::FileKeeper& files,
+          const health::Observer& observer)
       : agent_(agent),
         images_(images),
         rebalancing_(rebalancing),
@@ -40,7 +42,8 @@ class PeerApi {
         balancer_(balancer),
         publisher_(publisher),
         spread_(spread),
-        files_(files) {}
+        files_(files),
+        observer_(observer) {}
 
   // What is done for a node that asks, with the body it sent; gives the answer, JSON, or nothing.
   using Action = base::Task<std::string> (PeerApi::*)(cluster::NodeId from, std::string body);
@@ -66,6 +69,7 @@ class PeerApi {
   base::Task<std::string> removeNetworkPart(cluster::NodeId from, std::string body);
   base::Task<std::string> lendAddress(cluster::NodeId from, std::string body);
   base::Task<std::string> keepFiles(cluster::NodeId from, std::string body);
+  base::Task<std::string> observation(cluster::NodeId from, std::string body);
 
  private:
   cluster::Agent& agent_;
@@ -79,6 +83,7 @@ class PeerApi {
   catalog::Publisher& publisher_;
   catalog::ObjectSpread& spread_;
   services::FileKeeper& files_;
+  const health::Observer& observer_;
 };
 
 }  // namespace proxy

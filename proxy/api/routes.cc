@@ -243,6 +243,7 @@ constexpr Route table[] = {
     {"POST", "/drover/v1/take-name", peer<&PeerApi::takeName>},
     {"POST", "/drover/v1/volumes/move", peer<&PeerApi::moveVolume>},
     {"POST", "/drover/v1/volumes/take", peer<&PeerApi::takeVolume>},
+    {"POST", "/drover/v1/observation", peer<&PeerApi::observation>},
     {"POST", "/drover/v1/settle", peer<&PeerApi::settle>},
     {"POST", "/drover/v1/objects/know", peer<&PeerApi::knowObject>},
     {"POST", "/drover/v1/objects/lack", peer<&PeerApi::lackObject>},

@@ -50,7 +50,7 @@ def test_a_verdict_is_what_clients_and_names_go_by(three, note, tmp_path):
              f"and known so by all nodes {(time.monotonic() - known) * 1000:.0f} ms later")  # fmt: skip
         wait_until(lambda: len(answers(one)) == 1, 3, what="left out of names")
         for node in three:
-            health = node.api.get("/containers/ill/json").json()["State"]["Health"]
+            health = health_of(node, "ill")
             assert health["Status"] == "unhealthy" and health["FailingStreak"] >= 3
             assert "404 Not Found" in health["Log"][-1]["Output"] and health["Log"][-1]["ExitCode"] == 1
             listed = node.docker("ps", "--filter", "health=unhealthy", "--format", "{{.Names}}")
@@ -62,6 +62,10 @@ def test_a_verdict_is_what_clients_and_names_go_by(three, note, tmp_path):
             for health, name in (("unhealthy", "ill"), ("healthy", "well"), ("none", "asks")):
                 for more in (["--filter=network=app"], ["--size", "--last=1"]):
                     assert node.docker("ps", f"--filter=health={health}", *more, "--format", "{{.Names}}") == name
+        # The log goes on while nobody changes his mind.
+        now = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(time.time() + 1))
+        for node in three:
+            wait_until(lambda: [each["Start"] > now for each in health_of(node, "well")["Log"]] == [True] * 5, what="new probes")
         # It is asked by three nodes, and so is one that publishes no port.
         for name in ("ill", "well"):
             wait_until(lambda: len(observers(one, name)) > 1, what="others ask, too")
@@ -78,9 +82,12 @@ def test_a_verdict_is_what_clients_and_names_go_by(three, note, tmp_path):
     assert past == "health_status: healthy"
 
 
+def health_of(node, name):
+    return node.api.get(f"/containers/{name}/json").json()["State"].get("Health")
+
+
 def observers(node, name):
-    log = node.api.get(f"/containers/{name}/json").json()["State"]["Health"]["Log"]
-    return {entry["Output"].split(":")[0] for entry in log}
+    return {entry["Output"].split(":")[0] for entry in health_of(node, name)["Log"]}
 
 
 def answers(node):
@@ -95,8 +102,9 @@ def test_compose_waits_for_it(three, compose_v2, tmp_path):
     project.run("up", "--detach", "--wait")
     rows = [json.loads(line) for line in project.run("ps", "--format", "json").splitlines()]
     assert {row["Service"]: row["Health"] for row in rows} == {"db": "healthy", "web": ""}
-    db, web = (three[0].api.get(f"/containers/shop-{name}-1/json").json()["State"] for name in ("db", "web"))
-    assert web["StartedAt"] > db["Health"]["Log"][0]["End"]
+    events = three[0].docker("events", "--since=10m", "--until=0s", "--filter=label=com.docker.compose.project=shop",
+                             "--format", "{{.Action}} {{.Actor.Attributes.name}}").splitlines()[::-1]  # fmt: skip
+    assert events.index("start shop-web-1") < events.index("health_status: healthy shop-db-1"), "the latest first"
     project.run("down")
 
 

@@ -109,6 +109,7 @@ Test(peer_api, strangers_may_ask_for_the_cluster_and_to_join_and_for_nothing_els
       {"GET", "/containers/json"},         {"GET", "/_ping"},
       {"POST", "/swarm/leave?force=1"},    {"GET", "/drover/v1/else"},
       {"POST", "/containers/create"},      {"POST", "/drover/v1/objects/lack"},
+      {"POST", "/drover/v1/observation"},
   };
   size_t before = door.host.engine.asked.size();
   for (const auto& [method, target] : others) {
