@@ -22,7 +22,6 @@ foreach(page droverd.8 droverd.yml.5)
 endforeach()
 install(FILES contrib/completion/droverd.bash RENAME droverd
         DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
-install(PROGRAMS contrib/hooks/webhook DESTINATION ${CMAKE_INSTALL_DATADIR}/drover/hooks)
 install(PROGRAMS contrib/drain DESTINATION ${CMAKE_INSTALL_DATADIR}/drover)
 install(FILES contrib/systemd/droverd.service contrib/systemd/droverd.socket
               contrib/systemd/drover-drain.service

@@ -151,9 +151,12 @@
 # 500ms, 30s or 5m. Default: 10s.
 #fence_after: 10s
 
-# Program to run when a container dies or is unhealthy, a node goes down or comes back, or a disk is
-# nearly full. It gets the event as JSON; see docs/design/hooks.md. Takes a path. Default: none.
-#hook: ""
+# URLs to post to, and programs to run, when a container dies or is unhealthy, a node goes down or
+# comes back, or a disk is nearly full; see docs/design/hooks.md. Takes a list, each item url=URL or
+# exec=PATH with options, such as url=https://example.com,format=slack,event=node-down. Default:
+# none.
+#hooks:
+#  - ""
 
 # Whether the networks that clients create span all nodes, so that their containers reach each other
 # wherever they run, and published ports answer on every node. Must be the same on every node. Takes

@@ -4,8 +4,14 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace hooks {
+
+// Beside "test", which every hook hears.
+inline constexpr std::string_view eventNames[] = {
+    "container-died", "container-oom", "container-unhealthy", "container-healed",
+    "node-down",      "node-up",       "certificate-ends",    "disk-full"};
 
 struct Event {
   std::string name;  // "container-unhealthy"

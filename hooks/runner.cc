@@ -1,13 +1,10 @@
 #include "hooks/runner.h"
 
-#include <algorithm>
 #include <utility>
-#include <vector>
 
-#include "base/command.h"
 #include "base/fault.h"
 #include "base/offload.h"
-#include "docker/merge_json.h"
+#include "hooks/delivery.h"
 
 namespace hooks {
 namespace {
@@ -16,71 +13,76 @@ constexpr size_t maxWaiting = 1'000;
 // After an attempt that failed; the pauses double.
 constexpr base::milliseconds firstPause(1'000);
 constexpr int maxAttempts = 6;
-// Seconds that the program may take; it is killed a little later.
-constexpr const char* patience = "30";
-constexpr size_t maxComplaint = 300;  // bytes of it in the log
-
-// Its complaint, if it fails.
-base::Status outcomeOf(const base::CommandResult& result) {
-  if (result.status == 0) return {};
-  std::string why = "exit status " + std::to_string(result.status);
-  std::string said =
-      result.err.substr(0, std::min(result.err.find_last_not_of('\n') + 1, maxComplaint));
-  return base::Status::failed(said.empty() ? why : why + ": " + said);
-}
 
 }  // namespace
 
-Runner::Runner(base::Loop& loop, base::Log& log, std::string program)
-    : loop_(loop),
-      log_(log),
-      program_(std::move(program)),
-      tasks_(base::tellFaults(log, "hooks")) {}
+Runner::Queue::Queue(base::Loop& loop, const Hook& of, size_t number)
+    : hook(of), name(of.name.empty() ? std::to_string(number) : of.name), pause(loop) {}
 
-void Runner::tell(Event event) {
-  if (!isOn()) return;
-  if (waiting_.size() == maxWaiting) {
-    log_.warn("hook falls behind, event dropped", {{"event", waiting_.front().name}});
-    waiting_.pop_front();
-  }
-  waiting_.push_back(std::move(event));
-  if (!std::exchange(isBusy_, true)) tasks_.spawn(runAll());
+Runner::Runner(base::Loop& loop, base::Log& log, std::vector<Hook> hooks)
+    : loop_(loop), log_(log), hooks_(std::move(hooks)), tasks_(base::tellFaults(log, "hooks")) {
+  for (const Hook& each : hooks_) queues_.emplace_back(loop, each, queues_.size() + 1);
 }
 
-base::Task<> Runner::runAll() {
-  while (!waiting_.empty()) {
-    Event event = std::move(waiting_.front());
-    waiting_.pop_front();
-    base::Status told = co_await run(event);
-    base::milliseconds pause = firstPause;
-    for (int attempts = 1; !told.ok() && attempts < maxAttempts; attempts++) {
-      co_await base::sleepFor(loop_, pause);
-      pause *= 2;
-      told = co_await run(event);
+void Runner::tell(const Event& event) {
+  for (Queue& queue : queues_) {
+    if (!hears(queue.hook, hooks_, event)) continue;
+    if (queue.waiting.size() == maxWaiting) {
+      auto oldest = queue.waiting.begin() + 1;  // the first may be under way
+      log_.warn("hook falls behind, event dropped",
+                {{"hook", queue.name}, {"event", oldest->name}});
+      queue.waiting.erase(oldest);
     }
-    if (!told.ok())
-      log_.warn("hook failed",
-                {{"event", event.name}, {"program", program_}, {"reason", told.why()}});
+    queue.waiting.push_back(event);
+  }
+  wake();
+}
+
+void Runner::wake() {
+  if (!std::exchange(isBusy_, true)) tasks_.spawn(deliverAll());
+}
+
+// Hooks take turns: a delivery holds one of the few threads that networks need, too.
+base::Task<> Runner::deliverAll() {
+  for (bool goesOn = true; std::exchange(goesOn, false);) {
+    for (Queue& queue : queues_) {
+      if (queue.waiting.empty() || queue.isPaused) continue;
+      co_await deliverFirst(queue);
+      goesOn = true;
+    }
   }
   isBusy_ = false;
 }
 
-base::Task<base::Status> Runner::run(Event event) {
-  std::vector<std::string> words = {"timeout",
-                                    "--kill-after=5",
-                                    patience,
-                                    program_,
-                                    event.name,
-                                    docker::jsonString(event.text),
-                                    docker::jsonString(event.node)};
-  if (!event.action.empty()) words.push_back(docker::jsonString(event.action));
-  auto work = [words = std::move(words), input = encode(event)] {
-    try {
-      return outcomeOf(base::runCommand(words, input));
-    } catch (const std::exception& failed) {
-      return base::Status::failed(failed.what());
-    }
-  };
+base::Task<> Runner::deliverFirst(Queue& queue) {
+  const Event event = queue.waiting.front();
+  base::Status told = co_await attempt(queue.hook, event);
+  if (!told.ok() && ++queue.failures < maxAttempts) {
+    queue.isPaused = true;
+    queue.pause.start(firstPause * (1 << (queue.failures - 1)), [this, &queue] {
+      queue.isPaused = false;
+      wake();
+    });
+    co_return;
+  }
+  if (!told.ok())
+    log_.warn("hook failed", {{"hook", queue.name}, {"event", event.name}, {"reason", told.why()}});
+  queue.failures = 0;
+  queue.waiting.pop_front();
+}
+
+base::Task<base::Status> Runner::test(Event event) {
+  std::string why;
+  for (const Queue& queue : queues_) {
+    base::Status told = co_await attempt(queue.hook, event);
+    if (!told.ok())
+      why += (why.empty() ? "hook " : "; hook ") + queue.name + " failed: " + told.why();
+  }
+  co_return why.empty() ? base::Status() : base::Status::failed(std::move(why));
+}
+
+base::Task<base::Status> Runner::attempt(const Hook& hook, const Event& event) {
+  auto work = [hook, event] { return deliver(hook, event); };
   base::Status done = co_await base::offload(loop_, std::move(work));
   co_return done;
 }

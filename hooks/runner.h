@@ -1,38 +1,55 @@
 #pragma once
 
-// Runs the program of a hook for one event after the other. One that fails is run again, at growing
-// pauses; when too many wait the oldest are given up.
+// Keeps a queue of events for each hook, and delivers them in order. A delivery that fails is tried
+// again at growing pauses, in which the other hooks go on; when too many wait the oldest are
+// dropped.
 
 #include <deque>
 #include <string>
+#include <vector>
 
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/status.h"
 #include "base/task.h"
 #include "hooks/event.h"
+#include "hooks/hook.h"
 
 namespace hooks {
 
 class Runner {
  public:
-  // Both must outlive it. Without a program nothing is run.
-  Runner(base::Loop& loop, base::Log& log, std::string program);
+  // The loop and the log must outlive it.
+  Runner(base::Loop& loop, base::Log& log, std::vector<Hook> hooks);
   Runner(const Runner&) = delete;
   Runner& operator=(const Runner&) = delete;
 
-  void tell(Event event);
-  // Runs it now, once, whoever waits.
-  base::Task<base::Status> run(Event event);
-  bool isOn() const { return !program_.empty(); }
+  // To the hooks that hear of it.
+  void tell(const Event& event);
+  // To all hooks, now and once, whatever waits. A failure names each hook that failed.
+  base::Task<base::Status> test(Event event);
+  bool isOn() const { return !hooks_.empty(); }
 
  private:
-  base::Task<> runAll();
+  struct Queue {
+    Queue(base::Loop& loop, const Hook& of, size_t number);
+    const Hook& hook;
+    const std::string name;  // the hook's, or its number in the list
+    std::deque<Event> waiting;
+    int failures = 0;  // of the first one
+    bool isPaused = false;
+    base::Timer pause;
+  };
+
+  void wake();
+  base::Task<> deliverAll();
+  base::Task<> deliverFirst(Queue& queue);
+  base::Task<base::Status> attempt(const Hook& hook, const Event& event);
 
   base::Loop& loop_;
   base::Log& log_;
-  const std::string program_;
-  std::deque<Event> waiting_;
+  const std::vector<Hook> hooks_;
+  std::deque<Queue> queues_;
   bool isBusy_ = false;
   base::Scope tasks_;
 };

@@ -2,25 +2,28 @@
 
 // The settings of hooks (base/setting.h).
 
-#include <string>
+#include <vector>
 
 #include "base/setting.h"
+#include "hooks/hook.h"
 
 namespace hooks {
 
 struct HookSettings {
-  std::string hook;  // a program
+  std::vector<Hook> hooks;
 
   bool operator==(const HookSettings&) const = default;
 
   template <class Visit>
   static void fields(Visit&& visit) {
-    visit(base::SettingKey{.name = "hook",
-                           .help = "Program to run when a container dies or is unhealthy, a node "
-                                   "goes down or comes back, or a disk is nearly full. It gets the "
-                                   "event as JSON; see docs/design/hooks.md.",
-                           .empty = "none"},
-          &HookSettings::hook);
+    visit(
+        base::SettingKey{
+            .name = "hooks",
+            .help =
+                "URLs to post to, and programs to run, when a container dies or is unhealthy, a "
+                "node goes down or comes back, or a disk is nearly full; see docs/design/hooks.md.",
+            .empty = "none"},
+        &HookSettings::hooks);
   }
 };
 

@@ -111,7 +111,7 @@ void Watch::tellOf(Event event, std::string name, std::string id) {
   if (action) event.action = *action;
   event.container = std::move(name);
   event.containerId = std::move(id);
-  parts_.runner.tell(std::move(event));
+  parts_.runner.tell(event);
 }
 
 void Watch::containerChanged(const std::string& id) {
@@ -160,7 +160,7 @@ void Watch::lookAtNodes() {
     Event event = made(each.up ? "node-up" : "node-down",
                        "node " + each.name + (each.up ? " is back" : " is down"));
     event.node = each.name;
-    parts_.runner.tell(std::move(event));
+    parts_.runner.tell(event);
   }
 }
 
@@ -185,7 +185,7 @@ void Watch::lookAtCertificates() {
     int64_t days = std::max<int64_t>((end - event.time) / (24 * 3'600), 0);
     event.text =
         "certificate " + name + " on node " + here() + " ends in " + std::to_string(days) + " days";
-    if (ending.insert(name).second && !ending_.contains(name)) parts_.runner.tell(std::move(event));
+    if (ending.insert(name).second && !ending_.contains(name)) parts_.runner.tell(event);
   }
   ending_ = std::move(ending);
 }

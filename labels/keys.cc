@@ -27,7 +27,7 @@ constexpr std::string_view probes = "number of probes";
 constexpr std::string_view inMilliseconds = "milliseconds";
 constexpr std::string_view rescheduling = "`off`, `on-node-failure`";
 
-constexpr std::string_view hookAction = "`none`, or any text";
+constexpr std::string_view hookAction = "`none`, or a hook's name";
 
 // Of those who read all labels of their kind together, or as they are.
 void readElsewhere(Reading&) {}
@@ -197,8 +197,8 @@ constexpr Key keyTable[] = {
      "meanwhile.",
      drover::readDrain},
     {drover, containerLabel, "io.drover.on.died", hookAction,
-     "Whether the program of the setting `hook` is run when this container has died: not with "
-     "`none`. Any other text is handed on to it.",
+     "Which of the `hooks` is told when this container has died, instead of those that ask for the "
+     "event. Any other text is handed on to them.",
      readElsewhere},
     {drover, containerLabel, "io.drover.on.oom", hookAction,
      "The same for when it ran out of memory.", readElsewhere},

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <ostream>
+#include <ranges>
 #include <sstream>
 
 namespace proxy {
@@ -92,8 +93,7 @@ std::string manEntry(const base::SettingKey& key, T Group::*member, bool flag) {
 template <class T, class Group>
 std::string yamlEntry(const base::SettingKey& key, T Group::*member) {
   std::string value = encode(initial(member));
-  bool isList =
-      std::is_same_v<T, std::vector<Listener>> || std::is_same_v<T, std::vector<std::string>>;
+  bool isList = std::ranges::range<T> && !std::is_same_v<T, std::string>;
   if (value.empty()) value = "\"\"";
   return "# " + wrapped(helpText(key, member), 98, "# ") + "\n#" + std::string(key.name) + ":" +
          (isList ? "\n#  - " : " ") + value + "\n\n";
@@ -186,7 +186,7 @@ CommandLine parseCommandLine(int argc, const char* const* argv, std::string_view
 std::string reference(std::string_view form) {
   std::string text;
   if (form == "markdown") {
-    text = "| base::SettingKey | Meaning | Takes | Default | Reloads |\n|---|---|---|---|---|\n";
+    text = "| Key | Meaning | Takes | Default | Reloads |\n|---|---|---|---|---|\n";
     Config::fields(
         [&](const base::SettingKey& key, auto member) { text += markdownRow(key, member); });
   } else if (form == "man") {

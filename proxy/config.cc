@@ -102,6 +102,20 @@ class Assembly {
     }
   }
 
+  // Items are named by their number, since a URL may be a secret.
+  void set(const Setting& setting, const base::SettingKey& key, std::vector<hooks::Hook>& value) {
+    value.clear();
+    for (size_t i = 0; i < setting.values.size(); i++) {
+      if (setting.values[i].empty()) continue;
+      base::Result<hooks::Hook> hook = hooks::parseHook(setting.values[i]);
+      if (hook.ok()) {
+        value.push_back(std::move(hook.value()));
+      } else {
+        problemAt(key.name, "item " + std::to_string(i + 1) + ": " + hook.why());
+      }
+    }
+  }
+
   void unknown(const Setting& setting) {
     std::vector<std::string> keys;
     Config::fields([&](const base::SettingKey& key, auto) { keys.emplace_back(key.name); });

@@ -260,7 +260,7 @@ struct Parts {
         localRestarts({loop, nodeClient, agent, index, serviceDirectory, fileDelivery, log}),
         sidekicks({loop, nodeClient, agent, index, serviceDirectory, log}),
         templates({loop, agent, agent, index, serviceDirectory, serviceDriver, serviceEdits, log}),
-        hookRunner(loop, log, options.settings.hook),
+        hookRunner(loop, log, options.settings.hooks),
         hookWatch({loop, state, agent, agent, index, hookRunner, options.agent.stateDir,
                    [this] { return certificateEnds(); }}),
         nameConflicts(loop, nodeClient, agent, index, log),

@@ -227,6 +227,11 @@ std::string encode(const std::vector<Listener>& value) {
   }
   return text;
 }
+std::string encode(const std::vector<hooks::Hook>& value) {
+  std::vector<std::string> texts;
+  for (const hooks::Hook& each : value) texts.push_back(hooks::textOf(each));
+  return encode(texts);
+}
 
 std::string describe(const base::SettingKey& key, const std::string&) {
   switch (key.form) {
@@ -283,6 +288,10 @@ std::string describe(const base::SettingKey& key, const std::vector<std::string>
 }
 std::string describe(const base::SettingKey&, const std::vector<Listener>&) {
   return "a list of unix:///PATH, tcp://ADDR:PORT, plain-tcp://127.0.0.1:PORT, fd://";
+}
+std::string describe(const base::SettingKey&, const std::vector<hooks::Hook>&) {
+  return "a list, each item url=URL or exec=PATH with options, such as "
+         "url=https://example.com,format=slack,event=node-down";
 }
 
 }  // namespace proxy

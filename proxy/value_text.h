@@ -7,6 +7,7 @@
 // reference. The key's bounds and form hold for all three.
 
 #include "base/setting.h"
+#include "hooks/hook.h"
 #include "labels/policy.h"
 #include "proxy/daemon_settings.h"
 
@@ -39,6 +40,7 @@ std::string encode(labels::Strategy value);
 std::string encode(const std::optional<Address>& value);
 std::string encode(const std::vector<std::string>& value);  // separated by ", "
 std::string encode(const std::vector<Listener>& value);     // likewise
+std::string encode(const std::vector<hooks::Hook>& value);  // likewise
 
 // The value itself does not matter, only its type.
 std::string describe(const base::SettingKey& key, const std::string&);
@@ -54,5 +56,6 @@ std::string describe(const base::SettingKey& key, const EngineSocket&);
 std::string describe(const base::SettingKey& key, const std::optional<Address>&);
 std::string describe(const base::SettingKey& key, const std::vector<std::string>&);
 std::string describe(const base::SettingKey& key, const std::vector<Listener>&);
+std::string describe(const base::SettingKey& key, const std::vector<hooks::Hook>&);
 
 }  // namespace proxy

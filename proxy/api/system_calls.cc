@@ -136,10 +136,10 @@ base::Task<> SystemCalls::heal(Exchange& exchange, RouteMatch match) {
 
 base::Task<> SystemCalls::testHook(Exchange& exchange, RouteMatch) {
   if (!parts_.hookRunner.isOn())
-    throw cluster::AgentError(400, "this node has no hook; set one with the setting hook");
+    throw cluster::AgentError(400, "this node has no hooks; add one to the setting hooks");
   hooks::Event event = parts_.hookWatch.test();
-  base::Status done = co_await parts_.hookRunner.run(std::move(event));
-  if (!done.ok()) throw cluster::AgentError(502, "the hook failed: " + done.why());
+  base::Status done = co_await parts_.hookRunner.test(std::move(event));
+  if (!done.ok()) throw cluster::AgentError(502, done.why());
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), "{}");
 }
 

@@ -66,7 +66,7 @@ class SystemCalls {
   base::Task<> pruneBuilds(Exchange& exchange, RouteMatch match);
   // POST /drover/heal?dry-run: what would be made again elsewhere if a node was lost.
   base::Task<> heal(Exchange& exchange, RouteMatch match);
-  // POST /drover/hook: runs it with a test.
+  // POST /drover/hook: sends all hooks a test event.
   base::Task<> testHook(Exchange& exchange, RouteMatch match);
   // POST /drover/rebalance
   base::Task<> rebalance(Exchange& exchange, RouteMatch match);

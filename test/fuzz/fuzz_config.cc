@@ -28,6 +28,11 @@ extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t siz
       for (const proxy::Listener& listener : config.listen) {
         setting.values.push_back(encode(listener));
       }
+    } else if (key.name == "hooks") {
+      for (const hooks::Hook& hook : config.hooks) setting.values.push_back(textOf(hook));
+    } else if constexpr (std::is_assignable_v<std::vector<std::string>&,
+                                              decltype(config.*member)>) {
+      setting.values = config.*member;
     } else {
       setting.values.push_back(proxy::encode(config.*member));
     }

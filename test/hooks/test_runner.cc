@@ -16,14 +16,14 @@ using namespace test;
 
 namespace {
 
-struct Hook {
-  explicit Hook(const std::string& script) {
+struct Program {
+  explicit Program(const std::string& script) {
     std::ofstream(program) << "#!/bin/sh\n" << script;
     ::chmod(program.c_str(), 0755);
   }
 
   base::Task<> run(hooks::Event event, std::optional<base::Status>& done) {
-    done = co_await runner.run(std::move(event));
+    done = co_await runner.test(std::move(event));
   }
   base::Status run(hooks::Event event) {
     std::optional<base::Status> done;
@@ -40,7 +40,7 @@ struct Hook {
   TempDir directory;
   std::string program = directory / "hook";
   base::Log log{-1};
-  hooks::Runner runner{stage.loop, log, program};
+  hooks::Runner runner{stage.loop, log, {hooks::parseHook("exec=" + program).value()}};
 };
 
 const hooks::Event event{"node-down", "node \"a\" is down", "a", "", "", 5};
@@ -48,20 +48,20 @@ const hooks::Event event{"node-down", "node \"a\" is down", "a", "", "", 5};
 }  // namespace
 
 Test(hook_runner, a_program_gets_the_event) {
-  Hook hook("cd $(dirname $0); echo \"$@\" > out; cat >> out");
+  Program hook("cd $(dirname $0); echo \"$@\" > out; cat >> out");
   cr_expect(hook.run(event).ok());
   cr_expect_eq(hook.wrote(),
-               "node-down \"node \\\"a\\\" is down\" \"a\"\n"
+               "node-down node \"a\" is down\n"
                R"({"Event":"node-down","Text":"node \"a\" is down","Node":"a","Time":5})");
 }
 
 Test(hook_runner, a_program_that_fails_says_why) {
-  Hook hook("echo no such host >&2; exit 3");
-  cr_expect_eq(hook.run(event).why(), "exit status 3: no such host");
+  Program hook("echo no such host >&2; exit 3");
+  cr_expect_eq(hook.run(event).why(), "hook 1 failed: exit status 3: no such host");
 }
 
 Test(hook_runner, one_that_failed_is_run_again) {
-  Hook hook("cd $(dirname $0); echo x >> out; test $(wc -l < out) -gt 1");
+  Program hook("cd $(dirname $0); echo x >> out; test $(wc -l < out) -gt 1");
   hook.runner.tell(event);
   hook.stage.until([&] { return hook.wrote() == "x\nx\n"; });
 }
@@ -69,7 +69,23 @@ Test(hook_runner, one_that_failed_is_run_again) {
 Test(hook_runner, without_a_program_nothing_is_done) {
   Stage stage;
   base::Log log(-1);
-  hooks::Runner runner(stage.loop, log, "");
+  hooks::Runner runner(stage.loop, log, {});
   runner.tell(event);
   cr_expect_not(runner.isOn());
+}
+
+Test(hook_runner, one_that_fails_holds_no_other_up) {
+  Program hook("cd $(dirname $0); echo x >> out");
+  hooks::Runner runner(hook.stage.loop, hook.log,
+                       {hooks::parseHook("exec=/bin/false").value(),
+                        hooks::parseHook("exec=" + hook.program).value()});
+  for (int i = 0; i < 3; i++) runner.tell(event);
+  hook.stage.until([&] { return hook.wrote() == "x\nx\nx\n"; });
+}
+
+Test(hook_runner, a_full_queue_drops_the_oldest_that_waits) {
+  Program hook("cd $(dirname $0); echo $2 >> out");
+  for (int i = 1; i <= 1'500; i++) hook.runner.tell({"node-down", std::to_string(i), "a"});
+  hook.stage.until([&] { return hook.wrote().size() >= 6; });
+  cr_expect(hook.wrote().starts_with("1\n502\n"));
 }

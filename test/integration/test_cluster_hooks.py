@@ -1,70 +1,66 @@
-"""A program is run when something happens: here the one that posts to a URL."""
+"""Hooks: URLs that are posted to, and programs that are run, when something happens."""
 
 import json
 import subprocess
 import sys
 
 from harness.cluster import Node, form, run_on
-from harness.engine import REPOSITORY, wait_until
+from harness.engine import wait_until
 
 LISTENER = """
 import http.server, sys
 class Heard(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         body = self.rfile.read(int(self.headers["Content-Length"]))
-        with open(sys.argv[1], "ab") as file: file.write(body + b"\\n")
-        self.send_response(200)
+        with open(sys.argv[1] + self.path, "ab") as file: file.write(body + b"\\n")
+        self.send_response(302 if "secret" in self.path else 200)
         self.end_headers()
 http.server.HTTPServer(("", 9000), Heard).serve_forever()
 """
 
 
 def test_a_listener_hears_what_happens(lab, start_node, tmp_path):
-    heard = tmp_path / "heard"
-    heard.touch()
-    config, hook = tmp_path / "webhook", tmp_path / "hook"
-    config.write_text(f"URL=http://{lab.hosts[0].address}:9000/\n")
-    hook.write_text(f'#!/bin/sh\nDROVER_WEBHOOK={config} exec {REPOSITORY}/contrib/hooks/webhook "$@"\n')
-    hook.chmod(0o755)
-    listener = subprocess.Popen([*lab.hosts[0].inside("net"), sys.executable, "-c", LISTENER, heard],
+    url = f"url=http://{lab.hosts[0].address}:9000"
+    hooks = [f"--hooks={url}/{each}" for each in (
+        "all", "slack,format=slack,event=node-up", "alerts,format=alertmanager,event=node-down",
+        'pager,name=pager,event=none,template=[{{container}},"\\"&",{{event}}]', "secret,name=moved")]  # fmt: skip
+    listener = subprocess.Popen([*lab.hosts[0].inside("net"), sys.executable, "-c", LISTENER, tmp_path],
                                 stderr=subprocess.DEVNULL)  # fmt: skip
     try:
-        one, two, three = nodes = [start_node(number, "--hook", str(hook)) for number in (1, 2, 3)]
+        one, two, three = nodes = [start_node(number, *hooks) for number in (1, 2, 3)]
         form(nodes)
 
-        def events():
-            return [json.loads(line) for line in heard.read_text().splitlines()]
+        def events(path="all"):
+            return [json.loads(line) for line in (tmp_path / path).read_text().splitlines()]
 
         def names():
             return sorted((event["Event"], event.get("Container", event["Node"])) for event in events())
 
-        wait_until(lambda: one.api.post("/drover/hook").status == 200, what="a test that came")
+        wait_until(lambda: ":9000" in one.host.run("ss", "-ltn"), what="the listener")
+        tested = one.api.post("/drover/hook")
+        assert (tested.status, tested.json()["message"]) == (502, "hook moved failed: HTTP status 302")
         assert names() == [("test", one.name)] and "nothing has happened" in events()[0]["Text"]
         run_on(one, two, "dies", "sh", "-c", "exit 3")
         # Labels say that nobody is to hear of it, or where it is to be told.
         run_on(one, two, "quiet", "sh", "-c", "exit 3", Labels={"io.drover.on.died": "none"})
-        aside = f"http://{lab.hosts[0].address}:9000/aside"
-        run_on(one, two, "aside", "sh", "-c", "exit 3", Labels={"io.drover.on.died": aside})
+        run_on(one, two, "aside", "sh", "-c", "exit 3", Labels={"io.drover.on.died": "pager"})
         run_on(one, two, "ends", "true")
         run_on(one, two, "stopped")
         two.docker("stop", "stopped")
         run_on(one, two, "sick", Healthcheck={"Test": ["CMD", "false"], "Interval": 10**8, "Retries": 1})
-        wanted = [("container-died", "aside"), ("container-died", "dies"), ("container-unhealthy", "sick"), ("test", one.name)]
+        wanted = [("container-died", "dies"), ("container-unhealthy", "sick"), ("test", one.name)]
         wait_until(lambda: names() == wanted, what=f"{wanted}")
-        assert [event.get("Action") for event in events() if event.get("Container") == "aside"] == [aside]
+        wait_until(lambda: events("pager")[1:] == [["aside", '"&', "container-died"]], what=lambda: events("pager"))
         three.kill_hard()
         wait_until(lambda: ("node-down", three.name) in names(), what="that a node is down")
         three.start()
         wait_until(lambda: ("node-up", three.name) in names(), what="that it is back")
-        assert len(events()) == 6, names()
-        url, text = config.read_text(), events()[0]["Text"]
-        for line, body in {
-            "FORMAT=slack": {"text": text},
-            "FORMAT=alertmanager": [{"labels": {"alertname": "test", "instance": one.name}, "annotations": {"summary": text}}],
-            'TEMPLATE=[{{node}},"&",{{event}},{{node}}]': [one.name, "&", "test", one.name],
-        }.items():
-            config.write_text(url + line)
-            assert one.api.post("/drover/hook").status == 200 and events()[-1] == body
+        assert len(events()) == 5, names()
+        wait_until(lambda: events("slack")[1:] == [{"text": f"node {three.name} is back"}], what=lambda: events("slack"))
+        alert = {"labels": {"alertname": "node-down", "instance": three.name, "container": ""},
+                 "annotations": {"summary": f"node {three.name} is down"}}  # fmt: skip
+        assert events("alerts")[1:] == [[alert]]
+        wait_until(lambda: [each.get("Container") for each in events("secret")].count("dies") > 1, what="tried again")
     finally:
         listener.kill()
         listener.wait()
@@ -78,14 +74,16 @@ def test_memory_disks_certificates_and_lost_hosts_are_told_of(lab, start_node, w
     (tmp_path / "old.pem").write_bytes(subprocess.check_output(
         ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "9", "-subj", "/CN=old.example",
          "-addext", "subjectAltName=DNS:old.example", "-keyout", "-"], stderr=subprocess.DEVNULL))  # fmt: skip
-    one = Node(lab.hosts[0], workdir / "hooks", config_dir, ("--hook", hook, "--balance-certificates", tmp_path))
+    one = Node(lab.hosts[0], workdir / "hooks", config_dir, (f"--hooks=exec={hook}", "--balance-certificates", tmp_path))
     state, mounts = one.directory / "state", one.host.inside("mount", "pid")
     subprocess.run([*mounts, "sh", "-c", f"mkdir {state}; mount -t tmpfs -o size=200m,mode=700 tmpfs {state}"], check=True)
     request.addfinalizer(lambda: subprocess.run([*mounts, "umount", "--lazy", state], check=True))
     subprocess.run([*mounts, "fallocate", "--length", "182M", state / "filler"], check=True)
     request.addfinalizer(one.start().stop)
-    two, lost = (start_node(number, "--hook", str(hook)) for number in (2, 3))
+    two, lost = (start_node(number, f"--hooks=exec={hook}") for number in (2, 3))
     form([one, two, lost])
+
+    assert two.api.post("/drover/hook").status == 200
 
     def hears(text):
         wait_until(lambda: text in heard.read_text(), 30, what=lambda: f"{text} in {heard.read_text()}")
@@ -100,10 +98,10 @@ def test_memory_disks_certificates_and_lost_hosts_are_told_of(lab, start_node, w
     two.docker("restart", "frail")
     two.docker("kill", "--signal", "HUP", "frail")
     two.cli("exec", "frail", "touch", "/end")
-    hears('container-died "container frail')
-    hears('container-oom "container greedy')
-    hears(f'disk-full "the disk of {state}')
-    hears('certificate-ends "certificate old')
+    hears("container-died container frail")
+    hears("container-oom container greedy")
+    hears(f"disk-full the disk of {state}")
+    hears("certificate-ends certificate old")
     request.addfinalizer(lost.host.mend)
     lost.host.cut()
-    hears('container-healed "container web')
+    hears("container-healed container web")

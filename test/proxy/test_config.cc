@@ -109,7 +109,7 @@ measure_load: off
 rebalance_interval: 2m
 reschedule: on
 fence_after: 20s
-hook: /hook
+hooks: exec=/hook
 spanning_networks: off
 network_pool: 10.0.0.0/8
 network_prefix: 20
@@ -168,7 +168,7 @@ grace_time: 0s
   want.rebalanceInterval = std::chrono::minutes(2);
   want.reschedule = true;
   want.fenceAfter = std::chrono::seconds(20);
-  want.hook = "/hook";
+  want.hooks.emplace_back().program = "/hook";
   want.spanningNetworks = false;
   want.networkPool = "10.0.0.0/8";
   want.networkPrefix = 20;
