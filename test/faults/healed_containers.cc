@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "orchestrator/healed.h"
+#include "test/faults/virtual_time.h"
 
 namespace faults {
 namespace {
@@ -15,6 +16,8 @@ using std::chrono::seconds;
 constexpr int containersOfKind = 3;
 // A host is lost after three seconds; the lease of who died over it lasts ten.
 constexpr seconds healsWithin(40);
+// A host that is back has so long to learn what was healed, and to stop its own copies.
+constexpr seconds hearsWithin(5);
 // From the last fault until all is as it was asked for.
 constexpr seconds healedWithin(120);
 
@@ -114,11 +117,12 @@ std::vector<HealedContainers::Place> HealedContainers::copies(const std::string&
 
 std::string HealedContainers::harm() const {
   for (const auto& [name, isFenced] : names_) {
-    if (!isFenced) continue;
-    std::vector<Place> all = copies(name);
-    auto running = std::count_if(all.begin(), all.end(), [](const Place& each) {
-      return each.container->state == "running";
-    });
+    size_t running = 0;
+    for (const Place& each : copies(name)) {
+      const std::optional<milliseconds>& since = machines_.all()[each.machine]->inMajoritySince;
+      bool hasHeard = since && passed() >= *since + hearsWithin;
+      running += each.container->state == "running" && (isFenced || hasHeard);
+    }
     if (running > 1) return name + " runs twice";
   }
   return {};

@@ -1,8 +1,8 @@
 #pragma once
 
-// Containers that ask to be made again when their host is lost: in the end each is there once, and
-// what must never run twice never does. With a step it is the one that heals which is lost after
-// that, and others have to go on.
+// Containers that ask to be made again when their host is lost: in the end each is there once. None
+// ever runs twice among the hosts that reach a majority, and a fenced one nowhere. With a step it
+// is the one that heals which is lost after that, and others have to go on.
 
 #include <map>
 #include <string>

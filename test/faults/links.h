@@ -26,6 +26,9 @@ class Links {
   void cut(const std::string& one, const std::string& other);
   void mend(const std::string& one, const std::string& other);
   void mendAll();
+  bool isCut(const std::string& one, const std::string& other) const {
+    return cut_.contains({one, other});
+  }
 
  private:
   void tellKernel();

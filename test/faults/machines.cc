@@ -93,7 +93,21 @@ void Machines::turn() {
   letPass(milliseconds(std::max(wait, 1)));
 }
 
+void Machines::noteMajority() {
+  for (const std::unique_ptr<Machine>& one : all_) {
+    size_t reached = 0;
+    for (const std::unique_ptr<Machine>& other : all_)
+      reached += one->isUp() && other->isUp() && !links_.isCut(one->address, other->address);
+    if (2 * reached <= all_.size()) {
+      one->inMajoritySince.reset();
+    } else if (!one->inMajoritySince) {
+      one->inMajoritySince = passed();
+    }
+  }
+}
+
 bool Machines::until(const std::function<bool()>& holds, milliseconds within) {
+  noteMajority();  // faults begin and end between two calls
   milliseconds end = passed() + within;
   while (!holds()) {
     if (passed() >= end) return false;

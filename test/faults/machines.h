@@ -25,6 +25,8 @@ struct Machine {
   std::optional<test::LivingContainers> containers;
   bool hasPower = true;
   std::chrono::hours dateSkew{0};
+  // Since when its droverd runs and reaches most others, in virtual time.
+  std::optional<std::chrono::milliseconds> inMajoritySince;
 
   ~Machine() { stage.cancel(); }
   bool isUp() const { return hasPower && host->droverd; }
@@ -55,6 +57,7 @@ class Machines {
   void live(std::chrono::milliseconds time);
 
  private:
+  void noteMajority();
   void turn();
   bool runAll();
 

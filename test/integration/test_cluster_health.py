@@ -102,7 +102,7 @@ def test_compose_waits_for_it(three, compose_v2, tmp_path):
     project.run("up", "--detach", "--wait")
     rows = [json.loads(line) for line in project.run("ps", "--format", "json").splitlines()]
     assert {row["Service"]: row["Health"] for row in rows} == {"db": "healthy", "web": ""}
-    events = three[0].docker("events", "--since=10m", "--until=0s", "--filter=label=com.docker.compose.project=shop",
+    events = three[0].docker("events", "--since=10m", f"--until={time.time():.6f}", "--filter=label=com.docker.compose.project=shop",
                              "--format", "{{.Action}} {{.Actor.Attributes.name}}").splitlines()[::-1]  # fmt: skip
     assert events.index("start shop-web-1") < events.index("health_status: healthy shop-db-1"), "the latest first"
     project.run("down")
@@ -137,6 +137,40 @@ def test_bad_checks_are_refused(three):
         assert answer.status == 400 and wrong in answer.json()["message"], answer.body
     both = {"Image": "busybox", "Labels": {"io.drover.health.tcp": "80"}, "Healthcheck": {"Test": ["CMD", "true"]}}
     assert node.api.post("/containers/create", both).status == 400
+
+
+def test_servers_that_misbehave(three):
+    one, two, _ = three
+
+    def answering(script):
+        return f"exec nc -ll -p 80 -e sh -c 'while read -r line && [ ${{#line}} -gt 1 ]; do :; done; {script}'"
+
+    cases = {
+        "closed": ("exec sleep 1d", "unhealthy", "refused"),
+        "silent": (answering("cat >/dev/null"), "unhealthy", "no answer within"),
+        "huge": (answering(r'printf "HTTP/1.1 200 OK\r\nContent-Length: 1073741824\r\n\r\n"; head -c 1073741824 /dev/zero'), "healthy", "200 OK"),
+        "endless": (answering(r'printf "HTTP/1.1 200 OK\r\nA: "; yes | tr -d "\n"'), "unhealthy", "large"),
+        "ring": (answering(r'printf "HTTP/1.1 302 Found\r\nLocation: /ready\r\n\r\n"'), "healthy", "302 Found"),
+    }
+    for name, (command, _, _) in cases.items():
+        serve(one, two, name, "--label=io.drover.health.http=80/ready", "--label=io.drover.health.start-period=1s",
+              "--label=io.drover.health.timeout=1s", command=command)  # fmt: skip
+    for name, (_, verdict, said) in cases.items():
+        wait_until(lambda: is_shown(three, name, verdict) and said in str(health_of(one, name)["Log"]), 20,
+                   what=lambda: f"{name}: {health_of(one, name)}")  # fmt: skip
+    sent = int(one.docker("exec", "huge", "cat", "/sys/class/net/eth0/statistics/tx_bytes"))
+    assert sent < 1 << 28, "the body is not read"
+
+
+def test_an_images_healthcheck_counts_unless_it_is_turned_off(three):
+    one, two, _ = three
+    made = two.direct.docker("create", "busybox")
+    two.direct.docker("commit", "--change", "HEALTHCHECK --interval=1s --retries=1 CMD false", made, "failing")
+    for name, *args in (("image",), ("off", "--no-healthcheck"), ("ours", *CHECK)):
+        one.docker("run", "-d", "--init", "--name", name, f"--label=io.drover.node={two.name}", *args, "failing", "sh", "-c", SERVE)
+    wait_until(lambda: is_shown(three, "image", "unhealthy") and is_shown(three, "ours", "healthy"), what=one.containers)
+    for node in three:
+        assert node.docker("ps", "--filter=health=none", "--format", "{{.Names}}") == "off" and not health_of(node, "off")
 
 
 def restarts(node, name):
