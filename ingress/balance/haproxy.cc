@@ -90,7 +90,7 @@ HaproxySettings settingsOf(const HaproxyOrder& order, const Files& files) {
   settings.accessLog = order.accessLog;
   settings.cookieKey = order.cookieKey;
   settings.script = files.script;
-  settings.hasIpv6 = std::filesystem::exists("/proc/self/net/if_inet6");  // systemd hides /proc/net
+  settings.hasIpv6 = std::filesystem::exists("/proc/self/net/if_inet6");
   return settings;
 }
 
