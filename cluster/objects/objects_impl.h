@@ -164,6 +164,7 @@ class Objects::Impl {
   std::map<std::string, Ballot> left_;  // accepted and not committed when we last looked, by key
   std::map<NodeId, Pull> pulls_;
   Time compareAt_ = Time::max();
+  std::optional<Time> missedUntil_;  // when we last were among too few to hear of decisions
 };
 
 }  // namespace cluster

@@ -11,6 +11,8 @@ namespace cluster {
 namespace {
 
 constexpr Time pullWithin(2'000);
+// Who was away compares more often for a while: some of those it asks may still be out of reach.
+constexpr Time catchUpFor(5'000), catchUpEvery(250);
 
 bool isIn(uint64_t buckets, const std::string& key) {
   return (buckets >> Acceptor::bucketOf(key) & 1) != 0;
@@ -22,11 +24,13 @@ bool isIn(uint64_t buckets, const std::string& key) {
 // is made good by the next.
 void Objects::Impl::compare(Time now) {
   compareAt_ = now + options_.compareEvery / 2 + Time(draw() % options_.compareEvery.count());
+  bool catchesUp = missedUntil_ && now < *missedUntil_ + catchUpFor;
+  if (catchesUp) compareAt_ = std::min(compareAt_, now + catchUpEvery);
   std::vector<Receiver> others;
   for (const auto& [id, gossip] : members_.living) {
     if (id != self_) others.push_back({id, gossip});
   }
-  finishLeft(now);
+  if (!catchesUp) finishLeft(now);
   if (others.empty()) return;
   wire::Message message = envelope(self_);
   message.mutable_object_digest()->set_voters(votersIndex_);

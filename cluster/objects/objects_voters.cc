@@ -10,6 +10,7 @@ namespace cluster {
 
 void Objects::Impl::setMembers(Time now, Members members) {
   if (members == members_) return;
+  if (2 * members_.living.size() <= members_.counting.size()) missedUntil_ = now;
   members_ = std::move(members);
   std::erase_if(pulls_, [&](const auto& each) { return !members_.living.contains(each.first); });
   followSince_ = now;
