@@ -5,7 +5,7 @@
 // with a healthcheck, is healthy, the old one is stopped and removed, and the new one gets its
 // name. If something is in the way, the new one goes and the old one stays. One that asked for an
 // address (--ip) keeps it, so it is stopped before the new one starts, and started again if that
-// does not do well.
+// does not do well. So is a fenced one (fencing.h).
 //
 // The name is never free for others: a claim in the name of the old container outlives that.
 //

@@ -70,6 +70,7 @@ void Healing::follow(catalog::RecordFeed& feed) {
                        parts_.hosts.clear();
                        busy_.clear();
                        troubles_.clear();
+                       stopped_.clear();
                      }});
   feed.onObject(healedObjects, [this](const std::string& key) { learn(key); });
 }
@@ -98,8 +99,11 @@ void Healing::look() {
   std::set<cluster::NodeId> healedFrom;
   for (const Known& each : known()) {
     healedFrom.insert(each.healed.from);
-    if (each.healed.from == parts_.nodes.self() && isReplaced(each.healed)) {
+    bool wasOurs = each.healed.from == parts_.nodes.self();
+    if (wasOurs && isReplaced(each.healed)) {
       begin(each.id, [this, each] { return removeOwn(each); });
+    } else if (wasOurs && runs(each.healed.successor) && !stopped_.contains(each.id)) {
+      begin(each.id, [this, each] { return stopOwn(each.id); });
     } else if (drives && parts_.nodes.wasRemoved(each.healed.from)) {
       begin(each.id, [this, each] { return forget(each.id, each.version); });
     } else if (drives && !isComplete(each.healed)) {
@@ -393,14 +397,29 @@ bool Healing::isReplaced(const Healed& healed) const {
   return !node || node->complete;
 }
 
+bool Healing::runs(const std::string& container) const {
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(container).entry;
+  return entry && entry->second.running;
+}
+
+// A successor runs before it has its name if too few nodes answer. Ours stays until then, stopped.
+base::Task<base::Status> Healing::stopOwn(std::string container) {
+  const cluster::Node here = catalog::NodeClient::here();
+  catalog::NodeReply stopped = co_await parts_.nodeClient.stop(here, container);
+  if (stopped.status != 404 && !stopped.done) co_return stopped.outcome();
+  stopped_.insert(std::move(container));
+  co_return base::Status();
+}
+
 // This host is back. Its volumes stay.
 base::Task<base::Status> Healing::removeOwn(Known known) {
   cluster::Node here = catalog::NodeClient::here();
-  catalog::NodeReply stopped = co_await parts_.nodeClient.stop(here, known.id);
-  if (stopped.status != 404 && !stopped.done) co_return stopped.outcome();
+  base::Status stopped = co_await stopOwn(known.id);
+  if (!stopped.ok()) co_return stopped;
   catalog::NodeReply removed = co_await parts_.nodeClient.remove(here, known.id);
   if (!removed.done) co_return removed.outcome();
-  if (stopped.done)
+  stopped_.erase(known.id);
+  if (removed.status != 404)
     parts_.log.info("container removed, since another one took its place while this host was away",
                     {{"container", known.id},
                      {"name", known.healed.name},

@@ -90,6 +90,7 @@ class Healing {
   void healAll(const cluster::Node& lost);
   void healInTurn(const std::string& container, const cluster::Node& from);
   std::vector<std::string> leftBehind(const cluster::NodeId& node) const;
+  bool runs(const std::string& container) const;
   bool isComplete(const Healed& healed) const;
   bool isReplaced(const Healed& healed) const;
 
@@ -108,6 +109,7 @@ class Healing {
                                                 const std::string& name) const;
   base::Task<base::Result<Healed>> makeAgain(std::string container, cluster::Node from);
   base::Task<base::Status> complete(std::string container, Healed healed);
+  base::Task<base::Status> stopOwn(std::string container);
   base::Task<base::Status> removeOwn(Known known);
   base::Task<base::Status> forget(std::string container, uint64_t version);
 
@@ -115,6 +117,7 @@ class Healing {
   HealingRules rules_;
   std::set<std::string> busy_;               // containers for which something is being done
   std::map<std::string, Trouble> troubles_;  // by container
+  std::set<std::string> stopped_;            // ours that were healed, until they are removed
   base::Timer later_;
   base::Scope tasks_;
 };
