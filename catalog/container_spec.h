@@ -18,6 +18,11 @@ namespace catalog {
 
 constexpr std::string_view specRecords = "spec/";
 
+// The key of the record that has the spec of the container with this id.
+inline std::string specRecordOf(const std::string& container) {
+  return std::string(specRecords) + container;
+}
+
 // Bytes that a spec may have. A larger one is not published: such a container is not made again
 // elsewhere.
 constexpr size_t maxSpecSize = 64 * 1024;

@@ -295,7 +295,7 @@ void Publisher::publishSpecs() {
     if (!own_.lists(key.substr(catalog::specRecords.size()))) gone.push_back(key);
   });
   for (auto& [id, spec] : own_.takeSpecs()) {
-    std::string key = std::string(catalog::specRecords) + id;
+    std::string key = catalog::specRecordOf(id);
     if (spec.empty()) {
       log_.warn("a container's spec is too large to be published",
                 {{"container", id}, {"limit", catalog::maxSpecSize}});

@@ -89,8 +89,7 @@ base::Task<base::Result<std::string>> ContainerMove::run(std::string container, 
 base::Task<base::Result<std::string>> ContainerMove::attempt(std::string container,
                                                              cluster::Node from, cluster::Node to) {
   const catalog::ContainerIndex::Entry* entry = parts_.index.find(container).entry;
-  const cluster::Record* record =
-      parts_.records.find(from.id, std::string(catalog::specRecords) + container);
+  const cluster::Record* record = parts_.records.find(from.id, catalog::specRecordOf(container));
   if (!entry || entry->second.names.empty() || !record)
     co_return base::Status::failed("its spec is not known");
   uint64_t version = record->version;
@@ -163,7 +162,7 @@ base::Task<base::Status> ContainerMove::isAsItWas(const Pair& pair, uint64_t ver
   catalog::NodeReply now = co_await parts_.nodeClient.inspect(pair.from, pair.old);
   if (now.status == 0) co_return now.outcome();
   const cluster::Record* record =
-      parts_.records.find(pair.from.id, std::string(catalog::specRecords) + pair.old);
+      parts_.records.find(pair.from.id, catalog::specRecordOf(pair.old));
   bool isSame =
       now.status == 200 && conditionIn(now.body).running && record && record->version == version;
   if (isSame) co_return base::Status();
@@ -369,8 +368,7 @@ base::Task<base::Status> ContainerMove::cleanUpOne(Left left) {
     isOld = reply.status == 200;
     if (isOld) old = base::text(base::parseJson(reply.body), "Id");
     bool isRunning = isOld && conditionIn(reply.body).running;
-    const cluster::Record* spec =
-        parts_.records.find(from->id, std::string(catalog::specRecords) + old);
+    const cluster::Record* spec = parts_.records.find(from->id, catalog::specRecordOf(old));
     std::vector<FixedAddress> fixed;
     if (spec) fixed = fixedAddresses(docker::CreateRequest(spec->value));
     const catalog::ContainerIndex::Entry* entry = parts_.index.find(old).entry;

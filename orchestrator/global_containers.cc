@@ -191,7 +191,7 @@ bool GlobalContainers::mustWait(const GlobalStep& step, const GlobalGroup& group
 std::optional<docker::CreateRequest> GlobalContainers::specOf(const GlobalMember& member) {
   std::optional<cluster::NodeId> owner = cluster::NodeId::parse(member.node);
   const cluster::Record* record =
-      owner ? parts_.records.find(*owner, std::string(catalog::specRecords) + member.id) : nullptr;
+      owner ? parts_.records.find(*owner, catalog::specRecordOf(member.id)) : nullptr;
   if (!record) return std::nullopt;
   docker::CreateRequest spec(record->value);
   if (!spec.isObject()) return std::nullopt;
@@ -388,7 +388,7 @@ base::Task<base::Status> GlobalContainers::succeed(GlobalMember copy, std::strin
   if (!here) co_return base::Status::failed("the engine did not list its containers");
   if (*here) co_return base::Status::failed(notToldYet);
   const cluster::Record* record =
-      parts_.records.find(parts_.nodes.self(), std::string(catalog::specRecords) + copy.id);
+      parts_.records.find(parts_.nodes.self(), catalog::specRecordOf(copy.id));
   if (!record) co_return base::Status::failed("its spec is not known");
   docker::CreateRequest spec(record->value);
   bool isWhole = spec.isObject() && useOwn(spec);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/fault.h"
+#include "catalog/container_spec.h"
 #include "catalog/moving_name.h"
 #include "catalog/offline_lists.h"
 #include "docker/short_id.h"
@@ -236,7 +237,7 @@ base::Task<base::Status> Healing::heal(std::string container, cluster::Node from
   std::optional<cluster::Node> to = parts_.locator.node(healed.to);
   if (!to) co_return base::Status::failed("the node it was made on has left");
   // Should that node and ours be lost now, others have to know what there was.
-  const std::string record = specRecordOf(healed.successor);
+  const std::string record = catalog::specRecordOf(healed.successor);
   std::function<bool()> isKnown = [&] { return parts_.records.find(healed.to, record) != nullptr; };
   bool cameInTime = co_await parts_.causality.untilRecords(std::move(isKnown), toldWithin);
   if (!cameInTime) co_return base::Status::failed("its node does not tell of it");
@@ -308,7 +309,7 @@ const catalog::ContainerIndex::Entry* Healing::leftFor(const catalog::ContainerI
 // On the best node, under a name that says whose place it is to take. Not started.
 base::Task<base::Result<Healed>> Healing::makeAgain(std::string container, cluster::Node from) {
   const catalog::ContainerIndex::Entry* entry = parts_.index.find(container).entry;
-  const cluster::Record* spec = parts_.records.find(from.id, specRecordOf(container));
+  const cluster::Record* spec = parts_.records.find(from.id, catalog::specRecordOf(container));
   std::optional<Place> place = entry ? placeOf(*entry) : std::nullopt;
   if (!place || !spec) co_return base::Status::failed("its spec is not known");
   Healed healed;

@@ -14,10 +14,6 @@
 
 namespace orchestrator {
 
-std::string specRecordOf(const std::string& container) {
-  return std::string(catalog::specRecords) + container;
-}
-
 bool HealingRules::asks(const catalog::ContainerIndex::Entry& container) const {
   bool byDefault = parts_.settings.reschedule;
   for (const scheduler::Container* each : parts_.scheduler.restOfUnit(container.first))
@@ -34,7 +30,8 @@ std::vector<std::string> HealingRules::before(const std::string& container,
   for (const scheduler::Container* each : parts_.scheduler.restOfUnit(container)) {
     const catalog::ContainerIndex::Entry* entry = parts_.index.find(each->id).entry;
     if (!entry || labels::sidekicksOf(each->labels).empty()) continue;
-    const cluster::Record* its = parts_.records.find(entry->second.owner, specRecordOf(each->id));
+    const cluster::Record* its =
+        parts_.records.find(entry->second.owner, catalog::specRecordOf(each->id));
     if (its && docker::CreateRequest(its->value).containers().empty()) all.push_back(each->name);
   }
   return all;
@@ -54,7 +51,7 @@ std::string HealingRules::tied(const std::string& container, const cluster::Node
 
 std::string HealingRules::tiedItself(const std::string& container,
                                      const cluster::NodeId& node) const {
-  const cluster::Record* spec = parts_.records.find(node, specRecordOf(container));
+  const cluster::Record* spec = parts_.records.find(node, catalog::specRecordOf(container));
   const scheduler::Container* placed = parts_.scheduler.container(container);
   if (!spec) return "its spec is not known";
   docker::CreateRequest request(spec->value);
@@ -72,7 +69,7 @@ std::vector<std::string> HealingRules::leftBehind(const cluster::NodeId& node,
         {id, std::string(docker::shortId(id)), healed.name, "/" + healed.name, healed.successor});
   std::vector<std::string> left;
   for (const auto& [id, entry] : parts_.index.of(node)) {
-    const cluster::Record* record = parts_.records.find(node, specRecordOf(entry->first));
+    const cluster::Record* record = parts_.records.find(node, catalog::specRecordOf(entry->first));
     if (!record || parts_.index.globals().contains(id) || isFenced(entry->second.labels) ||
         !asks(*entry))
       continue;
@@ -119,7 +116,7 @@ std::string HealingRules::placeFor(const catalog::ContainerIndex::Entry& contain
   const cluster::NodeId& home = container.second.owner;
   why = asks(container) ? tied(container.first, home) : "it does not ask for it";
   if (!why.empty()) return {};
-  const cluster::Record* spec = parts_.records.find(home, specRecordOf(container.first));
+  const cluster::Record* spec = parts_.records.find(home, catalog::specRecordOf(container.first));
   docker::CreateRequest request(spec->value);
   for (const std::string& each : before(container.first, request)) {
     const catalog::ContainerIndex::Entry* used = parts_.index.find(each).entry;

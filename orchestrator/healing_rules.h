@@ -19,9 +19,6 @@
 
 namespace orchestrator {
 
-// The key of the record that has a container's spec.
-std::string specRecordOf(const std::string& container);
-
 class HealingRules {
  public:
   // What it is made of; all must outlive it.

@@ -31,8 +31,7 @@ base::Result<std::unique_ptr<labels::Policy>> Relocation::policyOf(const Entry& 
   const auto& [id, facts] = container;
   std::string tied = tiedByRecord(facts, parts_.scheduler);
   if (!tied.empty()) return base::Status::failed(std::move(tied));
-  const cluster::Record* record =
-      parts_.records.find(facts.owner, std::string(catalog::specRecords) + id);
+  const cluster::Record* record = parts_.records.find(facts.owner, catalog::specRecordOf(id));
   if (!record) return base::Status::failed("its spec is not known");
   docker::CreateRequest spec(record->value);
   if (spec.opensStdin()) return base::Status::failed("somebody may be at its terminal");

@@ -64,7 +64,7 @@ void TemplateWatch::look() {
     const std::string origin = std::string(entry->second.owner.text()) + "/" + entry->first;
     const Service* service = parts_.directory.service(name).object;
     const cluster::Record* spec =
-        parts_.records.find(entry->second.owner, std::string(catalog::specRecords) + entry->first);
+        parts_.records.find(entry->second.owner, catalog::specRecordOf(entry->first));
     if (spec && (!service || service->asked.madeOf != origin))
       specs[name] = specFromTemplate(spec->value, name, origin);
   }
