@@ -152,8 +152,9 @@ constexpr Key keyTable[] = {
      "node and the container has no restart policy.",
      drover::readFence},
     {drover, containerLabel, "io.drover.volumes", "`keep`, `empty`",
-     "With `empty` it is created again elsewhere although it has volumes on the node that failed: "
-     "with new ones, which are empty. So is a cache's.",
+     "With `empty` it is created again elsewhere, with new, empty volumes, when its node fails or "
+     "is "
+     "drained, or when it is recreated for bad health. The old volumes stay. For caches.",
      drover::readVolumes},
     {drover, containerLabel, "io.drover.rebalance", yesNo,
      "Whether it may be moved when nodes are loaded unevenly; never with local volumes.",

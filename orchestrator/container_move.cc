@@ -51,10 +51,6 @@ Condition conditionIn(std::string_view inspection) {
   return condition;
 }
 
-std::string waitingName(const ContainerMove::Pair& pair) {
-  return catalog::movingName(pair.name, pair.old);
-}
-
 }  // namespace
 
 std::vector<FixedAddress> fixedAddresses(const docker::CreateRequest& spec) {
@@ -73,12 +69,10 @@ bool isHealthy(std::string_view inspection) {
   return condition.running && (condition.health.empty() || condition.health == "healthy");
 }
 
-base::Task<base::Result<std::string>> ContainerMove::run(std::string container, cluster::Node from,
-                                                         cluster::Node to) {
+base::Task<base::Result<Unit>> ContainerMove::run(Unit unit, cluster::Node from, cluster::Node to) {
   base::Status fault;
   try {
-    base::Result<std::string> moved =
-        co_await attempt(std::move(container), std::move(from), std::move(to));
+    base::Result<Unit> moved = co_await attempt(std::move(unit), std::move(from), std::move(to));
     co_return moved;
   } catch (const std::exception& failed) {
     fault = base::Status::failed(failed.what());
@@ -86,96 +80,167 @@ base::Task<base::Result<std::string>> ContainerMove::run(std::string container, 
   co_return fault;
 }
 
-base::Task<base::Result<std::string>> ContainerMove::attempt(std::string container,
-                                                             cluster::Node from, cluster::Node to) {
-  const catalog::ContainerIndex::Entry* entry = parts_.index.find(container).entry;
-  const cluster::Record* record = parts_.records.find(from.id, catalog::specRecordOf(container));
-  if (!entry || entry->second.names.empty() || !record)
+base::Task<base::Result<Unit>> ContainerMove::attempt(Unit unit, cluster::Node from,
+                                                      cluster::Node to) {
+  Members members;
+  base::Status done;
+  for (size_t each = 0; each < unit.size() && done.ok(); each++) {
+    Pair pair{{}, unit[each], from, {}, to};
+    base::Result<Member> made = co_await makeSuccessor(std::move(pair), members);
+    done = made.status();
+    if (made.ok()) members.push_back(std::move(made.value()));
+  }
+  if (done.ok() && std::ranges::any_of(members, &Member::stopsFirst)) {
+    done = co_await startInstead(members);
+  } else if (done.ok()) {
+    done = co_await startBeside(members);
+  }
+  if (done.ok()) done = co_await keepNames(members);
+  if (!done.ok()) {
+    // What is not undone now is left to settle().
+    base::Status back = co_await goBack(members);
+    if (back.ok()) co_return done;
+    co_return base::Status::failed(done.why() + "; the move is not undone yet: " + back.why());
+  }
+  Unit successors;
+  for (const Member& each : members) {
+    parts_.successors.inheritRestarts(each.old, each.successor);
+    successors.push_back(each.successor);
+  }
+  done = co_await finish(members);
+  if (!done.ok()) co_return done;
+  co_return successors;
+}
+
+// With what records tell of the old one.
+ContainerMove::Member ContainerMove::memberOf(Pair pair) const {
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(pair.old).entry;
+  const cluster::Record* spec = parts_.records.find(pair.from.id, catalog::specRecordOf(pair.old));
+  Member member{std::move(pair)};
+  member.waiting = catalog::movingName(member.name, member.old);
+  if (spec) {
+    member.version = spec->version;
+    member.fixed = fixedAddresses(docker::CreateRequest(spec->value));
+  }
+  member.stopsFirst = !member.fixed.empty() || (entry && isFenced(entry->second.labels));
+  return member;
+}
+
+// Not started. In place of the old ones of `before` it uses their successors.
+base::Task<base::Result<ContainerMove::Member>> ContainerMove::makeSuccessor(
+    Pair pair, const Members& before) {
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(pair.old).entry;
+  const cluster::Record* spec = parts_.records.find(pair.from.id, catalog::specRecordOf(pair.old));
+  if (!entry || entry->second.names.empty() || !spec)
     co_return base::Status::failed("its spec is not known");
-  uint64_t version = record->version;
-  bool runsOnce = isFenced(entry->second.labels);
-  std::string name = entry->second.names.front();
-  std::vector<std::string> addresses =
-      parts_.scheduler.publishAddresses(std::string(from.id.text()));
-  docker::CreateRequest request(record->value);
-  request.dropPublishAddresses(addresses);
+  pair.name = entry->second.names.front();
+  Member member = memberOf(std::move(pair));
+
+  docker::CreateRequest request(spec->value);
+  request.dropPublishAddresses(
+      parts_.scheduler.publishAddresses(std::string(member.from.id.text())));
+  std::map<std::string, std::string> successors;
+  for (const std::string& each : request.containers()) {
+    const catalog::ContainerIndex::Entry* used = parts_.index.find(each).entry;
+    auto moved = used ? std::ranges::find(before, used->first, &Member::old) : before.end();
+    if (moved != before.end()) successors[each] = moved->successor;
+  }
+  request.replaceContainers(successors);
   labels::Decoded asked = labels::decode(request);
   if (asked.problem) co_return base::Status::failed(asked.problem->message());
-  asked.policy.replaces = container;
-  std::vector<FixedAddress> fixed = fixedAddresses(request);
+  asked.policy.replaces = member.old;
   base::Result<std::string> made = co_await parts_.creation.createInternal(
-      std::move(asked.policy), std::move(request), catalog::movingName(name, container), to);
+      std::move(asked.policy), std::move(request), member.waiting, member.to);
   if (!made.ok()) co_return made.status();
-  std::string successor = made.value();
-  Pair pair{std::move(name), std::move(container), std::move(from), successor, std::move(to)};
-  base::Status done;
-  if (fixed.empty() && !runsOnce) {
-    done = co_await startBeside(pair, version);
-  } else {
-    done = co_await startInstead(pair, version, std::move(fixed));
-  }
-  if (!done.ok()) co_return done;
-  parts_.successors.inheritRestarts(pair.old, successor);
-  done = co_await finish(std::move(pair));
-  if (!done.ok()) co_return done;
-  co_return successor;
+  member.successor = std::move(made.value());
+  co_return member;
 }
 
-base::Task<base::Status> ContainerMove::startBeside(const Pair& pair, uint64_t version) {
-  base::Status ready = co_await startSuccessor(pair);
-  if (ready.ok()) ready = co_await isAsItWas(pair, version);
-  if (ready.ok()) co_return ready;
-  base::Status removed = co_await remove(pair.to, pair.successor, waitingName(pair));
-  if (removed.ok()) co_return ready;
-  co_return base::Status::failed(ready.why() +
-                                 "; its successor was not removed yet: " + removed.why());
-}
-
-base::Task<base::Status> ContainerMove::startInstead(const Pair& pair, uint64_t version,
-                                                     std::vector<FixedAddress> fixed) {
-  base::Status ready = co_await isAsItWas(pair, version);
-  if (!ready.ok()) {
-    // What is not removed now is left to settle().
-    [[maybe_unused]] base::Status removed =
-        co_await remove(pair.to, pair.successor, waitingName(pair));
-    co_return ready;
-  }
-  catalog::NodeReply stopped = co_await parts_.nodeClient.stop(pair.from, pair.old);
-  ready = outcomeOf(stopped);
-  if (ready.ok()) ready = co_await handOver(fixed, pair.from, pair.old, pair.to.id);
-  if (ready.ok()) ready = co_await startSuccessor(pair);
-  if (ready.ok()) co_return ready;
-  base::Status back = co_await goBack(pair, std::move(fixed));
-  if (back.ok()) co_return ready;
-  co_return base::Status::failed(ready.why() + "; it does not run again yet: " + back.why());
-}
-
-base::Task<base::Status> ContainerMove::startSuccessor(const Pair& pair) {
-  catalog::NodeReply started = co_await parts_.nodeClient.start(pair.to, pair.successor);
-  base::Status ready = outcomeOf(started);
-  if (ready.ok()) ready = co_await awaitHealth(pair.to, pair.successor);
+base::Task<base::Status> ContainerMove::startBeside(const Members& members) {
+  base::Status ready = co_await startSuccessors(members);
+  if (ready.ok()) ready = co_await areAsTheyWere(members);
   co_return ready;
 }
 
-// It may have been changed, stopped or removed meanwhile. `version`: of its spec.
-base::Task<base::Status> ContainerMove::isAsItWas(const Pair& pair, uint64_t version) {
-  catalog::NodeReply now = co_await parts_.nodeClient.inspect(pair.from, pair.old);
-  if (now.status == 0) co_return now.outcome();
-  const cluster::Record* record =
-      parts_.records.find(pair.from.id, catalog::specRecordOf(pair.old));
-  bool isSame =
-      now.status == 200 && conditionIn(now.body).running && record && record->version == version;
-  if (isSame) co_return base::Status();
-  co_return base::Status::failed("it was changed while its successor was started");
+base::Task<base::Status> ContainerMove::startInstead(Members& members) {
+  base::Status ready = co_await areAsTheyWere(members);
+  if (!ready.ok()) co_return ready;
+  for (Member& each : members) each.wasStopped = true;
+  ready = co_await stopOld(members);
+  for (const Member& each : members) {
+    if (ready.ok()) ready = co_await handOver(each.fixed, each.from, each.old, each.to.id);
+  }
+  if (ready.ok()) ready = co_await startSuccessors(members);
+  co_return ready;
 }
 
-// The old one runs again, with its addresses.
-base::Task<base::Status> ContainerMove::goBack(const Pair& pair, std::vector<FixedAddress> fixed) {
-  base::Status done = co_await remove(pair.to, pair.successor, waitingName(pair));
-  if (done.ok()) done = co_await handOver(std::move(fixed), pair.to, pair.successor, pair.from.id);
-  if (!done.ok()) co_return done;
-  catalog::NodeReply started = co_await parts_.nodeClient.start(pair.from, pair.old);
-  co_return outcomeOf(started);
+// All before any is waited for: one may answer the checks of another whose network it shares.
+base::Task<base::Status> ContainerMove::startSuccessors(const Members& members) {
+  for (const Member& each : members) {
+    catalog::NodeReply started = co_await parts_.nodeClient.start(each.to, each.successor);
+    if (!started.done) co_return outcomeOf(started);
+  }
+  const base::Time started = parts_.loop.now();
+  for (const Member& each : members) {
+    base::Status ready = co_await awaitHealth(each.to, each.successor, started);
+    if (!ready.ok()) co_return ready;
+  }
+  // The others may have failed while the last one was waited for.
+  for (size_t each = 0; each + 1 < members.size(); each++) {
+    base::Status ready = co_await awaitHealth(members[each].to, members[each].successor, started);
+    if (!ready.ok()) co_return ready;
+  }
+  co_return base::Status();
+}
+
+// What is used stops first. The one that has the network has the clients, and waits for them.
+base::Task<base::Status> ContainerMove::stopOld(const Members& members) {
+  for (const Member& each : members) {
+    catalog::NodeReply stopped = co_await parts_.nodeClient.stop(each.from, each.old);
+    if (!stopped.done) co_return outcomeOf(stopped);
+  }
+  co_return base::Status();
+}
+
+// The old ones may have been changed, stopped or removed meanwhile.
+base::Task<base::Status> ContainerMove::areAsTheyWere(const Members& members) {
+  for (const Member& each : members) {
+    catalog::NodeReply now = co_await parts_.nodeClient.inspect(each.from, each.old);
+    if (now.status == 0) co_return now.outcome();
+    const cluster::Record* spec =
+        parts_.records.find(each.from.id, catalog::specRecordOf(each.old));
+    bool isSame =
+        now.status == 200 && conditionIn(now.body).running && spec && spec->version == each.version;
+    if (!isSame) co_return base::Status::failed("it was changed while its successor was started");
+  }
+  co_return base::Status();
+}
+
+base::Task<base::Status> ContainerMove::keepNames(const Members& members) {
+  for (const Member& each : members) {
+    base::Status kept = co_await parts_.names.keep(each.name, each.old);
+    if (!kept.ok()) co_return kept;
+  }
+  co_return base::Status();
+}
+
+// The successors go. Old ones that were stopped for them run again, with their addresses.
+base::Task<base::Status> ContainerMove::goBack(const Members& members) {
+  for (auto each = members.rbegin(); each != members.rend(); ++each) {
+    base::Status removed = co_await remove(each->to, each->successor, each->waiting);
+    if (!removed.ok()) co_return removed;
+  }
+  base::Status all;
+  for (const Member& each : members) {
+    if (!each.wasStopped) continue;
+    base::Status back = co_await handOver(each.fixed, each.to, each.successor, each.from.id);
+    if (back.ok()) {
+      catalog::NodeReply started = co_await parts_.nodeClient.start(each.from, each.old);
+      back = outcomeOf(started);
+    }
+    if (all.ok()) all = std::move(back);
+  }
+  co_return all;
 }
 
 // By the node of the container that gives them up, for another one. What it has already stays.
@@ -204,9 +269,8 @@ base::Task<base::Status> ContainerMove::handOver(std::vector<FixedAddress> fixed
   co_return base::Status();
 }
 
-base::Task<base::Status> ContainerMove::awaitHealth(cluster::Node node, std::string id) {
-  base::Time began = parts_.loop.now();
-  base::Time steadySince = began;
+base::Task<base::Status> ContainerMove::awaitHealth(cluster::Node node, std::string id,
+                                                    base::Time started) {
   for (;;) {
     catalog::NodeReply reply = co_await parts_.nodeClient.inspect(node, id);
     if (reply.status != 200) co_return outcomeOf(reply);
@@ -221,32 +285,25 @@ base::Task<base::Status> ContainerMove::awaitHealth(cluster::Node node, std::str
       co_return base::Status::failed("its successor on node " + node.name +
                                      " does not keep running");
     if (condition.health == "healthy") co_return base::Status();
-    if (condition.health.empty() && now >= steadySince + steadyFor) co_return base::Status();
-    if (now >= began + healthyWithin)
+    if (condition.health.empty() && now >= started + steadyFor) co_return base::Status();
+    if (now >= started + healthyWithin)
       co_return base::Status::failed("its successor on node " + node.name +
                                      " did not become healthy in time");
     co_await base::sleepFor(parts_.loop, pollEvery);
   }
 }
 
-// The successor is there and well. Whatever goes wrong from here on is settled later.
-base::Task<base::Status> ContainerMove::finish(Pair pair) {
-  base::Status kept = co_await parts_.names.keep(pair.name, pair.old);
-  if (!kept.ok()) {
-    // What is not removed now is left to settle().
-    [[maybe_unused]] base::Status removed =
-        co_await remove(pair.to, pair.successor, waitingName(pair));
-    co_return kept;
-  }
-  catalog::NodeReply stopped = co_await parts_.nodeClient.stop(pair.from, pair.old);
-  if (!stopped.done) co_return outcomeOf(stopped);
+// The successors are well, and the names claimed. Whatever goes wrong from here on is settled
+// later.
+base::Task<base::Status> ContainerMove::finish(const Members& members) {
+  base::Status done = co_await stopOld(members);
   // A long stop may have outlived the claim, not the container that has the name.
-  kept = co_await parts_.names.keep(pair.name, pair.old);
-  if (!kept.ok()) co_return kept;
-  base::Status removed = co_await remove(pair.from, pair.old, pair.name);
-  if (!removed.ok()) co_return removed;
-  base::Status handed = co_await handName(std::move(pair));
-  co_return handed;
+  if (done.ok()) done = co_await keepNames(members);
+  for (const Member& each : members) {
+    if (done.ok()) done = co_await remove(each.from, each.old, each.name);
+    if (done.ok()) done = co_await handName(each);
+  }
+  co_return done;
 }
 
 base::Task<base::Status> ContainerMove::handName(Pair pair) {
@@ -291,32 +348,12 @@ base::Task<> ContainerMove::takeName(std::string request) {
 // ---- what is left
 
 base::Task<> ContainerMove::settle() {
-  std::vector<Left> left;
-  std::set<std::string> present;
-  for (cluster::Node& node : parts_.nodes.nodes()) {
-    for (const auto& [id, entry] : parts_.index.of(node.id)) {
-      std::optional<catalog::MovingName> name;
-      std::string waiting;
-      for (const std::string& each : entry->second.names) {
-        if (name) break;
-        name = catalog::parseMovingName(each);
-        waiting = each;
-      }
-      if (!name || (isHealed(*name) && !isPlaceTaken(entry->first, *name))) continue;
-      present.insert(entry->first);
-      base::Time since = seenSince_.try_emplace(entry->first, parts_.loop.now()).first->second;
-      bool isLeft = node.up && parts_.loop.now() >= since + leftAfter;
-      if (isLeft) left.push_back({entry->first, node, std::move(waiting), std::move(*name)});
-    }
-  }
-  auto isOver = [&](const auto& each) { return !present.contains(each.first); };
-  std::erase_if(seenSince_, isOver);
-  std::erase_if(told_, [&](const std::string& each) { return !present.contains(each); });
-  for (Left& each : left) {
-    std::string id = each.id, name = each.name.name;
+  std::vector<LeftUnit> left = findLeft();
+  for (LeftUnit& each : left) {
+    std::string id = each.waiting.front().id, name = each.waiting.front().name.name;
     base::Status settled;
     try {
-      settled = co_await cleanUpOne(std::move(each));
+      settled = co_await cleanUp(std::move(each));
     } catch (const std::exception& failed) {
       settled = base::Status::failed(failed.what());
     }
@@ -327,6 +364,40 @@ base::Task<> ContainerMove::settle() {
                       {{"container", id}, {"name", name}, {"reason", settled.why()}});
     }
   }
+}
+
+// Those on nodes that are up, of which all have waited for too long.
+std::vector<ContainerMove::LeftUnit> ContainerMove::findLeft() {
+  std::vector<LeftUnit> found;
+  std::map<std::string, Left> waiting;  // by id
+  auto isOverdue = [&](const Left& each) {
+    return parts_.loop.now() >= seenSince_.at(each.id) + leftAfter;
+  };
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    const size_t before = waiting.size();
+    for (const auto& [id, entry] : parts_.index.of(node.id)) {
+      const std::vector<std::string>& names = entry->second.names;
+      std::optional<catalog::MovingName> name;
+      if (!names.empty()) name = catalog::parseMovingName(names.front());
+      if (!name || (isHealed(*name) && !isPlaceTaken(entry->first, *name))) continue;
+      seenSince_.try_emplace(entry->first, parts_.loop.now());
+      waiting.emplace(entry->first, Left{entry->first, node, names.front(), std::move(*name)});
+    }
+    if (!node.up || waiting.size() == before) continue;
+    for (const Unit& unit : unitsOn(node.id, parts_.index, parts_.records, parts_.scheduler)) {
+      LeftUnit left;
+      for (const std::string& each : unit) {
+        if (auto known = waiting.find(each); known != waiting.end())
+          left.waiting.push_back(known->second);
+      }
+      left.hasArrived = left.waiting.size() < unit.size();
+      if (!left.waiting.empty() && std::ranges::all_of(left.waiting, isOverdue))
+        found.push_back(std::move(left));
+    }
+  }
+  std::erase_if(seenSince_, [&](const auto& each) { return !waiting.contains(each.first); });
+  std::erase_if(told_, [&](const std::string& each) { return !waiting.contains(each); });
+  return found;
 }
 
 // It takes the place of one whose host was lost, which is not for us to settle (Healing).
@@ -347,50 +418,50 @@ bool ContainerMove::isPlaceTaken(const std::string& successor,
   });
 }
 
-base::Task<base::Status> ContainerMove::cleanUpOne(Left left) {
-  const auto& [successor, to, waiting, name] = left;
-  catalog::Located located = co_await parts_.locator.find(catalog::Kind::container, name.shortId);
-  if (!located.node && located.status != 404)
-    co_return base::Status::failed(docker::errorMessage(located.body));
-  catalog::NodeReply mine = co_await parts_.nodeClient.inspect(to, successor);
-  if (mine.status != 200) co_return base::Status::failed(mine.why());
-  if (isPlaceTaken(successor, name) && !conditionIn(mine.body).running) {
-    base::Status removed = co_await remove(to, successor, waiting);
-    co_return removed;
+base::Task<base::Status> ContainerMove::cleanUp(LeftUnit unit) {
+  Members members;  // of which both are there
+  bool areWell = true, isOneStopped = false;
+  for (const auto& [successor, to, waiting, name] : unit.waiting) {
+    catalog::Located old = co_await parts_.locator.find(catalog::Kind::container, name.shortId);
+    if (!old.node && old.status != 404)
+      co_return base::Status::failed(docker::errorMessage(old.body));
+    catalog::NodeReply mine = co_await parts_.nodeClient.inspect(to, successor);
+    if (mine.status != 200) co_return base::Status::failed(mine.why());
+    if (isPlaceTaken(successor, name) && !conditionIn(mine.body).running) {
+      base::Status removed = co_await remove(to, successor, waiting);
+      if (!removed.ok()) co_return removed;
+      continue;
+    }
+    Pair pair{name.name, name.shortId, old.node.value_or(to), successor, to};
+    catalog::NodeReply its;
+    if (old.node) its = co_await parts_.nodeClient.inspect(*old.node, name.shortId);
+    if (!old.node || its.status == 404) {
+      base::Status handed = co_await handName(std::move(pair));
+      if (!handed.ok()) co_return handed;
+      unit.hasArrived = true;
+      continue;
+    }
+    if (its.status != 200) co_return base::Status::failed(its.why());
+    pair.old = base::text(base::parseJson(its.body), "Id");
+    members.push_back(memberOf(std::move(pair)));
+    members.back().waiting = waiting;
+    areWell = areWell && isHealthy(mine.body);
+    isOneStopped = isOneStopped || !conditionIn(its.body).running;
   }
 
-  std::string old = name.shortId;
-  std::optional<cluster::Node> from = located.node;
-  bool isOld = false;
-  if (from) {
-    catalog::NodeReply reply = co_await parts_.nodeClient.inspect(*from, name.shortId);
-    if (reply.status != 200 && reply.status != 404) co_return base::Status::failed(reply.why());
-    isOld = reply.status == 200;
-    if (isOld) old = base::text(base::parseJson(reply.body), "Id");
-    bool isRunning = isOld && conditionIn(reply.body).running;
-    const cluster::Record* spec = parts_.records.find(from->id, catalog::specRecordOf(old));
-    std::vector<FixedAddress> fixed;
-    if (spec) fixed = fixedAddresses(docker::CreateRequest(spec->value));
-    const catalog::ContainerIndex::Entry* entry = parts_.index.find(old).entry;
-    bool stopsFirst = !fixed.empty() || (entry && isFenced(entry->second.labels));
-    bool wasStopped = isOld && !isRunning && !isHealthy(mine.body) && stopsFirst;
-    if (wasStopped) {
-      Pair pair{name.name, old, *from, successor, to};
-      base::Status back = co_await goBack(pair, std::move(fixed));
-      co_return back;
-    }
-    if (isRunning || (isOld && !isHealthy(mine.body))) {
-      base::Status removed = co_await remove(to, successor, waiting);
-      co_return removed;
-    }
+  base::Status done;
+  if (areWell && (unit.hasArrived || isOneStopped)) {
+    done = co_await keepNames(members);
+    if (done.ok()) done = co_await finish(members);
+    co_return done;
   }
-  Pair pair{name.name, old, from ? *from : to, successor, to};
-  if (isOld) {
-    base::Status finished = co_await finish(std::move(pair));
-    co_return finished;
+  if (isOneStopped && std::ranges::any_of(members, &Member::stopsFirst)) {
+    // One that still runs may be in the namespaces that a stopped one had.
+    for (Member& each : members) each.wasStopped = true;
+    done = co_await stopOld(members);
   }
-  base::Status handed = co_await handName(std::move(pair));
-  co_return handed;
+  if (done.ok()) done = co_await goBack(members);
+  co_return done;
 }
 
 base::Task<base::Status> ContainerMove::remove(cluster::Node node, std::string id,

@@ -1,17 +1,20 @@
 #pragma once
 
-// Moves one container to another node without a gap: a new one is made there of its spec,
+// Moves a container to another node without a gap: a new one is made there of its spec,
 // under a name that says whose place it is to take (moving_name.h), and started; when it runs and,
 // with a healthcheck, is healthy, the old one is stopped and removed, and the new one gets its
 // name. If something is in the way, the new one goes and the old one stays. One that asked for an
 // address (--ip) keeps it, so it is stopped before the new one starts, and started again if that
 // does not do well. So is a fenced one (fencing.h).
 //
+// The containers of a unit (units.h) take each of these steps together: all move, or none.
+//
 // The name is never free for others: a claim in the name of the old container outlives that.
 //
 // What is left of a move whose driver was killed is settled by the state of the old container: as
 // long as that runs, the new one goes; if it does not, or is gone, the new one takes its place. One
-// that asked for an address starts again, unless the new one is well.
+// that asked for an address starts again, unless the new one is well. A unit goes on if one of its
+// containers has got that far.
 
 #include <functional>
 #include <map>
@@ -37,6 +40,7 @@
 #include "orchestrator/container_rename.h"
 #include "orchestrator/name_claims.h"
 #include "orchestrator/successors.h"
+#include "orchestrator/units.h"
 #include "scheduler/scheduler.h"
 
 namespace orchestrator {
@@ -75,10 +79,9 @@ class ContainerMove {
   };
   explicit ContainerMove(Parts parts) : parts_(std::move(parts)) {}
 
-  // Moves a container, given by its id; the id of the new one. Throws nothing but what comes of
+  // Moves containers that run; the new ones, in the same order. Throws nothing but what comes of
   // being cancelled.
-  base::Task<base::Result<std::string>> run(std::string container, cluster::Node from,
-                                            cluster::Node to);
+  base::Task<base::Result<Unit>> run(Unit unit, cluster::Node from, cluster::Node to);
 
   // Settles what is left of moves that nobody drives any more. To be called now and then, and not
   // while run() is under way; what is seen for the first time may still be somebody's.
@@ -101,29 +104,48 @@ class ContainerMove {
   base::Task<base::Status> handName(Pair pair);
 
  private:
-  base::Task<base::Result<std::string>> attempt(std::string container, cluster::Node from,
-                                                cluster::Node to);
-  // Each ends with the successor running and well, or with the old one as it was.
-  base::Task<base::Status> startBeside(const Pair& pair, uint64_t version);
-  base::Task<base::Status> startInstead(const Pair& pair, uint64_t version,
-                                        std::vector<FixedAddress> fixed);
-  base::Task<base::Status> startSuccessor(const Pair& pair);
-  base::Task<base::Status> isAsItWas(const Pair& pair, uint64_t version);
-  base::Task<base::Status> goBack(const Pair& pair, std::vector<FixedAddress> fixed);
+  // The move of one container of a unit.
+  struct Member : Pair {
+    std::string waiting = {};  // what the successor is called meanwhile
+    uint64_t version = 0;      // of the old one's spec
+    std::vector<FixedAddress> fixed = {};
+    bool stopsFirst = false;
+    bool wasStopped = false;  // the old one, before its successor was well
+  };
+  using Members = std::vector<Member>;
+
+  base::Task<base::Result<Unit>> attempt(Unit unit, cluster::Node from, cluster::Node to);
+  Member memberOf(Pair pair) const;
+  base::Task<base::Result<Member>> makeSuccessor(Pair pair, const Members& before);
+  base::Task<base::Status> startBeside(const Members& members);
+  base::Task<base::Status> startInstead(Members& members);
+  base::Task<base::Status> startSuccessors(const Members& members);
+  base::Task<base::Status> stopOld(const Members& members);
+  base::Task<base::Status> areAsTheyWere(const Members& members);
+  base::Task<base::Status> keepNames(const Members& members);
+  base::Task<base::Status> goBack(const Members& members);
   base::Task<base::Status> handOver(std::vector<FixedAddress> fixed, cluster::Node from,
                                     std::string container, cluster::NodeId to);
   base::Task<base::Status> haveNameTaken(const Pair& pair);
-  base::Task<base::Status> awaitHealth(cluster::Node node, std::string id);
-  base::Task<base::Status> finish(Pair pair);
+  base::Task<base::Status> awaitHealth(cluster::Node node, std::string id, base::Time started);
+  base::Task<base::Status> finish(const Members& members);
+
+  // A container that waits to take a place.
   struct Left {
     std::string id;
     cluster::Node node;
     std::string waiting;  // what it is called
     catalog::MovingName name;
   };
+  // Those of one unit.
+  struct LeftUnit {
+    std::vector<Left> waiting;
+    bool hasArrived = false;  // another one of it has its name already
+  };
+  std::vector<LeftUnit> findLeft();
   bool isHealed(const catalog::MovingName& name) const;
   bool isPlaceTaken(const std::string& successor, const catalog::MovingName& name) const;
-  base::Task<base::Status> cleanUpOne(Left left);
+  base::Task<base::Status> cleanUp(LeftUnit unit);
   base::Task<base::Status> remove(cluster::Node node, std::string id, std::string name);
 
   Parts parts_;

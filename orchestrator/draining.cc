@@ -43,7 +43,7 @@ void Draining::look() {
     bool isUp = each.status == cluster::Status::alive || each.status == cluster::Status::suspect;
     if (!isUp || each.record.availability != "drain") continue;
     drained.insert(each.id);
-    if (busy_ || !next(each.id)) continue;
+    if (busy_ || next(each.id).empty()) continue;
     busy_ = true;
     tasks_.spawn(drain(each.id, each.name));
   }
@@ -86,52 +86,76 @@ base::Task<> Draining::drain(cluster::NodeId node, std::string name) {
   } busy{busy_};
   std::shared_ptr<void> turn = co_await parts_.relocation.turn();
   co_await parts_.moves.settle();
-  while (const Entry* container = next(node)) {
+  for (Unit unit = next(node); !unit.empty(); unit = next(node)) {
     if (!isDrained(node)) co_return;
-    std::string id = container->first;
     std::string why = "node " + name + " is drained";
-    Relocation::Moved moved = co_await parts_.relocation.moveAway(id, std::move(why));
+    Relocation::Moved moved = co_await parts_.relocation.moveAway(unit, std::move(why));
     if (!moved.newId.empty() || !parts_.nodes.clustered()) continue;
-    failedUntil_[id] = parts_.loop.now() + leftAloneFor;
-    // It may quote the container's spec, so it is as confidential.
-    parts_.records.put(std::string(undrainedRecords) + id, std::move(moved.failed), true);
+    for (const std::string& each : unit) {
+      failedUntil_[each] = parts_.loop.now() + leftAloneFor;
+      // It may quote a container's spec, so it is as confidential.
+      parts_.records.put(std::string(undrainedRecords) + each, moved.failed, true);
+    }
   }
   std::string left = report(node);
   if (std::exchange(reports_[node], left) != left || left.empty())
     parts_.log.info("node drained", {{"node", name}, {"left", left.empty() ? "nothing" : left}});
 }
 
-bool Draining::mayLeave(const catalog::LabelList& labels) const {
-  const std::string* rebalance = catalog::findLabel(labels, "io.drover.rebalance");
-  if (isTask(labels)) return false;
-  return (rebalance && *rebalance == "true") || asksToBeHealed(labels, parts_.settings.reschedule);
+// A sidekick goes where its service goes, unless it objects.
+bool Draining::mayLeave(const Entry& container) const {
+  auto asks = [](const catalog::LabelList& labels, bool otherwise) {
+    const std::string* rebalance = catalog::findLabel(labels, "io.drover.rebalance");
+    if (isTask(labels)) return false;
+    return (rebalance && *rebalance == "true") || asksToBeHealed(labels, otherwise);
+  };
+  bool byDefault = parts_.settings.reschedule;
+  for (const scheduler::Container* each : parts_.scheduler.restOfUnit(container.first))
+    byDefault = byDefault || asks({each->labels.begin(), each->labels.end()}, false);
+  return !parts_.index.globals().contains(container.first) &&
+         asks(container.second.labels, byDefault);
 }
 
 std::string Draining::whyItStays(const Entry& container) const {
-  if (!mayLeave(container.second.labels)) return "its labels do not let it leave";
-  base::Result<std::unique_ptr<labels::Policy>> policy =
-      parts_.relocation.policyOf(container, true);
-  return policy.ok() ? parts_.relocation.heldBack(container) : policy.why();
+  if (!mayLeave(container)) return "its labels do not let it leave";
+  return parts_.relocation.policyOf(container, true).why();
 }
 
-const Draining::Entry* Draining::next(const cluster::NodeId& node) const {
-  for (const auto& [id, container] : parts_.index.of(node)) {
-    bool isMeant = container->second.version != 0 && container->second.running &&
-                   !parts_.index.globals().contains(id) &&
-                   !failedUntil_.contains(container->first) && mayLeave(container->second.labels);
-    if (isMeant && whyItStays(*container).empty()) return container;
+std::string Draining::whyAllStay(const Unit& unit) const {
+  for (const std::string& each : unit) {
+    const Entry& container = *parts_.index.find(each).entry;
+    std::string why = whyItStays(container);
+    if (!why.empty()) return "it belongs with container " + calledName(container) + ": " + why;
   }
-  return nullptr;
+  return {};
+}
+
+Unit Draining::next(const cluster::NodeId& node) const {
+  auto isReady = [this](const std::string& each) {
+    const Entry& container = *parts_.index.find(each).entry;
+    return container.second.version != 0 && !failedUntil_.contains(each) &&
+           whyItStays(container).empty();
+  };
+  for (Unit& unit : parts_.relocation.unitsOn(node)) {
+    if (std::ranges::all_of(unit, isReady)) return std::move(unit);
+  }
+  return {};
 }
 
 std::vector<Draining::Remaining> Draining::remaining(const cluster::NodeId& node) const {
   std::vector<Remaining> all;
   if (!isDrained(node)) return all;
-  for (const auto& [id, container] : parts_.index.of(node)) {
-    if (!container->second.running || parts_.index.globals().contains(id)) continue;
-    // Tasks are moved by whoever drives services.
-    std::string why = isTask(container->second.labels) ? "" : whyItStays(*container);
-    all.push_back({container, why.empty() ? failureOf(container->first) : std::move(why)});
+  for (const Unit& unit : parts_.relocation.unitsOn(node)) {
+    const std::string ofUnit = unit.size() > 1 ? whyAllStay(unit) : "";
+    for (const std::string& id : unit) {
+      const Entry* container = parts_.index.find(id).entry;
+      if (!container->second.running || parts_.index.globals().contains(id)) continue;
+      // Tasks are moved by whoever drives services.
+      const bool isOurs = !isTask(container->second.labels);
+      std::string why = isOurs ? whyItStays(*container) : "";
+      if (why.empty() && isOurs) why = ofUnit;
+      all.push_back({container, why.empty() ? failureOf(id) : std::move(why)});
+    }
   }
   return all;
 }

@@ -1,7 +1,7 @@
 #pragma once
 
 // Empties nodes that are drained (docker node update --availability drain): containers whose labels
-// let them leave are moved to other nodes, one after the other, each without a gap
+// let them leave are moved to other nodes, one unit after the other, each without a gap
 // (container_move.h). The others go on where they are.
 
 #include <map>
@@ -28,6 +28,7 @@ class Draining {
     const cluster::Nodes& nodes;
     cluster::Records& records;
     const catalog::ContainerIndex& index;
+    const scheduler::Scheduler& scheduler;
     ContainerMove& moves;
     Relocation& relocation;
     base::Log& log;
@@ -52,12 +53,15 @@ class Draining {
   base::Task<> drain(cluster::NodeId node, std::string name);
   bool isDrained(const cluster::NodeId& node) const;
   void forgetFailures();
-  bool mayLeave(const catalog::LabelList& labels) const;
-  // Why it does not leave; empty if it does.
+  bool mayLeave(const Entry& container) const;
+  // Why it does not leave, whatever the rest of its unit does; empty if it could.
   std::string whyItStays(const Entry& container) const;
+  // Why the others of a unit do not leave if one stays; empty if none does.
+  std::string whyAllStay(const Unit& unit) const;
   // Why its last move failed, by the word of whoever drives; empty if none did.
   std::string failureOf(const std::string& container) const;
-  const Entry* next(const cluster::NodeId& node) const;
+  // Empty if nothing is to leave now.
+  Unit next(const cluster::NodeId& node) const;
 
   Parts parts_;
   bool drives_ = false;  // at the last look

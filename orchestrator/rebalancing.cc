@@ -143,8 +143,9 @@ base::Task<std::optional<Rebalancing::Moved>> Rebalancing::moveOne(scheduler::Mo
       stay.insert(move->container);
       continue;
     }
-    Moved moved = co_await parts_.relocation.move(std::move(move->container), std::move(*to),
-                                                  std::move(move->why));
+    Unit alone{std::move(move->container)};
+    Moved moved =
+        co_await parts_.relocation.move(std::move(alone), std::move(*to), std::move(move->why));
     if (moved.newId.empty()) failedUntil_[moved.id] = parts_.loop.now() + failedFor;
     co_return std::optional<Moved>(std::move(moved));
   }

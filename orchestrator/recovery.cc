@@ -111,9 +111,16 @@ base::Task<> Recovery::recover(std::string container, std::string service, bool 
   if (isToMove) {
     std::shared_ptr<void> turn = co_await parts_.relocation.turn();
     tell(container, "recreate", reason);
-    Relocation::Moved moved = co_await parts_.relocation.moveAway(container, reason);
-    if (!moved.newId.empty()) co_return;
-    reason += " and cannot be recreated elsewhere: " + moved.failed;
+    entry = parts_.index.find(container).entry;
+    if (!entry) co_return;
+    std::string stays = parts_.relocation.heldBack(*entry);
+    if (stays.empty()) {
+      Unit alone{container};
+      Relocation::Moved moved = co_await parts_.relocation.moveAway(std::move(alone), reason);
+      if (!moved.newId.empty()) co_return;
+      stays = std::move(moved.failed);
+    }
+    reason += " and cannot be recreated elsewhere: " + stays;
   }
   tell(container, "restart", std::move(reason));
   base::Status done = co_await restart(container);

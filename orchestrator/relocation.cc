@@ -14,10 +14,9 @@ namespace {
 constexpr base::milliseconds recordWait(5'000);
 
 // As far as its record tells.
-std::string tiedByRecord(const catalog::ContainerFacts& facts, scheduler::Scheduler& scheduler) {
+std::string tiedByRecord(const catalog::ContainerFacts& facts) {
   const std::string* once = catalog::findLabel(facts.labels, "com.docker.compose.oneoff");
   if (facts.state != "running") return "it does not run";
-  if (!scheduler.areShared(facts.volumes)) return "it has a volume on that node";
   if (!facts.binds.empty()) return "it mounts a directory of that node";
   if (once && *once == "True") return "it runs once";
   bool isMoving = facts.names.size() != 1 || catalog::parseMovingName(facts.names.front());
@@ -29,7 +28,7 @@ std::string tiedByRecord(const catalog::ContainerFacts& facts, scheduler::Schedu
 base::Result<std::unique_ptr<labels::Policy>> Relocation::policyOf(const Entry& container,
                                                                    bool mayPause) const {
   const auto& [id, facts] = container;
-  std::string tied = tiedByRecord(facts, parts_.scheduler);
+  std::string tied = tiedByRecord(facts);
   if (!tied.empty()) return base::Status::failed(std::move(tied));
   const cluster::Record* record = parts_.records.find(facts.owner, catalog::specRecordOf(id));
   if (!record) return base::Status::failed("its spec is not known");
@@ -39,29 +38,23 @@ base::Result<std::unique_ptr<labels::Policy>> Relocation::policyOf(const Entry& 
   spec.dropPublishAddresses(parts_.scheduler.publishAddresses(std::string(facts.owner.text())));
   labels::Decoded asked = labels::decode(spec);
   if (asked.problem) return base::Status::failed(asked.problem->message());
+  if (!parts_.scheduler.areShared(facts.volumes) && !(mayPause && asked.policy.losesVolumes))
+    return base::Status::failed("it has a volume on that node");
   bool hasOwnAddress = !asked.policy.requestedIps.empty() || !fixedAddresses(spec).empty();
   if (hasOwnAddress && !mayPause) return base::Status::failed("it asks for an address");
   return std::make_unique<labels::Policy>(std::move(asked.policy));
 }
 
-// By another one on its node that uses its namespaces, its volumes or a link to it.
+std::vector<Unit> Relocation::unitsOn(const cluster::NodeId& node) const {
+  return orchestrator::unitsOn(node, parts_.index, parts_.records, parts_.scheduler);
+}
+
 std::string Relocation::heldBack(const Entry& container) const {
-  const std::string& id = container.first;  // clang 14 cannot capture a structured binding
-  const catalog::ContainerIndex::Container& entry = container.second;
-  bool found = false;
-  auto isIt = [&](std::string_view object) {
-    if (object.starts_with('/')) object.remove_prefix(1);
-    bool isName = std::find(entry.names.begin(), entry.names.end(), object) != entry.names.end();
-    return isName || (!object.empty() && id.starts_with(object));
-  };
-  parts_.records.eachOf(entry.owner, catalog::specRecords,
-                        [&](const std::string& key, const cluster::Record& record) {
-                          if (found || key.ends_with(id)) return;
-                          std::vector<std::string> used =
-                              docker::CreateRequest(record.value).containers();
-                          found = std::any_of(used.begin(), used.end(), isIt);
-                        });
-  return found ? "another container on that node uses it" : "";
+  for (Unit& unit : unitsOn(container.second.owner)) {
+    if (std::erase(unit, container.first) > 0 && !unit.empty())
+      return "it belongs with container " + calledName(*parts_.index.find(unit.front()).entry);
+  }
+  return {};
 }
 
 base::Task<std::shared_ptr<void>> Relocation::turn() {
@@ -74,80 +67,104 @@ base::Task<std::shared_ptr<void>> Relocation::turn() {
   co_return std::shared_ptr<void>(nullptr, std::move(end));
 }
 
-base::Task<Relocation::Moved> Relocation::move(std::string container, cluster::Node to,
-                                               std::string why) {
+base::Task<Relocation::Moved> Relocation::move(Unit unit, cluster::Node to, std::string why) {
   Moved moved;
-  moved.id = std::move(container);
+  moved.id = unit.front();
   moved.to = to.name;
   moved.why = std::move(why);
-  const Entry* known = parts_.index.find(moved.id).entry;
-  std::optional<cluster::Node> from =
-      known ? parts_.locator.node(known->second.owner) : std::nullopt;
-  if (!from) {
-    moved.failed = "it is gone";
-    co_return moved;
+  std::optional<cluster::Node> from;
+  std::vector<std::string> names;
+  for (const std::string& each : unit) {
+    const Entry* known = parts_.index.find(each).entry;
+    from = known ? parts_.locator.node(known->second.owner) : std::nullopt;
+    if (!from) {
+      moved.failed = "it is gone";
+      co_return moved;
+    }
+    names.push_back(calledName(*known));
   }
-  moved.name = known->second.names.empty() ? std::string() : known->second.names.front();
+  moved.name = names.front();
   moved.from = from->name;
   std::vector<cluster::Node> both = {*from, to};
-  base::Result<std::string> outcome =
-      co_await parts_.moves.run(moved.id, std::move(*from), std::move(to));
-  if (outcome.ok()) {
-    moved.newId = std::move(outcome.value());
-    parts_.log.info("container moved", {{"container", moved.id},
-                                        {"name", moved.name},
-                                        {"from", moved.from},
-                                        {"to", moved.to},
-                                        {"why", moved.why}});
-    co_await awaitRecords(std::move(both), moved.id, moved.newId);
-  } else {
+  base::Result<Unit> outcome = co_await parts_.moves.run(unit, std::move(*from), std::move(to));
+  if (!outcome.ok()) {
     moved.failed = outcome.why();
     parts_.log.warn("container not moved", {{"container", moved.id},
                                             {"name", moved.name},
                                             {"from", moved.from},
                                             {"to", moved.to},
                                             {"reason", moved.failed}});
+    co_return moved;
   }
+  moved.newId = outcome.value().front();
+  for (size_t each = 0; each < unit.size(); each++) {
+    parts_.log.info("container moved", {{"container", unit[each]},
+                                        {"name", names[each]},
+                                        {"from", moved.from},
+                                        {"to", moved.to},
+                                        {"why", moved.why}});
+  }
+  co_await awaitRecords(std::move(both), std::move(unit), std::move(outcome.value()));
   co_return moved;
 }
 
-base::Task<Relocation::Moved> Relocation::moveAway(std::string container, std::string why) {
-  Moved stays;
-  stays.id = container;
-  stays.why = why;
-  const Entry* known = parts_.index.find(container).entry;
-  if (!known) {
-    stays.failed = "it is gone";
-    co_return stays;
-  }
-  stays.failed = heldBack(*known);
-  base::Result<std::unique_ptr<labels::Policy>> policy = policyOf(*known, true);
-  if (!policy.ok()) stays.failed = policy.why();
-  if (!stays.failed.empty()) co_return stays;
-  labels::Policy& asked = *policy.value();
-  asked.replaces = container;
-  scheduler::Placement placement = parts_.scheduler.place(asked, known->second.names.front());
-  stays.failed = placement.why.empty() ? "no other node can run it" : placement.why;
-  for (const scheduler::Candidate& each : placement.candidates) {
-    std::optional<cluster::NodeId> id = cluster::NodeId::parse(each.id);
-    if (!id || *id == known->second.owner) continue;
-    std::optional<cluster::Node> to = parts_.locator.node(*id);
-    if (!to || !to->up) continue;
-    Moved moved = co_await move(std::move(container), std::move(*to), std::move(why));
+base::Task<Relocation::Moved> Relocation::moveAway(Unit unit, std::string why) {
+  base::Result<cluster::Node> to = nodeFor(unit);
+  if (to.ok()) {
+    Moved moved = co_await move(std::move(unit), std::move(to.value()), std::move(why));
     co_return moved;
   }
+  Moved stays;
+  stays.id = unit.front();
+  stays.why = std::move(why);
+  stays.failed = to.why();
   co_return stays;
 }
 
+// Of the nodes that each of them fits, with room for all, the one that is best for the last.
+base::Result<cluster::Node> Relocation::nodeFor(const Unit& unit) const {
+  auto isOfUnit = [&](const std::string& container) {
+    const Entry* used = parts_.index.find(container).entry;
+    return used && std::ranges::find(unit, used->first) != unit.end();
+  };
+  std::vector<cluster::Node> fitting = parts_.nodes.nodes();
+  labels::Resources reserved;
+  for (const std::string& container : unit) {
+    const Entry* known = parts_.index.find(container).entry;
+    if (!known) return base::Status::failed("it is gone");
+    const std::string which = unit.size() > 1 ? "container " + calledName(*known) + ": " : "";
+    base::Result<std::unique_ptr<labels::Policy>> policy = policyOf(*known, true);
+    if (!policy.ok()) return base::Status::failed(which + policy.why());
+    labels::Policy& asked = *policy.value();
+    asked.replaces = container;
+    asked.reserve = reserved += asked.reserve;
+    std::erase_if(asked.containers, isOfUnit);
+    scheduler::Placement placement =
+        parts_.scheduler.place(asked, catalog::movingName(calledName(*known), container));
+    const std::vector<cluster::Node> before = std::exchange(fitting, {});
+    for (const scheduler::Candidate& each : placement.candidates) {
+      auto node = std::ranges::find(before, each.id, [](const auto& one) { return one.id.text(); });
+      if (node != before.end() && node->up && node->id != known->second.owner)
+        fitting.push_back(*node);
+    }
+    if (fitting.empty())
+      return base::Status::failed(
+          which + (placement.why.empty() ? "no other node can run it" : placement.why));
+  }
+  return fitting.front();
+}
+
 // So that the next choice is made of what is so now.
-base::Task<> Relocation::awaitRecords(std::vector<cluster::Node> both, std::string gone,
-                                      std::string come) {
+base::Task<> Relocation::awaitRecords(std::vector<cluster::Node> both, Unit gone, Unit come) {
   co_await parts_.catchUp.with(std::move(both));
-  std::function<bool()> isDone = [this, &gone, &come] {
-    const Entry* known = parts_.index.find(come).entry;
-    bool hasCome = known && known->second.running && known->second.names.size() == 1 &&
-                   !catalog::parseMovingName(known->second.names.front());
-    return hasCome && !parts_.scheduler.knows(gone);
+  auto hasCome = [this](const std::string& each) {
+    const Entry* known = parts_.index.find(each).entry;
+    return known && known->second.running && known->second.names.size() == 1 &&
+           !catalog::parseMovingName(known->second.names.front());
+  };
+  auto isKnown = [this](const std::string& each) { return parts_.scheduler.knows(each); };
+  std::function<bool()> isDone = [&] {
+    return std::ranges::all_of(come, hasCome) && std::ranges::none_of(gone, isKnown);
   };
   co_await parts_.causality.untilRecords(std::move(isDone), recordWait);
 }

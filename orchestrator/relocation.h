@@ -47,11 +47,14 @@ class Relocation {
   using Entry = catalog::ContainerIndex::Entry;
 
   // What it was made with; or why it cannot be made again on another node. `mayPause`: it may be
-  // stopped before its successor starts, as one must be that asks for an address.
+  // stopped before its successor starts, as one must be that asks for an address, and it may lose
+  // its volumes if its labels say so.
   base::Result<std::unique_ptr<labels::Policy>> policyOf(const Entry& container,
                                                          bool mayPause) const;
-  // Why it cannot be moved though its spec says nothing against it; empty if it can. Takes a look
-  // at all specs of its node.
+  // See units.h.
+  std::vector<Unit> unitsOn(const cluster::NodeId& node) const;
+  // Why it cannot be moved alone though its spec says nothing against it; empty if it can. Takes a
+  // look at all specs of its node.
   std::string heldBack(const Entry& container) const;
 
   // Waits until nobody else moves anything. That lasts as long as what it gives.
@@ -66,13 +69,14 @@ class Relocation {
     std::string why;  // it was to be moved
     std::string failed;
   };
-  // To that node. For who has the turn.
-  base::Task<Moved> move(std::string container, cluster::Node to, std::string why);
-  // To the best of the others that take it.
-  base::Task<Moved> moveAway(std::string container, std::string why);
+  // To that node. For who has the turn. What it gives is about the unit's first container.
+  base::Task<Moved> move(Unit unit, cluster::Node to, std::string why);
+  // To the best of the others that take all of it.
+  base::Task<Moved> moveAway(Unit unit, std::string why);
 
  private:
-  base::Task<> awaitRecords(std::vector<cluster::Node> both, std::string gone, std::string come);
+  base::Result<cluster::Node> nodeFor(const Unit& unit) const;
+  base::Task<> awaitRecords(std::vector<cluster::Node> both, Unit gone, Unit come);
 
   Parts parts_;
   bool busy_ = false;

@@ -235,7 +235,7 @@ struct Parts {
         rebalancing(
             {loop, nodeClient, agent, agent, index, locator, scheduler, moves, relocation, log},
             options.settings.rebalanceInterval),
-        draining({loop, agent, agent, index, moves, relocation, log, options.settings}),
+        draining({loop, agent, agent, index, scheduler, moves, relocation, log, options.settings}),
         recovery({loop, nodeClient, agent, agent, index, locator, relocation, log}),
         serviceDirectory(agent),
         serviceEvents(serviceDirectory),

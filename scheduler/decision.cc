@@ -1,6 +1,7 @@
 #include "scheduler/decision.h"
 
 #include "base/hash.h"
+#include "catalog/moving_name.h"
 #include "docker/image_reference.h"
 #include "labels/fields.h"
 #include "labels/text.h"
@@ -113,10 +114,11 @@ void Decision::addDependencies() {
   }
 }
 
-// Whether the node of the one that it replaces is lost, or was until a part of its unit had left.
+// Whether the one that it replaces is being moved, or its node is lost, or was until a part of its
+// unit had left.
 bool Decision::leavesForGood() const {
   if (!replaced) return false;
-  if (isAway(world, replaced)) return true;
+  if (isAway(world, replaced) || catalog::parseMovingName(options.name)) return true;
   std::vector<const Container*> unit = restOfUnit(*replaced, world);
   for (const std::string& name : policy.containers) unit.push_back(world.container(name));
   return std::any_of(unit.begin(), unit.end(), [this](const Container* each) {
@@ -126,7 +128,7 @@ bool Decision::leavesForGood() const {
 
 // Those that it names as its sidekicks, and those that name it.
 void Decision::addSidekicks() {
-  // The first one to leave a lost node is free, and the others follow it.
+  // The first one to leave a node is free, and the others follow it.
   if (!policy.isTask && leavesForGood()) {
     std::vector<uint32_t> counts(world.slots());
     for (const Container* each : restOfUnit(*replaced, world))

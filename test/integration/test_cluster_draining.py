@@ -114,6 +114,70 @@ def test_one_with_an_address_of_its_own_keeps_it(three, note):
         assert two.docker("inspect", "--format", "{{.NetworkSettings.Networks.app.IPAddress}}", name) == address
 
 
+def unit_on(node, name, *args):
+    """A container of the Compose project unit, on that node as long as it takes any."""
+    return node.docker("run", "-d", "--init", "--name", name, f"--label=io.drover.constraint.soft=node.name == {node.name}",
+                       "--label=com.docker.compose.project=unit", f"--label=com.docker.compose.service={name}",
+                       "--label=com.docker.compose.container-number=1", *args)  # fmt: skip
+
+
+def test_containers_that_belong_together_leave_together(three):
+    one, two, leaves = three
+    may, empty, sleep = f"--label={LEAVES}", "--label=io.drover.volumes=empty", ("busybox", "sleep", "1d")
+    # The one that has the port and the check is not the one that answers.
+    unit_on(leaves, "net", may, "-p", "8080:80", "--label=io.drover.health.http=80/", *sleep)
+    unit_on(leaves, "server", may, "--network=container:net", "busybox", "sh", "-c", SERVE)
+    unit_on(leaves, "files", empty, "-v", "cache:/d", *sleep)
+    unit_on(leaves, "logs", *sleep)
+    unit_on(leaves, "main", may, empty, "--label=io.rancher.sidekicks=files,logs", "--volumes-from=files", *sleep)
+    unit_on(leaves, "db", may, *sleep)
+    unit_on(leaves, "linker", may, "--link=db", *sleep)
+    unit_on(leaves, "held", may, "--label=io.rancher.sidekicks=disk", *sleep)
+    unit_on(leaves, "disk", "-v", "disk:/d", *sleep)
+    units = [("net", "server"), ("files", "main", "logs"), ("db", "linker")]
+    everybody = {name for unit in units for name in unit} | {"held", "disk"}
+    assert all(map(leaves.has, everybody))
+    wait_until(lambda: one.containers()["net"][1].endswith("(healthy)"), what="healthy")
+    answers, over = [], threading.Event()
+
+    def ask():
+        while not over.wait(0.05):
+            answers.append(inside(one, "curl", "-s", "-m", "5", "http://127.0.0.1:8080", check=False).strip())
+
+    wait_until(lambda: "here" in inside(one, "curl", "-s", "http://127.0.0.1:8080", check=False), what="serves")
+    asking = threading.Thread(target=ask)
+    asking.start()
+    try:
+        one.docker("node", "update", "--availability", "drain", leaves.name)
+        wait_until(lambda: message(one, leaves).startswith("2 containers stay") and set(one.containers()) == everybody,
+                   60, what=lambda: message(one, leaves))  # fmt: skip
+    finally:
+        over.set()
+        asking.join()
+    assert set(answers) == {"here"}
+    for unit in units:
+        assert any(all(map(node.has, unit)) for node in (one, two)), unit
+    assert all(status.startswith("Up") for _, status in one.containers().values())
+    one.docker("exec", "files", "touch", "/d/shared")
+    assert one.docker("exec", "main", "ls", "/d") == "shared"
+    one.docker("exec", "linker", "ping", "-c1", "db")
+    assert "held (it belongs with container disk: it has a volume on that node)" in message(one, leaves)
+    assert leaves.direct.docker("volume", "ls", "--quiet").split() == ["cache", "disk"]
+
+
+@pytest.mark.parametrize("more", [(), ("--label=io.drover.fence=strict",)], ids=["start-first", "stop-first"])
+def test_a_unit_stays_whole_if_one_of_it_fails_elsewhere(three, more):
+    one, two, leaves = three
+    ids = [unit_on(leaves, "net", f"--label={LEAVES}", *more, "busybox", "sh", "-c", SERVE),
+           unit_on(leaves, "once", f"--label={LEAVES}", "--network=container:net", "busybox", "sh", "-c", ONCE)]  # fmt: skip
+    leaves.direct.docker("exec", "once", "touch", "/stays")
+    one.docker("node", "update", "--availability", "drain", leaves.name)
+    wait_until(lambda: message(one, leaves).count("does not keep running") == 2, 30, what=lambda: message(one, leaves))
+    assert sorted(leaves.direct.docker("ps", "--quiet", "--no-trunc").split()) == sorted(ids)
+    assert one.docker("exec", "once", "wget", "-qO-", "http://127.0.0.1") == "here"
+    assert [node.direct.get("/containers/json?all=1").json() for node in (one, two)] == [[], []]
+
+
 def test_a_drain_tells_what_fits_nowhere_and_ends_when_it_is_called_off(three):
     one, two, leaves = three
     run = ("run", "-d", "--init", "--label", LEAVES)

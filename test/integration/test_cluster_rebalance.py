@@ -162,8 +162,9 @@ def test_a_move_whose_driver_was_killed_is_settled(start_node):
     driver, one, two = nodes
     body = {"Image": "busybox", "Cmd": ["sleep", "1d"], "HostConfig": {"Init": True}}
 
-    def run(node, name, start=True):
-        made = node.direct.post(f"/containers/create?name={name}", body)
+    def run(node, name, start=True, joins=None):
+        network = {"HostConfig": {"Init": True, "NetworkMode": f"container:{joins}"}} if joins else {}
+        made = node.direct.post(f"/containers/create?name={name}", body | network)
         assert made.status == 201, made.body
         if start:
             assert node.direct.post(f"/containers/{name}/start").status == 204
@@ -178,11 +179,22 @@ def test_a_move_whose_driver_was_killed_is_settled(start_node):
     broken = run(one, "broken", start=False)
     run(two, f"broken.moving.{broken[:12]}", start=False)
     gone = run(two, f"gone.moving.{'0123456789ab'}")
+    # Units: one that had begun to stop, one of which a part has arrived, and one that was not all started.
+    units = {}
+    for name in ("stopping", "arriving", "starting"):
+        net = run(one, name)
+        user = run(one, f"{name}-user", joins=net)
+        if name == "arriving":
+            one.direct.docker("rm", "--force", net)
+        next_net = run(two, name if name == "arriving" else f"{name}.moving.{net[:12]}")
+        next_user = run(two, f"{name}-user.moving.{user[:12]}", start=name != "starting", joins=next_net)
+        units |= {name: net, f"{name}-user": user} if name == "starting" else {name: next_net, f"{name}-user": next_user}
+    one.direct.docker("kill", "stopping")
     # And one by a driver that is killed.
     for each in range(2):
         more = {"Labels": MOVES, "Healthcheck": {"Test": ["CMD", "false"], "Interval": 10**9 * 60}}
         assert one.direct.post(f"/containers/create?name=late{each}", body | more).status == 201
-    wait_until(lambda: len(two.containers()) == 9, what="known")
+    wait_until(lambda: len(two.containers()) == 20, what="known")
     driver.kill_hard()
 
     def settled():
@@ -192,6 +204,7 @@ def test_a_move_whose_driver_was_killed_is_settled(start_node):
     names = wait_until(settled, 60, what="settled")
     assert names["early"] == early and names["broken"] == broken
     assert names["stopped"] == heir and names["gone"] == gone
+    assert {name: names[name] for name in units} == units
     assert one.direct.get(f"/containers/{stopped}/json").status == 404
     assert two.api.get("/containers/stopped/json").json()["State"]["Running"]
 
