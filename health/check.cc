@@ -16,6 +16,12 @@ std::string cut(std::string_view text) {
   return std::string(text.substr(0, maxSaid));
 }
 
+// 0 for what is none.
+uint16_t portIn(const rapidjson::Value& object, const char* name) {
+  uint64_t port = base::number(object, name);
+  return port <= UINT16_MAX ? static_cast<uint16_t>(port) : 0;
+}
+
 }  // namespace
 
 std::string encode(const Check& check) {
@@ -25,6 +31,7 @@ std::string encode(const Check& check) {
   json.endObject();
   if (!check.address.empty()) json.member("Address", check.address);
   if (check.meshPort) json.member("MeshPort", check.meshPort);
+  if (check.publishedPort) json.member("PublishedPort", check.publishedPort);
   std::vector<std::string> observers;
   for (const cluster::NodeId& each : check.observers) observers.emplace_back(each.text());
   return json.members("Observers", observers).endObject().text();
@@ -42,8 +49,8 @@ std::optional<Check> decodeCheck(std::string_view json) {
       check.asked.emplace(base::asText(each.name), base::asText(each.value));
   }
   check.address = base::text(document, "Address");
-  uint64_t port = base::number(document, "MeshPort");
-  if (port <= UINT16_MAX) check.meshPort = static_cast<uint16_t>(port);
+  check.meshPort = portIn(document, "MeshPort");
+  check.publishedPort = portIn(document, "PublishedPort");
   for (const std::string& each : base::texts(document, "Observers")) {
     std::optional<cluster::NodeId> node = cluster::NodeId::parse(each);
     if (node && check.observers.size() < maxObservers) check.observers.push_back(*node);

@@ -22,6 +22,7 @@ struct Check {
   std::string address;   // where its own node reaches it; empty: nowhere
   uint16_t meshPort =
       0;  // of its host's address in the mesh, where other nodes reach it; 0: nowhere
+  uint16_t publishedPort = 0;  // of its node's own address, in a cluster without a mesh; 0: none
   std::vector<cluster::NodeId> observers;
 
   bool operator==(const Check&) const = default;

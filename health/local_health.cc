@@ -179,6 +179,10 @@ base::Task<> LocalHealth::prepare(std::string container, uint64_t attempt) {
     parts_.lists.setHealth(container, "");
     co_return;
   }
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    if (each.self && !parts_.hasMesh)
+      target->check.publishedPort = publishedPortOf(reply.body, target->how.port, each.address);
+  }
   bool isNewRun = own->target.check.run != target->check.run;
   own->target = std::move(*target);
   if (isNewRun) {
@@ -195,7 +199,7 @@ base::Task<> LocalHealth::prepare(std::string container, uint64_t attempt) {
 void LocalHealth::haveChecked(const std::string& container, Own& own) {
   Check& check = own.target.check;
   uint16_t meshPort = parts_.meshPortOf(container, own.target.how.port);
-  size_t wanted = meshPort ? own.target.how.observers : 1;
+  size_t wanted = meshPort || check.publishedPort ? own.target.how.observers : 1;
   std::vector<cluster::NodeId> observers = observersOf(container, parts_.nodes.self(), up_, wanted);
   if (observers == check.observers && meshPort == check.meshPort) return;
   check.observers = std::move(observers);

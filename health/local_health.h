@@ -42,6 +42,8 @@ class LocalHealth {
     // The port of this host's address in the mesh by which others reach that one of a container; 0
     // as long as there is none.
     std::function<uint16_t(const std::string& container, uint16_t port)> meshPortOf;
+    // Without one others ask a published port. With one that port may lead to any of a service.
+    bool hasMesh = true;
   };
   // All must outlive it. Listens to the engine's events, and says in lists how containers are, from
   // now on.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <tuple>
 #include <utility>
 
 #include "base/fault.h"
@@ -120,10 +121,19 @@ base::Task<> Observer::observe(const std::string& container, Watch& watch) {
   }
 }
 
+std::pair<std::string, uint16_t> Observer::whereToAsk(const Watch& watch) const {
+  if (watch.owner == parts_.nodes.self()) return {watch.check.address, watch.how.port};
+  if (!watch.check.publishedPort) return {parts_.addressOf(watch.owner), watch.check.meshPort};
+  for (cluster::Node& each : parts_.nodes.nodes()) {
+    if (each.id == watch.owner) return {std::move(each.address), watch.check.publishedPort};
+  }
+  return {};
+}
+
 base::Task<Finding> Observer::look(const Watch& watch) {
-  bool isOwn = watch.owner == parts_.nodes.self();
-  std::string address = isOwn ? watch.check.address : parts_.addressOf(watch.owner);
-  uint16_t port = isOwn ? watch.how.port : watch.check.meshPort;
+  std::string address;
+  uint16_t port = 0;
+  std::tie(address, port) = whereToAsk(watch);
   Finding finding;
   finding.at = wallClock();
   if (address.empty() || port == 0) {

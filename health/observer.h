@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "base/log.h"
 #include "base/loop.h"
@@ -71,6 +72,8 @@ class Observer {
   void learn(const catalog::FedRecord<Check>& record);
   void end(const std::string& container);
   base::Task<> observe(const std::string& container, Watch& watch);
+  // Address and port; empty or 0 if there is no way.
+  std::pair<std::string, uint16_t> whereToAsk(const Watch& watch) const;
   base::Task<Finding> look(const Watch& watch);
   base::Task<bool> reaches(cluster::NodeId node);
   base::milliseconds pause(const std::string& container, const Watch& watch);

@@ -1,5 +1,7 @@
 #include "health/target.h"
 
+#include <charconv>
+
 #include "base/json.h"
 #include "docker/status_text.h"
 #include "labels/decode.h"
@@ -46,6 +48,23 @@ std::optional<Target> targetOf(std::string_view inspection) {
   std::string_view name = text(json, "Name");
   target.name = name.substr(name.starts_with('/') ? 1 : 0);
   return target;
+}
+
+uint16_t publishedPortOf(std::string_view inspection, uint16_t port, std::string_view address) {
+  const rapidjson::Document json = base::parseJson(inspection);
+  const Value* settings = member(json, "NetworkSettings");
+  const Value* ports = settings ? member(*settings, "Ports") : nullptr;
+  const std::string name = std::to_string(port) + "/tcp";
+  const Value* bindings = ports ? member(*ports, name.c_str()) : nullptr;
+  if (!bindings || !bindings->IsArray()) return 0;
+  const std::string_view any = address.find(':') == address.npos ? "0.0.0.0" : "::";
+  for (const Value& each : bindings->GetArray()) {
+    std::string_view at = text(each, "HostIp"), number = text(each, "HostPort");
+    uint16_t published = 0;
+    std::from_chars(number.data(), number.data() + number.size(), published);
+    if (published && (at == any || at == address)) return published;
+  }
+  return 0;
 }
 
 }  // namespace health

@@ -207,7 +207,8 @@ struct Parts {
         localHealth({loop, nodeClient, state, lists, agent, agent, observations, log,
                      [this](const std::string& container, uint16_t port) {
                        return containerPorts.meshPortOf(container, port);
-                     }}),
+                     },
+                     options.settings.spanningNetworks}),
         scheduler(loop, agent, agent, options.settings),
         names(loop, nodeClient, agent, agent, locator, index, scheduler, log),
         volumes(loop, nodeClient, agent, agent, agent, locator, objects, log),

@@ -137,6 +137,7 @@ void check(std::string_view json) {
   if (observed) fuzz::require(health::decodeObservation(encode(*observed)) == observed);
   std::optional<catalog::RecoveryStep> step = catalog::decodeRecoveryStep(json);
   if (step) fuzz::require(catalog::decodeRecoveryStep(encode(*step)) == step);
+  health::publishedPortOf(json, 80, "10.0.0.1");
   std::optional<health::Target> target = health::targetOf(json);
   if (target) fuzz::require(health::decodeCheck(encode(target->check)) == target->check);
 }

@@ -44,14 +44,14 @@ Test(health_check, what_does_not_run_or_asks_for_none_is_not_checked) {
 }
 
 Test(health_check, records_are_read_as_they_were_written) {
-  Check check{5, {{"io.drover.health.tcp", "80"}}, "10.1.0.2", 8080, {node('a'), node('b')}};
+  Check check{5, {{"io.drover.health.tcp", "80"}}, "10.1.0.2", 8080, 8081, {node('a'), node('b')}};
   cr_expect(decodeCheck(encode(check)) == check);
   Observation observation{5, false, 3, {{10, 2, true, "200 OK"}, {20, 3, false, "no \"answer\""}}};
   cr_expect(decodeObservation(encode(observation)) == observation);
 }
 
 Test(health_check, records_have_limits) {
-  Check check{5, {{"io.drover.health.tcp", "80"}}, "", 0, std::vector(100, node('a'))};
+  Check check{5, {{"io.drover.health.tcp", "80"}}, "", 0, 0, std::vector(100, node('a'))};
   check.asked["other"] = "x";
   std::optional<Check> read = decodeCheck(encode(check));
   cr_assert(read);
@@ -81,4 +81,20 @@ Test(health_check, a_request_has_what_was_asked_for) {
   cr_expect_eq(requestOf(check, "::1", 80),
                "HEAD /x?y HTTP/1.1\r\nHost: example.com\r\nUser-Agent: drover\r\nAccept: */*\r\n"
                "Connection: close\r\nX-Probe: yes\r\n\r\n");
+}
+
+Test(health_check, a_published_port_counts_if_other_nodes_reach_it) {
+  auto found = [](const std::string& bindings, const char* address = "10.0.0.1") {
+    return publishedPortOf(R"({"NetworkSettings":{"Ports":{"80/tcp":)" + bindings + "}}}", 80,
+                           address);
+  };
+  const std::string both =
+      R"([{"HostIp":"::","HostPort":"81"},{"HostIp":"0.0.0.0","HostPort":"82"}])";
+  cr_expect_eq(found(both), 82);
+  cr_expect_eq(found(both, "fd00::1"), 81);
+  cr_expect_eq(found(R"([{"HostIp":"10.0.0.1","HostPort":"83"}])"), 83);
+  for (const char* none : {"null", "[5]", R"([{"HostIp":"127.0.0.1","HostPort":"84"}])",
+                           R"([{"HostIp":"0.0.0.0","HostPort":"65536"}])"})
+    cr_expect_eq(found(none), 0, "%s", none);
+  cr_expect_eq(publishedPortOf("{", 80, "10.0.0.1"), 0);
 }

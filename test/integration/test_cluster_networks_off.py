@@ -3,6 +3,7 @@
 import pytest
 
 from harness.cluster import clustered, run_on
+from harness.engine import wait_until
 
 
 @pytest.fixture(scope="module")
@@ -60,3 +61,22 @@ def test_networks_of_swarm_mode_are_refused_with_what_to_do(cluster):
         assert done.returncode == 1
         assert b"driver bridge" in done.stderr and b"swarm manager" not in done.stderr
     assert cluster[0].api.get("/networks/wide").status == 404
+
+
+def test_other_nodes_check_a_container_at_its_published_port(cluster, one, two):
+    for name, published in (("open", "8080:80"), ("private", "127.0.0.1:8081:80")):
+        one.docker("run", "-d", "--init", "--name", name, f"--label=io.drover.node={two.name}", "-p", published,
+                   "--label=io.drover.health.http=80/ready", "--label=io.drover.health.interval=500ms",
+                   "busybox", "sh", "-c", "touch /tmp/ready; exec httpd -f -h /tmp")  # fmt: skip
+
+    def health(name):
+        return one.api.get(f"/containers/{name}/json").json()["State"]["Health"]
+
+    def passed_by(name):
+        return {each["Output"].split(":")[0] for each in health(name)["Log"] if each["ExitCode"] == 0}
+
+    wait_until(lambda: len(passed_by("open")) == len(cluster), what=lambda: health("open"))
+    wait_until(lambda: health("open")["Status"] == health("private")["Status"] == "healthy", what="healthy")
+    assert len(passed_by("private")) == 1
+    one.docker("exec", "open", "rm", "/tmp/ready")
+    wait_until(lambda: health("open")["Status"] == "unhealthy", what="unhealthy")
