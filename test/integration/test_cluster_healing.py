@@ -260,16 +260,24 @@ def test_compose_goes_on_as_if_nothing_had_happened(three, compose_v2, tmp_path)
     file = tmp_path / "compose.yml"
     file.write_text(COMPOSE)
     project = Project(compose_v2, one.api, "shop", file)
+
+    def recreated_by_up():
+        before = one.containers()
+        project.run("up", "--detach")
+        return {name for name, (id, _) in one.containers().items() if id != before[name][0]}
+
     with only(lost, three):
         project.run("up", "--detach")
+    assert recreated_by_up() == set()
     lost.host.cut()
     try:
-        wait_until(lambda: runs(two, "shop-web-1", "shop-db-1"), 30, what="running elsewhere")
-        before = two.containers()
-        project.run("up", "--detach")
-        assert {name: id for name, (id, _) in two.containers().items()} == {n: id for n, (id, _) in before.items()}
+        wait_until(lambda: runs(two, "shop-web-1", "shop-db-1", "shop-agent-1"), 30, what="running elsewhere")
+        # Compose's hash of a container covers the id of the one whose network it uses, and that is new.
+        assert recreated_by_up() == {"shop-agent-1"}
+        assert recreated_by_up() == set()
         assert project.run("exec", "-T", "web", "ping", "-c", "1", "db")
-        assert project.run("ps", "--services", "--status", "running").split() == ["db", "web"]
+        assert project.run("ps", "--services", "--status", "running").split() == ["agent", "db", "web"]
+        assert "started" in project.run("logs", "agent")
     finally:
         lost.host.mend()
     await_agreement(three)
@@ -285,6 +293,12 @@ services:
     command: sleep 1d
     init: true
     depends_on: [db]
+    labels: ["{HEALS}"]
+  agent:
+    image: busybox
+    command: sh -c 'echo started; exec sleep 1d'
+    init: true
+    network_mode: service:web
     labels: ["{HEALS}"]
   db:
     image: busybox
