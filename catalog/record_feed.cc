@@ -7,6 +7,7 @@ namespace catalog {
 void RecordFeed::close() {
   any_.clear();
   objects_.clear();
+  statuses_.clear();
   memberships_.clear();
   channels_.clear();
 }
@@ -48,6 +49,10 @@ void RecordFeed::objectChanged(const std::string& key) {
   for (const auto& [prefix, changed] : objects_) {
     if (key.starts_with(prefix)) changed(key);
   }
+}
+
+void RecordFeed::statusChanged() {
+  for (const auto& changed : statuses_) changed();
 }
 
 RecordFeed::Channel* RecordFeed::overlapping(std::string_view prefix) const {

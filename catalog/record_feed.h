@@ -63,6 +63,9 @@ class RecordFeed : public cluster::AgentListener {
     objects_.emplace_back(prefix, std::move(changed));
   }
 
+  // Calls `changed` when a member has another status; cluster::Nodes tells which.
+  void onStatus(std::function<void()> changed) { statuses_.push_back(std::move(changed)); }
+
   // This node came into a cluster or left it. If `entered` throws it does not come in: those that
   // follow are not told, and those before hear that it has left.
   struct Membership {
@@ -81,6 +84,7 @@ class RecordFeed : public cluster::AgentListener {
                      const cluster::Record& record) override;
   void recordErased(const cluster::NodeId& owner, const std::string& key) override;
   void objectChanged(const std::string& key) override;
+  void statusChanged() override;
 
  private:
   // Those who listen to one kind.
@@ -103,6 +107,7 @@ class RecordFeed : public cluster::AgentListener {
 
   std::vector<std::function<void()>> any_;
   std::vector<std::pair<std::string, std::function<void(const std::string& key)>>> objects_;
+  std::vector<std::function<void()>> statuses_;
   std::vector<Membership> memberships_;
   std::vector<std::unique_ptr<Channel>> channels_;
 };

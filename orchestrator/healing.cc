@@ -21,7 +21,7 @@ namespace {
 using base::milliseconds;
 using Verdict = cluster::ClaimResult::Verdict;
 
-constexpr milliseconds lookForLost(500), lookAtSuspect(50);
+constexpr milliseconds lookForLost(500);
 // When something was done the next may have waited for it.
 constexpr milliseconds lookAfterWork(20);
 // Of what was made, until it has come.
@@ -74,6 +74,9 @@ void Healing::follow(catalog::RecordFeed& feed) {
                        stopped_.clear();
                      }});
   feed.onObject(healedObjects, [this](const std::string& key) { learn(key); });
+  auto lookNow = [this] { later_.start(milliseconds(0), [this] { look(); }); };
+  feed.onStatus(lookNow);
+  parts_.hosts.onSilence(lookNow);
 }
 
 // The lost one is not to be found any more, whatever its node's records say.
@@ -87,11 +90,9 @@ void Healing::learn(const std::string& key) {
 }
 
 void Healing::look() {
-  std::vector<cluster::Node> nodes = parts_.nodes.nodes();
-  bool isQuiet = std::none_of(nodes.begin(), nodes.end(),
-                              [](const cluster::Node& each) { return each.isSuspect; });
-  later_.start(isQuiet ? lookForLost : lookAtSuspect, [this] { look(); });
+  later_.start(lookForLost, [this] { look(); });
   if (!parts_.nodes.clustered()) return;
+  const std::vector<cluster::Node> nodes = parts_.nodes.nodes();
   parts_.hosts.followMajority();
   auto driver =
       std::find_if(nodes.begin(), nodes.end(), [](const cluster::Node& each) { return each.up; });

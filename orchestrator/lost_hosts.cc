@@ -68,6 +68,7 @@ base::Task<> LostHosts::ask(cluster::Node node) {
   known->second.isLost = !stands;
   known->second.isAsked = false;
   known->second.askAt = loop_.now() + askAgainAfter;
+  if (!stands && onSilence_) onSilence_();
 }
 
 }  // namespace orchestrator

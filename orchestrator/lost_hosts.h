@@ -4,8 +4,10 @@
 // be away alone. A host that stands answers a connection at once, be it that nobody listens there.
 // It is asked as soon as its node is suspect, so the answer is there when that counts as down.
 
+#include <functional>
 #include <map>
 #include <optional>
+#include <utility>
 
 #include "base/log.h"
 #include "base/loop.h"
@@ -30,6 +32,8 @@ class LostHosts {
   // and then.
   void followMajority();
   void clear();
+  // Calls `found` whenever a host did not answer, until another one is given.
+  void onSilence(std::function<void()> found) { onSilence_ = std::move(found); }
 
  private:
   struct Host {
@@ -43,6 +47,7 @@ class LostHosts {
   base::Loop& loop_;
   const cluster::Nodes& nodes_;
   std::map<cluster::NodeId, Host> hosts_;
+  std::function<void()> onSilence_;
   bool hadMajority_ = true;
   base::Scope tasks_;
 };

@@ -295,6 +295,9 @@ void Agent::Running::memberChanged(const Member& member, std::optional<Status> b
                                            {"name", member.name},
                                            {"address", member.gossip.text()},
                                            {"status", names[static_cast<int>(member.status)]}});
+    deferred.push_back([this] {
+      if (agent.listener_) agent.listener_->statusChanged();
+    });
   }
   if (auto link = links.find(member.id); link != links.end()) {
     Reach& reach = *link->second.reach;
