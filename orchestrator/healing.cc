@@ -346,7 +346,7 @@ base::Task<base::Result<Healed>> Healing::makeAgain(std::string container, clust
   labels::Decoded asked = labels::decode(request);
   if (asked.problem) co_return base::Status::failed(asked.problem->message());
   asked.policy.replaces = container;
-  scheduler::Placement placement = parts_.scheduler.place(asked.policy, healed.name);
+  scheduler::Placement placement = parts_.scheduler.place(asked.policy, waiting);
   std::string why = placement.why, body = request.body();
   for (const scheduler::Candidate& each : placement.candidates) {
     std::optional<cluster::NodeId> id = cluster::NodeId::parse(each.id);

@@ -114,16 +114,10 @@ void Decision::addDependencies() {
   }
 }
 
-// Whether the one that it replaces is being moved, or its node is lost, or was until a part of its
-// unit had left.
+// Whether the node of the one that it replaces is lost, or that one is being moved or healed. Where
+// the rest of its unit is does not tell: that of a global container is on every node.
 bool Decision::leavesForGood() const {
-  if (!replaced) return false;
-  if (isAway(world, replaced) || catalog::parseMovingName(options.name)) return true;
-  std::vector<const Container*> unit = restOfUnit(*replaced, world);
-  for (const std::string& name : policy.containers) unit.push_back(world.container(name));
-  return std::any_of(unit.begin(), unit.end(), [this](const Container* each) {
-    return each && each->node != replaced->node && !isAway(world, each);
-  });
+  return replaced && (isAway(world, replaced) || catalog::parseMovingName(options.name));
 }
 
 // Those that it names as its sidekicks, and those that name it.

@@ -88,3 +88,20 @@ Test(units, what_is_replaced_does_not_stand_in_the_way) {
   policy.replaces = scheduler::predecessor(policy, "app_web_1", world);
   cr_expect_eq(small::nodesFor(world, policy), "a");
 }
+
+// The sidekicks of a global container are on every node, all of one unit.
+Test(units, only_a_move_takes_a_container_from_its_unit) {
+  scheduler::World world = small::threeNodes();
+  const scheduler::Container old = container("data", "a", compose("data", "1"));
+  world.putContainer(old);
+  world.putContainer(container("web", "a", compose("web", "1", {hasData})));
+  labels::Policy policy = small::asking(compose("data", "1"));
+  policy.replaces = old.id;
+  scheduler::Options moving;
+  moving.name = "data.moving.0123456789ab";
+  cr_expect_eq(small::nodesFor(world, policy), "a");
+  cr_expect_eq(small::nodesFor(world, policy, moving), "a b c");
+  world.putContainer(container("next", "b", compose("web", "1", {hasData})));
+  cr_expect_eq(small::nodesFor(world, policy), "a b");
+  cr_expect_eq(small::nodesFor(world, policy, moving), "b");
+}
