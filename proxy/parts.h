@@ -255,7 +255,7 @@ struct Parts {
         autoscaler({loop, nodeClient, locator, serviceDirectory, serviceDriver, serviceEdits, log}),
         serviceImages({nodeClient, serviceDirectory, serviceEdits, log}),
         imageWatch({loop, serviceDirectory, serviceDriver, serviceImages, log}),
-        webhooks({agent, spread, serviceDirectory, serviceEdits, serviceImages, log}),
+        webhooks({loop, agent, spread, serviceDirectory, serviceEdits, serviceImages, log}),
         virtualIps({loop, agent, serviceDirectory, serviceDriver, networks, networkEdits, log,
                     options.settings.spanningNetworks}),
         localRestarts({loop, nodeClient, agent, index, serviceDirectory, fileDelivery, log}),

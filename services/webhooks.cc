@@ -16,6 +16,9 @@ namespace {
 using cluster::AgentError;
 using Verdict = cluster::EditResult::Verdict;
 
+// CNCF Distribution tells of a push before it moves the tag.
+constexpr base::milliseconds tagMovesWithin(2'000);
+
 [[noreturn]] void refuseUnkept() {
   throw AgentError(503, "too few nodes answer to change webhooks; see \"docker node ls\"");
 }
@@ -111,6 +114,10 @@ Webhooks::Done Webhooks::beginUpdates(const Webhook& hook, std::string_view noti
 base::Task<> Webhooks::update(std::string service) {
   while (std::exchange(updating_[service], false)) {
     base::Result<ImageUpdate::Found> found = co_await parts_.images.update(service, std::string());
+    if (found.ok() && !found.value().isUpdated) {
+      co_await base::sleepFor(parts_.loop, tagMovesWithin);
+      found = co_await parts_.images.update(service, std::string());
+    }
     if (!found.ok())
       parts_.log.warn("service not updated by a webhook",
                       {{"service", service}, {"reason", found.why()}});

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/log.h"
+#include "base/loop.h"
 #include "base/task.h"
 #include "catalog/object_spread.h"
 #include "cluster/object_service.h"
@@ -21,6 +22,7 @@ namespace services {
 class Webhooks {
  public:
   struct Parts {
+    base::Loop& loop;
     cluster::ObjectService& objects;
     catalog::ObjectSpread& spread;
     const ServiceDirectory& directory;
