@@ -376,8 +376,12 @@ base::Task<base::Status> Healing::complete(std::string container, Healed healed)
   std::optional<cluster::Node> to = parts_.locator.node(healed.to);
   const catalog::ContainerIndex::Entry* entry = parts_.index.find(healed.successor).entry;
   if (!to || !to->up || !entry) co_return base::Status();
+  const bool waits = waitsForName(entry->second);
+  // Its host may be back by now. If that cannot be asked, it stops its copy when it hears of ours.
+  std::optional<cluster::Node> from = parts_.locator.node(healed.from);
+  if (healed.ran && from && from->up) co_await parts_.nodeClient.stop(*from, container);
   base::Status named;
-  if (waitsForName(entry->second)) {
+  if (waits) {
     ContainerMove::Pair pair{healed.name, holderOf(healed, container), {}, healed.successor, *to};
     pair.from.id = healed.from;
     named = co_await parts_.moves.handName(std::move(pair));

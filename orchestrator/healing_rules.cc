@@ -60,7 +60,7 @@ std::string HealingRules::tiedItself(const std::string& container,
   return tiedToHost(request, keepsVolumes);
 }
 
-// A follower runs twice for a moment, which a fence or an address of its own rules out.
+// A follower may run twice for a moment, which a fence or an address of its own rules out.
 std::vector<std::string> HealingRules::leftBehind(const cluster::NodeId& node,
                                                   const std::map<std::string, Healed>& gone) const {
   std::set<std::string> references;
