@@ -18,6 +18,7 @@ from harness.placement import make, ports
 
 CREATES = 1000
 CLIENTS = 8
+PATIENCE = 4
 SEED = int(os.environ.get("DROVER_TEST_SEED", time.time()))
 OVERCOMMIT = 1.05  # what may be reserved of a node's memory, as it is configured
 
@@ -48,7 +49,11 @@ def kinds_on(node):
 
 
 class Client(threading.Thread):
-    """Creates, keeps two, and removes the older ones by way of other nodes, to make room for others."""
+    """Creates, keeps two, and removes the older ones by way of other nodes, to make room for others.
+
+    What all clients keep fills four hosts. Each therefore gives one up after PATIENCE refusals in a row,
+    or all would wait for each other.
+    """
 
     def __init__(self, who, nodes, memory, creates):
         super().__init__()
@@ -59,6 +64,7 @@ class Client(threading.Thread):
         self.creates = creates
         self.done = 0
         self.kept = collections.deque()
+        self.refused = 0  # creates, since the last removal or success
         self.unknown = []  # nobody has them, it was said
         self.statuses = collections.Counter()
         self.faults = []
@@ -84,7 +90,9 @@ class Client(threading.Thread):
         assert answer.status in (201, 409, 500, 503), (name, answer.status, answer.body)
         if answer.status == 201:
             self.kept.append(answer.json()["Id"])
-        if len(self.kept) > 2:
+        self.refused = 0 if answer.status == 201 else self.refused + 1
+        if len(self.kept) > (2 if self.refused < PATIENCE else 0):
+            self.refused = 0
             gone = other.api.call("DELETE", f"/containers/{self.kept[0]}", timeout=20)
             # Who was asked before may have died while it was being removed.
             again = gone.status == 409 and "already in progress" in gone.message
@@ -159,7 +167,7 @@ def test_clients_that_compete_never_break_a_rule_even_if_a_host_dies(five, note)
         assert not [fault for each in clients for fault in each.faults], story
         assert not witness.violations, story
         statuses = sum((each.statuses for each in clients), collections.Counter())
-        assert statuses[201] > CREATES / 10, (statuses, story)
+        assert min(statuses[201], statuses[409]) > CREATES / 10, (statuses, story)
         wait_until(lambda: all(node.states().get(dying.name) == "down" for node in alive), what="down")
 
         # The survivors have what their engines have, each name once; and nothing is held back for
