@@ -139,7 +139,9 @@ void Machines::powerOn(size_t number) {
     if (other != number && all_[other]->hasPower) mend(number, other);
   }
   for (test::LivingContainers::One& each : machine.containers->all) {
-    if (each.state == "running" && !restartsAtBoot(each)) each.state = "exited";
+    if (each.state != "running" || restartsAtBoot(each)) continue;
+    each.state = "exited";
+    machine.endedByPowerLoss.push_back(each.name);
   }
   machine.hasPower = true;
   machine.host->docker.listen();

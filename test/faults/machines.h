@@ -27,6 +27,7 @@ struct Machine {
   std::chrono::hours dateSkew{0};
   // Since when its droverd runs and reaches most others, in virtual time.
   std::optional<std::chrono::milliseconds> inMajoritySince;
+  std::vector<std::string> endedByPowerLoss;  // names of containers
 
   ~Machine() { stage.cancel(); }
   bool isUp() const { return hasPower && host->droverd; }

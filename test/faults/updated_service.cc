@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "base/json.h"
+#include "test/faults/virtual_time.h"
 
 namespace faults {
 namespace {
@@ -55,7 +56,31 @@ void UpdatedService::meetFaults() {
     strike(1 + draw(3), true);
   }
   repair();
-  settle(convergesWithin);
+  milliseconds end = passed() + convergesWithin;
+  bool isDone = machines_.until([this] { return isWhole(); }, convergesWithin);
+  if (!isDone && isPausedByPowerLoss()) {
+    update();
+    end = passed() + convergesWithin;
+  }
+  settle(end - passed());
+}
+
+// A task that ends while it is monitored pauses the update, as the spec asks, and it takes another
+// update to go on. No task has a reason to end here but that its host was without power.
+bool UpdatedService::isPausedByPowerLoss() {
+  const rapidjson::Document json = base::parseJson(machines_[leader()].host->get("/services/web"));
+  const rapidjson::Value* status = base::member(json, "UpdateStatus");
+  if (!status || base::text(*status, "State") != "paused") return false;
+  std::string_view message = base::text(*status, "Message");
+  std::string_view task = message.substr(message.rfind(' ') + 1);
+  for (const std::unique_ptr<Machine>& machine : machines_.all()) {
+    for (const std::string& name : machine->endedByPowerLoss) {
+      if (!name.ends_with(task)) continue;
+      tell("the update is paused, since " + name + " has ended with its host");
+      return true;
+    }
+  }
+  return false;
 }
 
 // As docker service ps shows them.

@@ -25,6 +25,7 @@ class UpdatedService : public Scenario {
   void meetFaults();
   // By way of any machine that takes it.
   void update();
+  bool isPausedByPowerLoss();
   std::string spec() const;
   // Tasks that run where there is power; of the present spec alone, if asked.
   size_t running(bool ofPresent) const;
