@@ -20,6 +20,8 @@ constexpr size_t maxAttempts = 1000;
 constexpr size_t maxCandidates = 300;
 // What could not be moved is not tried again by itself for so long.
 constexpr base::milliseconds failedFor(10 * 60 * 1000);
+// Without rebalancing: drains and recoveries move containers too, and may be interrupted.
+constexpr base::milliseconds settleEvery(5'000);
 
 }  // namespace
 
@@ -32,8 +34,7 @@ Rebalancing::Rebalancing(Parts parts, base::milliseconds every)
 }
 
 void Rebalancing::lookLater() {
-  if (every_.count() == 0) return;
-  later_.start(every_, [this] {
+  later_.start(every_.count() == 0 ? settleEvery : every_, [this] {
     tasks_.spawn(look());
     lookLater();
   });
@@ -46,7 +47,12 @@ base::Task<> Rebalancing::look() {
   co_await parts_.loop.nextTurn();
   busy_ = true;
   try {
-    std::vector<Moved> moved = co_await evenOut(scheduler::Movers::asking);
+    if (every_.count() == 0) {
+      std::shared_ptr<void> turn = co_await parts_.relocation.turn();
+      co_await parts_.moves.settle();
+    } else {
+      std::vector<Moved> moved = co_await evenOut(scheduler::Movers::asking);
+    }
   } catch (const std::exception& failed) {
     base::Level level = base::isForeseen(failed) ? base::Level::debug : base::Level::error;
     parts_.log.line(level, "rebalancing failed, retrying", {{"reason", failed.what()}});

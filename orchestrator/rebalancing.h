@@ -44,7 +44,8 @@ class Rebalancing {
     Relocation& relocation;
     base::Log& log;
   };
-  // `every`: how often it looks by itself; zero: never.
+  // `every`: how often it looks by itself; zero: never. What interrupted moves have left is settled
+  // either way.
   Rebalancing(Parts parts, base::milliseconds every);
 
   // Moves until nothing is left to even, here or by way of the node that drives; the reply, of

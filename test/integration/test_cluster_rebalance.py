@@ -155,8 +155,8 @@ def test_by_itself_only_what_asks_for_it_moves(start_node):
 
 @pytest.mark.slow
 def test_a_move_whose_driver_was_killed_is_settled(start_node):
-    """Before and after the old container was stopped, and when it is gone."""
-    nodes = [start_node(each, "--rebalance-interval", "1s") for each in (1, 2, 3)]
+    """Before and after the old container was stopped, and when it is gone; also where nothing is rebalanced."""
+    nodes = [start_node(each, "--rebalance-interval", "0") for each in (1, 2, 3)]
     form(nodes)
     nodes.sort(key=lambda node: node.id())
     driver, one, two = nodes
