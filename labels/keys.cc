@@ -153,8 +153,7 @@ constexpr Key keyTable[] = {
      drover::readFence},
     {drover, containerLabel, "io.drover.volumes", "`keep`, `empty`",
      "With `empty` it is created again elsewhere, with new, empty volumes, when its node fails or "
-     "is "
-     "drained, or when it is recreated for bad health. The old volumes stay. For caches.",
+     "is drained, or when it is recreated for bad health. The old volumes stay. For caches.",
      drover::readVolumes},
     {drover, containerLabel, "io.drover.rebalance", yesNo,
      "Whether it may be moved when nodes are loaded unevenly; never with local volumes.",
