@@ -22,8 +22,9 @@ constexpr Unit sizeUnits[] = {{"GiB", 1 << 30}, {"MiB", 1 << 20}, {"KiB", 1 << 1
 constexpr Unit timeUnits[] = {{"h", 3600000}, {"m", 60000}, {"s", 1000}, {"ms", 1}};
 constexpr Unit plainUnit[] = {{"", 1}};
 
-// Reads a whole number followed by the name of a unit.
+// Reads a whole number followed by the name of a unit. Zero needs none, as in Docker's options.
 std::optional<std::int64_t> parseQuantity(std::string_view text, std::span<const Unit> units) {
+  if (text == "0") return 0;
   std::int64_t number = 0;
   auto [end, fault] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (fault != std::errc()) return std::nullopt;

@@ -139,7 +139,7 @@ max_body_bytes: 100000
 head_timeout: 500ms
 idle_timeout: 2h
 connect_timeout: 1m
-grace_time: 0s
+grace_time: 0
 )");
   Config want;
   want.engine = {"/e.sock"};
@@ -245,6 +245,8 @@ Test(config, bad_settings_are_named_with_file_line_key_and_what_is_allowed) {
       {"head_timeout: 30\n",
        "f:1: head_timeout: \"30\" is not a duration from 100ms to 1h, "
        "such as 500ms, 30s or 5m"},
+      {"head_timeout: 0\n",
+       "f:1: head_timeout: \"0\" is not a duration from 100ms to 1h, such as 500ms, 30s or 5m"},
       {"head_timeout: 5 minutes\n",
        "f:1: head_timeout: \"5 minutes\" is not a duration from 100ms "
        "to 1h, such as 500ms, 30s or 5m"},
