@@ -124,7 +124,8 @@ std::optional<Service> decodeService(std::string_view id, uint64_t index, std::s
   Service service;
   service.id = id;
   service.index = index;
-  service.previous = memberText(json, "Previous");
+  if (std::string previous = memberText(json, "Previous"); !previous.empty())
+    service.previous = specWithMode(previous);
   service.created = base::text(json, "Created");
   service.updated = base::text(json, "Updated");
   service.written = base::number(json, "Written");
@@ -145,7 +146,7 @@ std::optional<Service> decodeService(std::string_view id, uint64_t index, std::s
       service.templates.push_back(
           {std::string(base::text(each, "Revision")), memberText(each, "Template")});
   }
-  setSpec(service, std::move(spec));
+  setSpec(service, specWithMode(spec));
   return service;
 }
 

@@ -243,10 +243,22 @@ void fill(Value& object, const char* name, Value value, Allocator& memory) {
 // An object is made if there is none.
 Value& childOf(Value& object, const char* name, Allocator& memory) {
   const Value* found = member(object, name);
-  if (found && !found->IsObject()) object.RemoveMember(name);
-  if (!found || !found->IsObject())
-    object.AddMember(rapidjson::StringRef(name), Value(rapidjson::kObjectType), memory);
+  if (!found) object.AddMember(rapidjson::StringRef(name), Value(rapidjson::kObjectType), memory);
+  if (found && !found->IsObject()) object[name].SetObject();
   return object[name];
+}
+
+// Clients dereference these members without a check, because swarm mode always returns them.
+void fillMode(Value& spec, Allocator& memory) {
+  Value& mode = childOf(spec, "Mode", memory);
+  if (isGiven(mode, "Global") || isGiven(mode, "GlobalJob")) return;
+  if (isGiven(mode, "ReplicatedJob")) {
+    Value& job = childOf(mode, "ReplicatedJob", memory);
+    fill(job, "MaxConcurrent", Value(1), memory);
+    fill(job, "TotalCompletions", Value(job["MaxConcurrent"], memory), memory);
+  } else {
+    fill(childOf(mode, "Replicated", memory), "Replicas", Value(1), memory);
+  }
 }
 
 void fillUpdate(Value& update, Allocator& memory) {
@@ -416,11 +428,19 @@ std::string normalizedSpec(std::string_view text_) {
     fill(task, "Networks", std::move(networks), memory);
   }
   json.RemoveMember("Networks");
+  fillMode(json, memory);
   for (const char* name : {"UpdateConfig", "RollbackConfig"}) {
     if (isGiven(json, name)) fillUpdate(json[name], memory);
   }
   if (isGiven(task, "RestartPolicy")) fill(task["RestartPolicy"], "MaxAttempts", Value(0), memory);
   if (isGiven(json, "EndpointSpec")) fillEndpoint(json["EndpointSpec"], memory);
+  return textOf(json);
+}
+
+std::string specWithMode(std::string_view text_) {
+  rapidjson::Document json = base::parseJson(text_);
+  if (!json.IsObject()) return "{}";
+  fillMode(json, json.GetAllocator());
   return textOf(json);
 }
 

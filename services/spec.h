@@ -113,6 +113,8 @@ std::vector<std::string> warningsOf(const Spec& spec);
 std::string normalizedSpec(std::string_view json);
 // The same with the defaults of what was not given (insertDefaults).
 std::string specWithDefaults(std::string_view json);
+// Returns the spec with the defaults of its Mode, which earlier versions of droverd did not store.
+std::string specWithMode(std::string_view json);
 
 // A name for all that makes tasks different from those of another spec: a change of anything else
 // replaces no task. 16 hexadecimal digits.

@@ -119,6 +119,31 @@ Test(service_spec, is_kept_as_it_was_written_and_completed) {
     cr_expect(has(full, part), "%s", part);
 }
 
+// The expected values are those that swarm mode of Engine 28 returns for the same requests.
+Test(service_spec, mode_has_swarm_modes_defaults) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"null", R"({"Replicated":{"Replicas":1}})"},
+      {"{}", R"({"Replicated":{"Replicas":1}})"},
+      {R"({"Replicated":{}})", R"({"Replicated":{"Replicas":1}})"},
+      {R"({"Replicated":{"Replicas":0}})", R"({"Replicated":{"Replicas":0}})"},
+      {R"({"ReplicatedJob":{}})", R"({"ReplicatedJob":{"MaxConcurrent":1,"TotalCompletions":1}})"},
+      {R"({"ReplicatedJob":{"MaxConcurrent":3}})",
+       R"({"ReplicatedJob":{"MaxConcurrent":3,"TotalCompletions":3}})"},
+      {R"({"Global":{}})", R"({"Global":{}})"},
+      {R"({"GlobalJob":{}})", R"({"GlobalJob":{}})"}};
+  for (const auto& [given, expected] : cases) {
+    const std::string request = spec("", std::string(R"(,"Mode":)") + given);
+    const std::string mode = std::string(R"("Mode":)") + expected;
+    cr_expect(has(normalizedSpec(request), mode.c_str()), "%s", given);
+
+    std::optional<Service> stored =
+        decodeService("id", 1, R"({"Spec":)" + request + R"(,"Previous":)" + request + "}");
+    cr_assert(stored.has_value());
+    cr_expect(has(stored->spec, mode.c_str()) && has(stored->previous, mode.c_str()), "stored: %s",
+              given);
+  }
+}
+
 Test(service_constraint, becomes_a_rule) {
   auto rule = [](const char* text) { return labels::describe(readConstraint(text).rule); };
   cr_expect_eq(readConstraint("node.labels.zone == east").rule.field, "node.label.zone");
