@@ -92,13 +92,13 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
                               "': strconv.ParseUint: parsing \"" + query.value("version") +
                               "\": invalid syntax");
   std::string rollback = query.value("rollback"), authFrom = query.value("registryAuthFrom");
-  if (!rollback.empty() && rollback != "previous")
+  if (!rollback.empty() && rollback != "none" && rollback != "previous")
     throw AgentError(400, "unrecognized rollback option " + rollback);
   if (!authFrom.empty() && authFrom != "spec" && authFrom != "previous-spec")
     throw AgentError(400, "unsupported registryAuthFrom value");
   services::ServiceEdits::Update update;
   update.version = static_cast<uint64_t>(*version);
-  update.rollsBack = !rollback.empty();
+  update.rollsBack = rollback == "previous";
   update.keepsPreviousAuth = authFrom == "previous-spec";
   update.auth = exchange.request().find("X-Registry-Auth").value_or("");
   std::string service = objectOf(match);
