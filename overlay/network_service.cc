@@ -12,6 +12,7 @@
 #include "cluster/secret.h"
 #include "docker/heads.h"
 #include "overlay/allocation.h"
+#include "overlay/default_network.h"
 #include "overlay/network_request.h"
 
 namespace overlay {
@@ -46,11 +47,8 @@ std::string nameInUse(const std::string& name) {
 base::Task<docker::Refusal> NetworkService::joinDefault(docker::CreateRequest& request,
                                                         std::optional<bool> isWanted) {
   docker::Refusal refusal;
-  std::string mode = request.networkMode();
-  bool asksForOne =
-      (!mode.empty() && mode != "default" && mode != "bridge") || !request.endpoints().empty();
   bool joins = isOn() && isWanted.value_or(parts_.settings.clusterNetwork);
-  if (!joins || asksForOne) co_return refusal;
+  if (!joins || !usesOnlyDefaultBridge(request)) co_return refusal;
   std::string name(defaultNetwork);
   if (!parts_.directory.find(name)) {
     Network network;
@@ -61,7 +59,7 @@ base::Task<docker::Refusal> NetworkService::joinDefault(docker::CreateRequest& r
     // Somebody else may have been faster.
     if (!parts_.directory.find(name)) refusal = std::move(created.refusal);
   }
-  if (refusal.status == 0) request.setNetworkMode(name);
+  if (refusal.status == 0) replaceDefaultBridge(request, name);
   co_return refusal;
 }
 

@@ -6,6 +6,7 @@
 #include "docker/create_request.h"
 #include "labels/identity.h"
 #include "labels/quantity.h"
+#include "overlay/default_network.h"
 #include "services/spec_json.h"
 #include "services/task.h"
 
@@ -33,7 +34,7 @@ void writeTaskLabels(base::JsonWriter& json, labels::Labels given, rapidjson::Do
 void writeTemplateNetworks(base::JsonWriter& json, const docker::CreateRequest& request) {
   json.list("Networks");
   for (const auto& [network, settings] : request.endpoints()) {
-    if (network == "bridge") continue;
+    if (overlay::isDefaultBridge(network)) continue;
     json.object()
         .member("Target", network)
         .members("Aliases", base::texts(base::parseJson(settings), "Aliases"))
