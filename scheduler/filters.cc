@@ -180,18 +180,23 @@ const labels::PortRequest* unmetOn(const Decision& decision, const NodeInfo& nod
   return labels::unmetPort(decision.policy.ports, portsWithout(node, replaced), ip);
 }
 
-// The port that cannot be had, and why.
+// Describes the conflict on the lowest port, so that every node gives the same reason.
 std::string unmetText(const Decision& decision, const NodeInfo& node,
                       const labels::PortRequest& wish) {
+  std::optional<std::pair<uint16_t, std::string_view>> lowest;  // the port and its container
   for (size_t i = 0; i < node.ports.size(); i++) {
     const labels::PortUse& use = node.ports[i];
-    if (use.port >= wish.first && use.port <= wish.last && use.protocol == wish.protocol &&
-        labels::overlap(use.ip, wish.ip) && node.portHolders[i] != decision.replaced)
-      return labels::describe(
-                 wish.all ? labels::PortRequest{use.port, use.port, use.protocol, wish.ip} : wish) +
-             " is taken by container " + labels::shown(node.portHolders[i]->name);
+    if (use.port < wish.first || use.port > wish.last || use.protocol != wish.protocol ||
+        !labels::overlap(use.ip, wish.ip) || node.portHolders[i] == decision.replaced)
+      continue;
+    std::pair<uint16_t, std::string_view> conflict{use.port, node.portHolders[i]->name};
+    if (!lowest || conflict < *lowest) lowest = conflict;
   }
-  return labels::describe(wish) + " is requested twice";
+  if (!lowest) return labels::describe(wish) + " is requested twice";
+  const auto [port, holder] = *lowest;
+  return labels::describe(wish.all ? labels::PortRequest{port, port, wish.protocol, wish.ip}
+                                   : wish) +
+         " is taken by container " + labels::shown(holder);
 }
 
 bool hasPorts(const Decision& decision, const NodeInfo& node, std::string* why) {
