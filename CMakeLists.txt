@@ -1,7 +1,7 @@
 # drover: one build for the daemon, its tests, its fuzz targets and its packages.
-# Presets (CMakePresets.json): release, debug, asan, tsan, clang, fuzz, coverage. Those with sanitizers
-# compile a room, or its tests, as one unit (CMAKE_UNITY_BUILD), which takes a small part of the time. The
-# release compiles a dozen files as one; debug goes file by file, and so finds an include that is missing.
+# Presets (CMakePresets.json): release, debug, asan, tsan, clang, fuzz, coverage. All but debug compile a
+# room, or its tests, as one unit (CMAKE_UNITY_BUILD), which takes a small part of the time. debug compiles
+# file by file and without the precompiled header, and so finds a missing include.
 cmake_minimum_required(VERSION 3.25)
 project(drover VERSION 0.1.0 LANGUAGES C CXX)
 
@@ -16,6 +16,7 @@ endif()
 option(DROVER_TESTS "build the unit tests (needs Criterion)" OFF)
 option(DROVER_FUZZ "build the fuzz targets (needs clang)" OFF)
 option(DROVER_COVERAGE "instrument for gcov" OFF)
+option(DROVER_PRECOMPILE "precompile the headers of the standard library and RapidJSON" OFF)
 set(DROVER_SANITIZE "" CACHE STRING "sanitizers for every target, e.g. address,undefined")
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/cmake)
@@ -78,6 +79,8 @@ if(CMAKE_BUILD_TYPE STREQUAL Release)
   target_link_options(drover-flags INTERFACE -Wl,-z,relro,-z,now -Wl,--as-needed)
 endif()
 
+include(precompiled_header)
+
 # cluster/wire.proto becomes cluster/wire.pb.h. It is generated code, so our warnings and checks are
 # not for it.
 add_library(drover-wire STATIC)
@@ -100,6 +103,7 @@ endif()
 function(drover_tests folder library)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS test/${folder}/test_*.cc)
   add_executable(drover-${folder}-tests ${sources})
+  drover_precompile(drover-${folder}-tests)
   target_include_directories(drover-${folder}-tests SYSTEM PRIVATE ${RapidJSON_INCLUDE_DIRS})
   # Those of formats read what earlier versions wrote (test/golden).
   target_compile_definitions(drover-${folder}-tests
@@ -122,6 +126,7 @@ function(drover_room name)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cc)
   list(FILTER sources EXCLUDE REGEX "/main\\.cc$")
   add_library(drover-${name} STATIC ${sources})
+  drover_precompile(drover-${name})
   target_include_directories(drover-${name} SYSTEM PRIVATE ${RapidJSON_INCLUDE_DIRS})
   list(TRANSFORM ROOM_USES PREPEND drover-)
   target_link_libraries(drover-${name} PUBLIC ${ROOM_USES} PRIVATE ${ROOM_WITH})
@@ -153,6 +158,7 @@ drover_room(proxy USES hooks metadata services health WITH prometheus-cpp::core 
 
 add_executable(droverd proxy/main.cc)
 target_link_libraries(droverd PRIVATE drover-proxy)
+drover_precompile(droverd)
 install(TARGETS droverd DESTINATION ${CMAKE_INSTALL_SBINDIR})
 
 if(DROVER_TESTS)
@@ -164,12 +170,14 @@ endif()
 file(GLOB SIMULATION_SOURCES CONFIGURE_DEPENDS test/simulation/*.cc)
 add_executable(drover-simulation EXCLUDE_FROM_ALL ${SIMULATION_SOURCES})
 target_link_libraries(drover-simulation PRIVATE drover-cluster)
+drover_precompile(drover-simulation)
 
 # Whole droverds under a virtual clock (test/faults/faults.cc); test/run builds it.
 file(GLOB FAULTS_SOURCES CONFIGURE_DEPENDS test/faults/*.cc)
 add_executable(drover-faults EXCLUDE_FROM_ALL ${FAULTS_SOURCES})
 target_include_directories(drover-faults SYSTEM PRIVATE ${RapidJSON_INCLUDE_DIRS})
 target_link_libraries(drover-faults PRIVATE drover-proxy PkgConfig::UV)
+drover_precompile(drover-faults)
 
 if(DROVER_FUZZ)
   set_target_properties(droverd PROPERTIES EXCLUDE_FROM_ALL ON)
