@@ -35,7 +35,8 @@ Test(message, questions_are_understood) {
   cr_expect_eq(query->type, typeAaaa);
   cr_expect_eq(query->room, 512);
   for (auto [asked, given] : {std::pair{100, 512}, {900, 900}, {4096, 1232}})
-    cr_expect_eq(readQuery(question("web", typeA, static_cast<unsigned>(asked)))->room, given);
+    cr_expect_eq(readQuery(question("web", typeA, static_cast<unsigned>(asked)))->room,
+                 static_cast<size_t>(given));
 }
 
 Test(message, what_is_no_question_is_refused_or_left_alone) {
