@@ -99,6 +99,10 @@ if(DROVER_TESTS)
   pkg_check_modules(CRITERION REQUIRED IMPORTED_TARGET criterion)
   enable_testing()
   add_custom_target(drover-tests)
+  # Unit tests run on a virtual clock and with fixed random numbers.
+  add_library(drover-test-environment OBJECT test/virtual_waits.cc test/faults/virtual_time.cc
+                                             test/faults/random_numbers.cc)
+  target_link_libraries(drover-test-environment PUBLIC drover-flags PkgConfig::UV ${CMAKE_DL_LIBS})
 endif()
 function(drover_tests folder library)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS test/${folder}/test_*.cc)
@@ -109,7 +113,8 @@ function(drover_tests folder library)
   target_compile_definitions(drover-${folder}-tests
                              PRIVATE DROVER_SOURCE_DIR="${CMAKE_CURRENT_SOURCE_DIR}"
                                      DROVER_TEST_DATA="${CMAKE_CURRENT_SOURCE_DIR}/test/${folder}")
-  target_link_libraries(drover-${folder}-tests PRIVATE ${library} PkgConfig::CRITERION PkgConfig::UV)
+  target_link_libraries(drover-${folder}-tests PRIVATE ${library} drover-test-environment
+                                                       PkgConfig::CRITERION)
   if(DROVER_SANITIZE)
     # Each test is a process, and sanitizers leave millions of addresses that it would relocate.
     target_link_options(drover-${folder}-tests PRIVATE -no-pie)

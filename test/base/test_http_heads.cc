@@ -98,12 +98,14 @@ Test(http_heads, stored_ones_keep_what_can_be_said_again) {
 
 Test(http_heads, dates_are_those_of_http) {
   std::string out;
+  std::time_t before = std::time(nullptr);
   base::appendDate(out);
+  std::time_t after = std::time(nullptr);
   std::tm parts{};
   const char* end = ::strptime(out.c_str(), "Date: %a, %d %b %Y %H:%M:%S GMT", &parts);
   cr_assert_not_null(end, "%s", out.c_str());
   cr_expect_eq(std::string(end), "\r\n");
-  cr_expect_leq(std::time(nullptr) - ::timegm(&parts), 5);
+  cr_expect(before <= ::timegm(&parts) && ::timegm(&parts) <= after);
   cr_expect_eq(out.size(), 37, "days have two digits");
 }
 

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "test/faults/virtual_time.h"
 #include "test/stage.h"
 
 using base::Loop;
@@ -61,8 +62,7 @@ Test(turns, are_counted_by_their_length_and_long_ones_told) {
   bool over = false;
   quick.start(milliseconds(0), [] {});
   slow.start(milliseconds(1), [&] {
-    uint64_t until = uv_hrtime() + 40'000'000;
-    while (uv_hrtime() < until) continue;
+    faults::letPass(milliseconds(40));
     over = true;
   });
   stage.until([&] { return over; });

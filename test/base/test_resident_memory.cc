@@ -22,7 +22,7 @@ long resident(const std::string& kind) {
 
 }  // namespace
 
-Test(resident_memory, pages_of_files_are_given_back_and_come_again_when_needed) {
+Test(measured, pages_of_files_are_given_back_and_come_again_when_needed) {
   const std::string text = "kept";
   static int counter = 41;
   counter++;

@@ -2,6 +2,7 @@
 
 #include <criterion/criterion.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 
 #include <fstream>
 #include <optional>
@@ -34,6 +35,10 @@ std::pair<Fd, Fd> tcpPair() {
                    ::connect(client.get(), generic, size) == 0;
   Fd server(::accept4(listener.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
   if (!connected || !server) throw std::runtime_error("no TCP pair");
+  // Nagle's algorithm waits in real time, which the virtual clock would overtake.
+  const int on = 1;
+  for (const Fd* each : {&server, &client})
+    ::setsockopt(each->get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   return {std::move(server), std::move(client)};
 }
 

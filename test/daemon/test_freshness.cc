@@ -8,6 +8,7 @@
 #include <string>
 
 #include "test/cluster_house.h"
+#include "test/faults/virtual_time.h"
 #include "test/texts.h"
 
 using namespace test;
@@ -116,7 +117,7 @@ Test(freshness, an_answer_that_comes_while_we_are_busy_counts) {
   uint64_t yes = pair.counts.yes;
   // Longer than an answer is waited for, in the turn in which it comes.
   pair.two.agent().answerFreshness([&](const std::string& target, const std::string& tag) {
-    ::usleep(50'000);
+    faults::letPass(milliseconds(50));
     return pair.two.droverd->local.isStill(target, tag);
   });
   pair.one.get(all);

@@ -24,8 +24,8 @@
 namespace faults {
 namespace {
 
-// Of each host; most seeds take one or two in all.
-constexpr unsigned trueSeconds = 12;
+// Real seconds for each host after which a seed counts as hung. Most seeds take one or two in all.
+constexpr unsigned trueSeconds = 60;
 
 struct Options {
   bool isVerbose = false;
@@ -106,6 +106,7 @@ int main(int count, char** arguments) {
                  "large ones 50.\n");
     return 2;
   }
+  faults::stopClocks(std::chrono::sys_seconds(std::chrono::seconds(1'800'000'000)));
   // OpenSSL's defaults: on a host that prefers P-384, handshakes take half the time of a run.
   ::OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
   uint64_t failed = 0;

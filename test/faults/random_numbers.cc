@@ -19,6 +19,12 @@ void drawFrom(uint64_t seed) {
 
 }  // namespace faults
 
+// libstdc++'s source of entropy.
+std::random_device::result_type std::random_device::_M_getval() {
+  std::lock_guard held(faults::lock);
+  return static_cast<result_type>(faults::numbers());
+}
+
 extern "C" int RAND_bytes(unsigned char* into, int size) {
   std::lock_guard held(faults::lock);
   for (int i = 0; i < size; i++) into[i] = static_cast<unsigned char>(faults::numbers());

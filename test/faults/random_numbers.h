@@ -1,6 +1,6 @@
 #pragma once
 
-// What this whole process draws from OpenSSL, such as the ids of nodes: the same for the same seed.
+// Makes the random numbers of OpenSSL and std::random_device, such as node IDs, depend on a seed.
 
 #include <cstdint>
 

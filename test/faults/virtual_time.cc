@@ -13,17 +13,30 @@ namespace faults {
 namespace {
 
 constexpr int64_t second = 1'000'000'000;
-// Any date, and a host that was booted long before.
-constexpr int64_t dateAtStart = 1'800'000'000 * second, sinceBoot = 1'000'000 * second;
+// The host was booted long ago.
+constexpr int64_t sinceBoot = 1'000'000 * second;
 
-std::atomic<int64_t> gone{0}, dateSkew{0};  // nanoseconds
+std::atomic<bool> stopped{false};
+std::atomic<int64_t> dateAtStart{0}, gone{0}, dateSkew{0};  // nanoseconds
 
 int64_t nanoseconds(clockid_t clock) {
+  // Only Criterion reads the raw clock, to report how long a test took.
+  if (!stopped || clock == CLOCK_MONOTONIC_RAW) {
+    timespec real{};
+    ::syscall(SYS_clock_gettime, clock, &real);
+    return real.tv_sec * second + real.tv_nsec;
+  }
   bool isDate = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
   return (isDate ? dateAtStart + dateSkew : sinceBoot) + gone;
 }
 
 }  // namespace
+
+void stopClocks(std::chrono::system_clock::time_point date) {
+  if (stopped) return;
+  dateAtStart = std::chrono::nanoseconds(date.time_since_epoch()).count();
+  stopped = true;
+}
 
 void letPass(std::chrono::milliseconds time) {
   gone += std::chrono::nanoseconds(time).count();

@@ -1,15 +1,18 @@
 #pragma once
 
-// The clocks of this whole process. They stand still until they are told to go on, so that minutes
-// of a cluster's life take seconds. Libraries read them, too, since their calls of the C library
-// come here. What processors spent is as it is.
+// The clocks of this whole process. After stopClocks() they advance only through letPass(), so that
+// minutes of a cluster's life take seconds. Libraries read them too, because their calls to the C
+// library are interposed. CPU time clocks stay real.
 
 #include <chrono>
 
 namespace faults {
 
+// Stops the clocks, at `date` and at a fixed time since boot. Later calls have no effect.
+void stopClocks(std::chrono::system_clock::time_point date);
+
 void letPass(std::chrono::milliseconds time);
-// Since the process began.
+// Since the clocks stopped.
 std::chrono::milliseconds passed();
 
 // From now on the date is wrong by so much, as on the host whose code runs.

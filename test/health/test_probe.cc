@@ -8,8 +8,8 @@
 
 #include <optional>
 #include <string>
-#include <thread>
 
+#include "test/base/streams.h"
 #include "test/stage.h"
 
 using namespace test;
@@ -24,7 +24,7 @@ struct Server {
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     auto* generic = reinterpret_cast<sockaddr*>(&address);
     socklen_t size = sizeof address;
-    listener = base::Fd(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    listener = base::Fd(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     cr_assert(::bind(listener.get(), generic, size) == 0 && ::listen(listener.get(), 5) == 0);
     cr_assert(::getsockname(listener.get(), generic, &size) == 0);
     port = ntohs(address.sin_port);
@@ -33,14 +33,17 @@ struct Server {
   health::Probed probed(labels::HealthCheck::Kind kind, labels::HealthCheck check = {}) {
     check.kind = kind;
     check.timeout = milliseconds(300);
-    std::thread server([this] { serve(); });
-    health::Probed result = ask(std::move(check));
-    server.join();
-    return result;
+    Stage stage;
+    stage.start(serve(stage));
+    return ask(stage, std::move(check));
   }
 
   health::Probed ask(labels::HealthCheck check) const {
     Stage stage;
+    return ask(stage, std::move(check));
+  }
+
+  health::Probed ask(Stage& stage, labels::HealthCheck check) const {
     std::optional<health::Probed> result;
     stage.start(asking(stage, std::move(check), result));
     stage.until([&] { return result.has_value(); });
@@ -53,15 +56,18 @@ struct Server {
   }
 
   // Goes on until the client is gone.
-  void serve() {
-    base::Fd client(::accept(listener.get(), nullptr, nullptr));
-    for (size_t sent = 0; sent < says.size();) {
-      ssize_t taken = ::send(client.get(), says.data() + sent, says.size() - sent, MSG_NOSIGNAL);
-      if (taken <= 0) return;
-      sent += static_cast<size_t>(taken);
+  base::Task<> serve(Stage& stage) const {
+    base::Fd accepted;
+    while (!accepted) {
+      co_await base::sleepFor(stage.loop, milliseconds(1));
+      accepted = base::Fd(::accept4(listener.get(), nullptr, nullptr, SOCK_NONBLOCK));
     }
-    char buffer[1024];
-    while (::recv(client.get(), buffer, sizeof buffer, 0) > 0) continue;
+    std::unique_ptr<base::Stream> client = stage.stream(std::move(accepted));
+    try {
+      co_await client->write(says);
+      co_await readAll(*client);
+    } catch (const base::StreamError&) {  // a probe closes the connection without reading it all
+    }
   }
 
   std::string says;

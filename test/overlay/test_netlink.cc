@@ -88,7 +88,7 @@ Test(netlink, a_tunnel_becomes_what_is_wanted_and_goes) {
 }
 
 // As after a start of the host: what fifty others run.
-Test(netlink, hundreds_of_containers_elsewhere_are_known_within_a_second) {
+Test(measured, hundreds_of_containers_elsewhere_are_known_within_a_second) {
   enterHost();
   Tunnels tunnels = wanted("fd00::1", "fd00::2");
   Tunnel& tunnel = tunnels[name];
