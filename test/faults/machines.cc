@@ -28,11 +28,6 @@ bool isReady(uv_loop_t* loop) {
   return ::poll(&events, 1, 0) > 0 || uv_backend_timeout(loop) == 0;
 }
 
-// A thread is at work for it, which takes true time.
-bool isWaitingForThread(const uv_loop_t* loop) {
-  return loop->active_reqs.count > 0;
-}
-
 bool restartsAtBoot(const test::LivingContainers::One& container) {
   return container.asked.find(R"("RestartPolicy":{"Name":"always"})") != std::string::npos;
 }
@@ -64,15 +59,8 @@ bool Machines::runAll() {
     skewDate(each->dateSkew);
     each->stage.turns(1);
   }
-  for (const std::unique_ptr<Machine>& each : all_) {
-    uv_loop_t* loop = each->stage.loop.uv();
-    if (isWaitingForThread(loop)) {
-      pollfd events{uv_backend_fd(loop), POLLIN, 0};
-      ::poll(&events, 1, 1);
-      isBusy = true;
-    }
-    isBusy = isBusy || isReady(loop);
-  }
+  for (const std::unique_ptr<Machine>& each : all_)
+    isBusy = isBusy || isReady(each->stage.loop.uv());
   return isBusy;
 }
 
