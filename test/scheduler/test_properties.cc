@@ -3,6 +3,7 @@
 #include "test/scheduler/small_world.h"
 
 #include "labels/keys.h"
+#include "test/seeds.h"
 
 #include <algorithm>
 #include <random>
@@ -162,7 +163,7 @@ Test(properties, decoding_any_value_gives_a_policy_or_a_problem) {
       "[\"",       "\"]",
       "$",         "^",
   };
-  for (unsigned seed = 0; seed < 4'000; seed++) {
+  for (unsigned seed = 0; seed < test::seedCount(4'000); seed++) {
     Dice dice(seed);
     std::string value;
     for (size_t i = 0; i < dice.below(20); i++) {

@@ -4,6 +4,7 @@
 
 #include <criterion/criterion.h>
 
+#include "test/seeds.h"
 #include "test/services/service_stage.h"
 
 using namespace services;
@@ -335,8 +336,7 @@ Test(plan, comes_to_what_the_spec_says_from_wherever_it_is) {
       R"({"Parallelism":1})", R"({"Parallelism":2,"Order":"start-first"})",
       R"({"Parallelism":0,"FailureAction":"rollback"})",
       R"({"Parallelism":3,"FailureAction":"continue","Delay":500000000})"};
-  const char* asked = std::getenv("DROVER_TEST_SEEDS");
-  const unsigned long seeds = asked ? std::stoul(asked) : 300;
+  const unsigned long seeds = test::seedCount(300);
   for (unsigned seed = 1; seed <= seeds; seed++) {
     const char* labels = seed % 2 ? "" : R"(,"Labels":{"io.drover.rebalance.after":"1s"})";
     ServiceWorld world(serviceOf(specJson(three, "zero")), seed);
