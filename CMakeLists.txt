@@ -94,7 +94,7 @@ if(DROVER_SANITIZE)
   target_compile_options(drover-wire PRIVATE -fsanitize=${DROVER_SANITIZE} -fno-sanitize=undefined)
 endif()
 
-# drover_tests(FOLDER LIBRARY): the unit tests of test/FOLDER and below, which link that library.
+# drover_tests(FOLDER LIBRARY [SOURCE...]): the unit tests of test/FOLDER and below, which link that library.
 if(DROVER_TESTS)
   pkg_check_modules(CRITERION REQUIRED IMPORTED_TARGET criterion)
   enable_testing()
@@ -106,7 +106,7 @@ if(DROVER_TESTS)
 endif()
 function(drover_tests folder library)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS test/${folder}/test_*.cc)
-  add_executable(drover-${folder}-tests ${sources})
+  add_executable(drover-${folder}-tests ${sources} ${ARGN})
   drover_precompile(drover-${folder}-tests)
   target_include_directories(drover-${folder}-tests SYSTEM PRIVATE ${RapidJSON_INCLUDE_DIRS})
   # Those of formats read what earlier versions wrote (test/golden).
@@ -169,6 +169,7 @@ install(TARGETS droverd DESTINATION ${CMAKE_INSTALL_SBINDIR})
 if(DROVER_TESTS)
   # Parts of any room within whole droverds.
   drover_tests(daemon drover-proxy)
+  include(corpus_tests)
 endif()
 
 # Whole clusters under a virtual clock (test/simulation/simulation.cc); test/run builds it.
