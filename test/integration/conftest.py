@@ -19,7 +19,7 @@ from harness.cluster import Lab, Node, clustered, form
 from harness.containers import sleeping
 from harness.droverd import Droverd
 from harness.endpoint import Endpoint
-from harness.engine import REPOSITORY, Engine
+from harness.engine import REPOSITORY, Engine, clean
 from harness.setting import Setting
 from harness.setting import names as setting_names
 
@@ -118,28 +118,6 @@ def compose_v2(config_dir):
 @pytest.fixture(scope="session")
 def certs(workdir):
     return certificates.make(workdir / "certs")
-
-
-def clean(direct, keep_label="itest.keep"):
-    """Removes every container, network, volume and image that is not part of a fresh lab host.
-
-    Containers with `keep_label` stay, and so does what they use: they belong to a fixture that
-    outlives one test.
-    """
-    for container in direct.get("/containers/json?all=1").json():
-        if keep_label not in container["Labels"]:
-            direct.call("DELETE", f"/containers/{container['Id']}?force=1&v=1")
-    for network in direct.get("/networks").json():
-        if network["Name"] not in ("bridge", "host", "none"):
-            direct.call("DELETE", f"/networks/{network['Id']}")
-    for volume in direct.get("/volumes").json()["Volumes"] or []:
-        direct.call("DELETE", f"/volumes/{volume['Name']}?force=1")
-    for image in direct.get("/images/json").json():
-        # One that has lost its tags is listed as <none>:<none>, which is no name.
-        tags = [tag for tag in image["RepoTags"] or [] if tag != "<none>:<none>"]
-        for tag in tags or [image["Id"]]:
-            if tag != "busybox:latest":
-                direct.call("DELETE", f"/images/{tag}")
 
 
 @pytest.fixture(scope="session")

@@ -26,6 +26,28 @@ def wait_until(condition, timeout=10, every=0.02, what="the condition"):
         time.sleep(every)
 
 
+def clean(direct, keep_label="itest.keep"):
+    """Removes every container, network, volume and image that is not part of a fresh lab host.
+
+    Containers with `keep_label` stay, and so does what they use: they belong to a fixture that
+    outlives one test.
+    """
+    for container in direct.get("/containers/json?all=1").json():
+        if keep_label not in container["Labels"]:
+            direct.call("DELETE", f"/containers/{container['Id']}?force=1&v=1")
+    for network in direct.get("/networks").json():
+        if network["Name"] not in ("bridge", "host", "none"):
+            direct.call("DELETE", f"/networks/{network['Id']}")
+    for volume in direct.get("/volumes").json()["Volumes"] or []:
+        direct.call("DELETE", f"/volumes/{volume['Name']}?force=1")
+    for image in direct.get("/images/json").json():
+        # One that has lost its tags is listed as <none>:<none>, which is no name.
+        tags = [tag for tag in image["RepoTags"] or [] if tag != "<none>:<none>"]
+        for tag in tags or [image["Id"]]:
+            if tag != "busybox:latest":
+                direct.call("DELETE", f"/images/{tag}")
+
+
 class Engine:
     """Host 1 of a lab of its own, with a registry on 127.0.0.1:5000 in the host's network."""
 
