@@ -15,11 +15,13 @@ from pathlib import Path
 import pytest
 
 from harness import certs as certificates
+from harness import timing, toolchain
 from harness.cluster import Lab, Node, clustered, form
 from harness.containers import sleeping
 from harness.droverd import Droverd
 from harness.endpoint import Endpoint
 from harness.engine import REPOSITORY, Engine, clean
+from harness.selection import Selection
 from harness.setting import Setting
 from harness.setting import names as setting_names
 
@@ -28,12 +30,19 @@ WORKER = os.environ.get("PYTEST_XDIST_WORKER", "").removeprefix("gw")
 LAB_NAME = os.environ.get("DROVER_TEST_LAB", "itest") + (chr(ord("a") + int(WORKER)) if WORKER else "")
 
 
+def pytest_addoption(parser):
+    parser.addoption("--gate", action="store_true", help="run selections/gate.txt, without time limits")
+    parser.addoption("--all-cases", action="store_true", help="run selections/legacy_only.txt on current Docker too")
+
+
 def pytest_configure(config):
     config.notes = []
+    timing.enforced = not config.getoption("gate")
     # A shell that starts us in the background has SIGINT ignored, and the clients would inherit that
     # and never hear their Ctrl-C. A handler is not inherited. Workers are started after this, and may
     # be in a thread that cannot have handlers.
     if not WORKER:
+        toolchain.install()
         signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
@@ -49,13 +58,28 @@ def pytest_generate_tests(metafunc):
 LONGEST = ("test_streams.py", "test_cluster_networks.py", "test_cluster_use.py")
 
 
-def pytest_collection_modifyitems(items):
-    """Marks what needs the three hosts, so that it can run beside what needs the one."""
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(config, items):
+    """Adds the marks `cluster`, `gate` and `legacy_docker`, and drops the cases that this run excludes."""
     items.sort(key=lambda item: item.path.name not in LONGEST)
+    selections = {"gate": Selection("gate"), "legacy_docker": Selection("legacy_only")}
     for item in items:
+        for mark, selection in selections.items():
+            if f"{item.path.name}::{item.name}" in selection:
+                item.add_marker(mark)
         setting = item.callspec.params.get("setting", "") if hasattr(item, "callspec") else ""
         if {"lab", "lab_of_five", "hosts"} & set(item.fixturenames) or setting.startswith("node"):
             item.add_marker(pytest.mark.cluster)
+    config.hook.pytest_deselected(items=[item for item in items if is_excluded(item)])
+    items[:] = [item for item in items if not is_excluded(item)]
+
+
+def is_excluded(item):
+    if item.config.getoption("gate") and not item.get_closest_marker("gate"):
+        return True
+    if toolchain.IS_CURRENT:
+        return item.get_closest_marker("legacy_docker") and not item.config.getoption("all_cases")
+    return item.get_closest_marker("current_docker")
 
 
 def pytest_sessionfinish(session):
@@ -90,17 +114,19 @@ def workdir():
 
 @pytest.fixture(scope="session")
 def config_dir(workdir):
-    """An empty DOCKER_CONFIG, so that the caller's own docker settings play no part."""
+    """A DOCKER_CONFIG with nothing but plugins, so that the caller's own docker settings play no part."""
     directory = workdir / "docker-config"
     directory.mkdir()
+    toolchain.link_plugins(directory)
     return directory
 
 
 @pytest.fixture(scope="session")
 def compose_v2(config_dir):
-    """Compose v2 as a plugin of the docker CLI: `docker compose`."""
-    cache = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache")) / "drover-test"
-    folder = cache / "trixie"
+    """Compose 2 or later as a plugin of the docker CLI: `docker compose`."""
+    if toolchain.IS_CURRENT:
+        return ["docker", "compose"]
+    folder = toolchain.CACHE / "trixie"
     done = subprocess.run(
         [REPOSITORY / "contrib/fetch-debian", "trixie", "docker-compose", folder],
         capture_output=True,

@@ -14,10 +14,11 @@ import pytest
 
 from harness.containers import create_exec, run, start_exec
 from harness.droverd import BINARY, free_port
-from harness.endpoint import SYSTEM_PATH, Endpoint
+from harness.endpoint import Endpoint
 from harness.engine import REPOSITORY, wait_until
 from harness.http1 import Connection, read_frames
 from harness.tls import client_context
+from harness.toolchain import SYSTEM_PATH
 
 
 def droverd_ends(*args, env=None):

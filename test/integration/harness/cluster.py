@@ -13,6 +13,7 @@ from pathlib import Path
 
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
+from harness import toolchain
 from harness.droverd import Droverd
 from harness.endpoint import Endpoint
 from harness.engine import LAB, Engine, wait_until
@@ -121,7 +122,8 @@ class Lab:
 
     def up(self):
         """Starts what is missing of the hosts; returns when their engines answer."""
-        status = self.call("up", str(self.count), "--no-drover", "--registry", *self.engine_args)
+        options = [*toolchain.lab_options(), *self.engine_args]
+        status = self.call("up", str(self.count), "--no-drover", "--registry", *options)
         if not self.hosts:
             for number, line in enumerate(status.splitlines(), 1):
                 self.hosts.append(Host(self, number, line.split()[1]))

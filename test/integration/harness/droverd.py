@@ -11,6 +11,7 @@ import subprocess
 import time
 from pathlib import Path
 
+from harness import timing
 from harness.endpoint import Endpoint
 from harness.engine import REPOSITORY, process_fds
 
@@ -92,12 +93,16 @@ class Droverd:
                 stderr=log,
                 env=env,
             )
-        deadline = time.monotonic() + 15
+        deadline = time.monotonic() + timing.limit(15)
         while not self._listens():
             assert self.process.poll() is None, f"droverd ended at its start:\n{self.log()}"
             assert time.monotonic() < deadline, f"droverd does not listen:\n{self.log()}"
             time.sleep(0.02)
         return self
+
+    def use(self, binary):
+        """Makes the next start() run another build of droverd."""
+        self.command[self.command.index("--engine") - 1] = binary
 
     def spawn(self, command, **options):
         return subprocess.Popen(command, **options)
@@ -145,7 +150,7 @@ class Droverd:
         self.process.send_signal(number)
 
     def wait(self, timeout):
-        return self.process.wait(timeout)
+        return self.process.wait(timing.limit(timeout))
 
     def kill(self):
         """Ends it without ado; for the clean-up of tests that failed."""

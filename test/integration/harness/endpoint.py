@@ -10,9 +10,7 @@ from urllib.parse import urlsplit
 
 from harness.http1 import Connection
 from harness.tls import TlsSocket, client_context
-
-# Debian's own programs, whatever else the machine has on its PATH.
-SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
+from harness.toolchain import CLIENT_PATH
 
 
 @functools.cache
@@ -27,6 +25,7 @@ class Endpoint:
     host: str
     config_dir: Path
     certs: Optional[Path] = None
+    path: str = CLIENT_PATH  # the PATH of clients, which selects their version
 
     @property
     def address(self):
@@ -36,7 +35,7 @@ class Endpoint:
 
     def env(self, **extra):
         env = {
-            "PATH": SYSTEM_PATH,
+            "PATH": self.path,
             "HOME": str(self.config_dir),
             "DOCKER_CONFIG": str(self.config_dir),
             "DOCKER_HOST": self.host,

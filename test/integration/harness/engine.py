@@ -7,6 +7,8 @@ import subprocess
 import time
 from pathlib import Path
 
+from harness import timing, toolchain
+
 REPOSITORY = Path(__file__).resolve().parents[3]
 LAB = REPOSITORY / "contrib/lab"
 
@@ -17,6 +19,7 @@ def process_fds(pid):
 
 def wait_until(condition, timeout=10, every=0.02, what="the condition"):
     """Polls `condition` until it is true and returns its value."""
+    timeout = timing.limit(timeout)
     deadline = time.monotonic() + timeout
     while True:
         value = condition()
@@ -62,7 +65,7 @@ class Engine:
 
     def up(self):
         """Starts what is missing of the host; returns when its engine answers."""
-        self._lab("up", "1", "--no-drover", "--registry")
+        self._lab("up", "1", "--no-drover", "--registry", *toolchain.lab_options(containerd_store=True))
 
     def down(self):
         self._lab("down")

@@ -1,9 +1,9 @@
 """Creates through nodes of a cluster, and where their containers went."""
 
 import contextlib
-import time
 
 from harness.engine import wait_until
+from harness.timing import within
 
 
 def update(via, node, **labels):
@@ -65,10 +65,9 @@ def placed(cluster, name, labels=None, env=None, via=0, **options):
 
 def refused(via, name, labels=None, env=None, **options):
     """The words of the refusal, which has to come within a second."""
-    start = time.monotonic()
-    answer = make(via, name, labels, env, **options)
+    with within(1):
+        answer = make(via, name, labels, env, **options)
     assert answer.status == 409, answer.body
-    assert time.monotonic() - start < 1
     return answer.message
 
 
