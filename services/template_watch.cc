@@ -5,6 +5,7 @@
 
 #include "base/fault.h"
 #include "catalog/container_spec.h"
+#include "catalog/driver.h"
 #include "cluster/agent_error.h"
 #include "services/container_template.h"
 
@@ -47,7 +48,9 @@ bool TemplateWatch::isHeardOf(const Service& service) const {
 
 void TemplateWatch::look() {
   look_.start(templatesEvery, [this] { look(); });
-  if (!parts_.driver.drives() || !edits_.empty()) return;
+  // No node leads the services until the first one exists, and a template may be that one.
+  const bool isFirst = parts_.directory.term() == 0 && catalog::drives(parts_.nodes);
+  if (!(parts_.driver.drives() || isFirst) || !edits_.empty()) return;
   const base::Time now = parts_.loop.now();
   std::erase_if(pausedUntil_, [&](const auto& each) { return now >= each.second; });
   // By service, the newest that runs; nullptr if none does.
