@@ -2,6 +2,7 @@
 
 import contextlib
 import functools
+import itertools
 import os
 import re
 import tempfile
@@ -71,8 +72,12 @@ def versions(engine_client):
     return {"cli": cli, "engine": engine.split("+")[0]}
 
 
-def report(differences):
-    return "\n".join(f"docker {each.command}\n    {each.text}" for each in differences)
+def fail_on(differences, heading):
+    lines = [heading]
+    for command, group in itertools.groupby(differences, lambda each: each.command):
+        lines += [f"docker {command}", *(f"    {each.text}" for each in group)]
+    if differences:
+        pytest.fail("\n".join(lines), pytrace=False)
 
 
 @pytest.mark.parametrize("name", SCENARIOS)
@@ -86,12 +91,12 @@ def test_drover_behaves_as_swarm_mode(name, on_swarm, on_drover, versions, reque
     expected = recorded if recorded and request.config.getoption("gate") else on_swarm(name)
     assert not [step.line for step, result in zip(steps, expected) if "timeout" in result], "swarm mode timed out"
     if recorded:
-        outdated = compare(steps, expected, recorded)
-        assert not outdated, f"swarm mode -> its recording:\n{report(outdated)}"
+        fail_on(compare(steps, expected, recorded), "the recording is outdated (swarm mode -> recording):")
 
     known = known_differences()
     new = [each for each in compare(steps, expected, on_drover(name)) if not any(k.covers(each) for k in known)]
-    assert not new, f"swarm mode -> drover:\n{report(new)}"
+    source = "recorded swarm mode" if expected is recorded else "swarm mode"
+    fail_on(new, f"not listed in differential/differences.yml ({source} -> drover):")
 
 
 def test_every_known_difference_still_exists(on_swarm, on_drover):

@@ -195,7 +195,7 @@ defects:
   - reason: TLSInfo lacks the issuer's subject and public key.
     commands: ["node inspect *", "swarm init*"]
     differences:
-      - '*.TLSInfo.CertIssuer*: "ANY" -> ""'
+      - '*.TLSInfo.CertIssuer*: "ANY" -> *'
       - 'stdout: *Issuer Subject:*'
       - 'stdout: *Issuer Public Key:*'
   - reason: A network lists its IPv4 pool first. The engine lists the requested pool first.

@@ -56,7 +56,7 @@ class Side:
                 if step.line.startswith(UNORDERED) and name in result:
                     result[name].sort()
             if not has_awaited_output(step, done):
-                result["timeout"] = True
+                result["timeout"] = "the awaited output did not appear"
             # Changes are complete only after the steps that wait for them.
             if not (following and following.awaited):
                 result |= self._changes()
@@ -89,7 +89,7 @@ class Side:
 
     def _allocated_networks(self) -> Any:
         """Swarm mode sets a network's driver and subnet in the background, or never if they are invalid."""
-        deadline = time.monotonic() + ALLOCATION_SECONDS
+        deadline = time.monotonic() + timing.limit(ALLOCATION_SECONDS)
         while True:
             networks = self._get("/networks")
             pending = {each["Id"] for each in networks if not each["Driver"]}
