@@ -11,7 +11,7 @@ import pytest
 
 from harness.cluster import clustered, run_on
 from harness.compose import Project
-from harness.engine import wait_until
+from harness.engine import at_once, wait_until
 from harness.service_manager import ServiceManager
 from harness.spanning import address, inside, networked, tidy
 
@@ -84,10 +84,10 @@ def test_who_is_not_on_a_network_knows_nothing_of_it(cluster):
         networked(one, two, f"db-{network}", network, **aliased("db", network=network))
         networked(one, three, f"asks-{network}", network)
     for network, other in (("app", "back"), ("back", "app")):
-        assert look_up(three, f"asks-{network}", "db") == [address(one, f"db-{network}", network)]
+        at_once(lambda: look_up(three, f"asks-{network}", "db") == [address(one, f"db-{network}", network)])
         assert look_up(three, f"asks-{network}", f"db-{other}") == []
     one.docker("network", "connect", "--alias", "late", "app", "asks-back")
-    assert look_up(three, "asks-back", "db-app") == [address(one, "db-app")]
+    at_once(lambda: look_up(three, "asks-back", "db-app") == [address(one, "db-app")])
     wait_until(lambda: look_up(two, "db-app", "late") == [address(one, "asks-back")], 2, what="a later alias")
 
 

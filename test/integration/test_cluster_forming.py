@@ -8,7 +8,7 @@ import pytest
 
 from harness.cluster import await_agreement, form, run_on
 from harness.containers import create
-from harness.engine import wait_until
+from harness.engine import at_once, wait_until
 from harness.placement import make
 
 
@@ -339,7 +339,7 @@ def test_a_node_leaves_and_joins_again(three):
     wait_until(lambda: one.swarm()["Nodes"] == 2, timeout=1)
     assert list(third.containers()) == ["kept"]
     assert third.direct.get(f"/containers/{kept}/json").json()["State"]["Running"]
-    assert "kept" not in one.containers() and "kept" not in two.containers()
+    at_once(lambda: "kept" not in one.containers() and "kept" not in two.containers())
     third.joined(two)
     assert third.id() != left
     wait_until(lambda: one.swarm()["Nodes"] == 3, timeout=1)

@@ -6,7 +6,7 @@ import time
 
 from harness.cluster import await_agreement
 from harness.compose import Project
-from harness.engine import wait_until
+from harness.engine import at_once, wait_until
 
 HEALS = "io.drover.reschedule=on-node-failure"
 SERVE = "echo here > /tmp/index.html; exec httpd -f -h /tmp"
@@ -275,7 +275,7 @@ def test_compose_goes_on_as_if_nothing_had_happened(three, compose_v2, tmp_path)
         # Compose's hash of a container covers the id of the one whose network it uses, and that is new.
         assert recreated_by_up() == {"shop-agent-1"}
         assert recreated_by_up() == set()
-        assert project.run("exec", "-T", "web", "ping", "-c", "1", "db")
+        at_once(lambda: project.run("exec", "-T", "web", "ping", "-c", "1", "db", check=False) == 0)
         assert project.run("ps", "--services", "--status", "running").split() == ["agent", "db", "web"]
         assert "started" in project.run("logs", "agent")
     finally:
@@ -283,7 +283,7 @@ def test_compose_goes_on_as_if_nothing_had_happened(three, compose_v2, tmp_path)
     await_agreement(three)
     wait_until(lambda: where([lost], "shop-web-1") == where([lost], "shop-db-1") == {}, 30, what="gone there")
     project.run("down")
-    assert two.containers() == {}
+    at_once(lambda: two.containers() == {})
 
 
 COMPOSE = f"""

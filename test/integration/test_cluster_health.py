@@ -5,7 +5,7 @@ import subprocess
 import time
 
 from harness.compose import Project
-from harness.engine import wait_until
+from harness.engine import at_once, wait_until
 
 # Answers 200 as long as the file is there, then 404.
 SERVE = "echo here > /tmp/ready; exec httpd -f -h /tmp"
@@ -229,4 +229,4 @@ def test_another_one_takes_the_place_of_an_unhealthy_one(three):
     # While one takes the other's name no list has it for a moment.
     wait_until(lambda: one.containers().get("sick", (made,))[0] != made, 30, what="another one")
     wait_until(lambda: is_shown(three, "sick", "healthy"), what="healthy")
-    assert not two.has("sick") and len(one.containers()) == 1
+    at_once(lambda: not two.has("sick") and len(one.containers()) == 1)

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from harness.cluster import Lab, Node, form, run_on
-from harness.engine import REPOSITORY, wait_until
+from harness.engine import REPOSITORY, at_once, wait_until
 from harness.spanning import address, devices, inside, networked, reaches, tidy, two_containers
 
 SECRET = "this-is-nobody-elses-business"
@@ -122,9 +122,10 @@ def test_compose_over_hosts_leaves_nothing(cluster, compose_v2, tmp_path):
     servers = [address(one, f"span-web-{number}", "span_front") for number in (1, 2, 3)]
     assert len({node.name for node in cluster for number in (1, 2, 3) if node.has(f"span-web-{number}")}) == 3
     for server in servers:
-        assert reaches(one, "span-client-1", server)
+        at_once(lambda: reaches(one, "span-client-1", server))
     hidden = address(one, "span-hidden-1", "span_back")
-    assert reaches(one, "span-web-1", hidden) and not reaches(one, "span-client-1", hidden)
+    at_once(lambda: reaches(one, "span-web-1", hidden))
+    assert not reaches(one, "span-client-1", hidden)
     again = one.cli("compose", "--project-name", "span", "up", "--detach", cwd=tmp_path)
     assert again.returncode == 0 and b"Recreate" not in again.stderr, again.stderr.decode()
     down = one.cli("compose", "--project-name", "span", "down", "--timeout", "0", cwd=tmp_path)

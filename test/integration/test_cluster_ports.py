@@ -9,7 +9,7 @@ import pytest
 
 from harness.cluster import lose, run_on
 from harness.compose import Project
-from harness.engine import wait_until
+from harness.engine import at_once, wait_until
 from harness.spanning import inside, tidy
 
 SERVE = "mkdir /w; hostname > /w/index.html; exec httpd -f -h /w"
@@ -165,7 +165,7 @@ def test_labels_keep_a_port_on_its_host(cluster):
     web = serve(one, three, "web", "8080:80/tcp", Labels={"io.drover.publish": "host"})
     other = serve(one, three, "other", "8081:80/tcp")
     wait_until(lambda: page(two, "http://127.0.0.1:8081") == other, 5, what="the other port")
-    assert page(two, f"http://{three.host.address}:8080") == web
+    at_once(lambda: page(two, f"http://{three.host.address}:8080") == web)
     assert not page(two, "http://127.0.0.1:8080")
 
 

@@ -8,7 +8,7 @@ import time
 import docker as docker_py
 import pytest
 from harness.ansible import play
-from harness.engine import wait_until
+from harness.engine import at_once, wait_until
 from harness.services import ask, await_running, cleaned, inspect, running, service, tasks, update_state
 
 # Says its host's name to whoever asks at port 8000, and stops at once.
@@ -35,6 +35,7 @@ def test_tasks_run_on_all_nodes_and_are_seen_from_each(cluster):
     found = await_running(two, "web", 3)
     assert {each["NodeID"] for each in found.values()} == {each.id() for each in cluster}
     assert two.docker("service", "ls", "--format", "{{.Name}} {{.Replicas}}") == "web 3/3"
+    at_once(lambda: len(three.docker("ps", "--quiet").split()) == 3)
     names = three.docker("ps", "--format", "{{.Names}}").split()
     assert sorted(name.rsplit(".", 1)[0] for name in names) == ["web.1", "web.2", "web.3"]
     for each in cluster:
@@ -68,7 +69,7 @@ def test_a_published_port_answers_everywhere_for_all_tasks(cluster):
     for node in cluster:
         wait_until(lambda: len(set(ask(node.host, "http://127.0.0.1:8088/", 20)) - {""}) == 5, what=node.name)
         other = cluster[(node.host.number) % 3].host.address
-        assert ask(node.host, f"http://{other}:8088/") != [""]
+        at_once(lambda: ask(node.host, f"http://{other}:8088/") != [""])
     # Any node says whose the port is.
     taken = one.cli("service", "create", "--detach", "--name", "other", "--publish", "8088:80", "busybox")
     assert taken.returncode != 0 and b"already in use by service 'web'" in taken.stderr
@@ -256,9 +257,9 @@ configs: {conf: {file: ./conf, template_driver: golang}}
     container = web[3]["Status"]["ContainerStatus"]["ContainerID"]
     assert one.docker("exec", container, "cat", "/run/secrets/pw") == "s3cret"
     assert one.docker("exec", container, "stat", "-c", "%u %a", "/run/secrets/pw") == "33 400"
-    assert one.docker("exec", container, "cat", "/tmp/app.conf") == "slot=3 env=test pw=s3cret"
+    at_once(lambda: one.cli("exec", container, "cat", "/tmp/app.conf").stdout.rstrip() == b"slot=3 env=test pw=s3cret")
     other = next(iter(api.values()))["Status"]["ContainerStatus"]["ContainerID"]
-    assert "env=test" in two.docker("exec", other, "wget", "-qO-", "http://web:8000/app.conf")
+    at_once(lambda: b"env=test" in two.cli("exec", other, "wget", "-qO-", "http://web:8000/app.conf").stdout)
     # Neither the containers nor the services tell it.
     assert "s3cret" not in one.docker("inspect", container) and "s3cret" not in one.docker("secret", "inspect", "shop_pw")
     assert "s3cret" not in json.dumps(inspect(one, "shop_web")) and "s3cret" not in one.log()
@@ -290,7 +291,7 @@ def test_logs_of_all_tasks_come_as_one(cluster):
     follower = subprocess.Popen(["docker", "service", "logs", "--follow", "--tail", "0", "talk"], env=two.api.env(),
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)  # fmt: skip
     try:
-        seen = set()
+        seen = {follower.stdout.readline()[:6]}  # it follows before the fourth task exists
         one.docker("service", "scale", "--detach", "talk=4")
         for line in follower.stdout:
             seen.add(line[:6])

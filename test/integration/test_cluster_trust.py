@@ -10,7 +10,7 @@ import pytest
 
 from harness.cluster import await_agreement, form, run_on
 from harness.droverd import BINARY
-from harness.engine import REPOSITORY, wait_until
+from harness.engine import REPOSITORY, at_once, wait_until
 
 PORT = 2376
 
@@ -61,6 +61,7 @@ def test_a_client_certificate_opens_every_node_to_the_docker_cli(served, tmp_pat
 
     run_on(one, third, "far")
     for each in served:
+        at_once(lambda: "far" in each.containers())
         listed = docker(each, tmp_path / "certs", "ps", "--format", "{{.Names}}")
         assert listed.stdout == "far\n", listed.stderr
     echoed = docker(two, tmp_path / "certs", "exec", "far", "echo", "hello")

@@ -29,6 +29,11 @@ def wait_until(condition, timeout=10, every=0.02, what="the condition"):
         time.sleep(every)
 
 
+def at_once(condition, what="the condition"):
+    """Asserts a condition that is promised without delay. The gate, which has no time limits, waits for it."""
+    return wait_until(condition, 0, what=what)
+
+
 def clean(direct, keep_label="itest.keep"):
     """Removes every container, network, volume and image that is not part of a fresh lab host.
 

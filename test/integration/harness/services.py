@@ -24,8 +24,11 @@ def running(node, service):
 
 
 def await_running(node, service, count, timeout=20):
-    wait_until(lambda: len(running(node, service)) == count, timeout, what=f"{count} tasks of {service} run")
-    return running(node, service)
+    def found():
+        now = running(node, service)
+        return [now] if len(now) == count else None
+
+    return wait_until(found, timeout, what=f"{count} tasks of {service} run")[0]
 
 
 def service(node, name, *options, image="busybox", command=("sleep", "1d"), replicas=1):

@@ -9,6 +9,8 @@ import subprocess
 import termios
 import time
 
+from harness import timing
+
 
 class Terminal:
     """`docker ARGS` on a terminal of the given size. Usable as a context manager."""
@@ -44,7 +46,7 @@ class Terminal:
 
     def expect(self, text, timeout=15):
         """Reads until `text` is on the screen, and forgets the screen up to its end."""
-        deadline = time.monotonic() + timeout
+        deadline = time.monotonic() + timing.limit(timeout)
         while text not in self.screen:
             assert time.monotonic() < deadline, f"no {text!r} on the screen: {self.screen!r}"
             self._read(deadline)
@@ -61,7 +63,7 @@ class Terminal:
 
     def wait(self, timeout=15):
         """The exit code, once the command has ended."""
-        return self.process.wait(timeout)
+        return self.process.wait(timing.limit(timeout))
 
 
 def _own_terminal(slave):
