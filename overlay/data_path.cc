@@ -412,14 +412,20 @@ KernelPlan DataPath::plan() const {
     if (!next.empty()) peers.push_back({next, endpoint->text(), {}});
   }
   const NetworkDirectory::All& networks = parts_.directory.all();
-  std::set<std::string> bridges;
-  for (const auto& [id, network] : networks) bridges.insert(bridgeName(network));
-  plan.firewall = firewallRules({{clusterPort_, parts_.gossipPort, port(settings.wireguardPort),
-                                  ports.encrypted, ports.plain},
-                                 addresses,
-                                 published(),
-                                 serviceAddresses(parts_.directory),
-                                 bridges});
+  FirewallPlan firewall{
+      {clusterPort_, parts_.gossipPort, port(settings.wireguardPort), ports.encrypted, ports.plain},
+      addresses,
+      published(),
+      serviceAddresses(parts_.directory),
+      {}};
+  for (const auto& [id, network] : networks) {
+    std::string bridge = bridgeName(network);
+    if (!allowsDirectRouting(network, 32)) firewall.closedV4.insert(bridge);
+    if (!allowsDirectRouting(network, 128)) firewall.closedV6.insert(bridge);
+    firewall.bridges.insert(std::move(bridge));
+  }
+  firewall.subnets = subnetsOf(networks);
+  plan.firewall = firewallRules(firewall);
   plan.doubtsFirewall = doubtsFirewall_;
   plan.isPartial = !knowsAll();
   plan.isEncrypted = settings.networkEncryption ||

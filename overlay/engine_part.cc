@@ -5,7 +5,6 @@
 
 #include "base/json.h"
 #include "catalog/network_record.h"
-#include "docker/version.h"
 
 namespace overlay {
 namespace {
@@ -14,8 +13,10 @@ constexpr const char* bridgeOption = "com.docker.network.bridge.name";
 constexpr std::string_view bridgePrefix = "drv-b";
 constexpr std::string_view tunnelPrefix = "drv-v";
 constexpr size_t maxDeviceName = 15;  // IFNAMSIZ without its end
-// Docker Engine 28.0, which drops what comes to containers by other ways than it knows.
-constexpr std::string_view protectsBridges = "1.48";
+
+std::string gatewayModeOption(int bits) {
+  return std::string("com.docker.network.bridge.gateway_mode_") + (bits == 32 ? "ipv4" : "ipv6");
+}
 
 std::string deviceName(std::string_view prefix, const Network& network) {
   return std::string(prefix) + network.id.substr(0, maxDeviceName - prefix.size());
@@ -32,14 +33,14 @@ std::optional<Subnet> firstBlock(const Network& network, const cluster::NodeId& 
   return std::nullopt;
 }
 
-std::map<std::string, std::string> partOptions(const Network& network,
-                                               std::string_view engineVersion) {
+std::map<std::string, std::string> partOptions(const Network& network, EngineFirewall firewall) {
   std::map<std::string, std::string> options = network.options;
   options[bridgeOption] = bridgeName(network);
   options["com.docker.network.driver.mtu"] = std::to_string(network.mtu);
-  if (!engineVersion.empty() && !docker::isOlderVersion(engineVersion, protectsBridges)) {
-    options["com.docker.network.bridge.gateway_mode_ipv4"] = "nat-unprotected";
-    options["com.docker.network.bridge.gateway_mode_ipv6"] = "nat-unprotected";
+  for (int bits : {32, 128}) {
+    std::string mode = gatewayMode(network, bits);
+    if (firewall == EngineFirewall::nftables && (mode.empty() || mode == "nat"))
+      options[gatewayModeOption(bits)] = "nat-unprotected";
   }
   return options;
 }
@@ -59,8 +60,26 @@ bool isTunnelName(std::string_view device) {
   return device.size() == maxDeviceName && device.starts_with(tunnelPrefix);
 }
 
+std::string gatewayMode(const Network& network, int bits) {
+  auto mode = network.options.find(gatewayModeOption(bits));
+  return mode == network.options.end() ? std::string() : mode->second;
+}
+
+bool allowsDirectRouting(const Network& network, int bits) {
+  std::string mode = gatewayMode(network, bits);
+  return mode == "routed" || mode == "nat-unprotected" ||
+         network.options.contains("com.docker.network.bridge.trusted_host_interfaces");
+}
+
+EngineFirewall engineFirewall(std::string_view info) {
+  const rapidjson::Document json = base::parseJson(info);
+  const rapidjson::Value* backend = base::member(json, "FirewallBackend");
+  bool isNftables = backend && base::text(*backend, "Driver").starts_with("nftables");
+  return isNftables ? EngineFirewall::nftables : EngineFirewall::iptables;
+}
+
 std::string partRequest(const Network& network, const cluster::NodeId& node,
-                        std::string_view engineVersion) {
+                        EngineFirewall firewall) {
   std::optional<Subnet> block = firstBlock(network, node);
   base::JsonWriter json;
   json.object().member("Name", network.name).member("CheckDuplicate", true);
@@ -73,7 +92,7 @@ std::string partRequest(const Network& network, const cluster::NodeId& node,
     json.endObject();
   }
   json.endList().endObject().object("Options");
-  for (const auto& [key, value] : partOptions(network, engineVersion)) json.member(key, value);
+  for (const auto& [key, value] : partOptions(network, firewall)) json.member(key, value);
   json.endObject().object("Labels").member(catalog::networkPartLabel, network.id);
   return json.endObject().endObject().text();
 }

@@ -67,6 +67,23 @@ std::string apartRules() {
          "chain apart {\niifname . oifname @same return\nct status dnat return\ncounter drop\n}\n";
 }
 
+// A packet from another device may enter a closed bridge only as a reply, or through destination
+// NAT, which is how published ports work. A forged source address would make the packet eligible
+// for the NAT of a service's virtual IP.
+std::string closedRules() {
+  return declared("closed4", "ifname") + declared("closed6", "ifname") +
+         declared("subnets4", "ipv4_addr\nflags interval") +
+         declared("subnets6", "ipv6_addr\nflags interval") + R"(chain closed {
+iifname . oifname @same return
+ct state established,related return
+iifname != @bridges ip saddr @subnets4 counter drop
+iifname != @bridges ip6 saddr @subnets6 counter drop
+ct status dnat return
+counter drop
+}
+)";
+}
+
 }  // namespace
 
 RuleTable firewallRules(const FirewallPlan& plan) {
@@ -78,6 +95,7 @@ RuleTable firewallRules(const FirewallPlan& plan) {
   const std::string udp = "udp dport { " + text(ports.gossip) + ", " + text(ports.wireguard) +
                           ", " + text(ports.encrypted) + ", " + text(ports.plain) + " }";
   std::string rules = meshRules(ports, plan.published) + serviceRules(plan.services) + apartRules();
+  rules += closedRules();
   rules += "chain input {\ntype filter hook input priority -10;\n";
   rules += "udp dport " + text(ports.encrypted) + " iifname != " + mesh + " counter drop\n";
   rules += "iifname " + mesh + " jump mesh_in\n";
@@ -101,6 +119,8 @@ RuleTable firewallRules(const FirewallPlan& plan) {
     rules += to + udp + " iifname " + ours + " counter drop\n";
   }
   rules += "iifname @bridges oifname @bridges jump apart\n";
+  rules += "meta nfproto ipv4 oifname @closed4 jump closed\n";
+  rules += "meta nfproto ipv6 oifname @closed6 jump closed\n";
   rules += "iifname " + mesh + " jump mesh_forward\noifname " + mesh + " jump mesh_forward\n}\n";
   rules += "chain output {\ntype filter hook output priority -10;\n";
   rules += "udp dport " + text(ports.encrypted) + " oifname != " + mesh + " counter drop\n}\n";
@@ -112,6 +132,10 @@ RuleTable firewallRules(const FirewallPlan& plan) {
     table.elements["same"].insert(name + " . " + name);
     table.elements["bridges"].insert(std::move(name));
   }
+  for (const std::string& each : plan.closedV4) table.elements["closed4"].insert('"' + each + '"');
+  for (const std::string& each : plan.closedV6) table.elements["closed6"].insert('"' + each + '"');
+  for (const Subnet& each : plan.subnets)
+    table.elements[each.first.bits == 32 ? "subnets4" : "subnets6"].insert(each.text());
   return table;
 }
 

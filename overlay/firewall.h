@@ -3,11 +3,13 @@
 // The rules of our own nftables table on each host: they keep the traffic between hosts encrypted
 // and containers away from the ports by which hosts speak to each other, and pass on what
 // containers ask of their own host. Networks stay apart, also when somebody has flushed the
-// engine's own rules. What others filter stays as it is: we only drop. Pure.
+// engine's own rules. Only published ports of containers are reachable from outside their network,
+// whichever engine the host runs. What others filter stays as it is: we only drop. Pure.
 
 #include <cstdint>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "overlay/address.h"
 #include "overlay/rule_table.h"
@@ -35,6 +37,9 @@ struct FirewallPlan {
   PublishedPorts published;
   std::set<Address> services;     // service_address.h
   std::set<std::string> bridges;  // of the cluster's networks on this host, by device
+  // The bridges that reject direct routing to their containers, for IPv4 and for IPv6.
+  std::set<std::string> closedV4 = {}, closedV6 = {};
+  std::vector<Subnet> subnets = {};  // of the cluster's networks; they do not overlap
 };
 
 RuleTable firewallRules(const FirewallPlan& plan);

@@ -26,6 +26,8 @@ constexpr size_t maxLeft = 1'000;
 constexpr base::milliseconds keptUnused(10 * 60'000), tidyEvery(5 * 60'000);
 // The API from which on a container has a MAC for each network.
 constexpr std::string_view endpointMacs = "1.44";
+// The API version of Engine 29, the first that can use nftables instead of iptables.
+constexpr std::string_view nftablesBackend = "1.52";
 
 // What is no address is for the engine to refuse; one of the container itself stays.
 bool isOtherHost(const std::string& nameServer) {
@@ -134,9 +136,15 @@ base::Task<docker::Refusal> NetworkParts::makePart(std::string id) {
   if (found.status != 404) co_return catalog::refusalOf(found);
   docker::Refusal refusal = co_await takeBlock(id);
   if (refusal.status) co_return refusal;
+  EngineFirewall firewall = EngineFirewall::iptables;
+  if (!docker::isOlderVersion(parts_.engine.engineVersion(), nftablesBackend)) {
+    catalog::NodeReply info = co_await parts_.nodeClient.get(here, "/info");
+    if (!info.done) co_return catalog::refusalOf(info);
+    firewall = engineFirewall(info.body);
+  }
   network = parts_.directory.find(id);
   if (!network) co_return docker::Refusal{404, "network " + id + " not found"};
-  std::string body = partRequest(*network, parts_.nodes.self(), parts_.engine.engineVersion());
+  std::string body = partRequest(*network, parts_.nodes.self(), firewall);
   base::HttpCall call =
       catalog::changeCall("POST", "/networks/create", std::move(body), makeTimeout);
   catalog::NodeReply made = co_await parts_.nodeClient.call(here, std::move(call));

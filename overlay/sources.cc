@@ -55,15 +55,19 @@ std::map<Address, Mac> ownSources(const NetworkDirectory::All& networks,
   return sources;
 }
 
-RuleTable sourceRules(const NetworkDirectory::All& networks,
-                      const std::map<Address, Mac>& sources) {
-  RuleTable table{std::string("bridge ") + firewallTable, {}, {}};
-  if (networks.empty()) return table;
+std::vector<Subnet> subnetsOf(const NetworkDirectory::All& networks) {
   std::vector<Subnet> subnets;
   for (const auto& [id, network] : networks) {
     for (const Pool& each : network.pools) subnets.push_back(each.subnet);
   }
-  for (const Subnet& each : widest(std::move(subnets)))
+  return widest(std::move(subnets));
+}
+
+RuleTable sourceRules(const NetworkDirectory::All& networks,
+                      const std::map<Address, Mac>& sources) {
+  RuleTable table{std::string("bridge ") + firewallTable, {}, {}};
+  if (networks.empty()) return table;
+  for (const Subnet& each : subnetsOf(networks))
     table.elements[each.first.bits == 32 ? "subnets" : "subnets6"].insert(each.text());
   for (const auto& [address, mac] : sources)
     table.elements[address.bits == 32 ? "sources" : "sources6"].insert(textOf(mac) + " . " +

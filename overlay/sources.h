@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "catalog/container_index.h"
 #include "overlay/network_directory.h"
@@ -20,6 +21,9 @@ std::map<Address, Mac> ownSources(const NetworkDirectory::All& networks,
 // The MAC that a container gets with this address, be it of IPv4 or IPv6; nothing if no network has
 // it.
 std::optional<Mac> sourceMac(const Network& network, const Address& address);
+
+// Returns the subnets of all networks, without those that lie inside another one.
+std::vector<Subnet> subnetsOf(const NetworkDirectory::All& networks);
 
 // Without networks there is no such table.
 RuleTable sourceRules(const NetworkDirectory::All& networks, const std::map<Address, Mac>& sources);

@@ -43,7 +43,9 @@ void request(std::string_view body) {
   }
   fuzz::require(overlay::decodeNetwork(id, overlay::encode(network)) == network);
   fuzz::require(docker::JsonObject::parse(overlay::shown(network, "{}")).has_value());
-  fuzz::require(docker::JsonObject::parse(overlay::partRequest(network, self, "1.48")).has_value());
+  fuzz::require(docker::JsonObject::parse(
+                    overlay::partRequest(network, self, overlay::EngineFirewall::nftables))
+                    .has_value());
 }
 
 void object(std::string_view value) {
