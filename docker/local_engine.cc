@@ -11,6 +11,10 @@ bool LocalEngine::isForeign(std::string_view version) const {
          isOlderVersion(facts->apiVersion, version);
 }
 
+bool LocalEngine::isBefore(std::string_view version, std::string_view feature) const {
+  return isOlderVersion(version.empty() ? state_.lastFacts().apiVersion : version, feature);
+}
+
 base::Task<std::shared_ptr<void>> LocalEngine::withdraw(Effect effect,
                                                         std::string_view object) const {
   std::shared_ptr<void> withdrawn;

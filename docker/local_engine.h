@@ -43,6 +43,10 @@ class LocalEngine {
   // so.
   bool isForeign(std::string_view version) const;
 
+  // Whether a request with `version` in its path is older than `feature`. A request without a
+  // version has the engine's own.
+  bool isBefore(std::string_view version, std::string_view feature) const;
+
   // The headers that every answer of the engine has.
   const std::string& commonHeaders() const { return state_.lastFacts().headers; }
 

@@ -23,6 +23,7 @@ constexpr GoMember networkCreate[] = {
     {"Ingress", &go::truth},    {"Internal", &go::truth},   {"Attachable", &go::truth},
     {"EnableIPv6", &go::truth}, {"ConfigOnly", &go::truth}, {"ConfigFrom", &go::any},
     {"Labels", &go::textMap},   {"Options", &go::textMap},  {"IPAM", &ipamType},
+    {"EnableIPv4", &go::truth},
 };
 constexpr GoMember networkJoin[] = {{"Container", &go::text}, {"EndpointConfig", &endpointType}};
 

@@ -64,13 +64,16 @@ std::optional<Pool> poolIn(const Value& json) {
 }
 
 // The settings that a client gives and is shown.
-void appendAsked(base::JsonWriter& json, const Network& network) {
+void appendAsked(base::JsonWriter& json, const Network& network, bool isShown) {
   json.member("Created", network.created).member("Scope", network.scope);
-  json.member("Driver", network.driver).member("EnableIPv6", network.ipv6);
-  json.object("IPAM").member("Driver", "default");
+  json.member("Driver", network.driver);
+  if (isShown) json.member("EnableIPv4", network.ipv4);
+  json.member("EnableIPv6", network.ipv6).object("IPAM").member("Driver", "default");
   append(json, "Options", network.ipamOptions);
+  std::vector<Pool> pools = network.pools;
+  if (isShown && network.listsV6First) std::reverse(pools.begin(), pools.end());
   json.list("Config");
-  for (const Pool& each : network.pools) append(json, each);
+  for (const Pool& each : pools) append(json, each);
   json.endList().endObject();
   json.member("Internal", network.internal).member("Attachable", network.attachable);
 }
@@ -163,7 +166,8 @@ bool Network::isVirtual(const Address& address) const {
 std::string encode(const Network& network) {
   base::JsonWriter json;
   json.object().member("Name", network.name);
-  appendAsked(json, network);
+  appendAsked(json, network, false);
+  if (network.listsV6First) json.member("listsV6First", true);
   append(json, "Labels", network.labels);
   append(json, "Options", network.options);
   json.member("maker", network.maker.text()).member("vni", network.vni);
@@ -198,6 +202,7 @@ std::optional<Network> decodeNetwork(std::string_view id, std::string_view value
   network.attachable = base::isTrue(json, "Attachable");
   network.labels = textsIn(json, "Labels");
   network.options = textsIn(json, "Options");
+  network.listsV6First = base::isTrue(json, "listsV6First");
   network.encrypted = base::isTrue(json, "encrypted");
   uint64_t vni = base::number(json, "vni"), mtu = base::number(json, "mtu");
   uint64_t blockBits = base::number(json, "blockBits");
@@ -216,7 +221,7 @@ std::optional<Network> decodeNetwork(std::string_view id, std::string_view value
 std::string shown(const Network& network, std::string_view containers, std::string_view peers) {
   base::JsonWriter json;
   json.object().member("Name", network.name).member("Id", network.id);
-  appendAsked(json, network);
+  appendAsked(json, network, true);
   json.member("Ingress", false).object("ConfigFrom").member("Network", "").endObject();
   json.member("ConfigOnly", false).raw("Containers", containers);
   append(json, "Options", network.options);

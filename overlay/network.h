@@ -44,13 +44,15 @@ struct Network {
   std::string created;  // RFC 3339
   std::string driver = "bridge";
   std::string scope = "local";
+  bool ipv4 = true;  // false only in a request; see whyNotSpanning()
   bool ipv6 = false;
   bool internal = false;
   bool attachable = false;
   std::map<std::string, std::string> labels;
   std::map<std::string, std::string> options;
   std::map<std::string, std::string> ipamOptions;
-  std::vector<Pool> pools;  // IPv4 first; one of each kind at most
+  std::vector<Pool> pools;    // IPv4 first; one of each kind at most
+  bool listsV6First = false;  // the client requested only an IPv6 subnet
 
   // ---- how it spans
   cluster::NodeId maker;  // the node that was asked for it

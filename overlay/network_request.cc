@@ -1,6 +1,9 @@
 #include "overlay/network_request.h"
 
+#include <algorithm>
+
 #include "base/json.h"
+#include "overlay/engine_part.h"
 
 namespace overlay {
 namespace {
@@ -38,6 +41,7 @@ std::optional<Pool> askedPool(const Value& config) {
   if (!subnet || !auxiliary || subnet->size() < 4) return std::nullopt;
   Pool pool{*subnet, subnet->at(1), Subnet::parse(range), {}};
   std::optional<Address> given = Address::parse(gateway);
+  if (pool.range) pool.gateway = std::max(pool.gateway, pool.range->first);
   if (given) pool.gateway = *given;
   bool isSound = (gateway.empty() || given) && (range.empty() || pool.range) &&
                  subnet->contains(pool.gateway) && (!pool.range || subnet->contains(*pool.range));
@@ -90,13 +94,23 @@ std::optional<Network> askedNetwork(std::string_view body) {
   bool isOverlay = driver == "overlay";
   network.driver = isOverlay ? "overlay" : "bridge";
   network.scope = isOverlay || scope == "swarm" ? "swarm" : "local";
+  const Value* ipv4 = member(request, "EnableIPv4");
+  network.ipv4 = !ipv4 || !ipv4->IsFalse();
   network.ipv6 = base::isTrue(request, "EnableIPv6");
   network.internal = base::isTrue(request, "Internal");
   network.attachable = base::isTrue(request, "Attachable");
   network.labels = std::move(*labels);
   network.options = std::move(*options);
   if (!takeAskedPools(network, request)) return std::nullopt;
+  network.listsV6First = network.pools.size() == 1 && network.pool(128);
   return network;
+}
+
+std::string whyNotSpanning(const Network& network) {
+  if (!network.ipv4) return "it has no IPv4 addresses";
+  if (gatewayMode(network, 32) == "isolated" || gatewayMode(network, 128) == "isolated")
+    return "the gateway mode isolated leaves no address on which a host could resolve names";
+  return {};
 }
 
 std::optional<bool> askedEncryption(const Network& network) {

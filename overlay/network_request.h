@@ -19,6 +19,9 @@ constexpr std::string_view scopeLabel = "io.drover.network.scope";
 // or to refuse. `body` as base::readAsGo() gives it.
 std::optional<Network> askedNetwork(std::string_view body);
 
+// Returns why a network with these options has to stay on one node, or an empty string.
+std::string whyNotSpanning(const Network& network);
+
 // Whether the request asks for encryption, or against it: --opt encrypted.
 std::optional<bool> askedEncryption(const Network& network);
 

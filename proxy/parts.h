@@ -282,7 +282,7 @@ struct Parts {
                     objectCalls, allNodes, options.maxBodyBytes}),
         networkCalls({local, nodeClient, agent, index, locator, dataPath, networkParts,
                       networkService, nameService, objectCalls, allNodes, loop, serviceDirectory,
-                      options.maxBodyBytes, options.settings.spanningNetworks}),
+                      log, options.maxBodyBytes, options.settings.spanningNetworks}),
         volumeCalls(local, agent, agent, locator, volumes, objectCalls, allNodes,
                     options.maxBodyBytes),
         swarmApi(engine, local, agent, draining, options.swarmApi, options.maxBodyBytes),

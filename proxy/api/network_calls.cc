@@ -10,12 +10,14 @@
 #include "catalog/merge_errors.h"
 #include "catalog/network_record.h"
 #include "catalog/object_filters.h"
+#include "cluster/agent_error.h"
 #include "docker/heads.h"
 #include "docker/query.h"
 #include "docker/request_types.h"
 #include "orchestrator/node_name.h"
 #include "overlay/endpoint_config.h"
 #include "overlay/network_request.h"
+#include "overlay/network_status.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/merge_lists.h"
@@ -30,6 +32,9 @@ namespace {
 constexpr base::milliseconds changeTimeout(60'000);
 
 constexpr base::milliseconds tasksLeaveWithin(60'000), lookForTasksEvery(50);
+
+// The API versions that added EnableIPv4 to a create request and Status to an inspection.
+constexpr std::string_view ipv4OptionSince = "1.48", networkStatusSince = "1.52";
 
 // The label that makes networks of several nodes one.
 constexpr std::string_view clusterNetworkLabel = "io.drover.network";
@@ -178,7 +183,18 @@ base::Task<> NetworkCalls::create(Exchange& exchange, RouteMatch match) {
   if (parts_.span && isSaidToBeJson(head, body) && hasSoundParameters(head))
     asked = overlay::askedNetwork(base::readAsGo(body, docker::networkCreateType).text);
   if (!asked || orchestrator::parseNodeName(parts_.nodes, asked->name)) {
-    co_await createOfEngine(exchange, match, std::move(body));
+    co_await createOfEngine(exchange, match, std::move(body), {});
+    co_return;
+  }
+  if (parts_.local.isBefore(match.version, ipv4OptionSince)) asked->ipv4 = true;
+  if (std::string why = overlay::whyNotSpanning(*asked); !why.empty()) {
+    if (asked->scope == "swarm")
+      throw cluster::AgentError(400, asked->ipv4
+                                         ? "network " + asked->name + " cannot span nodes: " + why
+                                         : "IPv4 cannot be disabled in a Swarm scoped network");
+    std::string warning = "network " + asked->name +
+                          " exists on this node only, and its containers run here, because " + why;
+    co_await createOfEngine(exchange, match, std::move(body), std::move(warning));
     co_return;
   }
   overlay::NetworkService::Created created = co_await parts_.networks.create(std::move(*asked));
@@ -193,7 +209,8 @@ base::Task<> NetworkCalls::create(Exchange& exchange, RouteMatch match) {
 }
 
 // On our engine, unless its name says otherwise.
-base::Task<> NetworkCalls::createOfEngine(Exchange& exchange, RouteMatch match, std::string body) {
+base::Task<> NetworkCalls::createOfEngine(Exchange& exchange, RouteMatch match, std::string body,
+                                          std::string warning) {
   if (isOfSwarmMode(body)) {
     co_await sendError(exchange, 501, parts_.local.commonHeaders(), std::string(noOverlay), false);
     co_return;
@@ -211,19 +228,53 @@ base::Task<> NetworkCalls::createOfEngine(Exchange& exchange, RouteMatch match, 
   catalog::NodeReply reply = co_await parts_.nodeClient.change(std::move(*node), std::move(call),
                                                                match.route().effect, std::string());
   reply.throwFault();
+  std::optional<docker::JsonObject> created = docker::JsonObject::parse(reply.body);
+  if (reply.status == 201 && created && !warning.empty()) {
+    // The docker CLI does not print the warning of this response.
+    parts_.log.info("network created on this node only", {{"reason", warning}});
+    created->set("Warning", docker::jsonString(warning));
+    reply.body = created->text();
+  }
   co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
 }
 
 base::Task<> NetworkCalls::inspect(Exchange& exchange, RouteMatch match) {
   const overlay::Network* found = find(match.object);
+  std::string scope = docker::parseQuery(match.query).value("scope");
   if (!found) {
     co_await parts_.objects.network(exchange, match);
     co_return;
   }
+  // Services can use every cluster network, and the CLI looks those up with scope=swarm.
+  if (!scope.empty() && scope != found->scope && scope != "swarm")
+    throw cluster::AgentError(
+        404, "network " + base::decodePath(match.object).value_or("") + " not found");
   overlay::Network network = *found;
   Members members = co_await membersOf(network);
-  std::string shown = overlay::shown(network, members.containers, members.peers) + "\n";
+  std::string shown = overlay::shown(network, members.containers, members.peers);
+  if (!parts_.local.isBefore(match.version, networkStatusSince)) {
+    std::optional<docker::JsonObject> inspection = docker::JsonObject::parse(shown);
+    inspection->set("Status", overlay::networkStatus(network, addressesOn(network)));
+    shown = inspection->text();
+  }
+  shown += "\n";
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), shown);
+}
+
+std::set<overlay::Address> NetworkCalls::addressesOn(const overlay::Network& network) const {
+  std::set<overlay::Address> addresses;
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    for (const auto& [id, entry] : parts_.index.of(node.id)) {
+      for (const catalog::Endpoint& endpoint : entry->second.endpoints) {
+        if (endpoint.network != network.name) continue;
+        for (const std::string* text : {&endpoint.address, &endpoint.addressV6}) {
+          if (std::optional<overlay::Address> address = overlay::Address::parse(*text))
+            addresses.insert(*address);
+        }
+      }
+    }
+  }
+  return addresses;
 }
 
 // As the engines tell that have a part of it, all together.

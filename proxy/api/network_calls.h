@@ -3,11 +3,13 @@
 // Calls about networks: those of the cluster, which all nodes have a part in (overlay), and those
 // of single engines.
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "base/log.h"
 #include "base/task.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
@@ -42,6 +44,7 @@ class NetworkCalls {
     AllNodes& all;
     base::Loop& loop;
     const services::ServiceDirectory& services;
+    base::Log& log;
     size_t maxBody;  // bytes that a body may have which we have to understand
     bool span;       // new networks are the cluster's
   };
@@ -68,7 +71,9 @@ class NetworkCalls {
 
  private:
   const overlay::Network* find(std::string_view object) const;
-  base::Task<> createOfEngine(Exchange& exchange, RouteMatch match, std::string body);
+  base::Task<> createOfEngine(Exchange& exchange, RouteMatch match, std::string body,
+                              std::string warning);
+  std::set<overlay::Address> addressesOn(const overlay::Network& network) const;
   base::Task<catalog::NodeReply> joinOn(cluster::Node node, RouteMatch match, base::HttpCall call);
   base::Task<catalog::NodeReply> joinOurs(std::string network, RouteMatch match,
                                           base::HttpCall call);
