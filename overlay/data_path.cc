@@ -33,6 +33,9 @@ constexpr base::milliseconds calm(1'000);
 constexpr base::milliseconds elsewhereTogether(1'000);
 // After a start records come within a second, as far as their nodes are there.
 constexpr base::milliseconds learnWithin(10'000), learnEvery(500);
+// The engine creates and removes bridges while a pass runs, which fails that pass. A fault is
+// reported only if every pass has failed for `faultLasts`.
+constexpr base::milliseconds faultLasts(2'000), retryFaultAfter(250);
 constexpr uint32_t usualMtu = 1500;
 // What every host has to carry for IPv6 (RFC 8200, section 5).
 constexpr uint32_t leastMtu = 1280;
@@ -206,7 +209,9 @@ base::Task<> DataPath::carryOut() {
   lastTook_ = std::chrono::duration_cast<base::milliseconds>(parts_.loop.now() - began);
   if (!isActive_) co_return;
   tell(report);
-  again_.start(isPartial ? learnEvery : checkEvery, [this] { work_.changed(); });
+  base::milliseconds pause = isPartial ? learnEvery : checkEvery;
+  if (failingSince_ && fault_.empty()) pause = retryFaultAfter;
+  again_.start(pause, [this] { work_.changed(); });
   speedUp_.changed();
 }
 
@@ -331,6 +336,12 @@ void DataPath::tell(const KernelReport& report) {
   std::string fault;
   for (const std::string& each : report.faults)
     fault.append(fault.empty() ? "" : "; ").append(each);
+  if (fault.empty()) failingSince_.reset();
+  if (!fault.empty() && !failingSince_) failingSince_ = parts_.loop.now();
+  if (failingSince_ && parts_.loop.now() < *failingSince_ + faultLasts) {
+    parts_.log.debug("kernel not updated, retrying", {{"reason", fault}});
+    return;
+  }
   if (fault != fault_ && !fault.empty())
     parts_.log.warn("networks do not span as they should", {{"reason", fault}});
   if (fault.empty() && !fault_.empty()) parts_.log.info("networks span again");

@@ -116,7 +116,8 @@ class DataPath {
   uint32_t meshOverhead_ = 0;                        // bytes that a packet grows by
   uint32_t measuredMtu_ = 0;                         // less than the interfaces say; 0: it is not
   std::map<std::string, MeshPeerState> peers_;
-  std::string fault_;  // that was logged last
+  std::string fault_;                       // that was logged last
+  std::optional<base::Time> failingSince_;  // every pass has failed since then
   std::set<std::string> warned_;
   bool doubtsFirewall_ = false;
   bool asksPeers_ = false;

@@ -155,7 +155,9 @@ KernelReport carryOut(const KernelPlan& plan, KernelDone before) {
     TunnelChanges changes = changesBetween(present, wanted);
     if (plan.isPartial) changes = withoutLosses(std::move(changes));
     report.changes = changes.hosts.size() + changes.lostHosts.size() + changes.made.size();
-    if (!changes.none()) report.faults = netlink.change(changes);
+    if (!changes.none()) {
+      for (std::string& each : netlink.change(changes)) report.faults.push_back(std::move(each));
+    }
     if (wanted.contains(meshDevice))
       netlink.setUpMesh(meshDevice, plan.meshAddresses, plan.meshMtu);
     announce(changes.answers, wanted);

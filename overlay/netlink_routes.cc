@@ -4,6 +4,8 @@
 #include <netlink/route/nexthop.h>
 #include <netlink/route/route.h>
 
+#include <exception>
+
 #include "overlay/libnl.h"
 #include "overlay/netlink.h"
 
@@ -74,7 +76,17 @@ void Netlink::keepRoutes(const HostRoutes& wanted, bool keepsOthers) {
       rtnl_route_delete(socket_.get(), route, 0);
     }
   });
-  for (const auto& [to, route] : missing) makeRoute(socket_.get(), to, route);
+  // The engine may be creating or removing one bridge. That must not delay the routes of the
+  // others.
+  std::exception_ptr firstFault;
+  for (const auto& [to, route] : missing) {
+    try {
+      makeRoute(socket_.get(), to, route);
+    } catch (const KernelError&) {
+      if (!firstFault) firstFault = std::current_exception();
+    }
+  }
+  if (firstFault) std::rethrow_exception(firstFault);
 }
 
 }  // namespace overlay
