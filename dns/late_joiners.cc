@@ -1,10 +1,12 @@
 #include "dns/late_joiners.h"
 
 #include <optional>
+#include <system_error>
 #include <utility>
 
 #include "base/fault.h"
 #include "base/offload.h"
+#include "dns/resolv_conf.h"
 #include "overlay/service_address.h"
 
 namespace dns {
@@ -13,12 +15,32 @@ namespace {
 constexpr base::milliseconds together(5), tellEvery(10'000);
 constexpr const char* holdsFor = " timeout 30s";
 
+// Edits `files` and restores the others of `edited`. Returns the last fault, or an empty string.
+std::string editFiles(const std::set<std::string>& files, std::set<std::string> edited,
+                      std::vector<std::string> servers) {
+  // The rule redirects only IPv4 queries.
+  std::erase_if(servers, [](const std::string& each) { return each.find(':') != each.npos; });
+  edited.insert(files.begin(), files.end());
+  std::string fault;
+  for (const std::string& path : edited) {
+    try {
+      editResolvConf(path, [&](const std::string& file) {
+        return files.contains(path) ? withHostServers(file, servers) : withEmbeddedServer(file);
+      });
+    } catch (const std::system_error& failed) {
+      fault = failed.what();
+    }
+  }
+  return fault;
+}
+
 }  // namespace
 
 LateJoiners::LateJoiners(base::Loop& loop, base::Log& log,
                          std::function<std::vector<std::string>()> servers,
                          std::function<void(const overlay::RuleTable&)> putTable)
     : loop_(loop),
+      log_(log),
       servers_(std::move(servers)),
       putTable_(std::move(putTable)),
       again_(loop),
@@ -26,9 +48,10 @@ LateJoiners::LateJoiners(base::Loop& loop, base::Log& log,
           loop, together, [this] { return carryOut(); },
           base::tellFaults(log, "names for containers that joined a network later")) {}
 
-void LateJoiners::set(Containers containers) {
+void LateJoiners::set(Containers containers, std::set<std::string> files) {
   // One who ran before us may have left a rule.
-  if (std::exchange(isSet_, true) && containers == containers_) return;
+  if (std::exchange(isSet_, true) && containers == containers_ && files == files_) return;
+  files_ = std::move(files);
   containers_ = std::move(containers);
   work_.changed();
 }
@@ -40,11 +63,21 @@ std::string LateJoiners::at(const overlay::Address& address) const {
 
 base::Task<> LateJoiners::carryOut() {
   again_.stop();
-  std::function<bool()> job = [table = rules(containers_, servers_()), put = putTable_] {
+  std::vector<std::string> servers = servers_();
+  std::function<std::string()> job = [table = rules(containers_, servers), put = putTable_,
+                                      files = files_, edited = std::exchange(editedFiles_, files_),
+                                      servers] {
     put(table);
-    return true;
+    return editFiles(files, edited, servers);
   };
-  co_await base::offload(loop_, std::move(job));
+  std::string fault = co_await base::offload(loop_, std::move(job));
+  if (!fault.empty() && fault != fault_)
+    log_.warn("a container that joined a network later cannot resolve names of other nodes",
+              {{"reason", fault},
+               {"remedy",
+                "add the engine's containers directory to ReadWritePaths of droverd's "
+                "unit, or create the container with --network"}});
+  fault_ = std::move(fault);
   if (!containers_.empty()) again_.start(tellEvery, [this] { work_.changed(); });
 }
 

@@ -4,9 +4,11 @@
 // name servers for them and not us, and cannot be told otherwise. So a rule brings these questions
 // to us. While droverd is away they go where they went before: the kernel forgets by itself whom
 // the rule is for, unless it is told again.
+// resolv_conf.h describes the additional step that Engine 28 needs.
 
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,7 +32,8 @@ class LateJoiners {
               std::function<void(const overlay::RuleTable&)> putTable);
 
   // Those that there are from now on; none removes the rule.
-  void set(Containers containers);
+  // `files` holds the paths of those resolv.conf files that droverd may edit.
+  void set(Containers containers, std::set<std::string> files);
   // The one with this address; empty if there is none.
   std::string at(const overlay::Address& address) const;
 
@@ -42,10 +45,13 @@ class LateJoiners {
   base::Task<> carryOut();
 
   base::Loop& loop_;
+  base::Log& log_;
   std::function<std::vector<std::string>()> servers_;
   std::function<void(const overlay::RuleTable&)> putTable_;
   bool isSet_ = false;
   Containers containers_;
+  std::set<std::string> files_, editedFiles_;
+  std::string fault_;  // the last one that was logged
   base::Timer again_;
   base::Debounced work_;
 };

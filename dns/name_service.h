@@ -63,8 +63,8 @@ class NameService {
   // Of this host's containers the one with this address, as long as nothing changes.
   NameDirectory::Asker whoAsks(const overlay::Address& from) const;
   // Has these containers answered, too, from now on (late_joiners.h).
-  void answerLateJoiners(LateJoiners::Containers containers) {
-    lateJoiners_.set(std::move(containers));
+  void answerLateJoiners(LateJoiners::Containers containers, std::set<std::string> files = {}) {
+    lateJoiners_.set(std::move(containers), std::move(files));
   }
   // The answer to a message from a container with this address (name_server.h).
   std::string answer(std::string_view message, const overlay::Address& from, bool overTcp,

@@ -6,6 +6,7 @@
 #include "base/fault.h"
 #include "base/json.h"
 #include "catalog/container_record.h"
+#include "overlay/default_network.h"
 
 namespace overlay {
 
@@ -56,7 +57,8 @@ void ContainerSandboxes::event(std::string_view text) {
 }
 
 void ContainerSandboxes::ask(const std::string& container) {
-  known_[container] = {{}, {}, {}, ++questions_};
+  Known& known = known_[container];
+  known = {{}, {}, {}, ++questions_, known.resolvConf};
   tasks_.spawn(learn(container, questions_));
 }
 
@@ -73,13 +75,27 @@ base::Task<> ContainerSandboxes::learn(std::string container, uint64_t question)
   const rapidjson::Value* host = base::member(json, "HostConfig");
   const rapidjson::Value* servers = host ? base::member(*host, "Dns") : nullptr;
   bool hasServers = servers && servers->IsArray() && !servers->Empty();
+  bool isOnClusterNetwork = false, isOnLocalNetwork = false;
   for (const auto& each : networks->GetObject()) {
+    std::string_view name = base::asText(each.name);
+    if (!isDefaultBridge(name))
+      (parts_.networks.countOf(name) > 0 ? isOnClusterNetwork : isOnLocalNetwork) = true;
     std::optional<Mac> mac = parseMac(std::string(base::text(each.value, "MacAddress")));
     if (mac) known->second.macs.insert(*mac);
     std::optional<Address> address = Address::parse(base::text(each.value, "IPAddress"));
     if (address && !hasServers) known->second.addresses.push_back(*address);
   }
+  bool isEditable = !hasServers && isOnClusterNetwork && !isOnLocalNetwork;
+  known->second.resolvConf = isEditable ? base::text(json, "ResolvConfPath") : "";
   parts_.changed();
+}
+
+std::set<std::string> ContainerSandboxes::resolvConfs() const {
+  std::set<std::string> paths;
+  for (const auto& [container, each] : known_) {
+    if (!each.resolvConf.empty()) paths.insert(each.resolvConf);
+  }
+  return paths;
 }
 
 std::map<Address, std::string> ContainerSandboxes::lateJoiners() const {

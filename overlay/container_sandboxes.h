@@ -18,6 +18,7 @@
 #include "cluster/nodes.h"
 #include "docker/engine_state.h"
 #include "overlay/bridge_ports.h"
+#include "overlay/network_directory.h"
 
 namespace overlay {
 
@@ -27,6 +28,7 @@ class ContainerSandboxes {
     catalog::NodeClient nodeClient;
     docker::EngineState& state;
     const cluster::Nodes& nodes;
+    const NetworkDirectory& networks;
     base::Log& log;
     std::function<void()> changed;  // what is told here
     bool isOn = false;              // networks span
@@ -43,6 +45,9 @@ class ContainerSandboxes {
   // Those that were given no name servers, by each of their addresses of IPv4: they have joined
   // their network of the cluster after they were created.
   std::map<Address, std::string> lateJoiners() const;
+  // The resolv.conf paths of those late joiners that do not need the engine's embedded DNS server:
+  // they are on the default bridge and on cluster networks only.
+  std::set<std::string> resolvConfs() const;
 
  private:
   struct Known {
@@ -50,6 +55,7 @@ class ContainerSandboxes {
     std::set<Mac> macs;
     std::vector<Address> addresses;  // if it is a late joiner
     uint64_t question = 0;           // of the engine, that was asked last
+    std::string resolvConf = {};     // see resolvConfs()
   };
 
   void forget(const std::string& container);

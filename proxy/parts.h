@@ -157,10 +157,11 @@ struct Parts {
                   options.agent.stateDir, options.agent.gossipPort, options.kernel,
                   [this] { return networkAddresses.beingMade(); },
                   [this] { return containerSandboxes.all(); }}),
-        containerSandboxes({nodeClient, state, agent, log,
+        containerSandboxes({nodeClient, state, agent, networks, log,
                             [this] {
                               dataPath.changed();
-                              nameService.answerLateJoiners(containerSandboxes.lateJoiners());
+                              nameService.answerLateJoiners(containerSandboxes.lateJoiners(),
+                                                            containerSandboxes.resolvConfs());
                             },
                             options.settings.spanningNetworks}),
         networkAddresses({loop, agent, agent, index, networks, networkEdits}),
