@@ -131,6 +131,16 @@ std::string withShownAliases(std::string_view endpoint) {
     if (std::find(aliases.begin(), aliases.end(), each) == aliases.end()) aliases.push_back(each);
   }
   if (!kept.empty()) json->set("Aliases", jsonList(aliases));
+  // From API 1.44 on, the engine lists the container's name, its aliases, and then its short ID.
+  Elements names = elementsOf(json->find("DNSNames"));
+  if (!kept.empty() && !names.empty()) {
+    size_t next = 1;
+    for (std::string_view each : elementsOf(kept)) {
+      if (std::find(names.begin(), names.end(), each) == names.end())
+        names.insert(names.begin() + static_cast<std::ptrdiff_t>(next++), each);
+    }
+    json->set("DNSNames", jsonList(names));
+  }
   json->set("DriverOpts", withoutMarks(*json, {aliasesMark, serversMark, linksMark}));
   return json->text();
 }
