@@ -260,6 +260,8 @@ class Planner {
                     isOver(place.tasks.front()->state);
     std::optional<Instant> again = Instant(0);
     if (hasEnded) again = restartOf(service_.asked.restart, place, false);
+    // The restart policy has given up on this revision only, so an update still replaces the task.
+    if (!again && place.tasks.front()->revision != service_.revision) outdated_.push_back(key);
     if (!again) return;
     make(key, *again, isAwaited(place));
     if (!place.tasks.empty() && place.tasks.front()->created >= service_.status.started)
