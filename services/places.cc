@@ -7,6 +7,8 @@ namespace {
 
 // The next plan goes by what has become of the last ones.
 constexpr uint64_t leastKept = 2;
+constexpr Instant shortestBackoff = std::chrono::seconds(1),
+                  longestBackoff = std::chrono::minutes(1);
 
 }  // namespace
 
@@ -42,6 +44,20 @@ std::optional<Instant> restartOf(const RestartPolicy& policy, const Place& place
   bool hasFailed = last.state != State::complete;
   if (!isFollowed(policy, isOfJob, hasFailed, static_cast<uint64_t>(attempts))) return std::nullopt;
   return last.changed + policy.delay;
+}
+
+Instant creationTime(const Service& service, const Place& place) {
+  auto isRejected = [&](size_t age) {
+    const Task* task = age < place.tasks.size() ? place.tasks[age] : nullptr;
+    return task && task->state == State::rejected && isWanted(*task) &&
+           task->revision == service.revision && task->iteration == service.iteration;
+  };
+  if (!isRejected(0)) return Instant(0);
+  const Task& last = *place.tasks[0];
+  // The history is too short to count the rejections, but it shows the previous pause.
+  Instant previous = isRejected(1) ? last.created - place.tasks[1]->changed : Instant(0);
+  Instant backoff = std::clamp(2 * previous, shortestBackoff, longestBackoff);
+  return last.changed + std::max(backoff, service.asked.restart.delay);
 }
 
 void forgetOld(const Service& service, const Places& places, uint64_t kept,

@@ -263,7 +263,9 @@ class Planner {
     // The restart policy has given up on this revision only, so an update still replaces the task.
     if (!again && place.tasks.front()->revision != service_.revision) outdated_.push_back(key);
     if (!again) return;
-    make(key, *again, isAwaited(place));
+    const Instant due = creationTime(service_, place);
+    lookAt(due);
+    if (now_ >= due) make(key, *again, isAwaited(place));
     if (!place.tasks.empty() && place.tasks.front()->created >= service_.status.started)
       inFlight_++;
   }

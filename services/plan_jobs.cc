@@ -53,6 +53,10 @@ Plan planJob(const Service& service, const Places& all, const PlanNodes& nodes, 
     std::optional<Instant> again = restartOf(service.asked.restart, latest, true);
     if (!again) continue;
     under++;
+    if (Instant due = creationTime(service, latest); now < due) {
+      plan.next = std::min(plan.next, due);
+      continue;
+    }
     plan.orders.push_back({What::make, "", key.first, key.second, *again, false});
     if (*again > now) plan.next = std::min(plan.next, *again);
   }

@@ -262,7 +262,10 @@ bool TaskRunner::place(Task& task) {
     if (why != task.error) tasks_.enter(task, State::pending, std::move(why));
     return false;
   }
-  const std::string& node = placement.candidates.front().id;
+  // A task with a named volume stays on the best node, which may hold its data.
+  const std::string& node =
+      policy.volumes.empty() ? rejections_.choose(task, placement.candidates, parts_.loop.now()).id
+                             : placement.candidates.front().id;
   reserved_[task.id] = parts_.scheduler.reserve(node, policy, name);
   task.node = node;
   tasks_.enter(task, State::assigned);
@@ -311,6 +314,7 @@ base::Task<> TaskRunner::make(std::string id) {
     if (!task->container.empty()) co_return;
     // Another one follows at once, and to an update it is none that failed.
     if (made.isNodesFault() && isWanted(*task)) task->desired = Desired::shutdown;
+    rejections_.add(*task, parts_.loop.now());
     tasks_.enter(*task, State::rejected, std::move(fault));
     co_return;
   }
@@ -334,6 +338,7 @@ base::Task<> TaskRunner::start(std::string id) {
   } else if (reply.status == 0 || reply.outcomeUnknown()) {
     pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
   } else {
+    rejections_.add(*now, parts_.loop.now());
     tasks_.enter(*now, State::failed, "starting container failed: " + reply.why());
   }
 }

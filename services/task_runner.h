@@ -25,6 +25,7 @@
 #include "scheduler/scheduler.h"
 #include "services/file_delivery.h"
 #include "services/plan.h"
+#include "services/rejections.h"
 #include "services/service_directory.h"
 #include "services/task.h"
 #include "services/task_book.h"
@@ -106,6 +107,7 @@ class TaskRunner {
   std::set<std::string> runAgain_;   // tasks that are over, and their containers run
   std::set<std::string> revived_;    // tasks whose containers have ended before their start
   std::map<std::string, base::Time> pausedUntil_;  // tasks of which a step has failed
+  Rejections rejections_;
   size_t making_ = 0;
   std::set<std::pair<Instant, std::string>> waiting_;  // tasks that wait for their turn to be made
   std::map<std::string, std::string> nowhere_;  // services that found no node just now, and why
