@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "services/places.h"
+#include "services/unplaced.h"
 
 namespace services {
 namespace {
@@ -215,6 +216,9 @@ class Planner {
     bool goesFirst = policy_.startsFirst || std::any_of(here.begin(), here.end(), [&](auto* each) {
                        return each != &task && isLeaving(*each);
                      });
+    // Every node is at its limit, so the old task has to make room.
+    if (task.state == State::pending && task.error.find(perNodeLimitReached) != std::string::npos)
+      goesFirst = false;
     for (const Task* each : place.tasks) {
       bool isLost = !each->node.empty() && node(each->node).isLost;
       if (each == &task || isOver(each->state) || isLost) continue;

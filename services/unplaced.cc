@@ -23,7 +23,7 @@ std::string whyNowhere(const scheduler::Placement& placement) {
       {"require-any", "scheduling constraints not satisfied"},
       {"platform", "unsupported platform"},
       {"port", "host-mode port already in use"},
-      {"max-per-node", "max replicas per node limit exceed", false},
+      {"max-per-node", perNodeLimitReached, false},
   };
   std::vector<std::pair<std::string, size_t>> counts;
   for (const Reason& reason : reasons) {

@@ -3,10 +3,13 @@
 // Why no node takes a task, in swarm mode's words, which people and programs look for. Pure.
 
 #include <string>
+#include <string_view>
 
 #include "scheduler/place.h"
 
 namespace services {
+
+inline constexpr std::string_view perNodeLimitReached = "max replicas per node limit exceed";
 
 // "no suitable node (insufficient resources on 2 nodes; missing plugin on 1 node)"
 std::string whyNowhere(const scheduler::Placement& placement);
