@@ -68,6 +68,8 @@ Expanded FileDelivery::filledIn(const DataObject& object, const Service& service
     };
   }
   std::vector<std::string> environment = base::texts(container, "Env");
+  // The variables are templates too. A fault in one is reported when the container is created.
+  for (std::string& each : environment) each = expand(each, valuesOf(service, task, node)).text;
   values.functions["env"] = [&environment](std::string_view name) -> std::string {
     for (const std::string& each : environment) {
       if (each.starts_with(std::string(name) + "=")) return each.substr(name.size() + 1);
