@@ -13,6 +13,7 @@
 #include "proxy/http/respond.h"
 #include "scheduler/placement_answers.h"
 #include "services/clone.h"
+#include "services/volume_options.h"
 
 namespace proxy {
 namespace {
@@ -64,11 +65,19 @@ base::Task<> ServiceCalls::list(Exchange& exchange, RouteMatch match) {
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
 }
 
+base::Task<std::vector<std::string>> ServiceCalls::warningsFor(std::string spec) {
+  std::vector<std::string> warnings =
+      co_await services::volumeOptionWarnings(spec, parts_.locator, parts_.nodeClient);
+  for (std::string& each : services::warningsOf(services::readSpec(spec)))
+    warnings.push_back(std::move(each));
+  co_return warnings;
+}
+
 base::Task<> ServiceCalls::create(Exchange& exchange, RouteMatch) {
   std::string auth(exchange.request().find("X-Registry-Auth").value_or(""));
   std::string body = co_await readBody(exchange, maxSpec);
   std::string spec = understoodObject(body, docker::serviceSpecType);
-  const std::vector<std::string> warnings = services::warningsOf(services::readSpec(spec));
+  const std::vector<std::string> warnings = co_await warningsFor(spec);
   std::string id = co_await parts_.edits.createService(std::move(spec), std::move(auth));
   base::JsonWriter json;
   std::string answer =
@@ -104,9 +113,8 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
   std::string service = objectOf(match);
   std::string body = co_await readBody(exchange, maxSpec);
   std::string spec = understoodObject(body, docker::serviceSpecType);
-  std::string answer = scheduler::withWarnings(R"({"Warnings":null})",
-                                               services::warningsOf(services::readSpec(spec))) +
-                       "\n";
+  const std::vector<std::string> warnings = co_await warningsFor(spec);
+  std::string answer = scheduler::withWarnings(R"({"Warnings":null})", warnings) + "\n";
   co_await parts_.edits.updateService(std::move(service), std::move(spec), std::move(update));
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), answer);
 }

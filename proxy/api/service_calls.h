@@ -29,7 +29,7 @@ class ServiceCalls {
     catalog::NodeClient nodeClient;
     const cluster::Nodes& nodes;
     const catalog::ContainerIndex& index;
-    const catalog::Locator& locator;
+    catalog::Locator& locator;
     const overlay::NetworkDirectory& networks;
     const services::ServiceDirectory& directory;
     services::ServiceEdits& edits;
@@ -53,6 +53,7 @@ class ServiceCalls {
   base::Task<> taskLogs(Exchange& exchange, RouteMatch match);
 
  private:
+  base::Task<std::vector<std::string>> warningsFor(std::string spec);
   const services::Task& task(std::string_view reference) const;
   std::vector<services::Task> remainingOn(const std::string& node) const;
   std::string shownTask(const services::Task& task, uint64_t pid = 0) const;

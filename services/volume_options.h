@@ -1,0 +1,21 @@
+#pragma once
+
+// An engine applies a mount's volume options only when it creates the volume. This finds the
+// existing volumes for which a service requests another driver or other options.
+
+#include <string>
+#include <vector>
+
+#include "base/task.h"
+#include "catalog/locator.h"
+#include "catalog/node_client.h"
+
+namespace services {
+
+// Returns one warning for each such volume of the ServiceSpec `spec`. A warning names the nodes,
+// and never the options, which may contain a password. `locator` must outlive the task.
+base::Task<std::vector<std::string>> volumeOptionWarnings(std::string spec,
+                                                          catalog::Locator& locator,
+                                                          catalog::NodeClient nodeClient);
+
+}  // namespace services
