@@ -34,12 +34,7 @@ std::string cloneSpec(std::string_view original, std::string_view changes) {
   Memory& memory = spec.GetAllocator();
   std::string name(base::text(spec, "Name"));
   objectIn(spec, "EndpointSpec", memory).RemoveMember("Ports");
-  Value& task = objectIn(spec, "TaskTemplate", memory);
-  if (task.HasMember("Networks") && task["Networks"].IsArray()) {
-    for (Value& each : task["Networks"].GetArray()) {
-      if (each.IsObject()) each.RemoveMember("Aliases");
-    }
-  }
+  eachAttachment(spec, [](Value& attachment) { attachment.RemoveMember("Aliases"); });
   Value& labels = objectIn(spec, "Labels", memory);
   labels.RemoveMember("io.drover.answered-by");
   setText(labels, "io.drover.clone-of", name, memory);

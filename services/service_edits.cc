@@ -71,19 +71,19 @@ const Service& ServiceEdits::service(std::string_view reference) const {
 
 // ---- services
 
+std::string ServiceEdits::networkId(const std::string& reference) const {
+  const overlay::Network* network = parts_.networks.find(reference);
+  if (!network) throw AgentError(404, "network " + reference + " not found");
+  return network->id;
+}
+
 // With the ids of its networks, as reads have them.
 std::string ServiceEdits::resolved(const std::string& spec) const {
   rapidjson::Document json = base::parseJson(spec);
-  rapidjson::Value& task = json["TaskTemplate"];
-  if (!task.HasMember("Networks") || !task["Networks"].IsArray()) return spec;
-  for (rapidjson::Value& each : task["Networks"].GetArray()) {
-    std::string target(base::text(each, "Target"));
-    const overlay::Network* network = parts_.networks.find(target);
-    if (!network) throw AgentError(404, "network " + target + " not found");
-    each["Target"].SetString(network->id.c_str(),
-                             static_cast<rapidjson::SizeType>(network->id.size()),
-                             json.GetAllocator());
-  }
+  eachAttachment(json, [&](rapidjson::Value& attachment) {
+    std::string id = networkId(std::string(base::text(attachment, "Target")));
+    attachment["Target"].SetString(id.c_str(), json.GetAllocator());
+  });
   return textOf(json);
 }
 

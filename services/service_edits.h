@@ -52,6 +52,7 @@ class ServiceEdits {
   const Service& service(std::string_view reference) const;
 
  private:
+  std::string networkId(const std::string& reference) const;
   std::string resolved(const std::string& spec) const;
   void requireData(const std::string& spec) const;
   void tryContainer(const Service& service) const;

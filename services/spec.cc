@@ -333,8 +333,7 @@ Spec readSpec(std::string_view text_) {
   spec.hasVirtualIps = text(part(json, "EndpointSpec"), "Mode") != "dnsrr";
   each(part(json, "EndpointSpec"), "Ports",
        [&](const Value& port) { spec.ports.push_back(readPort(port)); });
-  const Value& networks = isGiven(task, "Networks") ? task : static_cast<const Value&>(json);
-  each(networks, "Networks", [&](const Value& network) {
+  each(networksParent(json), "Networks", [&](const Value& network) {
     spec.networks.push_back(
         {std::string(text(network, "Target")), base::texts(network, "Aliases")});
   });
@@ -422,12 +421,6 @@ std::string normalizedSpec(std::string_view text_) {
   fill(childOf(task, "ContainerSpec", memory), "Isolation", Value("default"), memory);
   fill(task, "ForceUpdate", Value(0), memory);
   fill(task, "Runtime", Value("container"), memory);
-  // Where the networks stood before 1.25.
-  if (isGiven(json, "Networks") && !isGiven(task, "Networks")) {
-    Value networks(json["Networks"], memory);
-    fill(task, "Networks", std::move(networks), memory);
-  }
-  json.RemoveMember("Networks");
   fillMode(json, memory);
   for (const char* name : {"UpdateConfig", "RollbackConfig"}) {
     if (isGiven(json, name)) fillUpdate(json[name], memory);
@@ -478,6 +471,10 @@ std::string revisionOf(std::string_view spec) {
     // Where a task may be is another question than what it is; how it is restarted, too.
     for (const char* name : {"Placement", "RestartPolicy"}) {
       if (task->HasMember(name)) task->RemoveMember(name);
+    }
+    if (&networksParent(json) != task) {
+      task->RemoveMember("Networks");
+      task->AddMember("Networks", json["Networks"], json.GetAllocator());
     }
     writer.key("TaskTemplate");
     writeCanonical(writer, *task);

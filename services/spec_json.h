@@ -25,6 +25,29 @@ void each(const rapidjson::Value& object, const char* name, Visit visit) {
   for (rapidjson::SizeType i = 0; i < std::min(list->Size(), most); i++) visit((*list)[i]);
 }
 
+// Returns the object whose member Networks counts: the task template, or the spec itself if only
+// its deprecated top-level member lists networks.
+inline const rapidjson::Value& networksParent(const rapidjson::Value& spec) {
+  auto listsNetworks = [](const rapidjson::Value& object) {
+    const rapidjson::Value* list = base::member(object, "Networks");
+    return list && list->IsArray() && !list->Empty();
+  };
+  const rapidjson::Value& task = part(spec, "TaskTemplate");
+  return listsNetworks(spec) && !listsNetworks(task) ? spec : task;
+}
+
+// Calls `visit` with each network attachment of the spec, in both places, so that it can change it.
+template <class Visit>
+void eachAttachment(rapidjson::Value& spec, Visit visit) {
+  rapidjson::Value* task = base::member(spec, "TaskTemplate") ? &spec["TaskTemplate"] : nullptr;
+  for (rapidjson::Value* parent : {&spec, task}) {
+    if (!parent || !base::member(*parent, "Networks") || !(*parent)["Networks"].IsArray()) continue;
+    for (rapidjson::Value& attachment : (*parent)["Networks"].GetArray()) {
+      if (attachment.IsObject()) visit(attachment);
+    }
+  }
+}
+
 inline std::string textOf(const rapidjson::Value& json) {
   base::JsonWriter writer;
   return writer.value(json).text();
