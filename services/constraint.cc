@@ -45,7 +45,7 @@ Constraint readConstraint(std::string_view text) {
   size_t equal = text.find("=="), unequal = text.find("!=");
   size_t at = std::min(equal, unequal);
   if (at == text.npos || at == 0) {
-    constraint.fault = "constraint expected one operator from ==, !=: " + std::string(text);
+    constraint.fault = "constraint expected one operator from ==, !=";
     return constraint;
   }
   std::string_view key = labels::trimmed(text.substr(0, at));
@@ -75,16 +75,12 @@ Constraint readConstraint(std::string_view text) {
   return constraint;
 }
 
-SpreadKey spreadKey(std::string_view text) {
-  SpreadKey key;
-  std::string field = fieldOf(labels::trimmed(text));
-  constexpr std::string_view ours = "node.label.";
-  if (field.starts_with(ours)) {
-    key.label = field.substr(ours.size());
-  } else {
-    key.fault = "spread is over node.labels.KEY, not over " + std::string(text);
+std::string spreadLabel(std::string_view descriptor) {
+  std::string field = fieldOf(labels::trimmed(descriptor));
+  for (std::string_view prefix : {"node.label.", "engine.label."}) {
+    if (field.starts_with(prefix)) return field.substr(prefix.size());
   }
-  return key;
+  return {};
 }
 
 }  // namespace services

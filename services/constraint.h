@@ -18,10 +18,8 @@ struct Constraint {
 // label is as one whose label is empty.
 Constraint readConstraint(std::string_view text);
 
-struct SpreadKey {
-  std::string label;  // of nodes, as labels::Policy::spreadBy has it
-  std::string fault;
-};
-SpreadKey spreadKey(std::string_view text);
+// Returns the label that a spread preference names, as labels::Policy::spreadBy has it. The result
+// is empty unless the descriptor is node.labels.KEY or engine.labels.KEY.
+std::string spreadLabel(std::string_view descriptor);
 
 }  // namespace services

@@ -25,6 +25,7 @@ constexpr uint16_t firstPort = 30'000, lastPort = 32'767;
 void refuseFault(const std::string& fault) {
   if (fault.starts_with("mismatched") || fault.starts_with("must specify"))
     throw AgentError(400, fault);
+  if (fault.starts_with("constraint expected")) refuse(400, "Unknown", fault);
   if (!fault.empty()) refuse(400, "InvalidArgument", fault);
 }
 

@@ -379,9 +379,16 @@ Spec readSpec(std::string_view text_) {
 
 std::vector<std::string> warningsOf(const Spec& spec) {
   auto isOnHost = [](const ServicePort& each) { return each.onHost; };
-  if (!spec.update.startsFirst || std::none_of(spec.ports.begin(), spec.ports.end(), isOnHost))
-    return {};
-  return {"tasks are updated stop-first, since two of them cannot share a host-mode port"};
+  std::vector<std::string> warnings;
+  if (spec.update.startsFirst && std::any_of(spec.ports.begin(), spec.ports.end(), isOnHost))
+    warnings.emplace_back(
+        "tasks are updated stop-first, since two of them cannot share a host-mode port");
+  for (const std::string& each : spec.spreadOver) {
+    if (spreadLabel(each).empty())
+      warnings.push_back("the placement preference spread=" + each +
+                         " has no effect; use node.labels.KEY or engine.labels.KEY");
+  }
+  return warnings;
 }
 
 std::string specFault(std::string_view text_) {
@@ -405,9 +412,6 @@ std::string specFault(std::string_view text_) {
   if (fault.empty()) fault = portsFault(part(json, "EndpointSpec"));
   for (const std::string& constraint : spec.constraints) {
     if (fault.empty()) fault = readConstraint(constraint).fault;
-  }
-  for (const std::string& key : spec.spreadOver) {
-    if (fault.empty()) fault = spreadKey(key).fault;
   }
   return fault;
 }

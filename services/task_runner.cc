@@ -219,8 +219,12 @@ labels::Policy TaskRunner::policyOf(const Service& service, const Task& task) co
   if (policy.labels.contains(sidekicksLabel)) policy.containers.clear();  // they come with it
   for (const std::string& each : service.asked.constraints)
     policy.constraints.push_back(readConstraint(each).rule);
-  if (!service.asked.spreadOver.empty())
-    policy.spreadBy = spreadKey(service.asked.spreadOver.front()).label;
+  for (const std::string& each : service.asked.spreadOver) {
+    std::string label = spreadLabel(each);
+    if (label.empty()) continue;
+    policy.spreadBy = std::move(label);
+    break;
+  }
   if (service.asked.maxPerNode) policy.maxPerNode = service.asked.maxPerNode;
   for (const std::string& each : service.asked.platforms)
     policy.platform += (policy.platform.empty() ? "" : ",") + each;

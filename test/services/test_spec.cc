@@ -68,8 +68,6 @@ Test(service_spec, what_makes_no_sense_is_refused_in_dockerds_words) {
       {spec(R"(,"Resources":{"Limits":{"NanoCPUs":1}})"), "at least 0.001"},
       {spec(R"(,"Placement":{"Constraints":["node.colour==red"]})"), "node.colour"},
       {spec(R"(,"Placement":{"Constraints":["red"]})"), "expected one operator"},
-      {spec(R"(,"Placement":{"Preferences":[{"Spread":{"SpreadDescriptor":"node.id"}}]})"),
-       "spread"},
       {spec("", R"(,"Mode":{"GlobalJob":{}},"UpdateConfig":{})"), "may not be set"},
       {spec("", R"(,"UpdateConfig":{"FailureAction":"explode"})"), "unrecognized update failure"},
       {spec("", R"(,"RollbackConfig":{"FailureAction":"rollback"})"),
