@@ -222,7 +222,7 @@ std::string shown(const Network& network, std::string_view containers, std::stri
   base::JsonWriter json;
   json.object().member("Name", network.name).member("Id", network.id);
   appendAsked(json, network, true);
-  json.member("Ingress", false).object("ConfigFrom").member("Network", "").endObject();
+  json.member("Ingress", network.ingress).object("ConfigFrom").member("Network", "").endObject();
   json.member("ConfigOnly", false).raw("Containers", containers);
   append(json, "Options", network.options);
   append(json, "Labels", network.labels);

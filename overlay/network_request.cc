@@ -85,7 +85,8 @@ std::optional<Network> askedNetwork(std::string_view body) {
   network.name = text(request, "Name");
   std::optional<Texts> labels = textsOf(request, "Labels"), options = textsOf(request, "Options");
   bool isKnown = (driver.empty() || driver == "bridge" || driver == "overlay") &&
-                 !base::isTrue(request, "Ingress") && !base::isTrue(request, "ConfigOnly") &&
+                 (!base::isTrue(request, "Ingress") || driver == "overlay") &&
+                 !base::isTrue(request, "ConfigOnly") &&
                  (!from || text(*from, "Network").empty()) && labels && options &&
                  !network.name.empty() && !isPredefined(network.name);
   if (!isKnown) return std::nullopt;
@@ -99,6 +100,7 @@ std::optional<Network> askedNetwork(std::string_view body) {
   network.ipv6 = base::isTrue(request, "EnableIPv6");
   network.internal = base::isTrue(request, "Internal");
   network.attachable = base::isTrue(request, "Attachable");
+  network.ingress = base::isTrue(request, "Ingress");
   network.labels = std::move(*labels);
   network.options = std::move(*options);
   if (!takeAskedPools(network, request)) return std::nullopt;

@@ -103,6 +103,7 @@
 #include "services/service_events.h"
 #include "services/service_ingress.h"
 #include "services/sidekick_keeper.h"
+#include "services/swarm_networks.h"
 #include "services/task_runner.h"
 #include "services/template_watch.h"
 #include "services/virtual_ips.h"
@@ -243,7 +244,11 @@ struct Parts {
         serviceEvents(serviceDirectory),
         nodeEvents(loop, agent, draining, serviceEvents),
         objectEdits(loop, agent, agent, spread),
-        serviceEdits({agent, objectEdits, serviceDirectory, networks, log}),
+        swarmNetworks(
+            {agent, objectEdits, networks, serviceDirectory,
+             options.swarmApi && options.settings.spanningNetworks,
+             [this] { return agent.clustered() ? agent.config().createdAt : std::string(); }}),
+        serviceEdits({agent, objectEdits, serviceDirectory, networks, swarmNetworks, log}),
         dataEdits(objectEdits, serviceEdits, serviceDirectory),
         taskFiles(loop, agent, log),
         fileDelivery(serviceDirectory, taskFiles, agent),
@@ -283,7 +288,7 @@ struct Parts {
                     objectCalls, allNodes, options.maxBodyBytes}),
         networkCalls({local, nodeClient, agent, index, locator, dataPath, networkParts,
                       networkService, nameService, objectCalls, allNodes, loop, serviceDirectory,
-                      log, options.maxBodyBytes, options.settings.spanningNetworks}),
+                      swarmNetworks, log, options.maxBodyBytes, options.settings.spanningNetworks}),
         volumeCalls(local, agent, agent, locator, volumes, objectCalls, allNodes,
                     options.maxBodyBytes),
         swarmApi(engine, local, agent, draining, options.swarmApi, options.maxBodyBytes),
@@ -467,6 +472,7 @@ struct Parts {
   services::ServiceEvents serviceEvents;
   services::NodeEvents nodeEvents;
   services::ObjectEdits objectEdits;
+  services::SwarmNetworks swarmNetworks;
   services::ServiceEdits serviceEdits;
   services::DataEdits dataEdits;
   services::FileKeeper taskFiles;

@@ -73,9 +73,13 @@ const Service& ServiceEdits::service(std::string_view reference) const {
 // ---- services
 
 std::string ServiceEdits::networkId(const std::string& reference) const {
-  const overlay::Network* network = parts_.networks.find(reference);
-  if (!network) throw AgentError(404, "network " + reference + " not found");
-  return network->id;
+  if (std::optional<overlay::Network> local = nodeLocalNetwork(reference)) return local->id;
+  if (const overlay::Network* network = parts_.networks.find(reference)) return network->id;
+  if (std::optional<overlay::Network> ingress = parts_.swarmNetworks.findIngress(reference))
+    refuse(
+        400, "InvalidArgument",
+        "Service cannot be explicitly attached to the ingress network \"" + ingress->name + "\"");
+  throw AgentError(404, "network " + reference + " not found");
 }
 
 // With the ids of its networks, as reads have them.

@@ -15,6 +15,7 @@
 #include "overlay/network_directory.h"
 #include "services/object_edits.h"
 #include "services/service_directory.h"
+#include "services/swarm_networks.h"
 
 namespace services {
 
@@ -25,6 +26,7 @@ class ServiceEdits {
     ObjectEdits& objects;
     const ServiceDirectory& directory;
     const overlay::NetworkDirectory& networks;
+    const SwarmNetworks& swarmNetworks;
     base::Log& log;
   };
   // All must outlive it.

@@ -14,6 +14,7 @@
 #include "labels/text.h"
 #include "services/constraint.h"
 #include "services/spec_json.h"
+#include "services/swarm_networks.h"
 
 namespace services {
 namespace {
@@ -189,6 +190,21 @@ std::string portsFault(const Value& endpoint) {
       fault = "EndpointSpec: duplicate published ports provided";
   });
   return fault;
+}
+
+// Swarm mode accepts these specs, and then rejects every task.
+std::string hostNetworkFault(const Spec& spec) {
+  auto isHost = [](const ServiceNetwork& each) {
+    std::optional<overlay::Network> local = nodeLocalNetwork(each.target);
+    return local && local->name == "host";
+  };
+  if (std::none_of(spec.networks.begin(), spec.networks.end(), isHost)) return {};
+  if (spec.networks.size() > 1) return "a service on the host network cannot join other networks";
+  bool usesIngress = std::any_of(spec.ports.begin(), spec.ports.end(),
+                                 [](const ServicePort& each) { return !each.onHost; });
+  return usesIngress ? "a service on the host network cannot publish ports in ingress mode; its "
+                       "tasks listen on their nodes' ports directly"
+                     : "";
 }
 
 // Of the service's own labels.
@@ -410,6 +426,7 @@ std::string specFault(std::string_view text_) {
   if (fault.empty()) fault = containerFault(part(task, "ContainerSpec"));
   if (fault.empty()) fault = updateFault(json, spec.mode);
   if (fault.empty()) fault = portsFault(part(json, "EndpointSpec"));
+  if (fault.empty()) fault = hostNetworkFault(spec);
   for (const std::string& constraint : spec.constraints) {
     if (fault.empty()) fault = readConstraint(constraint).fault;
   }

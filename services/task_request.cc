@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "labels/text.h"
 #include "services/spec_json.h"
+#include "services/swarm_networks.h"
 #include "services/task_files.h"
 #include "services/template.h"
 
@@ -205,6 +206,11 @@ void writeNetworks(JsonWriter& json, const Service& service,
                    const std::function<std::string(const std::string&)>& networkName) {
   json.object("NetworkingConfig").object("EndpointsConfig");
   for (const ServiceNetwork& each : service.asked.networks) {
+    // The engine supports aliases only on user-defined networks.
+    if (nodeLocalNetwork(each.target)) {
+      json.object(networkName(each.target)).endObject();
+      continue;
+    }
     std::vector<std::string> aliases = each.aliases;
     if (std::find(aliases.begin(), aliases.end(), service.asked.name) == aliases.end())
       aliases.insert(aliases.begin(), service.asked.name);

@@ -11,6 +11,7 @@
 #include "services/constraint.h"
 #include "services/dependencies.h"
 #include "services/sidekicks.h"
+#include "services/swarm_networks.h"
 #include "services/task_containers.h"
 #include "services/task_request.h"
 #include "services/unplaced.h"
@@ -202,8 +203,9 @@ base::Task<> TaskRunner::carry(std::string id) {
 }
 
 std::string TaskRunner::networkName(const std::string& reference) const {
-  const overlay::Network* network = parts_.networks.find(reference);
-  return network ? network->name : reference;
+  if (const overlay::Network* network = parts_.networks.find(reference)) return network->name;
+  std::optional<overlay::Network> local = nodeLocalNetwork(reference);
+  return local ? local->name : reference;
 }
 
 TaskRequest TaskRunner::request(const Service& service, const Task& task) const {

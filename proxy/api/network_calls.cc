@@ -87,6 +87,16 @@ const overlay::Network* NetworkCalls::find(std::string_view object) const {
   return parts_.here.directory().find(base::decodePath(object).value_or(""));
 }
 
+// Without the scope swarm, the names host and bridge mean the engine's own networks.
+std::optional<overlay::Network> NetworkCalls::findSwarmNetwork(std::string_view object,
+                                                               std::string_view scope) const {
+  if (!scope.empty() && scope != "swarm") return std::nullopt;
+  std::string reference = base::decodePath(object).value_or("");
+  std::optional<overlay::Network> local = services::nodeLocalNetwork(reference);
+  if (local && (scope == "swarm" || reference == local->id)) return local;
+  return parts_.swarmNetworks.findIngress(reference);
+}
+
 // ---- all of them
 
 base::Task<> NetworkCalls::list(Exchange& exchange, RouteMatch match) {
@@ -102,7 +112,8 @@ base::Task<> NetworkCalls::list(Exchange& exchange, RouteMatch match) {
 // Engines' networks but for their parts of ours, and ours in their place.
 std::string NetworkCalls::withOurs(const std::string& engines, docker::FilteredQuery query) const {
   const overlay::NetworkDirectory::All& ours = parts_.here.directory().all();
-  if (ours.empty()) return engines;
+  std::optional<overlay::Network> ingress = parts_.swarmNetworks.ingress();
+  if (ours.empty() && !ingress) return engines;
   std::vector<std::string> shown;
   for (std::string_view each :
        docker::jsonElements(engines).value_or(std::vector<std::string_view>())) {
@@ -111,13 +122,15 @@ std::string NetworkCalls::withOurs(const std::string& engines, docker::FilteredQ
   docker::takeNodeFilter(query);
   std::string dangling = query.lastValue("dangling");
   query.erase("dangling");
-  for (const auto& [id, network] : ours) {
-    std::string entry = overlay::shown(network, "{}");
+  auto add = [&](const overlay::Network& network) {
+    std::string entry = overlay::shown(network, network.scope == "swarm" ? "null" : "{}");
     bool isUnused = dangling == "true" || dangling == "1";
     bool isIn = catalog::matchesHeld(docker::ObjectKind::network, entry, query.filters, false) &&
                 (dangling.empty() || isUnused != isUsed(network));
     if (isIn) shown.push_back(std::move(entry));
-  }
+  };
+  for (const auto& [id, network] : ours) add(network);
+  if (ingress) add(*ingress);
   return docker::jsonList({shown.begin(), shown.end()}) + "\n";
 }
 
@@ -180,10 +193,11 @@ base::Task<> NetworkCalls::create(Exchange& exchange, RouteMatch match) {
   std::string body = co_await readBody(exchange, parts_.maxBody);
   std::optional<overlay::Network> asked;
   const base::Head& head = exchange.request();
+  std::string request = base::readAsGo(body, docker::networkCreateType).text;
   if (parts_.span && isSaidToBeJson(head, body) && hasSoundParameters(head))
-    asked = overlay::askedNetwork(base::readAsGo(body, docker::networkCreateType).text);
+    asked = overlay::askedNetwork(request);
   if (!asked || orchestrator::parseNodeName(parts_.nodes, asked->name)) {
-    co_await createOfEngine(exchange, match, std::move(body), {});
+    co_await createOfEngine(exchange, match, std::move(body), std::string());
     co_return;
   }
   if (parts_.local.isBefore(match.version, ipv4OptionSince)) asked->ipv4 = true;
@@ -197,13 +211,23 @@ base::Task<> NetworkCalls::create(Exchange& exchange, RouteMatch match) {
     co_await createOfEngine(exchange, match, std::move(body), std::move(warning));
     co_return;
   }
+  if (asked->ingress) {
+    std::string id = co_await parts_.swarmNetworks.createIngress(std::move(request));
+    std::string warning = "published ports use drover's mesh, whatever this network's options are";
+    co_await sendCreated(exchange, std::move(id), std::move(warning));
+    co_return;
+  }
   overlay::NetworkService::Created created = co_await parts_.networks.create(std::move(*asked));
   if (created.refusal.status) {
     co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(created.refusal));
     co_return;
   }
+  co_await sendCreated(exchange, std::move(created.id), std::string());
+}
+
+base::Task<> NetworkCalls::sendCreated(Exchange& exchange, std::string id, std::string warning) {
   base::JsonWriter json;
-  json.object().member("Id", created.id).member("Warning", "").endObject();
+  json.object().member("Id", id).member("Warning", warning).endObject();
   std::string answer = json.text() + "\n";
   co_await sendJson(exchange, 201, parts_.local.commonHeaders(), answer);
 }
@@ -241,6 +265,12 @@ base::Task<> NetworkCalls::createOfEngine(Exchange& exchange, RouteMatch match, 
 base::Task<> NetworkCalls::inspect(Exchange& exchange, RouteMatch match) {
   const overlay::Network* found = find(match.object);
   std::string scope = docker::parseQuery(match.query).value("scope");
+  if (std::optional<overlay::Network> predefined = findSwarmNetwork(match.object, scope);
+      predefined && !found) {
+    std::string shown = overlay::shown(*predefined, "null") + "\n";
+    co_await sendJson(exchange, 200, parts_.local.commonHeaders(), shown);
+    co_return;
+  }
   if (!found) {
     co_await parts_.objects.network(exchange, match);
     co_return;
@@ -301,6 +331,15 @@ base::Task<NetworkCalls::Members> NetworkCalls::membersOf(const overlay::Network
 
 base::Task<> NetworkCalls::remove(Exchange& exchange, RouteMatch match) {
   const overlay::Network* network = find(match.object);
+  if (std::optional<overlay::Network> predefined = findSwarmNetwork(match.object, "");
+      predefined && !network) {
+    if (!predefined->ingress)
+      throw cluster::AgentError(
+          403, predefined->name + " is a pre-defined network and cannot be removed");
+    co_await parts_.swarmNetworks.removeIngress();
+    co_await sendJson(exchange, 204, parts_.local.commonHeaders(), "");
+    co_return;
+  }
   if (!network) {
     co_await parts_.objects.network(exchange, match);
     co_return;

@@ -24,6 +24,7 @@
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
 #include "services/service_directory.h"
+#include "services/swarm_networks.h"
 
 namespace proxy {
 
@@ -44,6 +45,7 @@ class NetworkCalls {
     AllNodes& all;
     base::Loop& loop;
     const services::ServiceDirectory& services;
+    services::SwarmNetworks& swarmNetworks;
     base::Log& log;
     size_t maxBody;  // bytes that a body may have which we have to understand
     bool span;       // new networks are the cluster's
@@ -71,6 +73,9 @@ class NetworkCalls {
 
  private:
   const overlay::Network* find(std::string_view object) const;
+  std::optional<overlay::Network> findSwarmNetwork(std::string_view object,
+                                                   std::string_view scope) const;
+  base::Task<> sendCreated(Exchange& exchange, std::string id, std::string warning);
   base::Task<> createOfEngine(Exchange& exchange, RouteMatch match, std::string body,
                               std::string warning);
   std::set<overlay::Address> addressesOn(const overlay::Network& network) const;
