@@ -56,7 +56,8 @@ void NetworkParts::follow(catalog::RecordFeed& feed) {
 // Its engine keeps it while a container is on it.
 base::Task<> NetworkParts::removeLeft(Network network) {
   docker::Refusal refusal = co_await remove(network);
-  if (refusal.status)
+  // After this node has left the cluster, its containers may still use the part.
+  if (refusal.status && parts_.nodes.clustered())
     parts_.log.warn("part of a network that is gone not removed",
                     {{"network", network.name}, {"reason", refusal.message}});
 }

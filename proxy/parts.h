@@ -291,7 +291,7 @@ struct Parts {
                       swarmNetworks, log, options.maxBodyBytes, options.settings.spanningNetworks}),
         volumeCalls(local, agent, agent, locator, volumes, objectCalls, allNodes,
                     options.maxBodyBytes),
-        swarmApi(engine, local, agent, draining, options.swarmApi, options.maxBodyBytes),
+        swarmApi(engine, local, agent, draining, log, options.swarmApi, options.maxBodyBytes),
         systemCalls({loop, engine, local, agent, index, objects, networks, dataPath, healthEvents,
                      serviceEvents, hookRunner, hookWatch, healing, rebalancing, balancer, swarmApi,
                      allNodes, log}),

@@ -18,6 +18,7 @@
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "scheduler/placement_answers.h"
+#include "services/departure.h"
 
 namespace proxy {
 namespace {
@@ -295,6 +296,7 @@ base::Task<SwarmApi::Reply> SwarmApi::leave(RouteMatch match, std::string) {
                      "You are attempting to leave the swarm on its last node. Leaving erases all "
                      "current state of the swarm. Use `--force` to ignore this message.");
   co_await agent_.leave();
+  co_await services::removeTasksAndNetworks(catalog::NodeClient(local_), log_);
   co_return Reply();
 }
 

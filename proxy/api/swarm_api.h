@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "base/log.h"
 #include "base/task.h"
 #include "cluster/agent/agent.h"
 #include "orchestrator/draining.h"
@@ -19,11 +20,12 @@ class SwarmApi {
  public:
   // All must outlive it. `shown`: clients see an active swarm (setting swarm_api).
   SwarmApi(docker::Engine& engine, LocalApi& local, cluster::Agent& agent,
-           const orchestrator::Draining& draining, bool shown, size_t maxBody)
+           const orchestrator::Draining& draining, base::Log& log, bool shown, size_t maxBody)
       : engine_(engine),
         local_(local),
         agent_(agent),
         draining_(draining),
+        log_(log),
         shown_(shown),
         maxBody_(maxBody) {}
 
@@ -77,6 +79,7 @@ class SwarmApi {
   LocalApi& local_;
   cluster::Agent& agent_;
   const orchestrator::Draining& draining_;
+  base::Log& log_;
   bool shown_;
   size_t maxBody_;
 };
