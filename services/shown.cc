@@ -82,7 +82,10 @@ void writeEndpoint(base::JsonWriter& json, const Service& service,
   const rapidjson::Document spec = base::parseJson(service.spec);
   const rapidjson::Value* asked = base::member(spec, "EndpointSpec");
   json.object("Endpoint").key("Spec");
-  if (asked && asked->IsObject()) {
+  // Swarm mode fills it in when it allocates a port or a virtual IP.
+  bool isAllocated =
+      !service.ports.empty() || (service.asked.hasVirtualIps && !service.asked.networks.empty());
+  if (isAllocated && asked && asked->IsObject()) {
     json.value(*asked);
   } else {
     json.object().endObject();
@@ -210,7 +213,7 @@ void checkFilters(const docker::FilteredQuery& query,
                   std::initializer_list<std::string_view> known) {
   for (const docker::ListFilter& each : query.filters) {
     if (std::find(known.begin(), known.end(), each.name) == known.end())
-      throw cluster::AgentError(400, "Invalid filter '" + each.name + "'");
+      throw cluster::AgentError(400, "invalid filter '" + each.name + "'");
   }
 }
 

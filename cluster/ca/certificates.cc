@@ -307,6 +307,20 @@ base::CertificateDigest digestOf(const std::string& certificate) {
   return digest;
 }
 
+IssuerInfo issuerInfo(const std::string& certificate) {
+  Certificate read = readCertificate(certificate, "the authority's certificate");
+  auto der = [](auto encode, auto* value) {
+    unsigned char* bytes = nullptr;
+    int size = encode(value, &bytes);
+    need(size > 0, "cannot encode a certificate's issuer");
+    std::string encoded(reinterpret_cast<char*>(bytes), static_cast<size_t>(size));
+    OPENSSL_free(bytes);
+    return encoded;
+  };
+  return {der(i2d_X509_NAME, X509_get_subject_name(read.get())),
+          der(i2d_X509_PUBKEY, X509_get_X509_PUBKEY(read.get()))};
+}
+
 Secret makeKey() {
   return writePem(generateKey().get());
 }

@@ -65,6 +65,12 @@ std::string crossSign(const std::string& newAuthority, const Credentials& oldAut
 // What a join token pins: of the first certificate of the text.
 base::CertificateDigest digestOf(const std::string& certificate);
 
+// The subject and the public key (SubjectPublicKeyInfo) of the first certificate, in DER.
+struct IssuerInfo {
+  std::string subject, publicKey;
+};
+IssuerInfo issuerInfo(const std::string& certificate);
+
 // ---- certificates of nodes
 
 Secret makeKey();

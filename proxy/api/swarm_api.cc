@@ -5,8 +5,11 @@
 #include <map>
 #include <set>
 
+#include "base/base64.h"
 #include "base/json.h"
+#include "catalog/driver.h"
 #include "catalog/fan_out.h"
+#include "cluster/ca/certificates.h"
 #include "cluster/ca/join_token.h"
 #include "cluster/ca/unlock_key.h"
 #include "docker/filtered_query.h"
@@ -50,10 +53,13 @@ void putVersion(base::JsonWriter& json, uint64_t version, const std::string& cre
   json.member("CreatedAt", created).member("UpdatedAt", updated);
 }
 
-void putTls(base::JsonWriter& json, const cluster::ClusterConfig& config) {
-  json.object("TLSInfo").member("TrustRoot", config.authorities.front());
-  // DER of CN=drover-ca, and no more: docker shows neither.
-  json.member("CertIssuerSubject", "").member("CertIssuerPublicKey", "").endObject();
+// Returns the JSON of TLSInfo.
+std::string tlsInfo(const cluster::ClusterConfig& config) {
+  const cluster::IssuerInfo issuer = cluster::issuerInfo(config.authorities.front());
+  base::JsonWriter json;
+  json.object().member("TrustRoot", config.authorities.front());
+  json.member("CertIssuerSubject", base::toBase64(issuer.subject));
+  return json.member("CertIssuerPublicKey", base::toBase64(issuer.publicKey)).endObject().text();
 }
 
 void putCluster(base::JsonWriter& json, const cluster::Agent& agent, bool tokens) {
@@ -61,7 +67,7 @@ void putCluster(base::JsonWriter& json, const cluster::Agent& agent, bool tokens
   json.member("ID", config.id);
   putVersion(json, config.serial, config.createdAt, config.updatedAt);
   json.raw("Spec", config.options.spec);
-  putTls(json, config);
+  json.raw("TLSInfo", tlsInfo(config));
   json.member("RootRotationInProgress", config.authorities.size() > 1);
   json.members("DefaultAddrPool", config.options.addressPools);
   json.member("SubnetSize", config.options.subnetSize);
@@ -109,9 +115,31 @@ std::string_view roleOf(const NodeView& view) {
   return role == view.record.labels.end() ? std::string_view() : std::string_view(role->second);
 }
 
+void putPlugins(base::JsonWriter& json, const cluster::NodeRecord& record) {
+  std::set<std::pair<std::string, std::string>> plugins{{"Network", "overlay"}};
+  for (const auto& [type, names] : record.plugins) {
+    for (const std::string& name : names) {
+      // The record also lists what only the scheduler needs.
+      if (type != "Runtime" && name != "none") plugins.emplace(type, name);
+    }
+  }
+  json.list("Plugins");
+  for (const auto& [type, name] : plugins)
+    json.object().member("Type", type).member("Name", name).endObject();
+  json.endList();
+}
+
+// What is the same for all nodes of one response.
+struct CommonNodeFields {
+  explicit CommonNodeFields(const cluster::Agent& agent)
+      : tlsInfo(proxy::tlsInfo(agent.config())), leader(catalog::driverOf(agent)) {}
+  std::string tlsInfo;
+  std::optional<cluster::Node> leader;
+};
+
 // `message`: how it is, if there is nothing worse to tell.
-void putNode(base::JsonWriter& json, const cluster::Agent& agent, const NodeView& view,
-             std::string message) {
+void putNode(base::JsonWriter& json, const cluster::Agent& agent, const CommonNodeFields& common,
+             const NodeView& view, std::string message) {
   const cluster::NodeRecord& record = view.record;
   bool down = view.status == Status::failed || view.status == Status::left;
   json.object().member("ID", view.id.text());
@@ -133,8 +161,10 @@ void putNode(base::JsonWriter& json, const cluster::Agent& agent, const NodeView
   json.object("Engine").member("EngineVersion", record.engineVersion).object("Labels");
   for (const auto& [key, value] : record.engineLabels) json.member(key, value);
   for (const auto& [key, value] : labelledFacts(view)) json.member(key, value);
-  json.endObject().endObject();
-  putTls(json, agent.config());
+  json.endObject();
+  putPlugins(json, record);
+  json.endObject();
+  json.raw("TLSInfo", common.tlsInfo);
   json.endObject();
 
   json.object("Status").member("State", down ? "down" : "ready");
@@ -144,7 +174,9 @@ void putNode(base::JsonWriter& json, const cluster::Agent& agent, const NodeView
   if (!message.empty()) json.member("Message", message);
   json.member("Addr", view.api.host()).endObject();
   if (!isWorker) {
-    json.object("ManagerStatus").member("Reachability", down ? "unreachable" : "reachable");
+    json.object("ManagerStatus");
+    if (common.leader && common.leader->id == view.id) json.member("Leader", true);
+    json.member("Reachability", down ? "unreachable" : "reachable");
     json.member("Addr", view.api.text()).endObject();
   }
 
@@ -326,12 +358,13 @@ base::Task<SwarmApi::Reply> SwarmApi::nodeList(RouteMatch match, std::string) {
   for (const docker::ListFilter& filter : parsed->filters) {
     static const std::set<std::string> known = {"id",         "name",  "role",
                                                 "membership", "label", "node.label"};
-    if (!known.contains(filter.name)) throw AgentError(400, "Invalid filter '" + filter.name + "'");
+    if (!known.contains(filter.name)) throw AgentError(400, "invalid filter '" + filter.name + "'");
   }
   base::JsonWriter json;
   json.list();
+  const CommonNodeFields common(agent_);
   for (const NodeView& view : agent_.nodeViews()) {
-    if (passes(*parsed, view)) putNode(json, agent_, view, messageOf(view));
+    if (passes(*parsed, view)) putNode(json, agent_, common, view, messageOf(view));
   }
   co_return Reply{200, json.endList().text()};
 }
@@ -339,7 +372,7 @@ base::Task<SwarmApi::Reply> SwarmApi::nodeList(RouteMatch match, std::string) {
 base::Task<SwarmApi::Reply> SwarmApi::inspectNode(RouteMatch match, std::string) {
   NodeView view = findNode(match.object);
   base::JsonWriter json;
-  putNode(json, agent_, view, messageOf(view));
+  putNode(json, agent_, CommonNodeFields(agent_), view, messageOf(view));
   co_return Reply{200, json.text()};
 }
 

@@ -249,7 +249,7 @@ Test(swarm_api, filters_nodes) {
     cr_expect_eq(hostNamesIn(body), expected, "%s: %s", filters.c_str(), body.c_str());
   }
   expectRefused(hosts.one().ask("GET", "/nodes?filters=%7B%22colour%22%3A%5B%22red%22%5D%7D"), 400,
-                "Invalid filter 'colour'");
+                "invalid filter 'colour'");
   cr_expect_eq(hosts.one().ask("GET", "/nodes?filters=nonsense").status, 400);
 }
 
