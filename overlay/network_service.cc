@@ -154,9 +154,7 @@ docker::Refusal NetworkService::choosePools(Network& network,
     if (!overlap.empty()) return {403, overlap};
   }
   if (!network.pool(32)) {
-    std::optional<Subnet> all = Subnet::parse(parts_.settings.networkPool);
-    std::optional<Subnet> free =
-        all ? freeSubnet(*all, parts_.settings.networkPrefix, taken(claimed)) : std::nullopt;
+    std::optional<Subnet> free = freeDefaultSubnet(claimed);
     if (!free)
       return {403,
               "could not find an available, non-overlapping IPv4 address pool among the "
@@ -172,6 +170,23 @@ docker::Refusal NetworkService::choosePools(Network& network,
     network.pools.push_back({subnet, subnet.at(1), std::nullopt, {}});
   }
   return {};
+}
+
+// The pools of `docker swarm init --default-addr-pool` take precedence over the settings.
+std::optional<Subnet> NetworkService::freeDefaultSubnet(const std::vector<Subnet>& claimed) const {
+  const cluster::ClusterOptions given = parts_.clusterOptions(), defaults;
+  std::vector<std::string> pools{parts_.settings.networkPool};
+  int prefix = parts_.settings.networkPrefix;
+  if (given.addressPools != defaults.addressPools || given.subnetSize != defaults.subnetSize) {
+    pools = given.addressPools;
+    prefix = static_cast<int>(given.subnetSize);
+  }
+  for (const std::string& each : pools) {
+    std::optional<Subnet> pool = Subnet::parse(each);
+    std::optional<Subnet> free = pool ? freeSubnet(*pool, prefix, taken(claimed)) : std::nullopt;
+    if (free) return free;
+  }
+  return std::nullopt;
 }
 
 // In an engine's words, and what it is that is there; empty if nothing is.

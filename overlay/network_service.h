@@ -4,6 +4,7 @@
 // apart from each other and from what hosts reach otherwise. When a call returns, every living node
 // knows.
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,6 +16,7 @@
 #include "catalog/node_client.h"
 #include "catalog/object_index.h"
 #include "catalog/object_spread.h"
+#include "cluster/ca/cluster_config.h"
 #include "cluster/claim_service.h"
 #include "cluster/nodes.h"
 #include "cluster/object_service.h"
@@ -44,6 +46,7 @@ class NetworkService {
     catalog::ObjectSpread& spread;
     base::Log& log;
     NetworkSettings settings;
+    std::function<cluster::ClusterOptions()> clusterOptions;  // of `docker swarm init`
   };
   // All must outlive it.
   explicit NetworkService(Parts parts) : parts_(std::move(parts)) {}
@@ -72,6 +75,7 @@ class NetworkService {
   bool isUsed(const std::string& name) const;
   docker::Refusal choosePools(Network& network, const std::vector<Subnet>& claimed) const;
   base::Task<docker::Refusal> claimPools(Network& network, std::string holder, std::string& key);
+  std::optional<Subnet> freeDefaultSubnet(const std::vector<Subnet>& claimed) const;
   std::string overlapOf(const Subnet& subnet) const;
   std::vector<Subnet> taken(std::vector<Subnet> claimed) const;
   void chooseWay(Network& network) const;
