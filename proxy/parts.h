@@ -260,7 +260,7 @@ struct Parts {
         serviceDriver({loop, agent, agent, index, serviceDirectory, scheduler, lostHosts, tasks,
                        log, [this] { return taskHistoryLimit(agent.config().options.spec); }}),
         autoscaler({loop, nodeClient, locator, serviceDirectory, serviceDriver, serviceEdits, log}),
-        serviceImages({nodeClient, serviceDirectory, serviceEdits, log}),
+        serviceImages({loop, nodeClient, serviceDirectory, serviceEdits, log}),
         imageWatch({loop, serviceDirectory, serviceDriver, serviceImages, log}),
         webhooks({loop, agent, spread, serviceDirectory, serviceEdits, serviceImages, log}),
         virtualIps({loop, agent, serviceDirectory, serviceDriver, networks, networkEdits, log,

@@ -3,6 +3,7 @@
 #include <exception>
 #include <utility>
 
+#include "base/offload.h"
 #include "services/spec_json.h"
 
 namespace services {
@@ -36,31 +37,48 @@ std::optional<docker::ImageReference> imageAskedFor(const Service& service) {
   return image;
 }
 
-base::Task<base::Result<std::string>> ImageUpdate::digestOf(std::string image, std::string auth) {
+base::Task<TagLookup> ImageUpdate::lookUp(docker::ImageReference image, std::string auth) {
+  catalog::NodeReply info = co_await parts_.nodeClient.get(catalog::NodeClient::here(), "/info");
+  if (!info.done) co_return TagLookup{"", info.why()};
+  auto work = [image, auth, engineInfo = std::move(info.body)] {
+    return lookUpTag(image, auth, engineInfo, sendWithCurl);
+  };
+  std::optional<TagLookup> found = co_await base::offload(parts_.loop, std::move(work));
+  if (!found) found = co_await lookUpWithEngine(image.familiar(), std::move(auth));
+  co_return std::move(*found);
+}
+
+base::Task<TagLookup> ImageUpdate::lookUpWithEngine(std::string image, std::string auth) {
   base::HttpCall call =
       base::httpGet("/distribution/" + image + "/json", registryTimeout, maxDistribution);
   if (!auth.empty()) call.headers = "X-Registry-Auth: " + auth + "\r\n";
   catalog::NodeReply reply =
       co_await parts_.nodeClient.call(catalog::NodeClient::here(), std::move(call));
-  if (!reply.done) co_return base::Status::failed(reply.why());
+  if (!reply.done) co_return TagLookup{"", reply.why(), reply.status == 429};
   const rapidjson::Document json = base::parseJson(reply.body);
   std::string digest(base::text(part(json, "Descriptor"), "digest"));
-  if (digest.empty()) co_return base::Status::failed("the registry tells no digest");
-  co_return digest;
+  co_return TagLookup{digest, digest.empty() ? "the registry tells no digest" : ""};
 }
 
-base::Task<base::Result<ImageUpdate::Found>> ImageUpdate::update(std::string id, std::string but) {
+base::Task<base::Result<ImageUpdate::Found>> ImageUpdate::update(std::string id) {
   const Service* service = parts_.directory.service(id).object;
   std::optional<docker::ImageReference> image = service ? imageAskedFor(*service) : std::nullopt;
   if (!image) co_return base::Status::failed("it asks for no image that has a name");
   std::string auth = service->auth;
-  base::Result<std::string> digest = co_await digestOf(image->familiar(), std::move(auth));
-  if (!digest.ok()) co_return digest.status();
-  Found found{digest.value()};
-  service = parts_.directory.service(id).object;
+  TagLookup lookup = co_await lookUp(*image, std::move(auth));
+  if (lookup.digest.empty()) co_return base::Status::failed(std::move(lookup.fault));
+  co_return co_await apply(std::move(id), std::move(*image), std::move(lookup.digest));
+}
+
+base::Task<base::Result<ImageUpdate::Found>> ImageUpdate::apply(std::string id,
+                                                                docker::ImageReference image,
+                                                                std::string digest) {
+  Found found{std::move(digest)};
+  const Service* service = parts_.directory.service(id).object;
   if (!service) co_return base::Status::failed("it was removed");
-  if (found.digest == but || found.digest == imageIn(*service)->digest) co_return found;
-  std::string name = image->familiar() + "@" + found.digest;
+  if (imageAskedFor(*service) != image || found.digest == imageIn(*service)->digest)
+    co_return found;
+  std::string name = image.familiar() + "@" + found.digest;
   std::string spec = withImage(service->spec, name);
   ServiceEdits::Update update{.version = service->index};
   parts_.log.info("service updated: its registry has another image",

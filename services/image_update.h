@@ -1,7 +1,7 @@
 #pragma once
 
-// Has a service run what its registry has by now under the name that it asks for. This host's
-// engine asks the registry, with the credentials of whoever made the service.
+// Has a service run what its registry has by now under the name that it asks for. This host
+// asks the registry (registry_lookup.h), with the credentials of whoever made the service.
 //
 // The new spec names the image by its digest, as `docker service create` does, so the update can be
 // rolled back.
@@ -10,10 +10,12 @@
 #include <string>
 
 #include "base/log.h"
+#include "base/loop.h"
 #include "base/status.h"
 #include "base/task.h"
 #include "catalog/node_client.h"
 #include "docker/image_reference.h"
+#include "services/registry_lookup.h"
 #include "services/service_directory.h"
 #include "services/service_edits.h"
 
@@ -25,6 +27,7 @@ std::optional<docker::ImageReference> imageAskedFor(const Service& service);
 class ImageUpdate {
  public:
   struct Parts {
+    base::Loop& loop;
     catalog::NodeClient nodeClient;
     const ServiceDirectory& directory;
     ServiceEdits& edits;
@@ -37,11 +40,18 @@ class ImageUpdate {
     std::string digest;      // of what the registry has
     bool isUpdated = false;  // the service ran another one
   };
-  // By the service's id. An image with the digest `but` is left alone.
-  base::Task<base::Result<Found>> update(std::string service, std::string but);
+  // Looks up the image of the service with this ID and applies the result.
+  base::Task<base::Result<Found>> update(std::string service);
+
+  // `auth` is an X-Registry-Auth value or empty.
+  base::Task<TagLookup> lookUp(docker::ImageReference image, std::string auth);
+  // Updates the service to this digest of `image`, unless it has that digest or another image by
+  // now.
+  base::Task<base::Result<Found>> apply(std::string service, docker::ImageReference image,
+                                        std::string digest);
 
  private:
-  base::Task<base::Result<std::string>> digestOf(std::string image, std::string auth);
+  base::Task<TagLookup> lookUpWithEngine(std::string image, std::string auth);
 
   Parts parts_;
 };

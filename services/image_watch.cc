@@ -1,5 +1,6 @@
 #include "services/image_watch.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/fault.h"
@@ -8,6 +9,13 @@ namespace services {
 namespace {
 
 constexpr base::milliseconds watchEvery(500);
+constexpr base::milliseconds longestCheckBackoff(3'600'000);
+
+base::milliseconds checkInterval(base::milliseconds interval, int failures) {
+  constexpr int mostDoublings = 12;
+  base::milliseconds doubled = interval * (1 << std::min(failures, mostDoublings));
+  return std::max(interval, std::min(doubled, longestCheckBackoff));
+}
 
 }  // namespace
 
@@ -20,40 +28,84 @@ void ImageWatch::follow(catalog::RecordFeed& feed) {
   feed.onMembership({[this](const cluster::Endpoint&) { look(); },
                      [this] {
                        look_.stop();
-                       checks_.cancelAll();
-                       watched_.clear();
+                       reset();
                      }});
+}
+
+void ImageWatch::reset() {
+  checks_.cancelAll();
+  checksByImage_.clear();
+  applied_.clear();
+}
+
+std::map<ImageWatch::Key, ImageWatch::Watchers> ImageWatch::watchers() const {
+  std::map<Key, Watchers> all;
+  for (const auto& [id, service] : parts_.directory.services()) {
+    const base::milliseconds interval = service.asked.watch;
+    std::optional<docker::ImageReference> image =
+        interval.count() > 0 ? imageAskedFor(service) : std::nullopt;
+    if (!image) continue;
+    Key key(image->familiar(), service.auth);
+    Watchers& watchers = all.try_emplace(std::move(key), Watchers{*image, interval}).first->second;
+    watchers.interval = std::min(watchers.interval, interval);
+    if (!service.status.isUnderWay()) watchers.services.push_back(id);
+  }
+  return all;
 }
 
 void ImageWatch::look() {
   look_.start(watchEvery, [this] { look(); });
-  if (!parts_.driver.drives()) return watched_.clear();
-  const ServiceDirectory::Services& services = parts_.directory.services();
-  std::erase_if(watched_, [&](const auto& each) {
-    auto service = services.find(each.first);
-    return service == services.end() || service->second.asked.watch.count() == 0;
+  if (!parts_.driver.drives()) return reset();
+  const base::Time now = parts_.loop.now();
+  std::map<Key, Watchers> all = watchers();
+  std::erase_if(checksByImage_, [&](const auto& each) { return !all.contains(each.first); });
+  std::erase_if(pausedUntil_, [&](const auto& each) { return now >= each.second; });
+  std::erase_if(applied_, [&](const auto& each) {
+    return !parts_.directory.services().contains(each.first);
   });
-  base::Time now = parts_.loop.now();
-  for (const auto& [id, service] : services) {
-    if (service.asked.watch.count() == 0) continue;
-    base::Time next = now + service.asked.watch;
-    Watched& watched = watched_.try_emplace(id, Watched{next, {}, {}}).first->second;
-    if (now < watched.next || service.status.isUnderWay()) continue;
-    watched.next = next;
-    checks_.spawn(check(id));
+  for (auto& [key, watchers] : all) {
+    Check& state = checksByImage_.try_emplace(key, Check{now}).first->second;
+    if (state.isRunning || watchers.services.empty() ||
+        pausedUntil_.contains(watchers.image.domain) ||
+        now < state.last + checkInterval(watchers.interval, state.failures))
+      continue;
+    state.isRunning = true;
+    checks_.spawn(check(key, std::move(watchers)));
   }
 }
 
-base::Task<> ImageWatch::check(std::string service) {
-  std::string last = watched_[service].digest;
-  base::Result<ImageUpdate::Found> found = co_await parts_.images.update(service, std::move(last));
-  auto watched = watched_.find(service);
-  if (watched == watched_.end()) co_return;
-  if (found.ok() && found.value().isUpdated) watched->second.digest = found.value().digest;
-  std::string fault = found.ok() ? "" : found.why();
-  if (fault != watched->second.fault && !fault.empty())
-    parts_.log.warn("image of a service not watched", {{"service", service}, {"reason", fault}});
-  watched->second.fault = std::move(fault);
+base::Task<> ImageWatch::check(Key key, Watchers watchers) {
+  const TagLookup lookup = co_await parts_.images.lookUp(watchers.image, key.second);
+  record(key, watchers, lookup);
+  if (lookup.digest.empty()) co_return;
+  for (const std::string& each : watchers.services)
+    co_await apply(each, watchers.image, lookup.digest);
+}
+
+void ImageWatch::record(const Key& key, const Watchers& watchers, const TagLookup& lookup) {
+  auto found = checksByImage_.find(key);
+  if (found == checksByImage_.end()) return;
+  Check& state = found->second;
+  if (!lookup.fault.empty() && lookup.fault != state.fault)
+    parts_.log.warn("image of a service not watched",
+                    {{"image", key.first}, {"reason", lookup.fault}});
+  state = {parts_.loop.now(), false, lookup.digest.empty() ? state.failures + 1 : 0, lookup.fault};
+  if (!lookup.isRateLimited && !lookup.retryAfter) return;
+  base::milliseconds pause = checkInterval(watchers.interval, state.failures);
+  if (lookup.retryAfter) pause = *lookup.retryAfter;
+  pausedUntil_[watchers.image.domain] = state.last + pause;
+}
+
+base::Task<> ImageWatch::apply(std::string service, docker::ImageReference image,
+                               std::string digest) {
+  const Service* known = parts_.directory.service(service).object;
+  if (!known || known->status.isUnderWay() || applied_[service] == digest) co_return;
+  base::Result<ImageUpdate::Found> found =
+      co_await parts_.images.apply(service, std::move(image), digest);
+  if (found.ok() && found.value().isUpdated) applied_[service] = std::move(digest);
+  if (!found.ok())
+    parts_.log.warn("service not updated to a new image",
+                    {{"service", service}, {"reason", found.why()}});
 }
 
 }  // namespace services

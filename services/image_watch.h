@@ -3,9 +3,14 @@
 // Updates services when their registry has another image by the name that they ask for: the label
 // io.drover.image.watch says how often to look. Only the node that drives services does this. An
 // image whose update has failed is not tried again.
+//
+// Services with the same image and credentials share one check. After a failed check the interval
+// doubles, and after a 429 all checks at that registry pause.
 
 #include <map>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "base/log.h"
 #include "base/loop.h"
@@ -35,16 +40,29 @@ class ImageWatch {
   void follow(catalog::RecordFeed& feed);
 
  private:
-  struct Watched {
-    base::Time next;
-    std::string digest;  // that it was updated to last
-    std::string fault;   // that was logged last
+  using Key = std::pair<std::string, std::string>;  // image name and credentials
+  struct Watchers {
+    docker::ImageReference image;
+    base::milliseconds interval{0};  // the shortest of these services
+    std::vector<std::string> services = {};
   };
+  struct Check {
+    base::Time last;  // when it ended, or when the image was first watched
+    bool isRunning = false;
+    int failures = 0;        // in a row
+    std::string fault = {};  // the last one that was logged
+  };
+  std::map<Key, Watchers> watchers() const;
   void look();
-  base::Task<> check(std::string service);
+  void reset();
+  base::Task<> check(Key key, Watchers watchers);
+  void record(const Key& key, const Watchers& watchers, const TagLookup& lookup);
+  base::Task<> apply(std::string service, docker::ImageReference image, std::string digest);
 
   Parts parts_;
-  std::map<std::string, Watched> watched_;  // by service
+  std::map<Key, Check> checksByImage_;
+  std::map<std::string, base::Time> pausedUntil_;  // by registry
+  std::map<std::string, std::string> applied_;     // by service, the digest of its last update
   base::Timer look_;
   base::Scope checks_;
 };

@@ -113,10 +113,10 @@ Webhooks::Done Webhooks::beginUpdates(const Webhook& hook, std::string_view noti
 // What is pushed while the registry is asked may come too late for the answer.
 base::Task<> Webhooks::update(std::string service) {
   while (std::exchange(updating_[service], false)) {
-    base::Result<ImageUpdate::Found> found = co_await parts_.images.update(service, std::string());
+    base::Result<ImageUpdate::Found> found = co_await parts_.images.update(service);
     if (found.ok() && !found.value().isUpdated) {
       co_await base::sleepFor(parts_.loop, tagMovesWithin);
-      found = co_await parts_.images.update(service, std::string());
+      found = co_await parts_.images.update(service);
     }
     if (!found.ok())
       parts_.log.warn("service not updated by a webhook",
