@@ -22,6 +22,8 @@ void writePrivateFile(const std::string& path, std::string_view content) {
     isWritten = written > 0;
     if (isWritten) content.remove_prefix(static_cast<size_t>(written));
   }
+  // Without this, a power loss after the rename can leave an empty file.
+  isWritten = isWritten && ::fsync(file.get()) == 0;
   if (!isWritten || ::rename(temporary.c_str(), path.c_str()) != 0)
     throw std::system_error(errno, std::generic_category(), "cannot write " + path);
 }
