@@ -191,7 +191,9 @@ struct Parts {
                            {options.settings.acmeServer, options.settings.acmeEmail,
                             options.settings.acmeDnsHook, options.settings.acmeTlsAlpn},
                            options.agent.stateDir + "/acme",
-                           [this] { return balancer.withoutCertificate(); },
+                           [this](const std::set<std::string>& outdated) {
+                             return balancer.withoutCertificate(outdated);
+                           },
                            [this] { return withdrawal.tellAll(); }}),
         balancer({loop, agent, index, agent, certificates, log, options.settings,
                   options.agent.stateDir + "/balance", options.settings.spanningNetworks,

@@ -7,13 +7,16 @@
 #include <openssl/sha.h>
 
 #include <algorithm>
+#include <ctime>
 #include <filesystem>
 #include <memory>
 #include <stdexcept>
 #include <vector>
 
 #include "base/command.h"
+#include "base/digest.h"
 #include "base/private_file.h"
+#include "base/response_text.h"
 #include "ingress/balance/certificates.h"
 
 namespace ingress {
@@ -21,6 +24,7 @@ namespace {
 
 constexpr const char* orderWithin = "180";  // seconds
 constexpr size_t maxWords = 500;            // bytes of what dehydrated says
+constexpr int maxNonceRetries = 20;
 
 // A hook of dehydrated's: hands the certificate over in a file, and waits until that is removed.
 constexpr std::string_view handOver = R"(#!/bin/sh
@@ -66,6 +70,15 @@ std::string lastWords(const base::CommandResult& result) {
   return said.size() > maxWords ? said.substr(said.size() - maxWords) : said;
 }
 
+// A client must retry after badNonce (RFC 8555, section 6.5), but dehydrated gives up.
+base::CommandResult runDehydrated(const std::vector<std::string>& words) {
+  for (int retries = 0;; retries++) {
+    base::CommandResult result = base::runCommand(words);
+    bool isBadNonce = result.status != 0 && result.err.find("error:badNonce") != std::string::npos;
+    if (!isBadNonce || retries == maxNonceRetries) return result;
+  }
+}
+
 }  // namespace
 
 std::string makeAccountKey() {
@@ -89,18 +102,21 @@ std::string thumbprintOf(const std::string& pem) {
   return base64Url(digest);
 }
 
-base::Result<std::string> orderCertificate(const AcmeServer& server, const std::string& accountKey,
-                                           const std::string& host, const std::string& directory) {
-  const std::string key = directory + "/account.pem", config = directory + "/config";
+OrderOutcome orderCertificate(const AcmeServer& server, const std::string& accountKey,
+                              const std::string& host, const std::string& directory) {
+  // dehydrated stores the account's URL beside the key, and each server has its own account.
+  const std::string account = directory + "/servers/" + base::sha256(server.url);
+  const std::string key = account + "/account.pem", config = directory + "/config";
   const bool isWildcard = host.starts_with("*.");
   if (isWildcard && server.dnsHook.empty())
-    return base::Status::failed(
-        "ACME servers look for answers about all hosts of a domain in the DNS alone; see the "
-        "setting acme_dns_hook");
+    return {"",
+            "ACME servers look for answers about all hosts of a domain in the DNS alone; see the "
+            "setting acme_dns_hook"};
   const std::string name = isWildcard ? "any" + host.substr(1) : host;  // of the files
   const std::string certificate = directory + "/certs/" + name;
   // What the server asks for is answered without the files that are written there.
   std::filesystem::create_directories(directory + "/asked");
+  std::filesystem::create_directories(account);
   base::writePrivateFile(key, accountKey);
   base::writePrivateFile(
       config, "CA=" + bashWord(server.url) + "\nCONTACT_EMAIL=" + bashWord(server.email) +
@@ -120,13 +136,15 @@ base::Result<std::string> orderCertificate(const AcmeServer& server, const std::
   for (const std::vector<std::string>& more : {std::vector<std::string>{"--register"}, order}) {
     std::vector<std::string> words = begin;
     words.insert(words.end(), more.begin(), more.end());
-    base::CommandResult done = base::runCommand(words);
-    if (done.status != 0) return base::Status::failed(lastWords(done));
+    base::CommandResult done = runDehydrated(words);
+    // dehydrated prints the headers of the response that made it fail.
+    if (done.status != 0)
+      return {"", lastWords(done), base::retryAfter(done.err, std::time(nullptr))};
   }
   std::string pem =
       fileContent(certificate + "/fullchain.pem") + fileContent(certificate + "/privkey.pem");
   std::filesystem::remove_all(certificate);
-  return pem;
+  return {std::move(pem)};
 }
 
 std::string pendingChallenge(const std::string& directory) {

@@ -6,9 +6,9 @@
 // Or it looks into the DNS (section 8.4), where a program of the user's puts the answer. Or it asks
 // by TLS for a certificate that is made for the occasion (RFC 8737), which all nodes have to show.
 
+#include <chrono>
+#include <optional>
 #include <string>
-
-#include "base/status.h"
 
 namespace ingress {
 
@@ -28,10 +28,15 @@ std::string makeAccountKey();
 // Of a key in PEM (RFC 7638); empty for what is none of RSA.
 std::string thumbprintOf(const std::string& key);
 
-// A certificate for the host, or for "*.example.com": its chain and its key, PEM. Takes up to three
-// minutes; blocks. `directory`: for files.
-base::Result<std::string> orderCertificate(const AcmeServer& server, const std::string& accountKey,
-                                           const std::string& host, const std::string& directory);
+struct OrderOutcome {
+  std::string pem;  // the chain and its key; empty: the order failed
+  std::string fault = {};
+  std::optional<std::chrono::seconds> retryAfter = {};  // if the server said when to try again
+};
+// Orders a certificate for the host, or for "*.example.com". Blocks; each attempt takes up to three
+// minutes. `directory`: for files.
+OrderOutcome orderCertificate(const AcmeServer& server, const std::string& accountKey,
+                              const std::string& host, const std::string& directory);
 
 // While that runs with TLS-ALPN-01: the certificate and key that the server is going to ask for,
 // PEM; empty as long as there is none. The order goes on when it is told that the nodes show it.

@@ -276,7 +276,7 @@ void Balancer::tell() {
   }
 }
 
-std::set<std::string> Balancer::withoutCertificate() const {
+std::set<std::string> Balancer::withoutCertificate(const std::set<std::string>& outdated) const {
   std::set<std::string> lacking;
   if (!hasRead_) return lacking;
   for (const Route& route : plan_.routes) {
@@ -286,7 +286,8 @@ std::set<std::string> Balancer::withoutCertificate() const {
     for (std::string& each : certifiedHosts(route)) {
       // Nobody makes certificates for names within a network.
       bool isPublic = each.find('.') != each.npos;
-      if (isPublic && !done_.certificates.has(each, true)) lacking.insert(std::move(each));
+      if (isPublic && (outdated.contains(each) || !done_.certificates.has(each, true)))
+        lacking.insert(std::move(each));
     }
   }
   return lacking;

@@ -71,8 +71,8 @@ class Balancer {
   // Something that no record tells of is different.
   void changed() { work_.changed(); }
   // Hosts that are served by https, and for which there is no certificate, or one that is to be
-  // renewed.
-  std::set<std::string> withoutCertificate() const;
+  // renewed. The certificates of the hosts in `outdated` do not count.
+  std::set<std::string> withoutCertificate(const std::set<std::string>& outdated = {}) const;
 
   // GET /drover/balance: what is sent where, and why not, JSON.
   std::string report() const;

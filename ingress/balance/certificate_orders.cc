@@ -1,14 +1,18 @@
 #include "ingress/balance/certificate_orders.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <ctime>
+#include <stdexcept>
 #include <utility>
 
+#include "base/digest.h"
 #include "base/fault.h"
 #include "base/json.h"
 #include "base/offload.h"
 #include "catalog/driver.h"
 #include "cluster/ca/draw.h"
+#include "ingress/balance/certificates.h"
 
 namespace ingress {
 namespace {
@@ -26,6 +30,17 @@ constexpr milliseconds lookForHosts(1'000), lookForChallenge(50);
 constexpr int64_t againAfter = 10 * 60;
 // Servers allow a few failures an hour.
 constexpr int64_t firstPause = 15 * 60, longestPause = 12 * 3'600;
+
+// A user may have uploaded another certificate under the host's name since.
+bool isResultOf(const CertificateOrders::Order::Issued& issued, const std::string& pem) {
+  if (!issued.digest.empty()) return issued.digest == base::sha256(pem);
+  constexpr int64_t sameOrderWithin = 2 * 3'600;  // servers backdate certificates by an hour
+  try {
+    return std::abs(parseCertificate(pem).since - issued.time) < sameOrderWithin;
+  } catch (const std::runtime_error&) {
+    return false;
+  }
+}
 
 }  // namespace
 
@@ -72,13 +87,20 @@ void CertificateOrders::learnOrder(const std::string& key) {
   if (!version) return;
   const rapidjson::Document json = base::parseJson(version->value);
   auto text = [&](const char* name) { return std::string(base::text(json, name)); };
-  orders_[key.substr(orderObjects.size())] = {text("State"),
-                                              text("Challenge"),
-                                              text("Reason"),
-                                              text("Shown"),
-                                              base::number(json, "Failures"),
-                                              static_cast<int64_t>(base::number(json, "NotBefore")),
-                                              version->index};
+  Order& order = orders_[key.substr(orderObjects.size())];
+  order = {text("State"),
+           text("Challenge"),
+           text("Reason"),
+           text("Shown"),
+           base::number(json, "Failures"),
+           static_cast<int64_t>(base::number(json, "NotBefore")),
+           version->index};
+  order.server = text("Server");
+  order.issued = {text("IssuedBy"), text("IssuedDigest"),
+                  static_cast<int64_t>(base::number(json, "IssuedAt"))};
+  // Earlier versions did not record the server, which may have been a staging server.
+  if (order.state == "valid" && order.issued.server.empty())
+    order.issued = {"unknown", "", order.notBefore - againAfter};
   if (changed_) changed_();
 }
 
@@ -92,6 +114,8 @@ base::Task<bool> CertificateOrders::write(std::string host, Order& order) {
   json.member("Shown", order.shown)
       .member("Failures", order.failures)
       .member("NotBefore", order.notBefore);
+  json.member("Server", order.server).member("IssuedBy", order.issued.server);
+  json.member("IssuedDigest", order.issued.digest).member("IssuedAt", order.issued.time);
   std::string key = std::string(orderObjects) + host, value = json.endObject().text();
   cluster::EditResult edited =
       co_await parts_.objects.editObject(key, order.index, std::move(value));
@@ -113,12 +137,29 @@ std::string CertificateOrders::challenge() const {
   return shown;
 }
 
+std::set<std::string> CertificateOrders::issuedByOtherServers() const {
+  std::set<std::string> candidates, hosts;
+  for (const auto& [host, order] : orders_) {
+    const std::string& server = order.issued.server;
+    if (!server.empty() && server != parts_.server.url) candidates.insert(host);
+  }
+  if (candidates.empty()) return hosts;
+  for (const auto& [id, shared] : parts_.certificates.all()) {
+    if (candidates.contains(shared.name) && isResultOf(orders_.at(shared.name).issued, shared.pem))
+      hosts.insert(shared.name);
+  }
+  return hosts;
+}
+
 void CertificateOrders::look() {
   look_.start(lookForHosts, [this] { look(); });
   if (isBusy_ || !catalog::drives(parts_.nodes)) return;
-  for (const std::string& host : parts_.wanted()) {
+  for (const std::string& host : parts_.wanted(issuedByOtherServers())) {
     auto last = orders_.find(host);
-    if (last != orders_.end() && std::time(nullptr) < last->second.notBefore) continue;
+    // A pause applies only to the server that caused it.
+    bool isPaused = last != orders_.end() && std::time(nullptr) < last->second.notBefore &&
+                    (last->second.server.empty() || last->second.server == parts_.server.url);
+    if (isPaused) continue;
     isBusy_ = true;
     tasks_.spawn(order(host));
     return;
@@ -139,31 +180,34 @@ base::Task<base::Status> CertificateOrders::makeAccount() {
 base::Task<> CertificateOrders::order(std::string host) {
   const std::shared_ptr<bool> busy(&isBusy_, [](bool* flag) { *flag = false; });
   Order order = orders_.contains(host) ? orders_.at(host) : Order();
+  if (std::exchange(order.server, parts_.server.url) != parts_.server.url) order.failures = 0;
   order.state = "pending";
   order.challenge = parts_.server.challenge();
   order.shown.clear();
   order.notBefore = std::time(nullptr) + againAfter;
   bool isOurs = co_await write(host, order);
   if (!isOurs) co_return;
-  base::Status done = co_await obtain(host, order);
+  const OrderOutcome outcome = co_await obtain(host, order);
   order.shown.clear();
-  order.state = done.ok() ? "valid" : "invalid";
-  order.reason = done.ok() ? "" : done.why();
-  if (done.ok()) {
+  order.state = outcome.pem.empty() ? "invalid" : "valid";
+  order.reason = outcome.fault;
+  if (!outcome.pem.empty()) {
     order.failures = 0;
+    order.issued = {order.server, base::sha256(outcome.pem), std::time(nullptr)};
     parts_.log.info("certificate ordered", {{"host", host}});
   } else {
-    order.notBefore = std::time(nullptr) +
-                      std::min(firstPause << std::min<uint64_t>(order.failures++, 8), longestPause);
+    int64_t pause = std::min(firstPause << std::min<uint64_t>(order.failures++, 8), longestPause);
+    order.notBefore =
+        std::time(nullptr) + (outcome.retryAfter ? outcome.retryAfter->count() : pause);
     parts_.log.warn("no certificate for a host", {{"host", host}, {"reason", order.reason}});
   }
   co_await write(host, order);
 }
 
-base::Task<base::Status> CertificateOrders::obtain(std::string host, Order& order) {
+base::Task<OrderOutcome> CertificateOrders::obtain(std::string host, Order& order) {
   base::Status done;
   if (account_.empty()) done = co_await makeAccount();
-  if (!done.ok()) co_return done;
+  if (!done.ok()) co_return OrderOutcome{"", done.why()};
   // Whichever node is asked has to know the account.
   co_await parts_.settled();
   base::Scope beside(base::tellFaults(parts_.log, "certificates"));
@@ -172,20 +216,24 @@ base::Task<base::Status> CertificateOrders::obtain(std::string host, Order& orde
   auto work = [server = parts_.server, account = account_, host, directory = parts_.directory] {
     return orderCertificate(server, account, host, directory);
   };
-  base::Result<std::string> ordered = co_await base::offload(parts_.loop, std::move(work));
-  if (!ordered.ok()) co_return ordered.status();
-  done = co_await parts_.certificates.put(host, std::move(ordered.value()));
-  co_return done;
+  OrderOutcome outcome = co_await base::offload(parts_.loop, std::move(work));
+  if (outcome.pem.empty()) co_return outcome;
+  done = co_await parts_.certificates.put(host, outcome.pem);
+  if (!done.ok()) co_return OrderOutcome{"", done.why()};
+  co_return outcome;
 }
 
+// An order that is retried has a new challenge, so this runs until it is cancelled.
 base::Task<> CertificateOrders::showChallenge(std::string host, Order& order) {
-  while (order.shown.empty()) {
+  for (;;) {
     co_await base::sleepFor(parts_.loop, lookForChallenge);
-    order.shown = pendingChallenge(parts_.directory);
+    std::string pending = pendingChallenge(parts_.directory);
+    if (pending.empty()) continue;
+    order.shown = std::move(pending);
+    co_await write(host, order);
+    co_await parts_.settled();
+    challengeIsShown(parts_.directory);
   }
-  co_await write(std::move(host), order);
-  co_await parts_.settled();
-  challengeIsShown(parts_.directory);
 }
 
 }  // namespace ingress

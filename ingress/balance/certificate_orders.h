@@ -34,8 +34,8 @@ class CertificateOrders {
     base::Log& log;
     AcmeServer server;      // without a url nothing is ordered
     std::string directory;  // for files
-    // The hosts for which there is no certificate, or one that is to be renewed.
-    std::function<std::set<std::string>()> wanted;
+    // The hosts for which there is no certificate, or one that is to be renewed or is `outdated`.
+    std::function<std::set<std::string>(const std::set<std::string>& outdated)> wanted;
     // Waits until all nodes act on what this one knows.
     std::function<base::Task<>()> settled;
   };
@@ -54,23 +54,31 @@ class CertificateOrders {
   void onChange(std::function<void()> listener) { changed_ = std::move(listener); }
 
   struct Order {
-    std::string state;      // "pending", "valid" or "invalid" (RFC 8555, section 7.1.6)
-    std::string challenge;  // its type
-    std::string reason;     // why it is invalid
-    std::string shown;      // see challenge()
-    uint64_t failures = 0;  // in a row
-    int64_t notBefore = 0;  // the next one; seconds since 1970
-    uint64_t index = 0;     // of its object
+    std::string state;        // "pending", "valid" or "invalid" (RFC 8555, section 7.1.6)
+    std::string challenge;    // its type
+    std::string reason;       // why it is invalid
+    std::string shown;        // see challenge()
+    uint64_t failures = 0;    // in a row
+    int64_t notBefore = 0;    // the next one; seconds since 1970
+    uint64_t index = 0;       // of its object
+    std::string server = {};  // the URL at which it was placed
+    // The last certificate that an order for this host produced.
+    struct Issued {
+      std::string server;  // empty: there is none
+      std::string digest;  // SHA-256 of the PEM; empty if an earlier version of droverd ordered it
+      int64_t time = 0;    // seconds since 1970
+    } issued = {};
   };
   const std::map<std::string, Order>& orders() const { return orders_; }  // by host
 
  private:
   void look();
+  std::set<std::string> issuedByOtherServers() const;
   void learnAccount();
   base::Task<> order(std::string host);
   void learnOrder(const std::string& key);
   base::Task<bool> write(std::string host, Order& order);
-  base::Task<base::Status> obtain(std::string host, Order& order);
+  base::Task<OrderOutcome> obtain(std::string host, Order& order);
   base::Task<> showChallenge(std::string host, Order& order);
   base::Task<base::Status> makeAccount();
 
