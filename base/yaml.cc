@@ -135,10 +135,12 @@ class Reader {
       std::optional<YamlValue> key = value("a key");
       advance();
       if (key) entry.key = key->text;
-      bool sound = events_.type() == YAML_SEQUENCE_START_EVENT
-                       ? list(entry)
+      bool sound = events_.type() == YAML_SEQUENCE_START_EVENT ? list(entry)
+                   : events_.type() == YAML_MAPPING_START_EVENT
+                       ? pairs(entry)
                        : single(entry, key ? "\"" + key->text + "\"" : "this key");
-      if (key && sound && isNew(entry)) result_.entries.push_back(std::move(entry));
+      if (key && sound && isNew(entry.key, entry.line, lines_))
+        result_.entries.push_back(std::move(entry));
     }
   }
 
@@ -161,6 +163,23 @@ class Reader {
       }
     }
     return sound;
+  }
+
+  bool pairs(YamlEntry& entry) {
+    entry.isList = entry.isMapping = true;
+    const size_t problemsBefore = result_.problems.size();
+    if (events_.unwanted()) problem(events_.line(), events_.unwanted());
+    std::unordered_map<std::string, int> lines;
+    for (advance(); events_.type() != YAML_MAPPING_END_EVENT; advance()) {
+      std::optional<YamlValue> key = value("a key");
+      advance();
+      std::optional<YamlValue> item = value("a value of \"" + entry.key + "\"");
+      if (!key || !item || !isNew(key->text, key->line, lines)) continue;
+      if (key->text.find('=') != std::string::npos)
+        problem(key->line, "the key \"" + key->text + "\" cannot contain =");
+      entry.values.push_back({key->text + "=" + (item->isNull ? "" : item->text), key->line});
+    }
+    return result_.problems.size() == problemsBefore;
   }
 
   // The scalar at this event; if there is something else, a problem is noted and it is skipped.
@@ -196,11 +215,10 @@ class Reader {
     return plain && (text.empty() || text == "~" || text == "null");
   }
 
-  bool isNew(const YamlEntry& entry) {
-    auto [first, isNew] = lines_.emplace(entry.key, entry.line);
+  bool isNew(const std::string& key, int line, std::unordered_map<std::string, int>& lines) {
+    auto [first, isNew] = lines.emplace(key, line);
     if (isNew) return true;
-    problem(entry.line,
-            "\"" + entry.key + "\" is already given in line " + std::to_string(first->second));
+    problem(line, "\"" + key + "\" is already given in line " + std::to_string(first->second));
     return false;
   }
 

@@ -1,9 +1,9 @@
 #pragma once
 
-// Reads the small part of YAML that a flat settings file needs: one mapping from keys to scalars or
-// to lists of scalars.
+// Reads the small part of YAML that a flat settings file needs: one mapping from keys to scalars,
+// to lists of scalars, or to mappings of scalars.
 //
-// Everything else (nested mappings, anchors, aliases, tags, a second document, a key given twice)
+// Everything else (deeper nesting, anchors, aliases, tags, a second document, a key given twice)
 // is a problem that names file and line; all problems of a file are found in one go, up to the
 // first place that is not YAML at all. Values stay text: what they mean is the reader's business.
 
@@ -25,6 +25,7 @@ struct YamlEntry {
   std::vector<YamlValue> values;  // exactly one unless isList
   bool isList = false;
   int line = 0;
+  bool isMapping = false;  // then it is also a list, of KEY=VALUE
 };
 
 struct YamlFile {

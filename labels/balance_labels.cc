@@ -88,6 +88,7 @@ void readAllowed(Asked& asked, std::string_view value) {
 
 void readTls(Asked& asked, std::string_view value) {
   enum class Tls { no, yes, redirect };
+  if (std::optional<bool> isOn = parseBoolean(value)) value = *isOn ? "true" : "false";
   Tls tls = chosen<Tls>(value, "choice",
                         {{"false", Tls::no}, {"true", Tls::yes}, {"redirect", Tls::redirect}});
   asked.router.isTls = tls != Tls::no;
@@ -96,12 +97,15 @@ void readTls(Asked& asked, std::string_view value) {
 
 void readSticky(Asked& asked, std::string_view value) {
   std::string_view name = trimmed(value);
-  if (equalIgnoringCase(name, "false")) return;
+  // A single letter is the name of a cookie.
+  const bool isLetter = name.size() == 1 && std::isalpha(static_cast<unsigned char>(name.front()));
+  const std::optional<bool> isOn = isLetter ? std::nullopt : parseBoolean(name);
+  if (isOn == false) return;
   bool isName = !name.empty() && std::all_of(name.begin(), name.end(), [](char each) {
     return std::isalnum(static_cast<unsigned char>(each)) || each == '_' || each == '-';
   });
   if (!isName) throw BadValue{0, shown(name) + " is not the name of a cookie"};
-  asked.service.cookie.name = equalIgnoringCase(name, "true") ? "drover" : std::string(name);
+  asked.service.cookie.name = isOn ? "drover" : std::string(name);
 }
 
 struct Option {

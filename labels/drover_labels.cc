@@ -131,6 +131,10 @@ void readGlobal(Reading& reading) {
 }
 
 void readReschedule(Reading& reading) {
+  if (std::optional<bool> isOn = parseBoolean(reading.value)) {
+    reading.policy.reschedule = *isOn ? Reschedule::onNodeFailure : Reschedule::off;
+    return;
+  }
   reading.policy.reschedule = chosen<Reschedule>(
       reading.value, "reschedule policy",
       {{"off", Reschedule::off}, {"on-node-failure", Reschedule::onNodeFailure}});

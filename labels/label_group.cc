@@ -1,7 +1,6 @@
 #include "labels/label_group.h"
 
 #include <charconv>
-#include <set>
 #include <utility>
 
 #include "labels/quantity.h"
@@ -32,11 +31,9 @@ std::string textOf(LabelGroup& group, const std::string& option) {
 }
 
 bool isYes(const LabelGroup& group, const std::string& option, const std::string& value) {
-  static const std::set<std::string> yes = {"1", "t", "T", "TRUE", "true", "True"};
-  static const std::set<std::string> no = {"0", "f", "F", "FALSE", "false", "False"};
-  if (!yes.contains(value) && !no.contains(value))
-    refuse(group, option, BadValue{0, shown(value) + " is neither true nor false"});
-  return yes.contains(value);
+  std::optional<bool> known = parseBoolean(value);
+  if (!known) refuse(group, option, BadValue{0, shown(value) + " is neither true nor false"});
+  return *known;
 }
 
 bool flagOf(LabelGroup& group, const std::string& option, bool otherwise) {

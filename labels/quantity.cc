@@ -26,6 +26,17 @@ std::optional<double> parseNumber(std::string_view text) {
   return unit == "b" ? std::optional(number) : std::nullopt;
 }
 
+std::optional<bool> parseBoolean(std::string_view text) {
+  constexpr std::pair<std::string_view, std::string_view> words[] = {
+      {"true", "false"}, {"yes", "no"}, {"on", "off"}, {"t", "f"}, {"y", "n"}, {"1", "0"}};
+  text = trimmed(text);
+  for (const auto& [yes, no] : words) {
+    if (equalIgnoringCase(text, yes)) return true;
+    if (equalIgnoringCase(text, no)) return false;
+  }
+  return std::nullopt;
+}
+
 std::optional<uint64_t> parseCount(std::string_view text) {
   text = trimmed(text);
   uint64_t number = 0;

@@ -12,6 +12,9 @@ namespace labels {
 // "4", "0.5", and with a unit of 1,024s: "512m", "16GiB", "2 GB".
 std::optional<double> parseNumber(std::string_view text);
 
+// true, yes, on, t, y or 1, and false, no, off, f, n or 0, in any letter case.
+std::optional<bool> parseBoolean(std::string_view text);
+
 std::optional<uint64_t> parseCount(std::string_view text);
 
 // "2s", "1m30s", "1.5h", "500ms", and 0: as Go writes durations, and with it Docker. At most a

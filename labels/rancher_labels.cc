@@ -133,7 +133,7 @@ void readVolumes(Reading& reading) {
 }
 
 void readGlobal(Reading& reading) {
-  reading.policy.global = is(reading, "true");
+  reading.policy.global = parseBoolean(reading.value) == true;
 }
 
 void readSidekicks(Reading& reading) {
@@ -154,11 +154,11 @@ void readPullImage(Reading& reading) {
 }
 
 void readStartOnce(Reading& reading) {
-  reading.policy.startOnce = is(reading, "true");
+  reading.policy.startOnce = parseBoolean(reading.value) == true;
 }
 
 void readNetwork(Reading& reading) {
-  if (is(reading, "true")) reading.policy.clusterNetwork = true;
+  if (parseBoolean(reading.value) == true) reading.policy.clusterNetwork = true;
 }
 
 void readHostname(Reading& reading) {
@@ -175,8 +175,8 @@ void readRequestedIp(Reading& reading) {
 }
 
 void readDns(Reading& reading) {
-  if (is(reading, "true") || is(reading, "false")) {
-    reading.policy.clusterDns = is(reading, "true");
+  if (std::optional<bool> isOn = parseBoolean(reading.value)) {
+    reading.policy.clusterDns = *isOn;
   } else {
     noEffect(reading, "true or false");
   }

@@ -28,6 +28,7 @@ T chosen(std::string_view value, std::string_view kind,
 }
 
 inline bool yesOrNo(std::string_view value) {
+  if (std::optional<bool> known = parseBoolean(value)) return *known;
   return chosen<bool>(value, "boolean", {{"true", true}, {"false", false}});
 }
 

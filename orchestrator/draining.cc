@@ -7,6 +7,7 @@
 
 #include "base/fault.h"
 #include "catalog/driver.h"
+#include "labels/quantity.h"
 #include "orchestrator/healed.h"
 
 namespace orchestrator {
@@ -107,7 +108,8 @@ bool Draining::mayLeave(const Entry& container) const {
   auto asks = [](const catalog::LabelList& labels, bool otherwise) {
     const std::string* rebalance = catalog::findLabel(labels, "io.drover.rebalance");
     if (isTask(labels)) return false;
-    return (rebalance && *rebalance == "true") || asksToBeHealed(labels, otherwise);
+    return (rebalance && labels::parseBoolean(*rebalance) == true) ||
+           asksToBeHealed(labels, otherwise);
   };
   bool byDefault = parts_.settings.reschedule;
   for (const scheduler::Container* each : parts_.scheduler.restOfUnit(container.first))

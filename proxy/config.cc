@@ -34,6 +34,11 @@ std::string joinedProblems(const std::vector<std::string>& problems) {
   return text;
 }
 
+// Returns the setting with its items as one comma-separated value.
+Setting joined(const Setting& setting) {
+  return {setting.key, {encode(setting.values)}, setting.where};
+}
+
 // Puts settings into a Config, noting what is wrong with them and where each key came from.
 class Assembly {
  public:
@@ -44,7 +49,12 @@ class Assembly {
       if (key.name != setting.key) return;
       known = true;
       where_[setting.key] = isFlag(setting) ? setting.where : setting.where + ": " + setting.key;
-      set(setting, key, config_.*member);
+      using Form = base::SettingKey::Form;
+      if (setting.isMapping && key.form != Form::label && key.form != Form::entries) {
+        problemAt(key.name, "cannot be a mapping");
+      } else {
+        set(key.form == Form::entries ? joined(setting) : setting, key, config_.*member);
+      }
     });
     if (!known) unknown(setting);
   }
@@ -171,9 +181,17 @@ Config assemble(const base::YamlFile& yaml, std::string_view file,
                 const std::vector<Setting>& flags) {
   Assembly assembly;
   for (const std::string& problem : yaml.problems) assembly.problem(problem);
+  std::map<std::string, int> lines;  // by key
   for (const base::YamlEntry& entry : yaml.entries) {
-    Setting setting{
-        entry.key, {}, std::string(file) + ":" + std::to_string(entry.line), entry.isList};
+    Setting setting{entry.key,
+                    {},
+                    std::string(file) + ":" + std::to_string(entry.line),
+                    entry.isList,
+                    entry.isMapping};
+    std::replace(setting.key.begin(), setting.key.end(), '-', '_');
+    if (auto [first, isNew] = lines.emplace(setting.key, entry.line); !isNew)
+      assembly.problem(setting.where + ": " + inQuotes(entry.key) + " is already given in line " +
+                       std::to_string(first->second));
     bool hasNull = false;
     for (const base::YamlValue& value : entry.values) {
       setting.values.push_back(value.text);

@@ -28,7 +28,8 @@ struct Setting {
   std::string key;
   std::vector<std::string> values;
   std::string where;
-  bool isList = false;  // written as a list, be it of one
+  bool isList = false;     // written as a list, be it of one
+  bool isMapping = false;  // written as a mapping; the values are KEY=VALUE
 };
 
 // Where the configuration comes from. Kept for reload, so that the flags win again.

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "ingress/balance/entry.h"
+#include "labels/quantity.h"
+#include "labels/text.h"
 #include "overlay/address.h"
 
 namespace proxy {
@@ -22,18 +24,24 @@ constexpr Unit sizeUnits[] = {{"GiB", 1 << 30}, {"MiB", 1 << 20}, {"KiB", 1 << 1
 constexpr Unit timeUnits[] = {{"h", 3600000}, {"m", 60000}, {"s", 1000}, {"ms", 1}};
 constexpr Unit plainUnit[] = {{"", 1}};
 
-// Reads a whole number followed by the name of a unit. Zero needs none, as in Docker's options.
-std::optional<std::int64_t> parseQuantity(std::string_view text, std::span<const Unit> units) {
-  if (text == "0") return 0;
+std::optional<std::int64_t> parseInteger(std::string_view text) {
   std::int64_t number = 0;
   auto [end, fault] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (fault != std::errc()) return std::nullopt;
-  std::string_view name = text.substr(static_cast<std::size_t>(end - text.data()));
-  for (const Unit& unit : units) {
-    std::int64_t product = 0;
-    if (name == unit.name && !__builtin_mul_overflow(number, unit.size, &product)) return product;
-  }
-  return std::nullopt;
+  if (fault != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
+// Sizes and durations have the same spellings as in labels.
+std::optional<std::int64_t> parseBytes(std::string_view text) {
+  constexpr double most = 1e18;
+  std::optional<double> bytes = labels::parseNumber(text);
+  if (!bytes || *bytes < 0 || *bytes > most) return std::nullopt;
+  return static_cast<std::int64_t>(*bytes);
+}
+
+std::optional<std::int64_t> parseMilliseconds(std::string_view text) {
+  std::optional<std::chrono::milliseconds> duration = labels::parseDuration(text);
+  return duration ? std::optional(duration->count()) : std::nullopt;
 }
 
 std::string quantityText(std::int64_t quantity, std::span<const Unit> units) {
@@ -55,8 +63,7 @@ std::string isNot(std::string_view text, const std::string& what) {
 // Reads a quantity within the key's bounds.
 template <class T>
 std::string decodeQuantity(std::string_view text, const base::SettingKey& key,
-                           std::span<const Unit> units, T& value) {
-  std::optional<std::int64_t> quantity = parseQuantity(text, units);
+                           std::optional<std::int64_t> quantity, T& value) {
   if (!quantity || *quantity < key.min || *quantity > key.max) {
     return isNot(text, describe(key, value));
   }
@@ -68,7 +75,7 @@ std::string decodeQuantity(std::string_view text, const base::SettingKey& key,
 template <class Enum>
 std::string decodeWord(std::string_view text, const base::SettingKey& key,
                        std::span<const std::string_view> words, Enum& value) {
-  auto word = std::find(words.begin(), words.end(), text);
+  auto word = std::find(words.begin(), words.end(), labels::lowered(text));
   if (word == words.end()) return isNot(text, describe(key, value));
   value = static_cast<Enum>(word - words.begin());
   return "";
@@ -133,22 +140,23 @@ std::string decode(std::string_view text, const base::SettingKey& key, std::stri
 }
 
 std::string decode(std::string_view text, const base::SettingKey& key, bool& value) {
-  if (text != "on" && text != "off") return isNot(text, describe(key, value));
-  value = text == "on";
+  std::optional<bool> isOn = labels::parseBoolean(text);
+  if (!isOn) return isNot(text, describe(key, value));
+  value = *isOn;
   return "";
 }
 
 std::string decode(std::string_view text, const base::SettingKey& key, int& value) {
-  return decodeQuantity(text, key, plainUnit, value);
+  return decodeQuantity(text, key, parseInteger(text), value);
 }
 
 std::string decode(std::string_view text, const base::SettingKey& key, std::size_t& bytes) {
-  return decodeQuantity(text, key, sizeUnits, bytes);
+  return decodeQuantity(text, key, parseBytes(text), bytes);
 }
 
 std::string decode(std::string_view text, const base::SettingKey& key,
                    std::chrono::milliseconds& value) {
-  return decodeQuantity(text, key, timeUnits, value);
+  return decodeQuantity(text, key, parseMilliseconds(text), value);
 }
 
 std::string decode(std::string_view text, const base::SettingKey& key, FileMode& value) {
@@ -159,6 +167,7 @@ std::string decode(std::string_view text, const base::SettingKey& key, FileMode&
 }
 
 std::string decode(std::string_view text, const base::SettingKey& key, base::Level& value) {
+  if (labels::equalIgnoringCase(text, "warning")) text = "warn";
   return decodeWord(text, key, base::levelNames, value);
 }
 
@@ -177,6 +186,9 @@ std::string decode(std::string_view text, const base::SettingKey&, EngineSocket&
 std::string decode(std::string_view text, const base::SettingKey&, std::optional<Address>& value) {
   Address address;
   std::string wrong = text.empty() ? "" : decode(text, address);
+  // A port alone means all addresses, as in Go programs.
+  if (text.starts_with(':') && decode("0.0.0.0" + std::string(text), address).empty())
+    wrong.clear();
   if (wrong.empty()) value = text.empty() ? std::nullopt : std::optional(address);
   return wrong;
 }

@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "cluster/agent_error.h"
+#include "labels/quantity.h"
 #include "services/spec_json.h"
 
 namespace services {
@@ -27,7 +28,7 @@ bool asksForRotation(const DataObject& now, const std::string& spec) {
   std::string_view data = base::text(next, "Data");
   bool isOther = !data.empty() && data != base::text(before, "Data");
   return isOther && base::text(next, "Name") == now.name &&
-         base::text(part(next, "Labels"), "io.drover.rotate") == "true";
+         labels::parseBoolean(base::text(part(next, "Labels"), "io.drover.rotate")) == true;
 }
 
 }  // namespace

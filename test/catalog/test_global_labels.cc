@@ -63,7 +63,7 @@ Test(global_labels, an_original_is_what_a_create_would_take_for_one) {
       {{{"io.drover.global", "perhaps"}}, false},
       {{{"io.rancher.scheduler.global", "TRUE"}}, true},
       {{{"IO.RANCHER.scheduler.global", " true"}}, true},
-      {{{"io.rancher.scheduler.global", "yes"}}, false},
+      {{{"io.rancher.scheduler.global", "yes"}}, true},
       {{{"io.drover.globals", "true"}}, false},
       {{}, false},
   };

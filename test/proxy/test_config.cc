@@ -213,7 +213,8 @@ Test(config, bad_settings_are_named_with_file_line_key_and_what_is_allowed) {
       {"\n\nlog_level: loud\n",
        "f:3: log_level: \"loud\" is not one of trace, debug, info, warn, error"},
       {"log_format: xml\n", "f:1: log_format: \"xml\" is not one of text, json"},
-      {"log-level: info\n", "f:1: unknown key \"log-level\"; did you mean log_level?"},
+      {"log_level: info\nlog-level: info\n", "f:2: \"log-level\" is already given in line 1"},
+      {"log_level:\n  a: b\n", "f:1: log_level: cannot be a mapping"},
       {"lisen: fd://\n", "f:1: unknown key \"lisen\"; did you mean listen?"},
       {"colour: red\n", "f:1: unknown key \"colour\"; see droverd --help for those that exist"},
       {"log_level:\n", "f:1: log_level: has no value; give one or remove the line"},
@@ -236,8 +237,8 @@ Test(config, bad_settings_are_named_with_file_line_key_and_what_is_allowed) {
       {"max_head_bytes: 2MiB\n",
        "f:1: max_head_bytes: \"2MiB\" is not a size from 1KiB to 1MiB, such as 65536, 64KiB or "
        "1MiB"},
-      {"max_head_bytes: 64 KiB\n",
-       "f:1: max_head_bytes: \"64 KiB\" is not a size from 1KiB to 1MiB, "
+      {"max_head_bytes: 64 kilos\n",
+       "f:1: max_head_bytes: \"64 kilos\" is not a size from 1KiB to 1MiB, "
        "such as 65536, 64KiB or 1MiB"},
       {"max_head_bytes: 9223372036854775807GiB\n",
        "f:1: max_head_bytes: \"9223372036854775807GiB\" is not a size from 1KiB to 1MiB, "

@@ -142,7 +142,7 @@ Test(drover_labels, a_value_that_cannot_be_read_is_refused_with_its_place) {
   } cases[] = {
       {"strategy", "spred", "at 1: \"spred\" is not a valid strategy; did you mean spread?"},
       {"strategy", "x", "at 1: \"x\" is not a valid strategy; write spread, binpack or random"},
-      {"global", "yes", "at 1: \"yes\" is not a valid boolean; write true or false"},
+      {"global", "maybe", "at 1: \"maybe\" is not a valid boolean; write true or false"},
       {"max-per-node", "0", "at 1: \"0\" is not a number of containers, 1 or more"},
       {"reserve", "memory", "at 1: \"memory\" is not name=amount, as memory=512m"},
       {"reserve", "cpus=1, memry=1g",
