@@ -29,6 +29,23 @@ constexpr const char* schema =
     "CREATE TABLE removed_member (id TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;";
 constexpr const char* addedByVersion2 =
     "CREATE TABLE object (key TEXT PRIMARY KEY, slot BLOB NOT NULL) STRICT;";
+// The first release wrote version 1 with other names for tables, columns and rows.
+constexpr const char* isFirstLayout = "SELECT count(*) FROM sqlite_schema WHERE name = 'value'";
+constexpr const char* setFirstLayoutAside =
+    "ALTER TABLE counter RENAME TO old_counter; ALTER TABLE label RENAME TO old_label;"
+    "ALTER TABLE member RENAME TO old_member;";
+constexpr const char* copyFirstLayout =
+    "INSERT INTO setting SELECT * FROM value WHERE name != 'place';"
+    "INSERT INTO setting SELECT 'addresses',"
+    " CAST(replace(CAST(content AS TEXT), '\"since\":', '\"joinedAt\":') AS BLOB)"
+    " FROM value WHERE name = 'place';"
+    "INSERT INTO counter SELECT iif(name = 'reserved', 'record_version', name), next FROM "
+    "old_counter;"
+    "INSERT INTO label SELECT * FROM old_label;"
+    "INSERT INTO member SELECT * FROM old_member;"
+    "INSERT INTO removed_member SELECT * FROM removed;"
+    "DROP TABLE value; DROP TABLE old_counter; DROP TABLE old_label; DROP TABLE old_member;"
+    "DROP TABLE removed;";
 constexpr const char* eraseAll =
     "DELETE FROM setting; DELETE FROM counter; DELETE FROM label; DELETE FROM member;"
     "DELETE FROM removed_member; DELETE FROM object;";
@@ -218,6 +235,9 @@ class Store::Impl {
     if (from == schemaVersion) return;
     Transaction transaction(database_);
     if (from < 1) database_.run(schema);
+    if (from == 1 && database_.number(isFirstLayout) > 0) {
+      for (const char* step : {setFirstLayoutAside, schema, copyFirstLayout}) database_.run(step);
+    }
     if (from < 2) database_.run(addedByVersion2);
     put(valueKeyName, Secret::random(valueKeySize).reveal());
     sealAll();
