@@ -280,7 +280,8 @@ base::Task<bool> Locator::isStaleHere(std::string image) {
 
 base::Task<Locator::Said> Locator::inspectOn(std::vector<cluster::Node> nodes, Kind kind,
                                              std::string object) {
-  base::HttpCall call = base::httpGet(inspectTarget(kind, object), lookupTimeout, maxAnswer);
+  const base::milliseconds timeout = kind == Kind::container ? inspectTimeout : lookupTimeout;
+  base::HttpCall call = base::httpGet(inspectTarget(kind, object), timeout, maxAnswer);
   Said said;
   said.replies = co_await askAll(engine_, std::move(nodes), std::move(call));
   if (kind != Kind::image) co_return said;

@@ -41,6 +41,10 @@ inline constexpr base::milliseconds changeTimeout(120'000);
 // The container's own stop timeout ends a stop before.
 inline constexpr base::milliseconds stopTimeout(3600 * 1000);
 
+// An inspection of a container that a client waits for. The engine holds the container's lock while
+// it starts it, so this lasts as long as the engine responds to pings (docs/design/silence.md).
+inline constexpr base::milliseconds inspectTimeout = stopTimeout;
+
 // What came of a call to one node.
 struct NodeReply {
   cluster::Node node;

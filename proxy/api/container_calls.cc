@@ -44,7 +44,7 @@ base::Task<> ContainerCalls::inspectOn(Exchange& exchange, cluster::Node node) {
   exchange.upstream = server.name();
   std::string target(exchange.request().target());
   base::HttpReply reply = co_await server.call(
-      base::httpGet(std::move(target), catalog::lookupTimeout, parts_.maxBody));
+      base::httpGet(std::move(target), catalog::inspectTimeout, parts_.maxBody));
   if (reply.status == 200) {
     PublishedPorts ports;
     ports.asked = parts_.nodes.self().text();
@@ -122,7 +122,7 @@ base::Task<> ContainerCalls::removeWith(labels::VolumeCleanup cleanup, Exchange&
   if (cleanup == labels::VolumeCleanup::all) {
     std::string target = "/containers/" + std::string(match.object) + "/json";
     base::HttpReply seen = co_await server.call(
-        base::httpGet(std::move(target), catalog::lookupTimeout, parts_.maxBody));
+        base::httpGet(std::move(target), catalog::inspectTimeout, parts_.maxBody));
     if (seen.status == 200) volumes = orchestrator::localVolumes(seen.body);
   }
   std::string target = orchestrator::removalTarget(exchange.request().target(), cleanup);

@@ -95,7 +95,7 @@ base::Task<catalog::Located> ContainerListCalls::anchor(ContainerListPlan& plan)
     std::string id;
     if (located.node) {
       base::HttpCall call =
-          base::httpGet("/containers/" + object + "/json", catalog::listTimeout, maxBody_);
+          base::httpGet("/containers/" + object + "/json", catalog::inspectTimeout, maxBody_);
       base::HttpReply reply =
           co_await catalog::clientFor(engine_, *located.node).call(std::move(call));
       times = docker::parseInspect(reply.body);
