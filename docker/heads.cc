@@ -54,7 +54,11 @@ std::string progressError(std::string_view lines) {
   while (!lines.empty()) {
     std::string_view line = lines.substr(0, lines.find('\n'));
     lines.remove_prefix(std::min(lines.size(), line.size() + 1));
-    std::string error(base::text(base::parseJson(line), "error"));
+    const rapidjson::Document progress = base::parseJson(line);
+    const rapidjson::Value* detail = base::member(progress, "errorDetail");
+    std::string error(detail ? base::text(*detail, "message") : "");
+    // API 1.48 deprecates this member.
+    if (error.empty()) error = base::text(progress, "error");
     if (!error.empty()) return error;
   }
   return {};
