@@ -95,11 +95,12 @@ base::Task<ContainerCreate::Created> ContainerCreate::create(CreateOrder order,
   takeOwnOfUnit(order);
   if (policy.linkEnvironment) co_await tellOfLinks(order);
   freeOfLinks(order);
-  bool isNew = policy.replaces.empty();
+  const std::string named = policy.replaces;
   bool isLatest = false;
   Choice choice;
   for (;;) {
-    if (isNew) order.asked.policy.replaces = scheduler_.predecessor(policy, order.name);
+    order.asked.policy.replaces = named;
+    order.asked.policy.replaces = scheduler_.predecessor(policy, order.name);
     choose(order, false, choice);
     size_t staying = choice.staying.size();
     docker::Refusal refused;
@@ -147,6 +148,24 @@ void ContainerCreate::choose(const CreateOrder& order, bool explain, Choice& cho
   // Any engine will do that says what is wrong, so the one that was asked.
   if (leave) putFirst(choice.placement.candidates, nodes_.self().text());
   preferWanted(policy.image, choice.placement.candidates);
+  keepFixedAddress(order, choice.placement);
+}
+
+// The predecessor still exists, so its node cannot hand a fixed address over to another node.
+void ContainerCreate::keepFixedAddress(const CreateOrder& order, scheduler::Placement& placement) {
+  const std::string& replaces = order.asked.policy.replaces;
+  const catalog::ContainerIndex::Entry* replaced =
+      replaces.empty() ? nullptr : index_.find(replaces).entry;
+  if (!replaced || placement.candidates.empty() ||
+      !networks_.sharesAddress(order.request, replaced->second))
+    return;
+  std::optional<cluster::Node> node = locator_.node(replaced->second.owner);
+  if (!node || !node->up) return;
+  std::erase_if(placement.candidates,
+                [&](const scheduler::Candidate& each) { return each.id != node->id.text(); });
+  if (placement.candidates.empty())
+    placement.why = "the container that this one replaces holds its fixed address on node " +
+                    node->name + ", where this one cannot run; remove that container first";
 }
 
 // On the first candidate that does not refuse; the reply is its engine's. False, and why, if all

@@ -84,6 +84,7 @@ class ContainerCreate {
   };
 
   void choose(const CreateOrder& order, bool explain, Choice& choice);
+  void keepFixedAddress(const CreateOrder& order, scheduler::Placement& placement);
   base::Task<bool> createOnOne(std::string& upstream, Choice& choice, const CreateOrder& order,
                                CreateClaims& claimed, docker::Refusal& refused,
                                base::HttpReply& reply);

@@ -181,6 +181,20 @@ bool NetworkParts::concern(const docker::CreateRequest& request) const {
                      [this](const std::string& each) { return parts_.directory.find(each); });
 }
 
+bool NetworkParts::sharesAddress(const docker::CreateRequest& request,
+                                 const catalog::ContainerFacts& other) const {
+  for (const auto& [name, endpoint] : request.endpoints()) {
+    const Network* network = parts_.directory.find(name);
+    const AskedAddresses asked = askedAddresses(endpoint);
+    for (const catalog::Endpoint& each : other.endpoints) {
+      bool isSame = (asked.v4 && asked.v4 == Address::parse(each.address)) ||
+                    (asked.v6 && asked.v6 == Address::parse(each.addressV6));
+      if (network && network->name == each.network && isSame) return true;
+    }
+  }
+  return false;
+}
+
 // What is asked for of each network, among them the main one if it is one of the cluster's.
 docker::CreateRequest::Endpoints NetworkParts::endpointsOf(
     const docker::CreateRequest& request) const {

@@ -58,6 +58,9 @@ class NetworkParts {
   const NetworkDirectory& directory() const { return parts_.directory; }
   // Whether a container that is made so is to be on one of the cluster's networks.
   bool concern(const docker::CreateRequest& request) const;
+  // Whether the request asks for a fixed address that `other` has on a network of the cluster.
+  bool sharesAddress(const docker::CreateRequest& request,
+                     const catalog::ContainerFacts& other) const;
   // Takes the links out of one that is concerned: names are found wherever their containers run. No
   // engine has to look for them, and clients see them all the same.
   void keepLinks(docker::CreateRequest& request) const;

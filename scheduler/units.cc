@@ -94,7 +94,21 @@ std::vector<const Container*> restOfUnit(const Container& container, const World
   return rest;
 }
 
+// Compose 2 names the container by its ID or its name, and Compose 5 by SERVICE-NUMBER. Both create
+// the successor under a name that begins with the predecessor's short ID.
+static std::string namedPredecessor(const labels::Policy& policy, std::string_view name,
+                                    const World& world) {
+  std::string_view prefix =
+      name.size() > shortId && name[shortId] == '_' ? name.substr(0, shortId) : "";
+  for (std::string_view reference : {std::string_view(policy.replaces), prefix}) {
+    const Container* found = reference.empty() ? nullptr : world.container(reference);
+    if (found && labels::identityOf(found->labels) == policy.identity) return found->id;
+  }
+  return policy.replaces;
+}
+
 std::string predecessor(const labels::Policy& policy, std::string_view name, const World& world) {
+  if (!policy.replaces.empty()) return namedPredecessor(policy, name, world);
   const labels::Identity& identity = policy.identity;
   std::string found;
   if (name.empty() || !has(world, labels::field::unit, identity.unit(identity.service)))
