@@ -14,6 +14,7 @@
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/setting.h"
+#include "catalog/api_versions.h"
 #include "catalog/claim_holders.h"
 #include "catalog/container_index.h"
 #include "catalog/locator.h"
@@ -148,6 +149,7 @@ struct Parts {
         local(engine, state, lists, metrics),
         nodeClient(local),
         agent(loop, options.agent, log),
+        apiVersions(agent),
         claimHolders(index, objects, agent),
         locator(engine, agent, index, objects),
         spread(loop, nodeClient, agent, agent, agent),
@@ -276,7 +278,7 @@ struct Parts {
         nameConflicts(loop, nodeClient, agent, index, log),
         volumeConflicts(loop, agent, agent, objects, index, log),
         objectCalls(local, agent, index, locator, successors),
-        allNodes(engine, local, lists, agent, agent, index, log, options.maxBodyBytes),
+        allNodes(engine, local, lists, agent, agent, index, apiVersions, log, options.maxBodyBytes),
         containerListCalls(loop, engine, local, lists, agent, agent, agent, index, locator, log,
                            options.maxBodyBytes, options.settings.spanningNetworks),
         createCalls(loop, local, creation, localCreate, serviceDirectory, options.maxBodyBytes,
@@ -297,7 +299,7 @@ struct Parts {
         swarmApi(engine, local, agent, draining, log, options.swarmApi, options.maxBodyBytes),
         systemCalls({loop, engine, local, agent, index, objects, networks, dataPath, healthEvents,
                      serviceEvents, hookRunner, hookWatch, healing, rebalancing, balancer, swarmApi,
-                     allNodes, log}),
+                     allNodes, apiVersions, log}),
         peerApi(agent, images, rebalancing, volumeMove, networkService, networkAddresses, ports,
                 balancer, publisher, spread, taskFiles, observer),
         clientCertificates(agent),
@@ -308,7 +310,7 @@ struct Parts {
                       serviceEdits, draining, log}),
         dataCalls(local, serviceDirectory, dataEdits),
         webhookCalls(local, serviceDirectory, webhooks),
-        api(agent, agent, local,
+        api(agent, agent, local, apiVersions,
             {{balanceCalls, certificateCalls, clientCertificates, containerCalls,
               containerListCalls, createCalls, dataCalls, globalCalls, imageCalls, local,
               networkCalls, objectCalls, peerApi, renameCalls, serviceCalls, swarmApi, systemCalls,
@@ -426,6 +428,7 @@ struct Parts {
   catalog::RecordFeed feed;
   catalog::ContainerIndex index;
   catalog::ObjectIndex objects;
+  catalog::ApiVersions apiVersions;
   catalog::ClaimHolders claimHolders;
   catalog::Locator locator;
   catalog::ObjectSpread spread;

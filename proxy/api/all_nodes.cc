@@ -6,6 +6,7 @@
 
 #include "catalog/merge_errors.h"
 #include "catalog/offline_lists.h"
+#include "cluster/agent_error.h"
 #include "docker/heads.h"
 #include "proxy/api/chosen_answer.h"
 #include "proxy/http/respond.h"
@@ -41,6 +42,13 @@ base::Task<> AllNodes::answer(Exchange& exchange, RouteMatch match, Options opti
   std::erase_if(nodes, [&](const cluster::Node& node) {
     return !docker::wantsNode(wanted, node.id.text(), node.name);
   });
+  // A node that rejects the version would be missing from the list. `docker info` and `docker
+  // version` go on without it, because they explain the conflict.
+  for (const cluster::Node& node : nodes) {
+    std::string why =
+        options.takesNodeFilter ? apiVersions_.whyNotServed(match.version, &node.id) : "";
+    if (!why.empty()) throw cluster::AgentError(400, why);
+  }
   docker::ContainerListCache::Change change(lists_, match.route().effect, match.object);
   std::vector<catalog::NodeReply> replies =
       co_await catalog::askAll(engine_, std::move(nodes), std::move(call));

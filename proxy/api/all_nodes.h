@@ -12,6 +12,7 @@
 
 #include "base/log.h"
 #include "base/task.h"
+#include "catalog/api_versions.h"
 #include "catalog/container_index.h"
 #include "catalog/fan_out.h"
 #include "catalog/merge.h"
@@ -35,13 +36,15 @@ class AllNodes {
   // All must outlive it. Bodies that have to be understood may have `maxBody` bytes.
   AllNodes(docker::Engine& engine, LocalApi& local, docker::ContainerListCache& lists,
            const cluster::Nodes& nodes, const cluster::Records& records,
-           catalog::ContainerIndex& index, base::Log& log, size_t maxBody)
+           catalog::ContainerIndex& index, catalog::ApiVersions& apiVersions, base::Log& log,
+           size_t maxBody)
       : engine_(engine),
         local_(local),
         lists_(lists),
         nodes_(nodes),
         records_(records),
         index_(index),
+        apiVersions_(apiVersions),
         log_(log),
         maxBody_(maxBody) {}
 
@@ -70,6 +73,7 @@ class AllNodes {
   const cluster::Nodes& nodes_;
   const cluster::Records& records_;
   catalog::ContainerIndex& index_;
+  catalog::ApiVersions& apiVersions_;
   base::Log& log_;
   size_t maxBody_;
 };

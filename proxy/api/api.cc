@@ -22,6 +22,12 @@ Parameters Api::parametersOf(const Exchange& exchange, const Route& route) const
 base::Task<> Api::handle(Exchange& exchange, RouteMatch match) {
   const Answers& answers = match.route().answers;
   if (exchange.fromNode) {
+    // The engine's own error would not name this node.
+    if (local_.isForeign(match.version)) {
+      const cluster::NodeId self = nodes_.self();
+      std::string why = apiVersions_.whyNotServed(match.version, &self);
+      if (!why.empty()) return fail(exchange, 400, std::move(why), !exchange.reader.bodyDone());
+    }
     // Questions are on their own, and the most frequent.
     if (exchange.request().method() == "POST") {
       std::string_view seen = exchange.request().find(cluster::seenHeader).value_or("");

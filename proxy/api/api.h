@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "catalog/api_versions.h"
 #include "cluster/causality.h"
 #include "cluster/nodes.h"
 #include "proxy/api/local_api.h"
@@ -19,8 +20,12 @@ class Api {
  public:
   // All must outlive it.
   Api(const cluster::Nodes& nodes, cluster::Causality& causality, LocalApi& local,
-      Handlers handlers)
-      : nodes_(nodes), causality_(causality), local_(local), handlers_(handlers) {}
+      catalog::ApiVersions& apiVersions, Handlers handlers)
+      : nodes_(nodes),
+        causality_(causality),
+        local_(local),
+        apiVersions_(apiVersions),
+        handlers_(handlers) {}
 
   // Who is at the other end, for the gate.
   Sender senderOf(const Exchange& exchange) const;
@@ -44,6 +49,7 @@ class Api {
   const cluster::Nodes& nodes_;
   cluster::Causality& causality_;
   LocalApi& local_;
+  catalog::ApiVersions& apiVersions_;
   Handlers handlers_;
 };
 

@@ -50,6 +50,21 @@ base::Task<> LocalApi::ping(Exchange& exchange, RouteMatch match) {
   return sendAnswer(exchange, reply.status, reply.head, reply.body);
 }
 
+base::Task<> LocalApi::pingUpTo(Exchange& exchange, RouteMatch match, std::string apiVersion) {
+  if (!canAnswer(match) || !docker::isOlderVersion(apiVersion, engineVersion())) {
+    co_await ping(exchange, match);
+    co_return;
+  }
+  const docker::EngineFacts& facts = *state_.facts();
+  base::HttpReply reply = exchange.request().method() == "HEAD" ? facts.pingHead : facts.ping;
+  constexpr std::string_view header = "\r\nApi-Version: ";
+  if (size_t at = reply.head.find(header); at != std::string::npos) {
+    at += header.size();
+    reply.head.replace(at, reply.head.find('\r', at) - at, apiVersion);
+  }
+  co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
+}
+
 base::Task<> LocalApi::version(Exchange& exchange, RouteMatch match) {
   if (!canAnswer(match)) return passThrough(exchange, match);
   const base::HttpReply& reply = state_.facts()->version;

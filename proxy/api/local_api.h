@@ -22,6 +22,8 @@ class LocalApi : public docker::LocalEngine {
 
   // Answered here while our engine is there and would accept them; else by it.
   base::Task<> ping(Exchange& exchange, RouteMatch match);
+  // The same, but it announces `apiVersion` if that is lower than the engine's own.
+  base::Task<> pingUpTo(Exchange& exchange, RouteMatch match, std::string apiVersion);
   base::Task<> version(Exchange& exchange, RouteMatch match);
   base::Task<> containerList(Exchange& exchange, RouteMatch match);
   // Whether another node that asks for this with If-None-Match: `tag` would now be told that it has

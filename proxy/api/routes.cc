@@ -71,8 +71,8 @@ constexpr RouteTraits forStrangers{.access = Access::strangers};
 
 constexpr Route table[] = {
     // The engine as a whole
-    {"GET", "/_ping", everywhere<&LocalApi::ping>},
-    {"HEAD", "/_ping", everywhere<&LocalApi::ping>},
+    {"GET", "/_ping", inCluster<&SystemCalls::ping, &LocalApi::ping>},
+    {"HEAD", "/_ping", inCluster<&SystemCalls::ping, &LocalApi::ping>},
     {"GET", "/version", inCluster<&SystemCalls::version, &LocalApi::version>},
     {"GET", "/info", inCluster<&SystemCalls::info, &SwarmApi::hostInfo, &LocalApi::passThrough>},
     {"GET", "/events", inCluster<&SystemCalls::events>, stream},

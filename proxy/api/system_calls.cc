@@ -18,6 +18,13 @@
 
 namespace proxy {
 
+base::Task<> SystemCalls::ping(Exchange& exchange, RouteMatch match) {
+  std::optional<catalog::ApiVersions::Range> shared = parts_.apiVersions.shared();
+  if (!shared || shared->max == parts_.local.engineVersion())
+    return parts_.local.ping(exchange, match);
+  return parts_.local.pingUpTo(exchange, match, std::move(shared->max));
+}
+
 base::Task<> SystemCalls::info(Exchange& exchange, RouteMatch match) {
   AllNodes::Options options;
   options.takesNodeFilter = false;
@@ -34,6 +41,8 @@ base::Task<> SystemCalls::info(Exchange& exchange, RouteMatch match) {
       warnings.push_back("WARNING: " + each);
     for (const std::string& each : parts_.balancer.warnings())
       warnings.push_back("WARNING: " + each);
+    if (std::string conflict = parts_.apiVersions.conflict(); !conflict.empty())
+      warnings.push_back("WARNING: " + conflict);
     if (std::string waits = parts_.agent.rotationWaits(); !waits.empty())
       warnings.push_back("WARNING: CA rotation is waiting for " + waits);
     return warnings.empty() ? body : scheduler::withWarnings(body, warnings);
@@ -88,12 +97,21 @@ base::Task<> SystemCalls::version(Exchange& exchange, RouteMatch match) {
   AllNodes::Options options;
   options.takesNodeFilter = false;
   std::string self(parts_.agent.self().text());
-  return parts_.all.answer(exchange, match, options, [drovers, self](const auto& answers) {
-    return mergeVersion(answers, self, drovers);
+  return parts_.all.answer(exchange, match, options, [this, drovers, self](const auto& answers) {
+    std::string body = mergeVersion(answers, self, drovers);
+    // A node that is down counts too, so that a client's version is still served when it returns.
+    std::optional<catalog::ApiVersions::Range> shared = parts_.apiVersions.shared();
+    std::optional<docker::JsonObject> version = docker::JsonObject::parse(body);
+    if (!shared || !version) return body;
+    version->set("ApiVersion", docker::jsonString(shared->max));
+    version->set("MinAPIVersion", docker::jsonString(shared->min));
+    return version->text();
   });
 }
 
 base::Task<> SystemCalls::events(Exchange& exchange, RouteMatch match) {
+  if (std::string why = parts_.apiVersions.whyNotServed(match.version); !why.empty())
+    throw cluster::AgentError(400, why);
   // A query that we cannot read goes to all as it is: they refuse it, or understand more than we
   // do.
   std::optional<docker::FilteredQuery> query = docker::parseFilteredQuery(match.query);

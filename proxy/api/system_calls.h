@@ -6,6 +6,7 @@
 
 #include "base/log.h"
 #include "base/task.h"
+#include "catalog/api_versions.h"
 #include "catalog/container_index.h"
 #include "catalog/merge.h"
 #include "catalog/object_index.h"
@@ -50,10 +51,13 @@ class SystemCalls {
     const ingress::Balancer& balancer;
     SwarmApi& swarm;
     AllNodes& all;
+    catalog::ApiVersions& apiVersions;
     base::Log& log;
   };
   explicit SystemCalls(Parts parts) : parts_(parts) {}
 
+  // GET and HEAD /_ping
+  base::Task<> ping(Exchange& exchange, RouteMatch match);
   // GET /info
   base::Task<> info(Exchange& exchange, RouteMatch match);
   // GET /version
