@@ -7,6 +7,7 @@
 #include "base/offload.h"
 #include "base/url.h"
 #include "docker/list_query.h"
+#include "docker/version.h"
 
 namespace docker {
 namespace {
@@ -150,7 +151,7 @@ base::Task<std::optional<RenderedList>> ContainerListCache::answer(std::string_v
   if (!parsed) co_return std::nullopt;
   bool fresh = co_await makeFresh();
   if (!fresh) co_return std::nullopt;
-  co_return kept_.render(cache_, query, *parsed, wallClock(), withTimes);
+  co_return kept_.render(cache_, query, *parsed, wallClock(), listForm(version, withTimes));
 }
 
 base::Task<base::HttpReply> ContainerListCache::askEngine(std::string target,
@@ -159,19 +160,24 @@ base::Task<base::HttpReply> ContainerListCache::askEngine(std::string target,
   if (cache_.hasFoundHealth()) healths = widenHealthFilter(target);
   base::HttpReply reply =
       co_await engine_.call(base::httpGet(std::move(target), timeout, maxBody_));
-  if (reply.status == 200) reply.body = cache_.withHealth(std::move(reply.body), healths);
+  if (reply.status != 200) co_return reply;
+  // The engine's list has only the second of each creation, which is too coarse to merge by.
+  co_await makeFresh();
+  reply.body = cache_.withHealth(std::move(reply.body), healths, true);
   co_return reply;
 }
 
-// Whether the engine is there, and would answer a call of this version as one of its own.
+// Whether the engine is there, and serves this version.
 bool ContainerListCache::understands(std::string_view version) const {
   const EngineFacts* facts = state_.facts();
-  return facts && (version.empty() || version == facts->apiVersion);
+  return facts && (version.empty() || (!isOlderVersion(version, facts->minApiVersion) &&
+                                       !isOlderVersion(facts->apiVersion, version)));
 }
 
 bool ContainerListCache::isStill(std::string_view version, std::string_view query,
                                  std::string_view tag) {
-  return understands(version) && isFresh() && kept_.isStill(cache_, query, wallClock(), true, tag);
+  return understands(version) && isFresh() &&
+         kept_.isStill(cache_, query, wallClock(), listForm(version, true), tag);
 }
 
 // Whether the cache knows all that is true now, without asking the engine.

@@ -43,11 +43,20 @@ class ListHandler : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, ListH
   bool Key(const char* text, rapidjson::SizeType length, bool) {
     std::string_view name(text, length);
     if (depth_ == 2) member_ = name;
+    if (depth_ == 2) inner_.clear();
     if (depth_ == 3) inner_ = name;
+    // The names that versionedMember() knows have no escapes.
+    if (depth_ == 2) memberAt_ = stream_.Tell() - length - 2 - begin_;
+    if (depth_ == 3) innerAt_ = stream_.Tell() - length - 2 - begin_;
     return true;
   }
   bool EndObject(rapidjson::SizeType) {
-    if (--depth_ == 1) {
+    --depth_;
+    if (MemberSpan* span = versionedMember()) {
+      size_t at = depth_ == 2 ? memberAt_ : innerAt_;
+      *span = {at, stream_.Tell() + 1 - begin_ - at};
+    }
+    if (depth_ == 1) {
       ListedContainer& each = found.back();
       each.json = json_.substr(begin_, stream_.Tell() + 1 - begin_);
       bool whole = each.json.starts_with('{') && each.json.ends_with('}');
@@ -79,10 +88,21 @@ class ListHandler : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, ListH
   std::vector<ListedContainer> found;
 
  private:
+  // Of the object that has just ended; nullptr if it is no such member.
+  MemberSpan* versionedMember() {
+    if (depth_ != 2 && depth_ != 3) return nullptr;
+    VersionedMembers& members = found.back().versioned;
+    if (depth_ == 2 && member_ == "Health") return &members.health;
+    if (depth_ == 2 && member_ == "ImageManifestDescriptor") return &members.manifestDescriptor;
+    bool isAnnotations = depth_ == 3 && member_ == "HostConfig" && inner_ == "Annotations";
+    return isAnnotations ? &members.annotations : nullptr;
+  }
+
   std::string_view json_;
   const rapidjson::MemoryStream& stream_;
   int depth_ = 0;
   size_t begin_ = 0;
+  size_t memberAt_ = 0, innerAt_ = 0;  // within the entry
   std::string member_;
   std::string inner_;
 };
@@ -102,13 +122,6 @@ bool isRunning(const ListedContainer& each) {
 // Found by others than its engine; empty if they have nothing to say.
 std::string_view foundHealth(const ListedContainer& each, const ContainerTimes& times) {
   return each.state == "running" && times.health == "none" ? each.health : std::string_view();
-}
-
-// How a Status text ends for it.
-std::string_view healthEnding(std::string_view health) {
-  if (health == "starting") return " (health: starting)";
-  if (health == "healthy") return " (healthy)";
-  return health == "unhealthy" ? " (unhealthy)" : "";
 }
 
 bool hasLabel(const std::vector<std::string>& labels, const std::string& wanted) {
@@ -337,7 +350,7 @@ bool ContainerTable::matches(const Entry& entry, const ListQuery& query) {
 }
 
 ContainerTable::Rendering ContainerTable::render(const ListQuery& query, int64_t now,
-                                                 bool withTimes) const {
+                                                 const ListForm& form) const {
   Rendering made;
   made.sameUntil = INT64_MAX;
   std::string& out = made.body;
@@ -349,14 +362,10 @@ ContainerTable::Rendering ContainerTable::render(const ListQuery& query, int64_t
     if (!matches(entry, query)) continue;
     if (shown++ > 0) out.push_back(',');
     const ListedContainer& each = entry.listed;
-    out.append(each.json, 0, each.statusAt);
-    out.push_back('"');
-    out.append(entry.status ? entry.status->at(now) : each.status);
-    out.append(healthEnding(foundHealth(each, entry.times)));
+    appendEntry(out, each, entry.status ? entry.status->at(now) : each.status,
+                foundHealth(each, entry.times), form);
     if (entry.status) made.sameUntil = std::min(made.sameUntil, entry.status->sameUntil(now));
-    out.push_back('"');
-    out.append(each.json, each.statusAt + each.statusLength);
-    if (withTimes) out.append(",").append(std::to_string(entry.times.created));
+    if (form.withTimes) out.append(",").append(std::to_string(entry.times.created));
   }
   out.append("]\n");
   return made;
@@ -376,10 +385,10 @@ bool ContainerTable::hasFoundHealth() const {
   });
 }
 
-std::string ContainerTable::withHealth(std::string list,
-                                       const std::vector<std::string>& wanted) const {
+std::string ContainerTable::withHealth(std::string list, const std::vector<std::string>& wanted,
+                                       bool withTimes) const {
   std::optional<std::vector<ListedContainer>> listed;
-  if (!wanted.empty() || hasFoundHealth()) listed = parseList(list);
+  if (withTimes || !wanted.empty() || hasFoundHealth()) listed = parseList(list);
   if (!listed) return list;
   std::string shown = "[";
   for (const ListedContainer& each : *listed) {
@@ -391,9 +400,8 @@ std::string ContainerTable::withHealth(std::string list,
                     std::count(wanted.begin(), wanted.end(), found.empty() ? "none" : found) > 0;
     if (!isWanted) continue;
     if (shown.size() > 1) shown.push_back(',');
-    // Before the quote that ends its Status.
-    size_t end = each.statusAt + each.statusLength - 1;
-    shown.append(each.json, 0, end).append(healthEnding(found)).append(each.json, end);
+    appendEntry(shown, each, each.status, found, {});
+    if (withTimes && known) shown.append(",").append(std::to_string(known->times.created));
   }
   return shown + "]\n";
 }

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "base/time.h"
+#include "docker/list_entry.h"
 #include "docker/list_query.h"
 #include "docker/status_text.h"
 
@@ -38,6 +39,7 @@ struct ListedContainer {
   // As somebody else than its engine has found it: "starting", "healthy" or "unhealthy". Counts
   // where the engine has no healthcheck.
   std::string health = {};
+  VersionedMembers versioned = {};
 };
 
 // An answer of the engine's from this size on is read by another thread, while the loop goes on: a
@@ -111,16 +113,17 @@ class ContainerTable {
     // Exclusive, nanoseconds since 1970: so long it is the same while version() is.
     int64_t sameUntil = 0;
   };
-  // The answer, as the engine would give it at `now` (nanoseconds since 1970). `withTimes`: each
-  // entry is followed by when it was created, in nanoseconds, by which other nodes order it.
-  Rendering render(const ListQuery& query, int64_t now, bool withTimes = false) const;
+  // The answer, as the engine would give it at `now` (nanoseconds since 1970).
+  Rendering render(const ListQuery& query, int64_t now, const ListForm& form = {}) const;
 
   // Others find it so from now on; see ListedContainer::health. False if that changes nothing.
   bool setHealth(std::string_view id, const std::string& health);
-  // A list that the engine gave in another version of its API, with what others have found. As it
-  // is if there is nothing to change, or it is no list as we know it.
-  // Of those without a healthcheck of the engine's only the `wanted` stay, if any are named.
-  std::string withHealth(std::string list, const std::vector<std::string>& wanted = {}) const;
+  // A list that the engine gave for a query that only it understands, with what others have found.
+  // As it is if there is nothing to change, or it is no list as we know it. Of those without a
+  // healthcheck of the engine's only the `wanted` stay, if any are named. `withTimes` as in
+  // ListForm.
+  std::string withHealth(std::string list, const std::vector<std::string>& wanted = {},
+                         bool withTimes = false) const;
   bool hasFoundHealth() const;
 
   // Another one whenever answers may be others, but for what the clock does.

@@ -23,25 +23,25 @@ struct RenderedList {
 class RenderedLists {
  public:
   // What `cache` answers to `query`, which is `parsed`, at `now` (nanoseconds since 1970).
-  // `withTimes` as for ContainerTable::render(). The cache must be the same one each time.
+  // The cache must be the same one each time.
   RenderedList render(const ContainerTable& cache, std::string_view query, const ListQuery& parsed,
-                      int64_t now, bool withTimes);
+                      int64_t now, const ListForm& form);
 
   // Whether that answer is known to be the one that was last given under `tag`.
-  bool isStill(const ContainerTable& cache, std::string_view query, int64_t now, bool withTimes,
-               std::string_view tag);
+  bool isStill(const ContainerTable& cache, std::string_view query, int64_t now,
+               const ListForm& form, std::string_view tag);
 
  private:
   struct Kept {
     std::string query;
-    bool withTimes = false;
+    ListForm form = {};
     uint64_t version = 0;  // of the cache
     int64_t from = 0;
     int64_t until = 0;  // exclusive
     RenderedList list = {};
     bool isCurrent(const ContainerTable& cache, int64_t now) const;
   };
-  Kept& find(std::string_view query, bool withTimes);
+  Kept& find(std::string_view query, const ListForm& form);
 
   std::vector<Kept> kept_;  // the latest first
 };

@@ -158,9 +158,9 @@ Test(freshness, a_node_says_yes_only_of_a_list_that_it_can_tell_at_once) {
   Host& host = hosts.one();
   host.engine.run("web");
   proxy::LocalApi& local = host.droverd->local;
-  auto tagOf = [&](const std::string& query) {
+  auto tagOf = [&](const std::string& query, const std::string& version = "") {
     std::optional<docker::RenderedList> list =
-        hosts.stage.run(host.droverd->lists.answer("", query, true));
+        hosts.stage.run(host.droverd->lists.answer(version, query, true));
     cr_assert(list);
     return list->tag;
   };
@@ -170,8 +170,9 @@ Test(freshness, a_node_says_yes_only_of_a_list_that_it_can_tell_at_once) {
     tag = tagOf("all=1");
     return local.isStill(all, tag);
   });
-  cr_expect(local.isStill("/v1.41" + all, tagOf("all=1")));
-  cr_expect_not(local.isStill("/v1.40" + all, tag), "the engine answers that itself");
+  cr_expect(local.isStill("/v1.41" + all, tagOf("all=1", "1.41")));
+  cr_expect(local.isStill("/v1.40" + all, tagOf("all=1", "1.40")));
+  cr_expect_not(local.isStill("/v1.42" + all, tag), "the engine rejects a newer version");
   for (const char* target : {"", "/", "?", "/containers/json", "/containers/json?all=0",
                              "/images/json?all=1", "/containers/web/json", "/drover/v1/cluster"})
     cr_expect_not(local.isStill(target, tag), "%s", target);

@@ -404,7 +404,7 @@ Test(container_table, a_container_that_cannot_be_inspected_is_shown_as_the_engin
   fresh.listed = *parseList(list);
   world.cache.take(std::move(fresh));
   cr_expect_eq(world.cache.render(asks(true), start).body, list);
-  std::string timed = world.cache.render(asks(true), start, true).body;
+  std::string timed = world.cache.render(asks(true), start, {.withTimes = true}).body;
   cr_expect_neq(timed.find("},1795000000000000000]"), std::string::npos, "%s", timed.c_str());
   // Whether it is still there the engine is asked for each list.
   cr_expect_eq(world.cache.need(5, world.now).ids, std::vector<std::string>{id("a")});

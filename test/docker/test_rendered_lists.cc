@@ -47,8 +47,9 @@ struct House {
   RenderedList at(int64_t now, bool all = true, bool withTimes = false) {
     ListQuery query;
     query.all = all;
-    RenderedList list = lists.render(cache, all ? "all=1" : "", query, now, withTimes);
-    cr_expect_eq(*list.body, cache.render(query, now, withTimes).body);
+    RenderedList list =
+        lists.render(cache, all ? "all=1" : "", query, now, {.withTimes = withTimes});
+    cr_expect_eq(*list.body, cache.render(query, now, {.withTimes = withTimes}).body);
     return list;
   }
 };
@@ -93,8 +94,8 @@ Test(rendered_lists, each_kind_of_list_is_kept_and_the_oldest_given_up) {
   cr_expect_eq(house.at(start, true, true).body, times.body);
   ListQuery query;
   query.all = true;
-  for (std::string other : {"a", "b", "c", "d"})
-    house.lists.render(house.cache, other, query, start, false);
+  for (std::string other : {"a", "b", "c", "d", "e", "f", "g", "h"})
+    house.lists.render(house.cache, other, query, start, {});
   cr_expect_neq(house.at(start).body, all.body);
   cr_expect_eq(house.at(start).tag, all.tag);
 }
@@ -104,7 +105,7 @@ Test(rendered_lists, an_answer_is_still_the_same_until_words_or_the_cache_change
   House house(5 * minute);
   auto isStill = [&](int64_t now, const std::string& tag, const std::string& query = "all=1",
                      bool withTimes = true) {
-    return house.lists.isStill(house.cache, query, now, withTimes, tag);
+    return house.lists.isStill(house.cache, query, now, {.withTimes = withTimes}, tag);
   };
   cr_expect_not(isStill(start, ""), "never given");
   std::string tag = house.at(start, true, true).tag;
@@ -133,6 +134,6 @@ Test(rendered_lists, lists_of_equal_content_have_the_same_tag_and_change_apart) 
   cr_expect_eq(all, some);
   house.listed("web");
   std::string web = house.at(start).tag;
-  cr_expect(house.lists.isStill(house.cache, "all=1", start, false, web));
-  cr_expect_not(house.lists.isStill(house.cache, "", start, false, some));
+  cr_expect(house.lists.isStill(house.cache, "all=1", start, {}, web));
+  cr_expect_not(house.lists.isStill(house.cache, "", start, {}, some));
 }

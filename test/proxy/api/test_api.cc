@@ -125,10 +125,10 @@ Test(api, lists_that_only_the_engine_understands_come_from_it) {
     cr_expect_eq(served.list(query), served.docker.list(), "%s", query.c_str());
     cr_expect_eq(served.docker.count(query), 1, "%s", query.c_str());
   }
-  // Older versions of the API show other fields.
+  // The engine words the error for a version that it does not serve.
   served.docker.asked.clear();
-  served.ask("GET", "/v1.24/containers/json?all=1");
-  cr_expect_eq(served.docker.count("/v1.24/containers/json?all=1"), 1);
+  served.ask("GET", "/v1.42/containers/json?all=1");
+  cr_expect_eq(served.docker.count("/v1.42/containers/json?all=1"), 1);
 }
 
 Test(api, what_an_event_told_shows_in_the_next_list) {
