@@ -63,10 +63,10 @@ void setSum(std::span<const catalog::NodeAnswer> answers, std::vector<docker::Js
 }
 
 std::string containersOf(std::span<const catalog::NodeAnswer> answers,
-                         const std::vector<docker::JsonObject>& objects) {
+                         const std::vector<docker::JsonObject>& objects, std::string_view name) {
   std::vector<catalog::NodeAnswer> lists;
   for (size_t i = 0; i < answers.size(); i++) {
-    std::string_view list = objects[i].find("Containers");
+    std::string_view list = objects[i].find(name);
     lists.push_back(answers[i]);
     lists.back().body = list.empty() ? "null" : list;
   }
@@ -75,26 +75,71 @@ std::string containersOf(std::span<const catalog::NodeAnswer> answers,
   return merged;
 }
 
+// Counts the images of a merged list, and those that containers use.
+void setImageCounts(docker::JsonObject& usage, std::string_view images) {
+  const std::vector<std::string_view> all =
+      docker::jsonElements(images).value_or(std::vector<std::string_view>());
+  if (all.empty()) return;
+  auto active = std::count_if(all.begin(), all.end(), [](std::string_view each) {
+    return docker::wholeNumber(docker::JsonObject::parse(each)->find("Containers")) > 0;
+  });
+  usage.set("TotalCount", std::to_string(all.size()));
+  usage.set("ActiveCount", std::to_string(active));
+}
+
+// Merges the lists called `name` in `objects` as the legacy member `kind` is merged. Returns an
+// empty string if they have no elements.
+std::string mergedItems(std::span<const catalog::NodeAnswer> answers,
+                        const std::vector<docker::JsonObject>& objects, std::string_view name,
+                        std::string_view kind) {
+  const std::vector<NodeElement> elements = elementsNamed(answers, objects, name);
+  if (elements.empty()) return {};
+  if (kind == "Images") return unitedImages(elements);
+  if (kind == "Containers") return containersOf(answers, objects, name);
+  if (kind != "Volumes") return docker::jsonList(texts(elements));
+  std::vector<std::string> volumes = unitedVolumes(elements);
+  return docker::jsonList({volumes.begin(), volumes.end()});
+}
+
+// Merges one of the usage members of API 1.52. `legacyItems` is the merged legacy list, if any.
+void mergeUsage(std::span<const catalog::NodeAnswer> answers,
+                std::vector<docker::JsonObject>& objects, std::string_view name,
+                std::string_view kind, std::string_view legacyItems) {
+  std::vector<docker::JsonObject> usages;
+  bool isPresent = false;
+  for (size_t i = 0; i < answers.size(); i++) {
+    std::string_view json = objects[i].find(name);
+    const bool isGiven = !json.empty() && json != "null";
+    isPresent = isPresent || isGiven;
+    usages.push_back(catalog::objectOf(answers[i], isGiven ? json : "{}", name));
+  }
+  if (!isPresent) return;
+  for (std::string_view sum : {"ActiveCount", "Reclaimable", "TotalCount", "TotalSize"})
+    setSum(answers, usages, sum);
+  const std::string items = mergedItems(answers, usages, "Items", kind);
+  if (!items.empty()) usages.front().set("Items", items);
+  if (kind == "Images") setImageCounts(usages.front(), items.empty() ? legacyItems : items);
+  objects.front().set(name, usages.front().text());
+}
+
 }  // namespace
 
 std::string mergeDiskUsage(std::span<const catalog::NodeAnswer> answers) {
   if (answers.empty()) return std::string(noDiskUsage);
   std::vector<docker::JsonObject> objects = parseAll(answers);
-  docker::JsonObject& first = objects.front();
-  auto put = [&](std::string_view name, size_t count, std::string list) {
-    if (count > 0) first.set(name, std::move(list));
-  };
   setSum(answers, objects, "LayersSize");
   setSum(answers, objects, "BuilderSize");
-  std::vector<NodeElement> images = elementsNamed(answers, objects, "Images");
-  put("Images", images.size(), unitedImages(images));
-  size_t containers = elementsNamed(answers, objects, "Containers").size();
-  put("Containers", containers, containersOf(answers, objects));
-  std::vector<std::string> volumes = unitedVolumes(elementsNamed(answers, objects, "Volumes"));
-  put("Volumes", volumes.size(), docker::jsonList({volumes.begin(), volumes.end()}));
-  std::vector<NodeElement> cache = elementsNamed(answers, objects, "BuildCache");
-  put("BuildCache", cache.size(), docker::jsonList(texts(cache)));
-  return first.text();
+  constexpr std::pair<std::string_view, std::string_view> kinds[] = {
+      {"Images", "ImageUsage"},
+      {"Containers", "ContainerUsage"},
+      {"Volumes", "VolumeUsage"},
+      {"BuildCache", "BuildCacheUsage"}};
+  for (const auto& [kind, usage] : kinds) {
+    std::string items = mergedItems(answers, objects, kind, kind);
+    mergeUsage(answers, objects, usage, kind, items);
+    if (!items.empty()) objects.front().set(kind, std::move(items));
+  }
+  return objects.front().text();
 }
 
 std::string mergePrune(std::span<const catalog::NodeAnswer> answers, std::string_view what) {

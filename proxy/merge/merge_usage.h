@@ -10,9 +10,10 @@
 
 namespace proxy {
 
-// GET /system/df as engines up to API 1.51 give it. Images are one as in mergeImages(), Containers
+// GET /system/df. Images are one as in mergeImages(), Containers
 // and Volumes tell their node, BuildCache is all of it; LayersSize and BuilderSize are summed:
-// layers take their space on every node that has them.
+// layers take their space on every node that has them. The usage members of API 1.52 are summed
+// too.
 std::string mergeDiskUsage(std::span<const catalog::NodeAnswer> answers);
 
 // POST of containers, images, networks, volumes and build (`what`) /prune: lists are concatenated,
