@@ -11,6 +11,7 @@
 #include "health/shown_health.h"
 #include "overlay/shown_networks.h"
 #include "proxy/http/respond.h"
+#include "proxy/merge/event_format.h"
 
 namespace proxy {
 namespace {
@@ -184,7 +185,7 @@ void EventStream::followNewcomers(const std::string& target,
 }
 
 base::Task<> EventStream::run(Exchange& exchange, std::string_view common, std::string target,
-                              std::vector<std::string> wanted) {
+                              std::vector<std::string> wanted, std::string_view mediaType) {
   for (const cluster::Node& node : nodes_.nodes()) {
     if (node.up && docker::wantsNode(wanted, node.id.text(), node.name)) awaited_.insert(node.id);
   }
@@ -215,7 +216,7 @@ base::Task<> EventStream::run(Exchange& exchange, std::string_view common, std::
   bool isOld = exchange.request().minorVersion() == 0;  // knows no chunks: all until the end is one
   std::string head = isOld ? "HTTP/1.0 200 OK\r\n" : "HTTP/1.1 200 OK\r\n";
   head += common;
-  head += "Content-Type: application/json\r\n";
+  head.append("Content-Type: ").append(mediaType).append("\r\n");
   base::appendDate(head);
   head += isOld ? "\r\n" : "Connection: close\r\nTransfer-Encoding: chunked\r\n\r\n";
   co_await exchange.stream->write(head);
@@ -234,7 +235,8 @@ base::Task<> EventStream::run(Exchange& exchange, std::string_view common, std::
     bool awaitsMore = !awaited_.empty() || (over && !streams_.empty());
     bool waits = awaitsMore && now() < until && !merger_.isFull();
     std::string lines = waits ? std::string() : merger_.take(now());
-    if (!lines.empty()) lines = overlay::shownEvents(std::move(lines), networks_);
+    if (!lines.empty())
+      lines = encodeEvents(overlay::shownEvents(std::move(lines), networks_), mediaType);
     if (!lines.empty() && isOld) {
       co_await exchange.stream->write(lines);
       continue;

@@ -32,7 +32,7 @@ class EventStream {
   // Streams to the client until all nodes have said all (with `until`), or the client goes away.
   // `target`: what each node is asked; of those that `wanted` names, if it names any.
   base::Task<> run(Exchange& exchange, std::string_view common, std::string target,
-                   std::vector<std::string> wanted);
+                   std::vector<std::string> wanted, std::string_view mediaType);
 
  private:
   base::Task<> follow(cluster::Node node, std::string target);

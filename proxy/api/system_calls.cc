@@ -13,6 +13,7 @@
 #include "orchestrator/volume_conflicts.h"
 #include "proxy/api/event_stream.h"
 #include "proxy/http/respond.h"
+#include "proxy/merge/event_format.h"
 #include "proxy/merge/merge_usage.h"
 #include "scheduler/placement_answers.h"
 
@@ -123,7 +124,11 @@ base::Task<> SystemCalls::events(Exchange& exchange, RouteMatch match) {
   if (!text.empty()) target += "?" + text;
   EventStream stream(parts_.loop, parts_.engine, parts_.agent, parts_.networks, parts_.healthEvents,
                      parts_.serviceEvents, parts_.log);
-  co_await stream.run(exchange, parts_.local.commonHeaders(), std::move(target), std::move(wanted));
+  const std::string_view mediaType = eventMediaType(
+      exchange.request().find("Accept").value_or(""),
+      parts_.local.isBefore(match.version, "1.52") ? "application/json" : "application/jsonl");
+  co_await stream.run(exchange, parts_.local.commonHeaders(), std::move(target), std::move(wanted),
+                      mediaType);
 }
 
 base::Task<> SystemCalls::diskUsage(Exchange& exchange, RouteMatch match) {
