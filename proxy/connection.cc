@@ -73,7 +73,7 @@ struct Connection::Record {
     int status = self.client_.status ? self.client_.status : clientGone;
     self.metrics_.requestDone(route, request.method(), status, seconds, in, out);
     base::Level level = status >= 500 || !fault.empty() ? base::Level::warn : base::Level::info;
-    if (status == clientGone || status < 400) level = base::Level::info;
+    if (status == clientGone || status < 400 || isRefusal) level = base::Level::info;
     if (isOurs) level = base::Level::error;
     // Nodes talk all the time.
     if (self.client_.fromNode && level == base::Level::info) level = base::Level::debug;
@@ -114,7 +114,8 @@ struct Connection::Record {
   size_t route;
   bool isStream;
   std::string fault;
-  bool isOurs = false;  // the fault
+  bool isOurs = false;     // the fault
+  bool isRefusal = false;  // an ordinary client error, such as a 404
   uint64_t started;
   uint64_t bytesOut;
 };
@@ -282,6 +283,7 @@ base::Task<> Connection::answerRequest() {
   } catch (const cluster::AgentError& refused) {
     status = refused.status();
     record.fault = refused.what();
+    record.isRefusal = status < 500;
   } catch (const base::StreamError& broken) {
     status = 503;
     record.fault = client_.upstream + ": " + broken.what();
