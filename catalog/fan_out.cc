@@ -4,13 +4,19 @@ namespace catalog {
 
 base::Task<std::vector<NodeReply>> askAll(docker::Engine& engine, std::vector<cluster::Node> nodes,
                                           base::HttpCall call) {
+  return askEach(engine, std::move(nodes),
+                 [call = std::move(call)](const cluster::Node&) { return call; });
+}
+
+base::Task<std::vector<NodeReply>> askEach(docker::Engine& engine, std::vector<cluster::Node> nodes,
+                                           CallFor callFor) {
   std::vector<NodeReply> replies(nodes.size());
   base::Scope asking([](std::exception_ptr) {});
   for (size_t i = 0; i < nodes.size(); i++) {
     replies[i].node = std::move(nodes[i]);
     const cluster::Node& node = replies[i].node;
     if (node.up) {
-      asking.spawn(receive(replies[i], clientFor(engine, node).call(call)));
+      asking.spawn(receive(replies[i], clientFor(engine, node).call(callFor(node))));
     } else {
       replies[i].fault = "node " + node.name + " is down";
     }

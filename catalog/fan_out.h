@@ -2,6 +2,7 @@
 
 // One question to many nodes at once.
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,11 @@ namespace catalog {
 // be down are not asked: their fault says so. Throws nothing but what comes of being cancelled.
 base::Task<std::vector<NodeReply>> askAll(docker::Engine& engine, std::vector<cluster::Node> nodes,
                                           base::HttpCall call);
+
+// The same with a call of its own for each node.
+using CallFor = std::function<base::HttpCall(const cluster::Node& node)>;
+base::Task<std::vector<NodeReply>> askEach(docker::Engine& engine, std::vector<cluster::Node> nodes,
+                                           CallFor callFor);
 
 // For those who choose between answers, and merge them.
 NodeAnswer answerOf(NodeReply reply);

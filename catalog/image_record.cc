@@ -34,7 +34,7 @@ std::optional<Records> imageRecords(std::string_view list) {
     if (!id) return std::nullopt;
     if (id->size() > maxRecordName) continue;
     if (records.size() == maxObjectRecords) break;  // the newest come first
-    size_t room = maxObjectRecord - 64;
+    size_t room = maxObjectRecord - 128;
     std::vector<std::string_view> tags = namesIn(image->find("RepoTags"), room);
     std::vector<std::string_view> digests = namesIn(image->find("RepoDigests"), room);
     std::string record;
@@ -48,6 +48,12 @@ std::optional<Records> imageRecords(std::string_view list) {
     records[*id] = "{" + record + "}";
   }
   return records;
+}
+
+std::string withContent(const std::string& record, std::string_view content) {
+  std::optional<docker::JsonObject> json = docker::JsonObject::parse(record);
+  json->set("Content", docker::jsonString(content));
+  return json->text();
 }
 
 std::optional<ImageFacts> imageFacts(std::string_view record) {
@@ -64,6 +70,7 @@ std::optional<ImageFacts> imageFacts(std::string_view record) {
   facts.tags = facts.names.size();
   add("RepoDigests");
   facts.created = base::number(json, "Created");
+  facts.content = base::text(json, "Content");
   return facts;
 }
 

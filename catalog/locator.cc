@@ -6,6 +6,7 @@
 #include "base/url.h"
 #include "catalog/merge_errors.h"
 #include "docker/heads.h"
+#include "docker/image_content.h"
 
 namespace catalog {
 namespace {
@@ -192,6 +193,8 @@ base::Task<Locator::Holders> Locator::holders(Kind kind, std::string object) {
         holders.fault = doesNotAnswer(each, having.contains(each.node.id), what);
         holders.down = each.node;
       }
+      if (each.status == 200 && kind == Kind::image)
+        holders.platforms[each.node.id] = docker::imagePlatform(each.body);
       if (each.status == 200) holders.up.push_back(std::move(each.node));
     }
     if (!holders.up.empty()) break;
@@ -205,7 +208,7 @@ base::Task<Locator::Holders> Locator::holders(Kind kind, std::string object) {
 }
 
 base::Task<Locator::Images> Locator::findImages(std::string object) {
-  Said said = co_await inspectOn(nodes_.nodes(), Kind::image, object);
+  Said said = co_await inspectOn(nodes_.nodes(), Kind::image, object, true);
   std::set<cluster::NodeId> having = recorded(Kind::image, object);
   Images images;
   images.stale = std::move(said.stale);
@@ -232,14 +235,45 @@ bool Locator::hasContainerOf(const cluster::NodeId& node, std::string_view image
 
 // ---- what a tag means
 
-std::string Locator::meaning(std::string_view image) const {
-  if (std::optional<TagMeaning> told = objects_.tags().told(image)) return told->image;
+TagIndex::Counts Locator::nodesUp() const {
   std::set<cluster::NodeId> up;
   for (const cluster::Node& each : nodes_.nodes()) {
     if (each.up) up.insert(each.id);
   }
-  return objects_.tags().meaning(image,
-                                 [&](const cluster::NodeId& node) { return up.contains(node); });
+  return [up = std::move(up)](const cluster::NodeId& node) { return up.contains(node); };
+}
+
+std::string Locator::meaning(std::string_view image) const {
+  return objects_.tags().meaning(image, nodesUp());
+}
+
+bool Locator::isSameImage(std::string_view image, std::string_view other) const {
+  return objects_.tags().copies().isSame(image, other);
+}
+
+std::shared_ptr<const ShownImageIds> Locator::shownImageIds() const {
+  const std::pair revisions(objects_.tags().revision(), nodes_.revision());
+  if (shownIds_ && revisions == shownIdsRevisions_) return shownIds_;
+  shownIdsRevisions_ = revisions;
+  ShownImageIds ids = objects_.tags().shownIds(nodesUp());
+  if (!shownIds_ || *shownIds_ != ids) shownIds_ = std::make_shared<ShownImageIds>(std::move(ids));
+  return shownIds_;
+}
+
+std::string Locator::imageIdOn(const cluster::NodeId& node, const std::string& image) const {
+  if (!meaning(image).empty()) return {};
+  for (const std::string& id : objects_.named(docker::ObjectKind::image, image)) {
+    std::string copy = objects_.tags().copies().idOn(node, id);
+    if (!copy.empty()) return copy;
+  }
+  return {};
+}
+
+std::string Locator::imageObjectOn(const cluster::NodeId& node, const std::string& object) const {
+  const std::string image = decoded(object);
+  std::string id = image.find('@') == std::string::npos ? imageIdOn(node, image) : std::string();
+  // The engine's errors repeat the client's spelling of its own ID.
+  return id.empty() || id.find(image) != std::string::npos ? object : id;
 }
 
 // An engine whose image its records do not know yet was given it a moment ago: that is what the tag
@@ -249,7 +283,7 @@ bool Locator::isStale(const cluster::NodeId& node, std::string_view name,
   if (!objects_.tags().isDisputed(name) || image != objects_.tags().imageOn(node, name))
     return false;
   std::string meant = meaning(name);
-  return !meant.empty() && image != meant;
+  return !meant.empty() && !isSameImage(image, meant);
 }
 
 base::Task<std::vector<std::string>> Locator::imageIds(std::string image) {
@@ -279,11 +313,14 @@ base::Task<bool> Locator::isStaleHere(std::string image) {
 }
 
 base::Task<Locator::Said> Locator::inspectOn(std::vector<cluster::Node> nodes, Kind kind,
-                                             std::string object) {
+                                             std::string object, bool includesCopies) {
   const base::milliseconds timeout = kind == Kind::container ? inspectTimeout : lookupTimeout;
-  base::HttpCall call = base::httpGet(inspectTarget(kind, object), timeout, maxAnswer);
+  CallFor callFor = [&](const cluster::Node& node) {
+    std::string named = includesCopies ? imageObjectOn(node.id, object) : object;
+    return base::httpGet(inspectTarget(kind, named), timeout, maxAnswer);
+  };
   Said said;
-  said.replies = co_await askAll(engine_, std::move(nodes), std::move(call));
+  said.replies = co_await askEach(engine_, std::move(nodes), std::move(callFor));
   if (kind != Kind::image) co_return said;
   std::string name = decoded(object);
   for (NodeReply& each : said.replies) {
@@ -305,7 +342,7 @@ std::optional<std::string> Locator::faultOfTags(const std::string& repository,
     bool reached = false;
     for (const cluster::Node& each : nodes) {
       std::string image = objects_.tags().imageOn(each.id, name);
-      if (image.empty() || (!meant.empty() && image != meant)) continue;
+      if (image.empty() || (!meant.empty() && !isSameImage(image, meant))) continue;
       if (answered.contains(each.id)) {
         reached = true;
       } else {

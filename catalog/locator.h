@@ -16,10 +16,12 @@
 
 #include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/task.h"
@@ -70,6 +72,7 @@ class Locator {
     std::optional<cluster::Node> down;
     // Then: why not, with its name. Of an image only if others have an earlier one of its name.
     std::string fault;
+    std::map<cluster::NodeId, std::string> platforms = {};  // of an image, on each node in `up`
   };
   // Nodes that have it by the word of their engines. Those that have it by their records are asked,
   // and we ourselves; if none of these has it any more, the others.
@@ -95,6 +98,15 @@ class Locator {
   // The ids of the image that this name or id means, as far as records tell: also of what only
   // nodes have that are down.
   std::vector<std::string> recordedImages(const std::string& image) const;
+  // The copies of one image can have different IDs (image_copies.h). These functions hide that.
+  bool isSameImage(std::string_view image, std::string_view other) const;
+  // The result is the same object for as long as nothing changes.
+  std::shared_ptr<const ShownImageIds> shownImageIds() const;
+  // Returns the ID of this node's copy if `image` is the ID or the digest of an image, and
+  // otherwise an empty string.
+  std::string imageIdOn(const cluster::NodeId& node, const std::string& image) const;
+  // Returns how a request to this node must name the image that `object`, as in a path, names.
+  std::string imageObjectOn(const cluster::NodeId& node, const std::string& object) const;
   // Whether our engine has another image under this name than the one that it means.
   base::Task<bool> isStaleHere(std::string image);
 
@@ -105,7 +117,9 @@ class Locator {
     std::vector<NodeReply> replies;
     std::vector<cluster::Node> stale;
   };
-  base::Task<Said> inspectOn(std::vector<cluster::Node> nodes, Kind kind, std::string object);
+  base::Task<Said> inspectOn(std::vector<cluster::Node> nodes, Kind kind, std::string object,
+                             bool includesCopies = false);
+  TagIndex::Counts nodesUp() const;
   bool hasContainerOf(const cluster::NodeId& node, std::string_view imageId) const;
   std::optional<std::string> faultOfMeaning(const std::string& name) const;
   base::Task<Located> ask(Kind kind, std::string object);
@@ -117,6 +131,8 @@ class Locator {
   const ObjectIndex& objects_;
   std::map<std::string, cluster::NodeId> execs_;
   std::deque<std::string> execOrder_;
+  mutable std::shared_ptr<const ShownImageIds> shownIds_;
+  mutable std::pair<uint64_t, uint64_t> shownIdsRevisions_;  // of the tags and of the nodes
 };
 
 }  // namespace catalog

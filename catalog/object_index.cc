@@ -145,14 +145,16 @@ std::map<std::string, std::vector<cluster::NodeId>> ObjectIndex::shared(
   return found;
 }
 
-size_t ObjectIndex::distinct(docker::ObjectKind kind,
-                             const std::set<cluster::NodeId>& nodes) const {
-  const Kept& kept = of(kind);
-  return static_cast<size_t>(
-      std::count_if(kept.objects.begin(), kept.objects.end(), [&](const Object& object) {
-        return std::any_of(object.second.begin(), object.second.end(),
-                           [&](const auto& each) { return nodes.contains(each.first); });
-      }));
+size_t ObjectIndex::distinct(docker::ObjectKind kind, const std::set<cluster::NodeId>& nodes,
+                             const ShownImageIds& shownIds) const {
+  std::set<std::string_view> ids;
+  for (const auto& [id, holders] : of(kind).objects) {
+    auto shown = shownIds.find(id);
+    if (std::any_of(holders.begin(), holders.end(),
+                    [&](const auto& each) { return nodes.contains(each.first); }))
+      ids.insert(shown == shownIds.end() ? id : shown->second);
+  }
+  return ids.size();
 }
 
 }  // namespace catalog

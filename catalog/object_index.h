@@ -36,8 +36,9 @@ class ObjectIndex {
   // Those that several nodes hold.
   std::map<std::string, std::vector<cluster::NodeId>> shared(docker::ObjectKind kind) const;
 
-  // How many different ones these nodes hold together.
-  size_t distinct(docker::ObjectKind kind, const std::set<cluster::NodeId>& nodes) const;
+  // How many different ones these nodes hold together. Copies with one shown ID count once.
+  size_t distinct(docker::ObjectKind kind, const std::set<cluster::NodeId>& nodes,
+                  const ShownImageIds& shownIds = {}) const;
 
  private:
   // By node, the names that the object has there.

@@ -10,6 +10,7 @@
 #include "catalog/network_record.h"
 #include "catalog/published.h"
 #include "catalog/volume_record.h"
+#include "docker/image_content.h"
 
 namespace catalog {
 namespace {
@@ -27,6 +28,8 @@ constexpr milliseconds readEvery(60'000);
 constexpr int restAfterEvent = 4;
 constexpr int restAfterAll = 100;
 constexpr milliseconds listAnswerTimeout(30'000);
+// One reading inspects new images for at most this long, so that the list is not held up.
+constexpr milliseconds inspectImagesFor(1'000);
 constexpr size_t maxList = 64 * 1024 * 1024;
 
 struct Source {
@@ -166,11 +169,37 @@ base::Task<bool> ObjectPublisher::publish(Kept& kept) {
   if (reply.status == 200) records = kept.source.records(reply.body);
   if (!records) throw base::StreamError("cannot parse the engine's list");
   uint64_t start = starts_;
+  if (kept.source.kind == docker::ObjectKind::image) {
+    bool hasAll = co_await addContents(*records);
+    if (!hasAll) kept.stale = true;
+    if (!started_ || starts_ != start || !nodes_.clustered()) co_return false;
+  }
   std::function<bool()> goesOn = [this, start] { return started_ && starts_ == start; };
   co_await publishAll(loop_, ours_, docker::recordsOf(kept.source.kind), *records, goesOn);
   if (goesOn() && kept.source.kind == docker::ObjectKind::image)
     co_await tellTags(*records, goesOn);
   co_return goesOn();
+}
+
+// Returns false if there was no time to inspect all new images.
+base::Task<bool> ObjectPublisher::addContents(Records& images) {
+  std::erase_if(contents_, [&](const auto& each) { return !images.contains(each.first); });
+  const base::Time until = loop_.now() + inspectImagesFor;
+  bool hasAll = true;
+  for (auto& image : images) {
+    const std::string& id = image.first;
+    if (!contents_.contains(id) && loop_.now() >= until) {
+      hasAll = false;
+      continue;
+    }
+    if (!contents_.contains(id)) {
+      base::HttpCall call = base::httpGet("/images/" + id + "/json", listAnswerTimeout, maxList);
+      base::HttpReply reply = co_await engine_.call(std::move(call));
+      contents_[id] = docker::imageContent(reply.body);
+    }
+    if (!contents_[id].empty()) image.second = withContent(image.second, contents_[id]);
+  }
+  co_return hasAll;
 }
 
 // After the records of images, so that who hears what a tag means can see who has it.

@@ -5,6 +5,7 @@
 // new. However large a list is, reading it takes the engine a small part of its time.
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -61,6 +62,7 @@ class ObjectPublisher {
   void readSoon(Kept& kept, base::milliseconds delay);
   base::Task<> read(Kept& kept);
   base::Task<bool> publish(Kept& kept);
+  base::Task<bool> addContents(Records& images);
   base::Task<> tellTags(Records images, std::function<bool()> goesOn);
 
   base::Loop& loop_;
@@ -71,7 +73,8 @@ class ObjectPublisher {
   const TagIndex& tags_;
   IsFetched isFetched_;
   std::function<void()> complete_;
-  std::optional<Tags> ourTags_;  // of our engine, as last read since start()
+  std::optional<Tags> ourTags_;                  // of our engine, as last read since start()
+  std::map<std::string, std::string> contents_;  // by image ID; see docker/image_content.h
   bool started_ = false;
   uint64_t starts_ = 0;  // how often it was
   std::vector<std::unique_ptr<Kept>> kept_;

@@ -54,6 +54,9 @@ class Publisher {
   void stopping(const std::string& id);
   void stopped(std::string id);
 
+  // The engine has loaded an image, and its event may not have arrived yet.
+  void imagesChanged() { objectPublisher_.changed(docker::ObjectKind::image); }
+
   // Waits until what the engine has done through us by now, or has told, is published; no longer
   // than `limit`. An engine that was away is asked whether it is back.
   base::Task<> published(base::milliseconds limit = cluster::catchUpLimit);

@@ -18,8 +18,9 @@ constexpr uint64_t maxSerial = uint64_t(1) << 48;
 std::string tagRecord(const TagMeaning& meaning) {
   base::JsonWriter json;
   json.object().member("image", meaning.image).member("serial", meaning.serial);
-  json.member("writer", meaning.writer.text()).endObject();
-  return json.text();
+  json.member("writer", meaning.writer.text());
+  if (!meaning.content.empty()) json.member("content", meaning.content);
+  return json.endObject().text();
 }
 
 std::optional<TagMeaning> parseTagRecord(std::string_view value) {
@@ -32,6 +33,7 @@ std::optional<TagMeaning> parseTagRecord(std::string_view value) {
   if (meaning.image.empty() || meaning.serial == 0 || meaning.serial > maxSerial || !writer)
     return std::nullopt;
   meaning.writer = *writer;
+  meaning.content = base::text(json, "content");
   return meaning;
 }
 
@@ -46,12 +48,14 @@ Tags tagsIn(const Records& imageRecords) {
 
 void TagIndex::put(const cluster::NodeId& owner, const std::string& tag,
                    const TagMeaning& meaning) {
+  revision_++;
   names_[tag].told[owner] = meaning;
 }
 
 void TagIndex::erase(const cluster::NodeId& owner, std::string_view tag) {
   auto found = names_.find(tag);
   if (found == names_.end()) return;
+  revision_++;
   found->second.told.erase(owner);
   dropIfEmpty(found->first);
 }
@@ -59,6 +63,7 @@ void TagIndex::erase(const cluster::NodeId& owner, std::string_view tag) {
 void TagIndex::putImage(const cluster::NodeId& owner, const std::string& image,
                         const ImageFacts& facts) {
   eraseImage(owner, image);
+  copies_.put(owner, image, facts);
   if (facts.tags == 0) return;
   std::set<std::string>& recorded = recorded_[{owner, image}];
   for (size_t i = 0; i < facts.tags; i++) {
@@ -68,6 +73,8 @@ void TagIndex::putImage(const cluster::NodeId& owner, const std::string& image,
 }
 
 void TagIndex::eraseImage(const cluster::NodeId& owner, const std::string& image) {
+  revision_++;
+  copies_.erase(owner, image);
   auto recorded = recorded_.find({owner, image});
   if (recorded == recorded_.end()) return;
   for (const std::string& tag : recorded->second) {
@@ -91,6 +98,8 @@ void TagIndex::dropIfEmpty(std::string_view name) {
 void TagIndex::clear() {
   names_.clear();
   recorded_.clear();
+  copies_ = {};
+  revision_++;
 }
 
 const TagIndex::Name* TagIndex::find(std::string_view name) const {
@@ -112,7 +121,15 @@ std::optional<TagMeaning> TagIndex::told(std::string_view name) const {
 std::string TagIndex::meaning(std::string_view name, const Counts& counts) const {
   const Name* known = find(name);
   if (!known) return {};
-  if (std::optional<TagMeaning> last = told(name)) return last->image;
+  if (std::optional<TagMeaning> last = told(name)) {
+    std::string copy;
+    for (const auto& [owner, each] : known->held) {
+      if (each.image == last->image) return each.image;
+      if (!last->content.empty() && copies_.contentOf(each.image) == last->content)
+        copy = std::max(copy, each.image);
+    }
+    return copy.empty() ? last->image : copy;
+  }
   const Held* newest = nullptr;
   for (const auto& [owner, each] : known->held) {
     if (!counts(owner)) continue;
@@ -149,12 +166,27 @@ std::vector<std::string> TagIndex::namesIn(std::string_view repository) const {
   return names;
 }
 
+ShownImageIds TagIndex::shownIds(const Counts& counts) const {
+  ShownImageIds shown;
+  for (const auto& [name, known] : names_) {
+    if (!isDisputed(name)) continue;
+    std::string meant = meaning(name, counts);
+    // Another tag of the same image has decided already.
+    if (auto decided = shown.find(meant); decided != shown.end()) meant = decided->second;
+    for (const auto& [owner, each] : known.held) {
+      if (each.image != meant && copies_.isSame(each.image, meant))
+        shown.emplace(each.image, meant);
+    }
+  }
+  return shown;
+}
+
 std::set<cluster::NodeId> TagIndex::holders(std::string_view name, std::string_view image) const {
   std::set<cluster::NodeId> nodes;
   const Name* known = find(name);
   if (!known) return nodes;
   for (const auto& [owner, each] : known->held) {
-    if (each.image == image) nodes.insert(owner);
+    if (copies_.isSame(each.image, image)) nodes.insert(owner);
   }
   return nodes;
 }
@@ -165,14 +197,18 @@ Records tagsToTell(const TagIndex& index, const cluster::NodeId& self,
   for (const auto& [name, image] : now) {
     if (name.size() > maxRecordName) continue;
     std::optional<TagMeaning> told = index.told(name);
-    bool moved = false;
+    bool moved = false, hadTold = false;
     if (before) {
       auto former = before->find(name);
       moved = former == before->end() || former->second != image;
+      hadTold = told && former != before->end() && former->second == told->image;
     }
-    if (moved && !isFetched(name, image) && (!told || told->image != image)) {
+    // A pull of the same image into the other image store does not change the ID that clients see.
+    bool isKnown =
+        told && (told->image == image || (!hadTold && index.copies().isSame(told->image, image)));
+    if (moved && !isFetched(name, image) && !isKnown) {
       uint64_t serial = told ? told->serial + 1 : 1;
-      records[name] = tagRecord({image, serial, self});
+      records[name] = tagRecord({image, serial, self, index.copies().contentOf(image)});
     } else if (told) {
       records[name] = tagRecord(*told);
     }

@@ -6,6 +6,8 @@
 //
 //   {"image":"sha256:9a1f...","serial":7,"writer":"<id of the node that told it>"}
 //
+// The member "content" identifies the image when only its copies in the other image store are left.
+//
 // What was told last counts: the highest serial, and of equal ones the highest id of a node. A
 // serial is one more than the highest that its writer knew of (Lamport, "Time, Clocks, and the
 // Ordering of Events in a Distributed System", 1978). Every node that has such a name, be it for
@@ -25,6 +27,7 @@
 #include <string_view>
 #include <vector>
 
+#include "catalog/image_copies.h"
 #include "catalog/image_record.h"
 #include "catalog/record_kind.h"
 #include "catalog/record_text.h"
@@ -38,6 +41,7 @@ struct TagMeaning {
   std::string image;  // its id
   uint64_t serial = 0;
   cluster::NodeId writer;
+  std::string content = {};  // may be empty
 };
 
 std::string tagRecord(const TagMeaning& meaning);
@@ -76,6 +80,11 @@ class TagIndex {
   bool isDisputed(std::string_view name) const;
   // The names of a repository, as "web:1", that some node has.
   std::vector<std::string> namesIn(std::string_view repository) const;
+  // Maps the ID of each copy of a tagged image to the ID that the tag means.
+  ShownImageIds shownIds(const Counts& counts) const;
+  const ImageCopies& copies() const { return copies_; }
+  // Changes whenever a tag or an image does.
+  uint64_t revision() const { return revision_; }
   // The nodes that have this image under this name.
   std::set<cluster::NodeId> holders(std::string_view name, std::string_view image) const;
 
@@ -94,6 +103,8 @@ class TagIndex {
   std::map<std::string, Name, std::less<>> names_;
   // By owner and image, the names in its record.
   std::map<std::pair<cluster::NodeId, std::string>, std::set<std::string>> recorded_;
+  ImageCopies copies_;
+  uint64_t revision_ = 0;
 };
 
 // Whether our engine got this image under this name from another node, which is no news.

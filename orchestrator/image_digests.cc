@@ -14,9 +14,11 @@ constexpr size_t maxUntold = 1'000;
 
 }  // namespace
 
-base::Task<ImageDigests::Found> ImageDigests::find(std::string image, std::string headers) {
+base::Task<ImageDigests::Found> ImageDigests::find(cluster::NodeId self, std::string image,
+                                                   std::string headers) {
   Found found;
   std::vector<std::string> ids = co_await locator_.imageIds(image);
+  if (std::string copy = locator_.imageIdOn(self, image); !copy.empty()) ids.push_back(copy);
   for (const std::string& id : ids) {
     base::HttpCall call =
         base::httpGet("/images/" + id + "/json", catalog::lookupTimeout, catalog::maxAnswer);

@@ -28,7 +28,7 @@ class ImageDigests {
   };
   // Of a name with a digest that our engine does not know. `headers` of the request may hold
   // X-Registry-Auth. A registry that could not tell is left alone for a while.
-  base::Task<Found> find(std::string image, std::string headers);
+  base::Task<Found> find(cluster::NodeId self, std::string image, std::string headers);
 
  private:
   base::Task<bool> learn(std::string image, std::string headers);

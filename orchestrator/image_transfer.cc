@@ -39,18 +39,19 @@ base::Task<std::string> restOf(base::HttpConnection& connection) {
 
 ImageTransfer::ImageTransfer(base::Loop& loop, docker::Engine& engine, const cluster::Nodes& nodes,
                              const cluster::Causality& causality, const catalog::Locator& locator,
-                             base::Log& log)
+                             base::Log& log, std::function<base::Task<>()> publishImages)
     : loop_(loop),
       engine_(engine),
       nodes_(nodes),
       causality_(causality),
       locator_(locator),
       log_(log),
+      publishImages_(std::move(publishImages)),
       tasks_(base::tellFaults(log, "images between nodes")) {}
 
 bool ImageTransfer::takeFetched(const std::string& name, const std::string& image) {
   auto fetched = fetched_.find(name);
-  if (fetched == fetched_.end() || fetched->second != image) return false;
+  if (fetched == fetched_.end() || !locator_.isSameImage(fetched->second, image)) return false;
   fetched_.erase(fetched);
   return true;
 }
@@ -84,6 +85,8 @@ base::Task<> ImageTransfer::run(std::string image, cluster::Node from,
   }
   try {
     co_await pipe(image, from);
+    // The copy may have another ID here, which only its record reveals.
+    co_await publishImages_();
     log_.info("image fetched", {{"image", image}, {"from", from.name}});
   } catch (const std::exception& failed) {
     transfer->fault = "image " + image + " from node " + from.name + ": " + failed.what();

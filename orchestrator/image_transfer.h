@@ -3,6 +3,7 @@
 // Images from node to node without a registry: what `docker save` gives there is what `docker load`
 // gets here, piped through, with no file in between.
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -18,10 +19,10 @@ namespace orchestrator {
 
 class ImageTransfer {
  public:
-  // All must outlive it.
+  // All must outlive it. `publishImages` waits until our engine's current images are published.
   ImageTransfer(base::Loop& loop, docker::Engine& engine, const cluster::Nodes& nodes,
                 const cluster::Causality& causality, const catalog::Locator& locator,
-                base::Log& log);
+                base::Log& log, std::function<base::Task<>()> publishImages);
 
   // Fetches an image from another node into our engine; `request` is {"image": ..., "from": node
   // id}. Those who ask for the same image meanwhile wait for the same transfer. Throws
@@ -50,6 +51,7 @@ class ImageTransfer {
   const cluster::Causality& causality_;
   const catalog::Locator& locator_;
   base::Log& log_;
+  std::function<base::Task<>()> publishImages_;
   std::map<std::string, std::shared_ptr<Transfer>> running_;
   std::map<std::string, std::string>
       fetched_;  // by name, the id of an image, until it is asked for

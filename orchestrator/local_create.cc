@@ -158,8 +158,15 @@ base::Task<base::HttpReply> LocalCreate::byEngine(const CreateOrder& order,
   base::HttpReply reply = co_await byEngineOnAll(order, asked);
   const std::string& image = order.asked.policy.image;
   std::optional<docker::ImageReference> named = docker::parseImageReference(image);
-  if (reply.status != 404 || !named || named->digest.empty()) co_return reply;
-  ImageDigests::Found found = co_await digests_.find(image, order.headers);
+  if (reply.status != 404) co_return reply;
+  ImageDigests::Found found;
+  if (named && !named->digest.empty()) {
+    found = co_await digests_.find(nodes_.self(), image, order.headers);
+  } else {
+    // The client may have used the ID that the image has in the other image store.
+    found.id = locator_.imageIdOn(nodes_.self(), image);
+    if (found.id.find(image) != std::string::npos) co_return reply;
+  }
   if (found.id.empty()) co_return reply;
   if (!found.named) docker::useImageId(asked.request, found.id);
   asked.body = asked.request.body();

@@ -153,7 +153,11 @@ struct Parts {
         claimHolders(index, objects, agent),
         locator(engine, agent, index, objects),
         spread(loop, nodeClient, agent, agent, agent),
-        images(loop, engine, agent, agent, locator, log),
+        images(loop, engine, agent, agent, locator, log,
+               [this] {
+                 publisher.imagesChanged();
+                 return publisher.published();
+               }),
         networks(agent),
         networkEdits(loop, agent, agent, networks),
         dataPath({loop, agent, agent, index, networks, log, options.settings,
@@ -297,9 +301,10 @@ struct Parts {
         volumeCalls(local, agent, agent, locator, volumes, objectCalls, allNodes,
                     options.maxBodyBytes),
         swarmApi(engine, local, agent, draining, log, options.swarmApi, options.maxBodyBytes),
-        systemCalls({loop, engine, local, agent, index, objects, networks, dataPath, healthEvents,
-                     serviceEvents, hookRunner, hookWatch, healing, rebalancing, balancer, swarmApi,
-                     allNodes, apiVersions, log}),
+        systemCalls({loop,       engine,    local,       agent,        index,
+                     objects,    networks,  dataPath,    healthEvents, serviceEvents,
+                     hookRunner, hookWatch, healing,     rebalancing,  balancer,
+                     swarmApi,   allNodes,  apiVersions, locator,      log}),
         peerApi(agent, images, rebalancing, volumeMove, networkService, networkAddresses, ports,
                 balancer, publisher, spread, taskFiles, observer),
         clientCertificates(agent),

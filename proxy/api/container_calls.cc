@@ -14,6 +14,7 @@
 #include "proxy/api/commit_target.h"
 #include "proxy/api/routes.h"
 #include "proxy/http/respond.h"
+#include "proxy/merge/image_ids.h"
 #include "proxy/merge/merge_containers.h"
 
 namespace proxy {
@@ -51,6 +52,7 @@ base::Task<> ContainerCalls::inspectOn(Exchange& exchange, cluster::Node node) {
     ports.rewrite = !parts_.hasSharedPorts;
     std::string shown = co_await withClusterState(std::move(reply.body));
     shown = overlay::shownInspection(std::move(shown), parts_.networks);
+    shown = withShownImageIds(std::move(shown), "Image", *parts_.locator.shownImageIds());
     reply.body = inspectionOn(
         {std::string(node.id.text()), node.name, node.address, std::move(shown)}, ports);
   }

@@ -12,6 +12,7 @@
 #include "catalog/offline_lists.h"
 #include "docker/heads.h"
 #include "proxy/http/respond.h"
+#include "proxy/merge/image_ids.h"
 #include "proxy/merge/merge_containers.h"
 
 namespace proxy {
@@ -135,9 +136,20 @@ base::Task<catalog::Located> ContainerListCalls::ancestors(ContainerListPlan& pl
   std::vector<catalog::NodeReply> replies =
       co_await catalog::askAll(engine_, std::move(nodes), std::move(call));
   std::vector<catalog::NodeAnswer> images = catalog::successesOf(std::move(replies));
-  plan.images = catalog::withDescendants(std::move(ids), images);
+  plan.images = withCopies(catalog::withDescendants(withCopies(std::move(ids)), images));
   plan.rest.erase("ancestor");
   co_return answer;
+}
+
+catalog::ImageIds ContainerListCalls::withCopies(catalog::ImageIds ids) const {
+  const std::shared_ptr<const catalog::ShownImageIds> shownIds = locator_.shownImageIds();
+  for (const auto& [copy, shown] : *shownIds) {
+    if (ids.contains(copy)) ids.insert(shown);
+  }
+  for (const auto& [copy, shown] : *shownIds) {
+    if (ids.contains(shown)) ids.insert(copy);
+  }
+  return ids;
 }
 
 // All nodes that are wanted, at once.
@@ -233,9 +245,10 @@ ContainerListCalls::Body ContainerListCalls::merged(const std::string& target,
       down.push_back(
           answerOf(each.node, catalog::recordedContainers(records_, index_, nodes_, each.node.id)));
   }
+  const std::shared_ptr<const catalog::ShownImageIds> imageIds = locator_.shownImageIds();
   auto kept = keptMerges_.find(target);
   if (down.empty() && kept != keptMerges_.end() && kept->second.parts == bodies &&
-      kept->second.images == plan.images)
+      kept->second.images == plan.images && kept->second.shownImageIds == imageIds)
     return kept->second.body;
 
   std::vector<catalog::NodeAnswer> answers;
@@ -247,7 +260,7 @@ ContainerListCalls::Body ContainerListCalls::merged(const std::string& target,
   ports.rewrite = !hasSharedPorts_;
   bool isWhole = down.empty();
   auto merge = [&](const std::vector<catalog::NodeAnswer>& sound) {
-    return mergeContainers(plan, sound, down, ports);
+    return withShownImageIds(mergeContainers(plan, sound, down, ports), "ImageID", *imageIds);
   };
   auto isWrong = [&](const catalog::MergeError& wrong) {
     isWhole = false;
@@ -258,7 +271,7 @@ ContainerListCalls::Body ContainerListCalls::merged(const std::string& target,
       std::make_shared<const std::string>(catalog::mergeSound(std::move(answers), merge, isWrong));
   if (!isWhole) return body;
   if (keptMerges_.size() >= maxKept) keptMerges_.clear();
-  keptMerges_[target] = {std::move(bodies), plan.images, body};
+  keptMerges_[target] = {std::move(bodies), plan.images, imageIds, body};
   return body;
 }
 

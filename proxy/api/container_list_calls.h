@@ -70,12 +70,14 @@ class ContainerListCalls {
   struct KeptMerge {
     std::vector<Body> parts;
     std::optional<catalog::ImageIds> images;
+    std::shared_ptr<const catalog::ShownImageIds> shownImageIds;
     Body body;
   };
 
   base::Task<> refuse(Exchange& exchange, RouteMatch match);
   base::Task<catalog::Located> anchor(ContainerListPlan& plan);
   base::Task<catalog::Located> ancestors(ContainerListPlan& plan);
+  catalog::ImageIds withCopies(catalog::ImageIds ids) const;
   base::Task<std::vector<Part>> ask(RouteMatch match, const ContainerListPlan& plan);
   base::Task<> askSelf(RouteMatch match, std::string query, Part& part);
   base::Task<> askOther(std::string target, Part& part);

@@ -17,6 +17,7 @@
 #include "proxy/api/chosen_answer.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
+#include "proxy/merge/image_ids.h"
 #include "proxy/merge/merge_lists.h"
 #include "proxy/merge/merge_usage.h"
 #include "proxy/merge/repository.h"
@@ -135,12 +136,45 @@ catalog::IsStaleTag ImageCalls::staleness() const {
 
 std::string ImageCalls::merge(std::vector<catalog::NodeAnswer> answers, bool byName) const {
   catalog::IsStaleTag isStale = staleness();
+  const std::shared_ptr<const catalog::ShownImageIds> ids = parts_.locator.shownImageIds();
   for (catalog::NodeAnswer& each : answers)
-    each.body = catalog::withoutStaleTags(each, isStale, byName);
+    each.body = withShownImageIds(catalog::withoutStaleTags(each, isStale, byName), "Id", *ids);
   return mergeImages(answers);
 }
 
 // ---- wherever it is
+
+base::Task<> ImageCalls::inspect(Exchange& exchange, RouteMatch match) {
+  ObjectCalls::Owner owner = co_await parts_.objects.owner(exchange, match, catalog::Kind::image);
+  if (owner.node) co_await inspectOn(exchange, match, std::move(*owner.node));
+}
+
+base::Task<> ImageCalls::inspectOn(Exchange& exchange, RouteMatch match, cluster::Node node) {
+  const std::shared_ptr<const catalog::ShownImageIds> ids = parts_.locator.shownImageIds();
+  if (ids->empty()) {
+    co_await parts_.objects.send(exchange, match, std::move(node));
+    co_return;
+  }
+  base::HttpClient& server = parts_.nodeClient.clientFor(node);
+  exchange.upstream = server.name();
+  base::HttpCall call =
+      base::httpGet(std::string(exchange.request().target()), diskTimeout, parts_.maxBody);
+  base::HttpReply reply = co_await server.call(std::move(call));
+  if (reply.status == 200) reply.body = withShownImageIds(std::move(reply.body), "Id", *ids);
+  co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
+}
+
+// Returns the client's request for each node, with the ID that the image has there.
+catalog::CallFor ImageCalls::callForCopies(const Exchange& exchange, RouteMatch match) const {
+  const auto at = static_cast<size_t>(match.object.data() - exchange.request().target().data());
+  return [this, at, object = std::string(match.object),
+          call = passedOn(exchange.request(), {}, diskTimeout, parts_.maxBody)](
+             const cluster::Node& node) {
+    base::HttpCall own = call;
+    own.target.replace(at, object.size(), parts_.locator.imageObjectOn(node.id, object));
+    return own;
+  };
+}
 
 base::Task<> ImageCalls::tag(Exchange& exchange, RouteMatch match) {
   catalog::Locator::Images found = co_await parts_.locator.findImages(std::string(match.object));
@@ -157,10 +191,10 @@ base::Task<> ImageCalls::tag(Exchange& exchange, RouteMatch match) {
                        docker::errorMessage(located.body), !exchange.reader.bodyDone());
     co_return;
   }
-  base::HttpCall call = passedOn(exchange.request(), {}, diskTimeout, parts_.maxBody);
+  catalog::CallFor call = callForCopies(exchange, match);
   docker::ContainerListCache::Change change(parts_.lists, match.route().effect, match.object);
   std::vector<catalog::NodeReply> replies =
-      co_await catalog::askAll(parts_.engine, std::move(holders), std::move(call));
+      co_await catalog::askEach(parts_.engine, std::move(holders), std::move(call));
   change.answered(200, {});
   catalog::Chosen chosen = catalog::chooseChange(catalog::outcomesOf(replies));
   co_await sendChosen(exchange, chosen, replies, parts_.local.commonHeaders());
@@ -181,17 +215,17 @@ base::Task<> ImageCalls::remove(Exchange& exchange, RouteMatch match) {
     }
     found.holders.swap(found.stale);
   }
-  base::HttpCall call = passedOn(exchange.request(), {}, diskTimeout, parts_.maxBody);
+  catalog::CallFor call = callForCopies(exchange, match);
   docker::ContainerListCache::Change change(parts_.lists, match.route().effect, match.object);
   std::vector<catalog::NodeReply> replies =
-      co_await catalog::askAll(parts_.engine, std::move(found.users), call);
+      co_await catalog::askEach(parts_.engine, std::move(found.users), call);
   catalog::Chosen chosen = catalog::chooseChange(catalog::outcomesOf(replies));
   bool refused = !replies.empty() && chosen.status >= 400 && chosen.status != 404;
   if (!refused) {
     // Of the former image the name goes, too. Whether it can is no concern of the client's.
-    co_await catalog::askAll(parts_.engine, std::move(found.stale), call);
+    co_await catalog::askEach(parts_.engine, std::move(found.stale), call);
     std::vector<catalog::NodeReply> more =
-        co_await catalog::askAll(parts_.engine, std::move(found.holders), call);
+        co_await catalog::askEach(parts_.engine, std::move(found.holders), call);
     std::move(more.begin(), more.end(), std::back_inserter(replies));
     chosen = catalog::chooseChange(catalog::outcomesOf(replies));
   }

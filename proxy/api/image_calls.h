@@ -48,6 +48,8 @@ class ImageCalls {
 
   // GET /images/json
   base::Task<> list(Exchange& exchange, RouteMatch match);
+  // GET /images/{name}/json
+  base::Task<> inspect(Exchange& exchange, RouteMatch match);
   // POST /images/{name}/tag: wherever it is. Who is away learns what the new name means when it is
   // back (tag_index.h).
   base::Task<> tag(Exchange& exchange, RouteMatch match);
@@ -66,6 +68,8 @@ class ImageCalls {
   base::Task<> prune(Exchange& exchange, RouteMatch match);
 
  private:
+  base::Task<> inspectOn(Exchange& exchange, RouteMatch match, cluster::Node node);
+  catalog::CallFor callForCopies(const Exchange& exchange, RouteMatch match) const;
   base::Task<> cutList(Exchange& exchange, RouteMatch match, docker::FilteredQuery query);
   base::Task<> pushAll(Exchange& exchange, RouteMatch match, std::string repository);
   // The lists of several nodes as one, in which each tag is at the image that it means. `byName`:

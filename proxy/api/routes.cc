@@ -131,7 +131,7 @@ constexpr Route table[] = {
     {"GET", "/images/get", inCluster<&ImageCalls::save>},
     {"GET", "/images/{name...}/get", inCluster<&ImageCalls::save>},
     {"GET", "/images/{name...}/history", inCluster<&ObjectCalls::image>},
-    {"GET", "/images/{name...}/json", inCluster<&ObjectCalls::image>},
+    {"GET", "/images/{name...}/json", inCluster<&ImageCalls::inspect>},
     {"GET", "/images/{name...}/attestations", inCluster<&ObjectCalls::image>},
     {"POST", "/images/create", inCluster<&ImageCalls::pull>, changesContainers | takesForm},
     {"POST", "/images/load", engine, changesContainers},

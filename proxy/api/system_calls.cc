@@ -14,6 +14,7 @@
 #include "proxy/api/event_stream.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/event_format.h"
+#include "proxy/merge/image_ids.h"
 #include "proxy/merge/merge_usage.h"
 #include "scheduler/placement_answers.h"
 
@@ -82,7 +83,8 @@ ImageCounts SystemCalls::imageCounts(const std::vector<catalog::NodeAnswer>& ans
     if (std::optional<cluster::NodeId> id = cluster::NodeId::parse(each.nodeId)) nodes.insert(*id);
   }
   ImageCounts counts;
-  counts.distinct = static_cast<int64_t>(parts_.objects.distinct(docker::ObjectKind::image, nodes));
+  counts.distinct = static_cast<int64_t>(
+      parts_.objects.distinct(docker::ObjectKind::image, nodes, *parts_.locator.shownImageIds()));
   for (const cluster::NodeId& each : nodes)
     counts.recorded +=
         static_cast<int64_t>(parts_.objects.distinct(docker::ObjectKind::image, {each}));
@@ -134,8 +136,14 @@ base::Task<> SystemCalls::events(Exchange& exchange, RouteMatch match) {
 base::Task<> SystemCalls::diskUsage(Exchange& exchange, RouteMatch match) {
   AllNodes::Options options;
   options.walksDisk = true;
-  return parts_.all.answer(exchange, match, options,
-                           [](const auto& answers) { return mergeDiskUsage(answers); });
+  return parts_.all.answer(
+      exchange, match, options, [this](std::vector<catalog::NodeAnswer> answers) {
+        const std::shared_ptr<const catalog::ShownImageIds> ids = parts_.locator.shownImageIds();
+        for (catalog::NodeAnswer& each : answers)
+          each.body = withShownImageIds(withShownImageIds(std::move(each.body), "Id", *ids),
+                                        "ImageID", *ids);
+        return mergeDiskUsage(answers);
+      });
 }
 
 base::Task<> SystemCalls::pruneBuilds(Exchange& exchange, RouteMatch match) {

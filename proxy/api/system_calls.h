@@ -8,6 +8,7 @@
 #include "base/task.h"
 #include "catalog/api_versions.h"
 #include "catalog/container_index.h"
+#include "catalog/locator.h"
 #include "catalog/merge.h"
 #include "catalog/object_index.h"
 #include "cluster/agent/agent.h"
@@ -52,6 +53,7 @@ class SystemCalls {
     SwarmApi& swarm;
     AllNodes& all;
     catalog::ApiVersions& apiVersions;
+    const catalog::Locator& locator;
     base::Log& log;
   };
   explicit SystemCalls(Parts parts) : parts_(parts) {}
