@@ -1,8 +1,11 @@
 #include "catalog/stale_tags.h"
 
+#include <algorithm>
 #include <deque>
 #include <optional>
 #include <vector>
+
+#include "docker/image_reference.h"
 
 namespace catalog {
 namespace {
@@ -13,7 +16,8 @@ constexpr std::string_view noDigests = "[\"<none>@<none>\"]";
 
 }  // namespace
 
-std::string withoutStaleTags(const NodeAnswer& answer, const IsStaleTag& isStale, bool byName) {
+std::string withoutStaleTags(const NodeAnswer& answer, const IsStaleTag& isStale, bool byName,
+                             bool usesPlaceholders) {
   std::vector<std::string_view> shown;
   std::deque<std::string> changed;  // which `shown` points into
   bool any = false;
@@ -32,14 +36,23 @@ std::string withoutStaleTags(const NodeAnswer& answer, const IsStaleTag& isStale
     }
     any = true;
     if (kept.empty() && byName) continue;
-    bool digests = !elementsOf(answer, image.find("RepoDigests"), "RepoDigests").empty();
-    if (!kept.empty()) {
-      image.set("RepoTags", docker::jsonList(kept));
-    } else if (digests) {
-      image.set("RepoTags", "null");
-    } else {
-      image.set("RepoTags", std::string(noTags));
-      image.set("RepoDigests", std::string(noDigests));
+    // The containerd store derives these digests from the tags.
+    std::vector<std::string_view> digests =
+        elementsOf(answer, image.find("RepoDigests"), "RepoDigests");
+    auto repositoryOf = [](std::string_view name) {
+      return docker::imageRepository(docker::insideQuotes(name).value_or(""));
+    };
+    size_t dropped = std::erase_if(digests, [&](std::string_view digest) {
+      return digest.find(id) != std::string_view::npos &&
+             std::none_of(kept.begin(), kept.end(), [&](std::string_view tag) {
+               return repositoryOf(tag) == repositoryOf(digest);
+             });
+    });
+    if (dropped > 0) image.set("RepoDigests", docker::jsonList(digests));
+    image.set("RepoTags", docker::jsonList(kept));
+    if (usesPlaceholders && kept.empty()) {
+      image.set("RepoTags", std::string(digests.empty() ? noTags : "null"));
+      if (digests.empty()) image.set("RepoDigests", std::string(noDigests));
     }
     changed.push_back(image.text());
     shown.push_back(changed.back());

@@ -16,7 +16,9 @@ using IsStaleTag =
     std::function<bool(std::string_view nodeId, std::string_view tag, std::string_view image)>;
 
 // GET /images/json as one node answered it. `byName`: it asked for images by their names, so one
-// that has none left is not shown. Throws MergeError.
-std::string withoutStaleTags(const NodeAnswer& answer, const IsStaleTag& isStale, bool byName);
+// that has none left is not shown. `usesPlaceholders`: the API version is below 1.43, and lists
+// "<none>" for an image without names. Throws MergeError.
+std::string withoutStaleTags(const NodeAnswer& answer, const IsStaleTag& isStale, bool byName,
+                             bool usesPlaceholders = true);
 
 }  // namespace catalog

@@ -44,8 +44,9 @@ base::Task<> ImageCalls::list(Exchange& exchange, RouteMatch match) {
   std::optional<docker::FilteredQuery> query = docker::parseFilteredQuery(match.query);
   if (query && isCut(*query)) return cutList(exchange, match, std::move(*query));
   bool byName = query && !query->values("reference").empty();
-  return parts_.all.answer(exchange, match, {},
-                           [this, byName](const auto& answers) { return merge(answers, byName); });
+  return parts_.all.answer(exchange, match, {}, [this, byName, match](const auto& answers) {
+    return merge(answers, byName, match.version);
+  });
 }
 
 base::Task<ImageCalls::Anchor> ImageCalls::anchor(std::string image) {
@@ -123,7 +124,7 @@ base::Task<> ImageCalls::cutList(Exchange& exchange, RouteMatch match,
     answer.body = imagesWithin(answer, window, exact);
     answers.push_back(std::move(answer));
   }
-  std::string body = merge(std::move(answers), !query.values("reference").empty());
+  std::string body = merge(std::move(answers), !query.values("reference").empty(), match.version);
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
 }
 
@@ -134,11 +135,14 @@ catalog::IsStaleTag ImageCalls::staleness() const {
   };
 }
 
-std::string ImageCalls::merge(std::vector<catalog::NodeAnswer> answers, bool byName) const {
+std::string ImageCalls::merge(std::vector<catalog::NodeAnswer> answers, bool byName,
+                              std::string_view version) const {
+  const bool usesPlaceholders = parts_.local.isBefore(version, "1.43");
   catalog::IsStaleTag isStale = staleness();
   const std::shared_ptr<const catalog::ShownImageIds> ids = parts_.locator.shownImageIds();
   for (catalog::NodeAnswer& each : answers)
-    each.body = withShownImageIds(catalog::withoutStaleTags(each, isStale, byName), "Id", *ids);
+    each.body = withShownImageIds(
+        catalog::withoutStaleTags(each, isStale, byName, usesPlaceholders), "Id", *ids);
   return mergeImages(answers);
 }
 

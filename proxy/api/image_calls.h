@@ -74,7 +74,8 @@ class ImageCalls {
   base::Task<> pushAll(Exchange& exchange, RouteMatch match, std::string repository);
   // The lists of several nodes as one, in which each tag is at the image that it means. `byName`:
   // they were asked for by their names.
-  std::string merge(std::vector<catalog::NodeAnswer> answers, bool byName) const;
+  std::string merge(std::vector<catalog::NodeAnswer> answers, bool byName,
+                    std::string_view version) const;
   struct Anchor {
     std::optional<int64_t> created;
     catalog::Located located;  // why there is none
