@@ -14,6 +14,7 @@
 #include "docker/pseudo_image.h"
 #include "docker/query.h"
 #include "docker/status_text.h"
+#include "docker/version.h"
 #include "proxy/api/chosen_answer.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
@@ -25,6 +26,22 @@
 
 namespace proxy {
 namespace {
+
+// docker-compose 1.x fails to recreate a container unless its image has ContainerConfig. API 1.45
+// removed that member, the containerd store never had it, and Compose negotiates the newest
+// version.
+bool needsContainerConfig(const Exchange& exchange, const RouteMatch& match) {
+  return (!match.version.empty() && docker::isOlderVersion(match.version, "1.45")) ||
+         exchange.request().find("User-Agent").value_or("").starts_with("docker-compose/1.");
+}
+
+std::string withContainerConfig(std::string inspection) {
+  std::optional<docker::JsonObject> image = docker::JsonObject::parse(inspection);
+  auto isObject = [&](std::string_view member) { return image->find(member).starts_with('{'); };
+  if (!image || isObject("ContainerConfig")) return inspection;
+  image->set("ContainerConfig", std::string(isObject("Config") ? image->find("Config") : "{}"));
+  return image->text();
+}
 
 // Whether a list is cut at an image.
 bool isCut(const docker::FilteredQuery& query) {
@@ -153,9 +170,14 @@ base::Task<> ImageCalls::inspect(Exchange& exchange, RouteMatch match) {
   if (owner.node) co_await inspectOn(exchange, match, std::move(*owner.node));
 }
 
+base::Task<> ImageCalls::inspectHere(Exchange& exchange, RouteMatch match) {
+  return inspectOn(exchange, match, catalog::NodeClient::here());
+}
+
 base::Task<> ImageCalls::inspectOn(Exchange& exchange, RouteMatch match, cluster::Node node) {
   const std::shared_ptr<const catalog::ShownImageIds> ids = parts_.locator.shownImageIds();
-  if (ids->empty()) {
+  const bool isLegacyClient = needsContainerConfig(exchange, match);
+  if (ids->empty() && !isLegacyClient) {
     co_await parts_.objects.send(exchange, match, std::move(node));
     co_return;
   }
@@ -165,6 +187,8 @@ base::Task<> ImageCalls::inspectOn(Exchange& exchange, RouteMatch match, cluster
       base::httpGet(std::string(exchange.request().target()), diskTimeout, parts_.maxBody);
   base::HttpReply reply = co_await server.call(std::move(call));
   if (reply.status == 200) reply.body = withShownImageIds(std::move(reply.body), "Id", *ids);
+  if (reply.status == 200 && isLegacyClient)
+    reply.body = withContainerConfig(std::move(reply.body));
   co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
 }
 

@@ -50,6 +50,8 @@ class ImageCalls {
   base::Task<> list(Exchange& exchange, RouteMatch match);
   // GET /images/{name}/json
   base::Task<> inspect(Exchange& exchange, RouteMatch match);
+  // The same on a host that is in no cluster.
+  base::Task<> inspectHere(Exchange& exchange, RouteMatch match);
   // POST /images/{name}/tag: wherever it is. Who is away learns what the new name means when it is
   // back (tag_index.h).
   base::Task<> tag(Exchange& exchange, RouteMatch match);
