@@ -209,6 +209,14 @@ std::vector<std::string> CreateRequest::directories() const {
   return found;
 }
 
+std::vector<std::string> CreateRequest::mountedImages() const {
+  std::vector<std::string> found;
+  eachMount([&](const std::string& type, const std::string& source, Node) {
+    if (type == "image" && !source.empty()) found.push_back(source);
+  });
+  return found;
+}
+
 std::vector<std::string> CreateRequest::volumeDrivers() const {
   std::vector<std::string> found;
   auto add = [&](std::string driver) {

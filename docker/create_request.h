@@ -93,9 +93,10 @@ class CreateRequest {
 
   // Containers whose namespaces, volumes or links it uses, as it names them.
   std::vector<std::string> containers() const;
-  std::vector<std::string> links() const;        // "db:database"; see parseLink()
-  std::vector<std::string> volumes() const;      // those with a name
-  std::vector<std::string> directories() const;  // of the host
+  std::vector<std::string> links() const;          // "db:database"; see parseLink()
+  std::vector<std::string> volumes() const;        // those with a name
+  std::vector<std::string> directories() const;    // of the host
+  std::vector<std::string> mountedImages() const;  // --mount type=image
   std::vector<std::string> volumeDrivers() const;
 
   ResourceLimits limits() const;

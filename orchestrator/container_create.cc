@@ -13,6 +13,7 @@
 #include "labels/bounds.h"
 #include "orchestrator/create_headers.h"
 #include "orchestrator/global_sidekicks.h"
+#include "orchestrator/image_source.h"
 #include "orchestrator/link_environment.h"
 #include "scheduler/placement_answers.h"
 
@@ -230,6 +231,7 @@ base::Task<ContainerCreate::Explained> ContainerCreate::explain(CreateOrder orde
 base::Task<CreateAttempt> ContainerCreate::createOn(
     const cluster::Node& node, const CreateOrder& order,
     const scheduler::Scheduler::Reservation& reservation, CreateClaims& claimed) {
+  co_await bringMountedImages(order, node);
   CreateAttempt made = co_await attemptOn(node, order, reservation, claimed);
   const std::string& image = order.asked.policy.image;
   if (made.reply.status != 404 || image.empty()) co_return made;
@@ -237,7 +239,7 @@ base::Task<CreateAttempt> ContainerCreate::createOn(
   bool isThere = false;
   if (order.leaveToEngine) isThere = co_await hasImage(image, node);
   Brought brought;
-  if (!isThere) brought = co_await bringImage(image, node);
+  if (!isThere) brought = co_await bringImage(image, node, order.platform);
   if (brought.done) {
     made = co_await attemptOn(node, order, reservation, claimed);
   } else if (!brought.fault.empty()) {
@@ -365,16 +367,27 @@ base::Task<bool> ContainerCreate::hasImage(std::string image, cluster::Node node
 
 // Has the image sent from a node that has it, if there is one.
 base::Task<ContainerCreate::Brought> ContainerCreate::bringImage(std::string image,
-                                                                 cluster::Node to) {
+                                                                 cluster::Node to,
+                                                                 std::string platform) {
   catalog::Locator::Holders holders =
       co_await locator_.holders(catalog::Kind::image, inPath(image));
-  std::erase_if(holders.up, [&](const cluster::Node& node) { return node.id == to.id; });
+  std::optional<cluster::Node> source =
+      chooseImageSource(holders, nodes_.nodeViews(), to.id, platform);
   Brought brought;
   brought.fault = std::move(holders.fault);
-  if (holders.up.empty()) co_return brought;
-  co_await images_.send(image, holders.up.front(), to);
+  if (!source) co_return brought;
+  co_await images_.send(image, std::move(*source), to);
   brought = {true};
   co_return brought;
+}
+
+// If no node has one of them, the engine rejects the create and names it.
+base::Task<> ContainerCreate::bringMountedImages(const CreateOrder& order, cluster::Node to) {
+  const std::vector<std::string> images = order.request.mountedImages();
+  for (const std::string& image : images) {
+    bool isThere = co_await hasImage(image, to);
+    if (!isThere) co_await bringImage(image, to, std::string());
+  }
 }
 
 // To that node's engine.
@@ -382,7 +395,7 @@ base::Task<base::Status> ContainerCreate::fetchOrPull(std::string image, cluster
                                                       std::string headers) {
   base::Status sent;
   try {
-    Brought brought = co_await bringImage(image, to);
+    Brought brought = co_await bringImage(image, to, std::string());
     if (brought.done) co_return base::Status();
     if (!brought.fault.empty()) co_return base::Status::failed(std::move(brought.fault));
   } catch (const std::exception& failed) {
@@ -441,6 +454,7 @@ base::Task<CreateAttempt> ContainerCreate::createReserved(
     const CreateOrder& order, cluster::Node node, scheduler::Scheduler::Reservation reservation,
     CreateClaims& claimed) {
   const std::string& image = order.asked.policy.image;
+  co_await bringMountedImages(order, node);
   CreateAttempt made = co_await attemptOn(node, order, reservation, claimed);
   if (made.reply.status == 404 && !image.empty()) {
     base::Status fetched = co_await fetchOrPull(image, node, order.headers);

@@ -111,7 +111,8 @@ class ContainerCreate {
     std::string fault = {};
   };
   base::Task<bool> hasImage(std::string image, cluster::Node node);
-  base::Task<Brought> bringImage(std::string image, cluster::Node to);
+  base::Task<Brought> bringImage(std::string image, cluster::Node to, std::string platform);
+  base::Task<> bringMountedImages(const CreateOrder& order, cluster::Node to);
   base::Task<base::Status> fetchOrPull(std::string image, cluster::Node to, std::string headers);
 
   base::Loop& loop_;
