@@ -25,6 +25,11 @@ constexpr uint64_t littleMoved = 4 * 1024;
 // Writes what lies in the scratch buffer. What the other side does not take at once is kept in
 // this coroutine's frame, since the buffer is anybody's while we wait.
 Task<> Transfer::put(std::string_view bytes) {
+  std::string inspected;
+  if (inspect_) {
+    bytes = inspected.assign(bytes);
+    co_await inspect_(bytes);
+  }
   size_t done = to_.tryWrite(bytes);
   if (done < bytes.size()) {
     std::string left(bytes.substr(done));

@@ -9,6 +9,8 @@
 
 #include <cstdint>
 #include <functional>
+#include <string_view>
+#include <utility>
 
 #include "base/fd.h"
 #include "base/http.h"
@@ -18,8 +20,12 @@ namespace base {
 
 class Transfer {
  public:
-  // Both streams must outlive it.
-  Transfer(Stream& from, Stream& to) : from_(from), to_(to) {}
+  // Sees the bytes before they are written. The transfer waits for it, and ends if it throws.
+  using Inspect = std::function<Task<>(std::string_view bytes)>;
+
+  // Both streams must outlive it. Bytes that are inspected are never spliced.
+  Transfer(Stream& from, Stream& to, Inspect inspect = nullptr)
+      : from_(from), to_(to), inspect_(std::move(inspect)) {}
 
   // Moves everything until the end of `from`.
   Task<> untilEnd();
@@ -32,7 +38,7 @@ class Transfer {
   bool sourceFailed() const { return sourceFailed_; }
 
  private:
-  bool canSplice() const { return !from_.isTls() && !to_.isTls(); }
+  bool canSplice() const { return !inspect_ && !from_.isTls() && !to_.isTls(); }
   Task<> takeTurns(uint64_t moved);
   Task<> moreToRead();
   Task<uint64_t> splice(uint64_t limit);
@@ -42,6 +48,7 @@ class Transfer {
 
   Stream& from_;
   Stream& to_;
+  Inspect inspect_;
   Fd pipeIn_;
   Fd pipeOut_;
   uint64_t sinceTurn_ = 0;

@@ -12,8 +12,8 @@ class Upward {
  public:
   Upward(Stream& exchange, Stream& upstream) : client_(exchange), upstream_(upstream) {}
 
-  Task<> run() {
-    Transfer transfer(client_, upstream_);
+  Task<> run(Transfer::Inspect inspect) {
+    Transfer transfer(client_, upstream_, std::move(inspect));
     bool clientBroke = false;
     try {
       co_await transfer.untilEnd();
@@ -38,10 +38,10 @@ class Upward {
 
 }  // namespace
 
-Task<> tunnel(Stream& exchange, Stream& upstream) {
+Task<> tunnel(Stream& exchange, Stream& upstream, Transfer::Inspect inspect) {
   Upward upward(exchange, upstream);
   Scope beside([](std::exception_ptr) {});
-  beside.spawn(upward.run());
+  beside.spawn(upward.run(std::move(inspect)));
 
   Transfer transfer(upstream, exchange);
   co_await transfer.untilEnd();

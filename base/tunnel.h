@@ -6,11 +6,13 @@
 
 #include "base/stream.h"
 #include "base/task.h"
+#include "base/transfer.h"
 
 namespace base {
 
 // Runs until `upstream` has ended and everything it sent is delivered, or either side is gone.
-// Ends `client`'s half, but does not close. The streams must outlive it.
-Task<> tunnel(Stream& exchange, Stream& upstream);
+// Ends `client`'s half, but does not close. The streams must outlive it. `inspect` sees what the
+// client sends.
+Task<> tunnel(Stream& exchange, Stream& upstream, Transfer::Inspect inspect = nullptr);
 
 }  // namespace base

@@ -86,6 +86,8 @@ class Locator {
   // The id of the image that this name means, whichever our engine has under it; empty if nobody
   // knows, or it is no tag's name.
   std::string meaning(std::string_view image) const;
+  // Whether some node has an image with this tag, according to the records.
+  bool isTag(std::string_view image) const { return objects_.tags().contains(image); }
   // A tag of this repository that only nodes have which are not among these, that answered: where
   // it is, and what to do. Nothing if there is none.
   std::optional<std::string> faultOfTags(const std::string& repository,

@@ -68,6 +68,7 @@ class TagIndex {
 
   // Names are taken in any form that engines take (image_reference.h).
 
+  bool contains(std::string_view name) const { return find(name) != nullptr; }
   // What was told last of a name.
   std::optional<TagMeaning> told(std::string_view name) const;
   // The image that a name means; empty if no node has the name, or it is none of a tag. What was

@@ -293,8 +293,9 @@ struct Parts {
         containerCalls({local, nodeClient, agent, index, locator, networks, observations, observer,
                         successors, names, scheduler, objectCalls, globalCalls, allNodes,
                         options.maxBodyBytes, options.settings.spanningNetworks}),
-        imageCalls({engine, local, nodeClient, lists, agent, locator, images, creation, scheduler,
-                    objectCalls, allNodes, options.maxBodyBytes}),
+        imageCalls({engine, local, nodeClient, lists, agent, locator, images, creation, objectCalls,
+                    allNodes, options.maxBodyBytes}),
+        buildCalls({local, agent, locator, images, scheduler, objectCalls, log}),
         networkCalls({local, nodeClient, agent, index, locator, dataPath, networkParts,
                       networkService, nameService, objectCalls, allNodes, loop, serviceDirectory,
                       swarmNetworks, log, options.maxBodyBytes, options.settings.spanningNetworks}),
@@ -316,10 +317,13 @@ struct Parts {
         dataCalls(local, serviceDirectory, dataEdits),
         webhookCalls(local, serviceDirectory, webhooks),
         api(agent, agent, local, apiVersions,
-            {{balanceCalls, certificateCalls, clientCertificates, containerCalls,
-              containerListCalls, createCalls, dataCalls, globalCalls, imageCalls, local,
-              networkCalls, objectCalls, peerApi, renameCalls, serviceCalls, swarmApi, systemCalls,
-              volumeCalls, webhookCalls}}),
+            {{balanceCalls,       buildCalls,     certificateCalls,
+              clientCertificates, containerCalls, containerListCalls,
+              createCalls,        dataCalls,      globalCalls,
+              imageCalls,         local,          networkCalls,
+              objectCalls,        peerApi,        renameCalls,
+              serviceCalls,       swarmApi,       systemCalls,
+              volumeCalls,        webhookCalls}}),
         publisher(loop, engine, state, lists, agent, agent, agent, index, objects.tags(), log,
                   {[this] { scheduler.published(); },
                    [this](const std::string& name, const std::string& image) {
@@ -514,6 +518,7 @@ struct Parts {
   GlobalCalls globalCalls;
   ContainerCalls containerCalls;
   ImageCalls imageCalls;
+  BuildCalls buildCalls;
   NetworkCalls networkCalls;
   VolumeCalls volumeCalls;
   SwarmApi swarmApi;

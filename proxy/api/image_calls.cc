@@ -22,7 +22,6 @@
 #include "proxy/merge/merge_lists.h"
 #include "proxy/merge/merge_usage.h"
 #include "proxy/merge/repository.h"
-#include "scheduler/build_placement.h"
 
 namespace proxy {
 namespace {
@@ -385,16 +384,6 @@ base::Task<> ImageCalls::pull(Exchange& exchange, RouteMatch match) {
     co_await parts_.objects.send(exchange, match, std::move(*node));
   } else {
     co_await parts_.local.passThrough(exchange, match);
-  }
-}
-
-base::Task<> ImageCalls::build(Exchange& exchange, RouteMatch match) {
-  catalog::Located located =
-      scheduler::nodeForBuild(match.query, parts_.scheduler, parts_.locator, parts_.nodes.self());
-  if (located.node) {
-    co_await parts_.objects.send(exchange, match, std::move(*located.node));
-  } else {
-    co_await parts_.objects.sendLocated(exchange, located);
   }
 }
 

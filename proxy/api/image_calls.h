@@ -23,7 +23,6 @@
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
 #include "proxy/merge/image_filter.h"
-#include "scheduler/scheduler.h"
 
 namespace proxy {
 
@@ -39,7 +38,6 @@ class ImageCalls {
     catalog::Locator& locator;
     orchestrator::ImageTransfer& transfer;
     orchestrator::ContainerCreate& creation;
-    scheduler::Scheduler& scheduler;
     ObjectCalls& objects;
     AllNodes& all;
     size_t maxBody;  // bytes that a body may have which we have to understand
@@ -64,8 +62,6 @@ class ImageCalls {
   base::Task<> push(Exchange& exchange, RouteMatch match);
   // POST /images/create, on the node where the container that asks for it is to be.
   base::Task<> pull(Exchange& exchange, RouteMatch match);
-  // POST /build, on a node that has what it is to be made of.
-  base::Task<> build(Exchange& exchange, RouteMatch match);
   // POST /images/prune
   base::Task<> prune(Exchange& exchange, RouteMatch match);
 

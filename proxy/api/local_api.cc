@@ -113,8 +113,14 @@ bool LocalApi::isStill(std::string_view target, std::string_view tag) {
 }
 
 base::Task<> LocalApi::passThrough(Exchange& exchange, RouteMatch match) {
+  return passInspected(exchange, match, nullptr);
+}
+
+base::Task<> LocalApi::passInspected(Exchange& exchange, RouteMatch match,
+                                     base::Transfer::Inspect inspect) {
   docker::Effect effect = effectOf(match.route(), exchange.request().target());
   RelayOptions options;
+  options.inspectUpload = std::move(inspect);
   options.hijack = match.route().flow == Flow::hijack;
   std::shared_ptr<void> withdrawn = co_await withdraw(effect, match.object);
   docker::ContainerListCache::Change change(lists_, effect, match.object);

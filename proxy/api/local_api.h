@@ -3,6 +3,7 @@
 // The API of this one host: its engine, with ping, version and lists of containers answered in its
 // place. What clients of a host in no cluster see, and what other nodes ask for.
 
+#include "base/transfer.h"
 #include "docker/local_engine.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/metrics.h"
@@ -19,6 +20,8 @@ class LocalApi : public docker::LocalEngine {
 
   // Passes the request to our engine; lists know of what it changes before the client does.
   base::Task<> passThrough(Exchange& exchange, RouteMatch match);
+  // The same, and `inspect` sees what the client sends.
+  base::Task<> passInspected(Exchange& exchange, RouteMatch match, base::Transfer::Inspect inspect);
 
   // Answered here while our engine is there and would accept them; else by it.
   base::Task<> ping(Exchange& exchange, RouteMatch match);

@@ -78,8 +78,8 @@ constexpr Route table[] = {
     {"GET", "/events", inCluster<&SystemCalls::events>, stream},
     {"GET", "/system/df", inCluster<&SystemCalls::diskUsage>},
     {"POST", "/auth", engine},
-    {"POST", "/session", engine, hijack | forClients},
-    {"POST", "/grpc", engine, hijack | forClients},
+    {"POST", "/session", inCluster<&BuildCalls::buildHere>, hijack | forClients},
+    {"POST", "/grpc", inCluster<&BuildCalls::buildHere>, hijack | forClients},
 
     // Containers
     {"GET", "/containers/json", inCluster<&ContainerListCalls::answer, &LocalApi::containerList>},
@@ -141,7 +141,9 @@ constexpr Route table[] = {
     {"POST", "/images/{name...}/tag", inCluster<&ImageCalls::tag>, changesContainers | takesForm},
     {"DELETE", "/images/{name...}", inCluster<&ImageCalls::remove>, changesContainers},
     {"POST", "/commit", inCluster<&ContainerCalls::commit>, changesContainers | takesQuery},
-    {"POST", "/build", inCluster<&ImageCalls::build>, changesContainers | takesForm},
+    {"POST", "/build",
+     inCluster<&BuildCalls::build, &LocalApi::passThrough, &BuildCalls::buildHere>,
+     changesContainers | takesForm},
     {"POST", "/build/prune", inCluster<&SystemCalls::pruneBuilds>, takesForm},
     {"POST", "/build/cancel", engine},
     {"GET", "/distribution/{name...}/json", engine},

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "proxy/api/balance_calls.h"
+#include "proxy/api/build_calls.h"
 #include "proxy/api/certificate_calls.h"
 #include "proxy/api/client_certificates.h"
 #include "proxy/api/container_calls.h"
@@ -33,7 +34,7 @@ namespace proxy {
 
 // Those whose members the rows name. All must outlive it.
 struct Handlers {
-  std::tuple<BalanceCalls&, CertificateCalls&, ClientCertificates&, ContainerCalls&,
+  std::tuple<BalanceCalls&, BuildCalls&, CertificateCalls&, ClientCertificates&, ContainerCalls&,
              ContainerListCalls&, CreateCalls&, DataCalls&, GlobalCalls&, ImageCalls&, LocalApi&,
              NetworkCalls&, ObjectCalls&, PeerApi&, RenameCalls&, ServiceCalls&, SwarmApi&,
              SystemCalls&, VolumeCalls&, WebhookCalls&>

@@ -28,8 +28,8 @@ class Upload {
   Upload(Exchange& exchange, Stream& upstream) : client_(exchange), upstream_(upstream) {}
 
   bool done() const { return done_; }
-  base::Task<> run() {
-    base::Transfer transfer(*client_.stream, upstream_);
+  base::Task<> run(base::Transfer::Inspect inspect) {
+    base::Transfer transfer(*client_.stream, upstream_, std::move(inspect));
     try {
       co_await transfer.body(client_.reader, client_.rest);
     } catch (const StreamError&) {
@@ -106,6 +106,7 @@ base::Task<> relay(Exchange& exchange, base::HttpClient& server, RelayOptions op
   bool repeatable = (method == "GET" || method == "HEAD") && exchange.reader.bodyDone();
   bool fresh = false;
   std::string request = firstBytes(exchange);
+  if (options.inspectUpload) co_await options.inspectUpload(request);
 
   std::optional<Upload> upload;
   base::Scope beside([](std::exception_ptr) {});
@@ -119,7 +120,7 @@ base::Task<> relay(Exchange& exchange, base::HttpClient& server, RelayOptions op
     if (exchange.reader.bodyDone()) {
       upload->watch();
     } else {
-      beside.spawn(upload->run());
+      beside.spawn(upload->run(options.inspectUpload));
     }
     try {
       co_await upstream->readHead(method == "HEAD");
@@ -180,7 +181,7 @@ base::Task<> relay(Exchange& exchange, base::HttpClient& server, RelayOptions op
     std::string().swap(out);
     std::string().swap(upstream->rest);
     exchange.keepAlive = false;
-    co_await base::tunnel(*exchange.stream, *upstream->stream);
+    co_await base::tunnel(*exchange.stream, *upstream->stream, std::move(options.inspectUpload));
     co_return;
   }
 

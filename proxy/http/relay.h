@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/http_client.h"
+#include "base/transfer.h"
 #include "proxy/http/exchange.h"
 
 namespace proxy {
@@ -19,6 +20,8 @@ struct RelayOptions {
   // Sees the answer's status and the part of its body that came with the head, before the client
   // gets anything of it.
   std::function<void(int status, std::string_view body)> onAnswer;
+  // Sees what the client sends, including a tunnel's bytes, before the server does.
+  base::Transfer::Inspect inspectUpload;
 };
 
 // Throws base::Unreachable when the server cannot be reached, StreamError or HttpError when either

@@ -1,0 +1,91 @@
+#include "proxy/api/build_calls.h"
+
+#include <exception>
+#include <optional>
+#include <stdexcept>
+#include <utility>
+#include <vector>
+
+#include "base/json.h"
+#include "base/url.h"
+#include "docker/image_reference.h"
+#include "docker/query.h"
+#include "orchestrator/image_source.h"
+#include "scheduler/build_placement.h"
+
+namespace proxy {
+namespace {
+
+// The record of a tag that was built a moment ago may not have arrived, so the nodes are asked. The
+// scanner also finds words that are no images, which makes a limit necessary.
+constexpr int mostUnknownNames = 8;
+
+// An engine takes hexadecimal digits for the beginning of an image ID.
+bool mayBeNewTag(const std::string& name) {
+  return name.find_first_not_of("0123456789abcdef") != std::string::npos &&
+         docker::parseImageReference(name).has_value();
+}
+
+}  // namespace
+
+base::Task<> BuildCalls::build(Exchange& exchange, RouteMatch match) {
+  catalog::Located located =
+      scheduler::nodeForBuild(match.query, parts_.scheduler, parts_.locator, parts_.nodes.self());
+  if (!located.node) {
+    co_await parts_.objects.sendLocated(exchange, located);
+  } else if (located.node->self) {
+    co_await buildHere(exchange, match);
+  } else {
+    co_await parts_.objects.send(exchange, match, std::move(*located.node));
+  }
+}
+
+base::Task<> BuildCalls::buildHere(Exchange& exchange, RouteMatch match) {
+  return parts_.local.passInspected(exchange, match, imageFetcher(match.query));
+}
+
+base::Transfer::Inspect BuildCalls::imageFetcher(std::string_view query) {
+  const rapidjson::Document given = base::parseJson(docker::parseQuery(query).value("buildargs"));
+  docker::DockerfileScanner::Arguments arguments;
+  if (given.IsObject()) {
+    for (const auto& each : given.GetObject()) {
+      if (each.value.IsString())
+        arguments.emplace(base::asText(each.name), base::asText(each.value));
+    }
+  }
+  // Shared by the copies of the returned function.
+  auto scan = std::make_shared<Scan>(Scan{docker::DockerfileScanner(std::move(arguments))});
+  return [this, scan](std::string_view bytes) { return fetchNamedImages(scan, bytes); };
+}
+
+base::Task<> BuildCalls::fetchNamedImages(std::shared_ptr<Scan> scan, std::string_view bytes) {
+  const std::vector<std::string> images = scan->scanner.scan(bytes);
+  for (const std::string& image : images) {
+    if (scan->fetched.contains(image)) continue;
+    if (!parts_.locator.isTag(image)) {
+      if (!mayBeNewTag(image) || scan->unknownNames == mostUnknownNames) continue;
+      scan->unknownNames++;
+    }
+    scan->fetched.insert(image);
+    try {
+      co_await fetch(image);
+    } catch (const std::exception& failed) {
+      // The engine now pulls the image, or fails the build and names it.
+      parts_.log.warn("image for a build not fetched",
+                      {{"image", image}, {"reason", failed.what()}});
+    }
+  }
+}
+
+base::Task<> BuildCalls::fetch(std::string image) {
+  catalog::Locator::Holders holders =
+      co_await parts_.locator.holders(catalog::Kind::image, base::encodeQueryValue(image));
+  if (!holders.fault.empty()) throw std::runtime_error(holders.fault);
+  std::optional<cluster::Node> self = parts_.locator.node(parts_.nodes.self());
+  if (!self || holders.platforms.contains(self->id)) co_return;
+  std::optional<cluster::Node> source =
+      orchestrator::chooseImageSource(holders, parts_.nodes.nodeViews(), self->id, "");
+  if (source) co_await parts_.transfer.send(std::move(image), std::move(*source), std::move(*self));
+}
+
+}  // namespace proxy

@@ -1,0 +1,64 @@
+#pragma once
+
+// Builds in a cluster: on which node one runs, and how the images that its Dockerfile names get
+// there.
+//
+// An engine resolves FROM in its own store or in a registry. droverd reads along while the client
+// sends the Dockerfile, and holds those bytes back until it has fetched the images from other
+// nodes.
+
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "base/log.h"
+#include "base/task.h"
+#include "base/transfer.h"
+#include "catalog/locator.h"
+#include "cluster/nodes.h"
+#include "docker/dockerfile_scanner.h"
+#include "orchestrator/image_transfer.h"
+#include "proxy/api/local_api.h"
+#include "proxy/api/object_calls.h"
+#include "proxy/http/exchange.h"
+#include "proxy/http/route.h"
+#include "scheduler/scheduler.h"
+
+namespace proxy {
+
+class BuildCalls {
+ public:
+  struct Parts {
+    LocalApi& local;
+    const cluster::Nodes& nodes;
+    catalog::Locator& locator;
+    orchestrator::ImageTransfer& transfer;
+    scheduler::Scheduler& scheduler;
+    ObjectCalls& objects;
+    base::Log& log;
+  };
+  // All parts must outlive it.
+  explicit BuildCalls(Parts parts) : parts_(parts) {}
+
+  // POST /build, on the node that its constraints select.
+  base::Task<> build(Exchange& exchange, RouteMatch match);
+  // POST /build, /session and /grpc for this node's engine.
+  base::Task<> buildHere(Exchange& exchange, RouteMatch match);
+
+  // Returns the function that reads along with one stream. `query` is that of POST /build, if any.
+  base::Transfer::Inspect imageFetcher(std::string_view query);
+
+ private:
+  struct Scan {
+    docker::DockerfileScanner scanner;
+    std::set<std::string> fetched = {};
+    int unknownNames = 0;
+  };
+  base::Task<> fetchNamedImages(std::shared_ptr<Scan> scan, std::string_view bytes);
+  base::Task<> fetch(std::string image);
+
+  Parts parts_;
+};
+
+}  // namespace proxy
