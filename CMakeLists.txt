@@ -36,6 +36,7 @@ find_package(Protobuf REQUIRED)
 pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
 pkg_check_modules(NETLINK REQUIRED IMPORTED_TARGET libnl-route-3.0 libnl-nf-3.0)
 pkg_check_modules(LDNS REQUIRED IMPORTED_TARGET ldns)
+pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 pkg_check_modules(CARES REQUIRED IMPORTED_TARGET libcares)
 
 # What every target of ours is compiled with. Libraries come in as SYSTEM, so their headers
@@ -164,7 +165,8 @@ drover_room(ingress USES overlay WITH OpenSSL::SSL PkgConfig::NETLINK LAYERS . b
 drover_room(orchestrator USES scheduler overlay)
 drover_room(hooks USES orchestrator)
 drover_room(services USES orchestrator ingress)
-drover_room(proxy USES hooks metadata services health WITH prometheus-cpp::core PkgConfig::SYSTEMD
+drover_room(proxy USES hooks metadata services health
+            WITH prometheus-cpp::core PkgConfig::NGHTTP2 PkgConfig::SYSTEMD
             LAYERS "merge http" api .)
 
 add_executable(droverd proxy/main.cc)

@@ -10,6 +10,7 @@
 #include "cluster/agent_error.h"
 #include "docker/query.h"
 #include "proxy/http/gate.h"
+#include "proxy/http/grpc_guard.h"
 #include "proxy/http/parameters.h"
 #include "proxy/http/respond.h"
 
@@ -23,6 +24,16 @@ constexpr std::string_view http2Moved = "/%2A";
 
 // A form of parameters; Go takes 10 MB.
 constexpr size_t maxForm = 64 * 1024;
+
+// Ends the tunnel at a request that is not gRPC.
+base::Task<> inspectGrpc(GrpcGuard& guard, base::Stream& upstream,
+                         const base::Transfer::Inspect& next, std::string_view bytes) {
+  if (!guard.admit(bytes)) {
+    upstream.cancel("the request is not gRPC");
+    throw base::StreamError("the request is not gRPC");
+  }
+  co_await next(bytes);
+}
 
 // A number for each request, to find its line again.
 uint64_t nextRequestId() {
@@ -351,14 +362,28 @@ base::Task<> Connection::tunnelHttp2() {
     co_return;
   }
   client_.status = 503;  // HTTP/2 has no words of ours for it; the connection ends
+  GrpcGuard guard;
   try {
     std::unique_ptr<base::HttpConnection> upstream = co_await engine_.connect(true);
+    base::Transfer::Inspect inspect;
+    if (api_.isClustered()) {
+      inspect = [&guard, &upstream, next = api_.buildImageFetcher()](std::string_view bytes) {
+        return inspectGrpc(guard, *upstream->stream, next, bytes);
+      };
+      co_await inspect(client_.rest);
+    }
     co_await upstream->stream->write(client_.rest);
     client_.status = 101;
-    co_await base::tunnel(*client_.stream, *upstream->stream);
+    co_await base::tunnel(*client_.stream, *upstream->stream, std::move(inspect));
   } catch (const base::Unreachable& down) {
     record.fault = down.what();
+  } catch (const base::StreamError&) {
+    if (!guard.hasRefused()) throw;
   }
+  if (!guard.hasRefused()) co_return;
+  client_.status = 505;
+  const std::string refusal = guard.refusal();
+  co_await client_.stream->write(refusal);
 }
 
 }  // namespace proxy

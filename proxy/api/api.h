@@ -36,6 +36,12 @@ class Api {
   // side breaks off.
   base::Task<> handle(Exchange& exchange, RouteMatch match);
 
+  bool isClustered() const { return nodes_.clustered(); }
+  // For a build that reaches the engine over HTTP/2; see BuildCalls::imageFetcher().
+  base::Transfer::Inspect buildImageFetcher() const {
+    return std::get<BuildCalls&>(handlers_.all).imageFetcher("");
+  }
+
   // Which parameters of this call are read here, and not by the engine alone.
   Parameters parametersOf(const Exchange& exchange, const Route& route) const;
 
