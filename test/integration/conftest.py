@@ -228,8 +228,8 @@ def sleeper(direct):
 
 @pytest.fixture(scope="session")
 def lab():
-    """Three hosts with an engine each, for the tests of clusters; a lab of its own."""
-    lab = Lab(f"{LAB_NAME}3", 3)
+    """Three hosts for the tests of clusters. Their engines differ in version and in image store."""
+    lab = Lab(f"{LAB_NAME}3", 3, mixed=True)
     lab.up()
     yield lab
     if not KEEP:

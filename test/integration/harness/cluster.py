@@ -109,8 +109,9 @@ class Host(Engine):
 class Lab:
     """`count` hosts, each with a registry at port 5000 of its address."""
 
-    def __init__(self, name, count, engine_args=()):
+    def __init__(self, name, count, engine_args=(), mixed=False):
         self.name = name
+        self.engines = toolchain.mixed_lab_options(count) if mixed else toolchain.lab_options()
         self.count = count
         self.engine_args = [f"--engine-arg={each}" for each in engine_args]
         self.hosts = []
@@ -122,7 +123,7 @@ class Lab:
 
     def up(self):
         """Starts what is missing of the hosts; returns when their engines answer."""
-        options = [*toolchain.lab_options(), *self.engine_args]
+        options = [*self.engines, *self.engine_args]
         status = self.call("up", str(self.count), "--no-drover", "--registry", *options)
         if not self.hosts:
             for number, line in enumerate(status.splitlines(), 1):

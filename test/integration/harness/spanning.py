@@ -13,6 +13,8 @@ def tidy(cluster):
     for container in one.api.get("/containers/json?all=1").json():
         one.api.call("DELETE", f"/containers/{container['Id']}?force=1")
     for network in one.api.get('/networks?filters={"type":["custom"]}').json():
+        if network["Ingress"]:
+            continue
         removed = one.api.call("DELETE", f"/networks/{network['Id']}")
         assert removed.status == 204, removed.body
 

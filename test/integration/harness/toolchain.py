@@ -22,6 +22,7 @@ IS_CURRENT = NAME == "current"
 
 # Debian's own programs, whatever else the machine has on its PATH.
 SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
+LEGACY_DOCKERD = Path("/usr/sbin/dockerd")
 CLIENT_PATH = f"{TOOLS}/bin:{SYSTEM_PATH}" if IS_CURRENT else SYSTEM_PATH
 
 
@@ -42,3 +43,11 @@ def lab_options(containerd_store: bool = False) -> list[str]:
     if not IS_CURRENT:
         return []
     return ["--dockerd", str(TOOLS / "engine" / ("dockerd-containerd" if containerd_store else "dockerd"))]
+
+
+def mixed_lab_options(hosts: int) -> list[str]:
+    """Returns the options for hosts that differ: the classic store, the containerd store, and Engine 20.10."""
+    if not IS_CURRENT:
+        return []
+    programs = [TOOLS / "engine/dockerd", TOOLS / "engine/dockerd-containerd", LEGACY_DOCKERD]
+    return [word for host in range(hosts) for word in ("--dockerd", f"{host + 1}={programs[host % len(programs)]}")]
