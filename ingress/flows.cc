@@ -1,6 +1,7 @@
 #include "ingress/flows.h"
 
 #include <linux/netfilter/nf_conntrack_tcp.h>
+#include <linux/netfilter/nfnetlink_conntrack.h>
 #include <netinet/in.h>
 #include <netlink/errno.h>
 #include <netlink/msg.h>
@@ -15,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "overlay/libnl.h"
 #include "overlay/mesh.h"
 #include "overlay/netlink.h"
 
@@ -53,9 +55,38 @@ std::optional<Flow> flowOf(const nfnl_ct* note, const std::set<overlay::Address>
   bool isKnown = protocol == IPPROTO_TCP || protocol == IPPROTO_UDP;
   if (!asked || !answers || !isKnown || !own.contains(*asked)) return std::nullopt;
   bool isTcp = protocol == IPPROTO_TCP;
-  bool isAnswered = !isTcp || nfnl_ct_get_tcp_state(note) != TCP_CONNTRACK_SYN_SENT;
+  const uint8_t state = nfnl_ct_get_tcp_state(note);
+  // The entries of closed connections go as soon as their task is withdrawn. Otherwise the engine
+  // deletes them when the task stops, by the client's tuple; see deleteByReplyTuple().
+  bool isAnswered = !isTcp || (state != TCP_CONNTRACK_SYN_SENT && state != TCP_CONNTRACK_CLOSE &&
+                               state != TCP_CONNTRACK_TIME_WAIT);
   Port port{asked->bits, isTcp ? "tcp" : "udp", nfnl_ct_get_dst_port(note, 0)};
   return Flow{std::move(port), *answers, isAnswered, *asked, nfnl_ct_get_src_port(note, 1)};
+}
+
+// libnl deletes by the client's tuple. If the client has reused its port since the entry was
+// listed, that hits a new connection to another task. The reply tuple names the old task.
+int deleteByReplyTuple(nl_sock* socket, const nfnl_ct* entry) {
+  constexpr int reply = 1;
+  const uint8_t family = nfnl_ct_get_family(entry);
+  const bool isV4 = family == AF_INET;
+  overlay::libnl::Message owned(
+      nfnlmsg_alloc_simple(NFNL_SUBSYS_CTNETLINK, IPCTNL_MSG_CT_DELETE, 0, family, 0));
+  nl_msg* message = owned.get();
+  if (!message) return -NLE_NOMEM;
+  // A request without a tuple would empty the table. These few attributes always fit.
+  nlattr* tuple = nla_nest_start(message, CTA_TUPLE_REPLY);
+  nlattr* addresses = nla_nest_start(message, CTA_TUPLE_IP);
+  nla_put_addr(message, isV4 ? CTA_IP_V4_SRC : CTA_IP_V6_SRC, nfnl_ct_get_src(entry, reply));
+  nla_put_addr(message, isV4 ? CTA_IP_V4_DST : CTA_IP_V6_DST, nfnl_ct_get_dst(entry, reply));
+  nla_nest_end(message, addresses);
+  nlattr* ports = nla_nest_start(message, CTA_TUPLE_PROTO);
+  nla_put_u8(message, CTA_PROTO_NUM, nfnl_ct_get_proto(entry));
+  nla_put_u16(message, CTA_PROTO_SRC_PORT, htons(nfnl_ct_get_src_port(entry, reply)));
+  nla_put_u16(message, CTA_PROTO_DST_PORT, htons(nfnl_ct_get_dst_port(entry, reply)));
+  nla_nest_end(message, ports);
+  nla_nest_end(message, tuple);
+  return nl_send_sync(socket, owned.release());
 }
 
 bool isInMesh(const overlay::Address& address, const MeshHosts& hosts) {
@@ -110,7 +141,7 @@ void dropFlows(const std::function<bool(const Flow& flow)>& isStale) {
     if (flow && isStale(*flow)) stale.push_back(std::move(note));
   });
   for (const Note& each : stale) {
-    int result = nfnl_ct_del(socket.get(), each.get(), 0);
+    int result = deleteByReplyTuple(socket.get(), each.get());
     if (result != -NLE_OBJ_NOTFOUND) check(result, "removal of a connection's note");
   }
 }

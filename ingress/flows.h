@@ -16,7 +16,7 @@ namespace ingress {
 struct Flow {
   Port port;
   overlay::Address answers;     // who does, or the host that does
-  bool isAnswered = true;       // or was only asked, by TCP
+  bool isAnswered = true;       // false for TCP that is not established yet, or closed
   overlay::Address asked = {};  // which of this host's
   uint16_t answersAt = 0;       // the port there
 };
