@@ -203,10 +203,7 @@ base::Task<uint64_t> ServiceCalls::pidOf(std::string container, std::string node
 }
 
 std::string ServiceCalls::idOf(std::string_view kind, const std::string& reference) const {
-  if (kind == "service") {
-    const Service* service = parts_.directory.service(reference).object;
-    return service ? service->id : reference;
-  }
+  if (kind == "service") return parts_.edits.service(reference).id;
   std::optional<cluster::Node> node = catalog::nodeCalled(parts_.nodes, reference);
   return node ? std::string(node->id.text()) : reference;
 }
@@ -238,6 +235,8 @@ base::Task<> ServiceCalls::taskList(Exchange& exchange, RouteMatch match) {
   docker::FilteredQuery query = filtersOf(match);
   services::checkFilters(
       query, {"id", "name", "service", "node", "label", "desired-state", "runtime", "_up-to-date"});
+  // Swarm mode responds with 404 for a removed service, although its tasks are still stopping.
+  for (const std::string& each : query.values("service")) parts_.edits.service(each);
   auto idOf = [this](std::string_view kind, const std::string& reference) {
     return this->idOf(kind, reference);
   };
