@@ -287,14 +287,22 @@ base::Task<docker::Refusal> NetworkParts::prepare(std::string id, std::string& e
 
 base::Task<docker::Refusal> NetworkParts::join(std::string id, std::string container,
                                                std::string& endpoint) {
+  Joined joined = co_await joinedBy(std::move(container));
+  // Swarm mode replaces the endpoint of a container that is not running. For a bridge network, the
+  // engine keeps the first one.
+  const Network* network = parts_.directory.find(id);
+  std::optional<docker::JsonObject> endpoints = docker::JsonObject::parse(joined.networks);
+  const bool replaces = network && network->scope == "swarm" && !joined.isRunning && endpoints &&
+                        !endpoints->find(network->name).empty();
+  const std::string name = replaces ? network->name : "";
   std::vector<std::string> any;
-  std::string nobody;
+  std::string replaced = replaces ? joined.id : "";
   docker::Refusal refusal =
-      co_await prepare(std::move(id), endpoint, std::move(any), std::move(nobody));
+      co_await prepare(std::move(id), endpoint, std::move(any), std::move(replaced));
+  if (refusal.status == 0 && replaces) refusal = co_await disconnect(name, joined.id);
   if (refusal.status) co_return refusal;
   parts_.dataPath.changed();
   co_await parts_.dataPath.settled();
-  Joined joined = co_await joinedBy(std::move(container));
   std::optional<std::string> named = docker::withNameServersOf(endpoint, joined.networks);
   auto left = left_.find(joined.id);
   if (left != left_.end()) {
@@ -303,6 +311,17 @@ base::Task<docker::Refusal> NetworkParts::join(std::string id, std::string conta
   }
   if (named) endpoint = std::move(*named);
   co_return refusal;
+}
+
+base::Task<docker::Refusal> NetworkParts::disconnect(std::string name,
+                                                     std::string container) const {
+  base::JsonWriter body;
+  body.object().member("Container", container).endObject();
+  std::string target = "/networks/" + base::encodeQueryValue(name) + "/disconnect";
+  base::HttpCall call = catalog::changeCall("POST", std::move(target), body.text(), makeTimeout);
+  const cluster::Node here = catalog::NodeClient::here();
+  catalog::NodeReply reply = co_await parts_.nodeClient.call(here, std::move(call));
+  co_return reply.status == 200 ? docker::Refusal() : catalog::refusalOf(reply);
 }
 
 base::Task<> NetworkParts::leave(std::string container) {
@@ -319,8 +338,10 @@ base::Task<NetworkParts::Joined> NetworkParts::joinedBy(std::string container) c
   if (reply.status != 200 || !json) co_return Joined();
   std::optional<docker::JsonObject> settings =
       docker::JsonObject::parse(json->find("NetworkSettings"));
+  std::optional<docker::JsonObject> state = docker::JsonObject::parse(json->find("State"));
   co_return Joined{std::string(docker::insideQuotes(json->find("Id")).value_or("")),
-                   std::string(settings ? settings->find("Networks") : "")};
+                   std::string(settings ? settings->find("Networks") : ""),
+                   state && state->find("Running") == "true"};
 }
 
 base::Task<docker::Refusal> NetworkParts::address(std::string id, std::string& endpoint,

@@ -92,7 +92,9 @@ class NetworkParts {
   struct Joined {
     std::string id;        // of the container; empty if there is none
     std::string networks;  // NetworkSettings.Networks, JSON
+    bool isRunning = false;
   };
+  base::Task<docker::Refusal> disconnect(std::string name, std::string container) const;
   base::Task<Joined> joinedBy(std::string container) const;
   void takeNames(docker::CreateRequest& request, docker::CreateRequest::Endpoints& endpoints) const;
   base::Task<docker::Refusal> makePart(std::string id);
