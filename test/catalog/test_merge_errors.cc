@@ -120,3 +120,7 @@ Test(merge_errors, of_lines_of_progress_the_error_is_found) {
   for (const char* fine : {"", "\n\n", "{\"status\":\"done\"}\n", "nonsense\n{", "{\"error\":5}"})
     cr_expect_eq(progressError(fine), "", "%s", fine);
 }
+
+Test(merge_errors, a_progress_error_needs_no_deprecated_member) {
+  cr_expect_eq(progressError(R"({"errorDetail":{"code":1,"message":"no route"}})"), "no route");
+}

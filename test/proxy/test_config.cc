@@ -453,3 +453,19 @@ Test(config, reload_reads_the_file_anew_and_the_flags_win_again) {
   cr_assert_eq(fresh.logLevel, base::Level::warn);
   cr_assert_eq(fresh.maxHeaders, 60);
 }
+
+Test(config, usual_spellings_mean_the_same_as_the_documented_ones) {
+  cr_expect(configOf("log_level: DEBUG\n").logLevel == base::Level::debug);
+  cr_expect(configOf("log-level: warning\n").logLevel == base::Level::warn);
+  cr_expect(configOf("grace_time: 1m30s\n").graceTime == 90s);
+  for (std::string size : {"16MB", "16M", "16m", "16 MiB"})
+    cr_expect_eq(configOf("max_body_bytes: " + size).maxBodyBytes, 16U << 20U, "%s", size.c_str());
+  for (std::string off : {"false", "No", "OFF", "0"})
+    cr_expect_not(configOf("measure_load: " + off).measureLoad, "%s", off.c_str());
+  cr_expect(configOf("node_labels:\n  zone: a\n  disk: ssd\n").nodeLabels ==
+            configOf("node_labels: [zone=a, disk=ssd]\n").nodeLabels);
+  for (std::string entries : {"[web=80, db=5432/tcp]", "{web: 80, db: 5432/tcp}"})
+    cr_expect_eq(configOf("balance_entries: " + entries).balanceEntries, "web=80, db=5432/tcp");
+  cr_expect(configOf("metrics_listen: :9323\n").metricsListen ==
+            configOf("metrics_listen: 0.0.0.0:9323\n").metricsListen);
+}

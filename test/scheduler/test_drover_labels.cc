@@ -27,6 +27,15 @@ Test(drover_labels, simple_ones_are_read) {
   cr_expect_eq(asking({{"io.drover.sidekicks", "a, b"}}).sidekicks.size(), 2u);
 }
 
+Test(drover_labels, booleans_have_the_spellings_of_settings) {
+  for (const char* on : {"true", "yes", "On", "1"}) {
+    cr_expect(asking({{"io.drover.global", on}}).global, "%s", on);
+    cr_expect(asking({{"io.drover.reschedule", on}}).reschedule ==
+              labels::Reschedule::onNodeFailure);
+  }
+  cr_expect(asking({{"io.drover.reschedule", "No"}}).reschedule == labels::Reschedule::off);
+}
+
 Test(drover_labels, constraints_look_at_the_facts_of_nodes) {
   scheduler::World world = small::threeNodes();
   const std::pair<const char*, const char*> cases[] = {

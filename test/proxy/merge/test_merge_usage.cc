@@ -128,3 +128,16 @@ Test(merge_sums, a_wrong_answer_is_left_out_and_told) {
   cr_expect(told == std::vector<std::string>{"bad"});
   cr_expect_throw(catalog::mergeSound(Nodes{from("bad", "1")}, merge, isWrong), MergeError);
 }
+
+// The members are those of the specification of API 1.52, which no engine in the tests serves.
+Test(merge_sums, the_usage_members_of_all_nodes_are_summed) {
+  auto usage = [](const std::string& id, const std::string& volumes) {
+    return R"({"ContainerUsage":{"ActiveCount":1,"TotalCount":2,"TotalSize":30,"Items":[{"Id":")" +
+           id + R"(","Created":1}]},"VolumeUsage":{)" + volumes + "}}";
+  };
+  std::string shown = mergeDiskUsage(
+      Nodes{from("n1", usage("c1", "")), from("n2", usage("c2", R"("TotalSize":7)"))});
+  for (const char* each : {R"("ActiveCount":2,"TotalCount":4,"TotalSize":60)", R"("c1")", R"("c2")",
+                           R"("VolumeUsage":{"TotalSize":7})"})
+    cr_expect(has(shown, each), "%s in %s", each, shown.c_str());
+}

@@ -1,0 +1,50 @@
+// The syntax is that of the Dockerfile reference.
+
+#include "docker/dockerfile_scanner.h"
+
+#include <criterion/criterion.h>
+
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace {
+
+using ImageNames = std::set<std::string>;
+
+ImageNames scanned(std::string_view text, docker::DockerfileScanner::Arguments arguments = {},
+                   size_t step = 4'096) {
+  docker::DockerfileScanner scanner(std::move(arguments));
+  ImageNames names;
+  for (size_t at = 0; at < text.size(); at += step) {
+    for (std::string& each : scanner.scan(text.substr(at, step))) names.insert(std::move(each));
+  }
+  return names;
+}
+
+}  // namespace
+
+Test(dockerfile_scanner, instructions_name_images) {
+  const std::pair<const char*, ImageNames> cases[] = {
+      {"FROM base:1\n", {"base:1"}},
+      {"from\tbase:1 as build\r\n", {"base:1"}},
+      {"FROM --platform=linux/arm64 registry:5000/base AS build\n", {"registry:5000/base"}},
+      {"COPY --from=tools:2 /a /b\n", {"tools:2"}},
+      {"RUN --mount=from=cache:3,target=/c make\n", {"cache:3"}},
+      {"ARG TAG=\"4\"\nFROM base:${TAG}\n", {"base:4"}},
+      {"FROM ${BASE:-base:5}\n", {"base:5"}},
+      {"from redis import Redis\n", {}},
+      {"FROM\nFROM $UNSET\n", {}},
+  };
+  for (const auto& [text, expected] : cases) cr_expect(scanned(text) == expected, "%s", text);
+}
+
+Test(dockerfile_scanner, a_build_argument_overrides_its_default) {
+  cr_expect(scanned("ARG TAG=1\nFROM base:$TAG\n", {{"TAG", "2"}}) == ImageNames{"base:2"});
+}
+
+Test(dockerfile_scanner, an_instruction_may_arrive_in_pieces) {
+  for (size_t step = 1; step < 8; step++)
+    cr_expect(scanned("ARG TAG=12\nFROM base:$TAG\n", {}, step).contains("base:12"), "%zu", step);
+}
