@@ -127,8 +127,9 @@ void DataPath::tellFacts() {
   own_.port = static_cast<uint16_t>(parts_.settings.wireguardPort);
   own_.addressV4 = addressV4();
   own_.mtu = usualMtu;
+  own_.dataPath = Address::parse(parts_.dataPathAddress());
   for (const cluster::Node& each : parts_.nodes.nodes()) {
-    std::optional<Address> address = each.self ? Address::parse(each.address) : std::nullopt;
+    std::optional<Address> address = each.self ? dataAddressOf(each) : std::nullopt;
     if (!address) continue;
     try {
       MeshFacts found = parts_.kernel.describe(*address);
@@ -140,6 +141,13 @@ void DataPath::tellFacts() {
     }
   }
   parts_.records.put(meshRecord, encode(own_));
+}
+
+std::optional<Address> DataPath::dataAddressOf(const cluster::Node& node) const {
+  auto facts = hosts_.find(node.id);
+  std::optional<Address> given = node.self ? own_.dataPath : std::nullopt;
+  if (!node.self && facts != hosts_.end()) given = facts->second.dataPath;
+  return given ? given : Address::parse(node.address);
 }
 
 // The first of those that it may have that no node before it has.
@@ -399,10 +407,10 @@ KernelPlan DataPath::plan() const {
   std::set<Address> addresses;
   bool overV6 = false;
   for (const cluster::Node& node : parts_.nodes.nodes()) {
-    std::optional<Address> address = Address::parse(node.address);
-    if (!address) continue;
-    addresses.insert(*address);
-    overV6 = overV6 || isV6(node.address);
+    std::optional<Address> advertised = Address::parse(node.address), address = dataAddressOf(node);
+    if (!advertised || !address) continue;
+    addresses.insert({*advertised, *address});
+    overV6 = overV6 || isV6(address->text());
     TunnelHost host{node.id, meshAddress(clusterId, node.id), *address, &parts_.index.of(node.id)};
     if (node.self) {
       self = host;
@@ -414,7 +422,7 @@ KernelPlan DataPath::plan() const {
     others.push_back(std::move(host));
     if (facts == hosts_.end() || facts->second.publicKey.empty()) continue;
     std::optional<cluster::Endpoint> endpoint =
-        cluster::Endpoint::parse(node.address, facts->second.port);
+        cluster::Endpoint::parse(address->text(), facts->second.port);
     if (!endpoint) continue;
     std::set<Address> inMesh{host.mesh};
     if (facts->second.addressV4) inMesh.insert(*facts->second.addressV4);

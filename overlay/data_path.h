@@ -44,7 +44,8 @@ class DataPath {
     Kernel kernel;
     // Addresses of containers that are being made here.
     std::function<std::map<Address, Mac>()> beingMade;
-    std::function<MacsBySandbox()> sandboxes;  // of containers that run here
+    std::function<MacsBySandbox()> sandboxes;      // of containers that run here
+    std::function<std::string()> dataPathAddress;  // empty: the advertised address
   };
   // All must outlive it.
   explicit DataPath(Parts parts);
@@ -85,6 +86,7 @@ class DataPath {
   void exited();
   void tellFacts();
   Address addressV4() const;
+  std::optional<Address> dataAddressOf(const cluster::Node& node) const;
   std::string issuer() const;
   void rotateKeys();
   base::Task<> followElsewhere();

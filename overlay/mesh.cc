@@ -94,6 +94,7 @@ std::string encode(const MeshFacts& facts) {
   json.object().member("publicKey", facts.publicKey).member("port", facts.port);
   if (!facts.nextPublicKey.empty()) json.member("nextPublicKey", facts.nextPublicKey);
   if (facts.addressV4) json.member("addressV4", facts.addressV4->text());
+  if (facts.dataPath) json.member("dataPath", facts.dataPath->text());
   if (!facts.parts.empty()) json.members("parts", facts.parts);
   json.member("mtu", facts.mtu).object("routes");
   for (const MeshFacts::Route& each : facts.routes) json.member(each.to.text(), each.interface);
@@ -116,6 +117,7 @@ std::optional<MeshFacts> decodeMeshFacts(std::string_view record) {
     facts.addressV4 = Address::parse(given);
     if (!facts.addressV4 || !meshSubnetV4.contains(*facts.addressV4)) return std::nullopt;
   }
+  facts.dataPath = Address::parse(base::text(json, "dataPath"));
   facts.parts = base::texts(json, "parts");
   const rapidjson::Value* routes = base::member(json, "routes");
   if (!routes || !routes->IsObject()) return facts;

@@ -59,6 +59,8 @@ struct MeshFacts {
   std::optional<Address> addressV4 = {};
   // Networks that it has on its engine, by their ids: those alone whose name another one has, too.
   std::vector<std::string> parts = {};
+  // Where it receives container traffic, if not at its advertised address.
+  std::optional<Address> dataPath = {};
   bool operator==(const MeshFacts&) const = default;
 };
 std::string encode(const MeshFacts& facts);

@@ -163,7 +163,8 @@ struct Parts {
         dataPath({loop, agent, agent, index, networks, log, options.settings,
                   options.agent.stateDir, options.agent.gossipPort, options.kernel,
                   [this] { return networkAddresses.beingMade(); },
-                  [this] { return containerSandboxes.all(); }}),
+                  [this] { return containerSandboxes.all(); },
+                  [this] { return agent.dataPathAddress(); }}),
         containerSandboxes({nodeClient, state, agent, networks, log,
                             [this] {
                               dataPath.changed();

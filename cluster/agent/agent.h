@@ -73,6 +73,9 @@ class Agent : public Nodes,
   // called once.
   void begin(AgentListener& listener);
 
+  // The value of --data-path-addr, or an empty string.
+  std::string dataPathAddress() const;
+
   // ---- forming the cluster; throw AgentError
   // A new cluster of just ourselves. Returns our id.
   NodeId init(NodeAddresses addresses, ClusterOptions options, const std::string& availability);

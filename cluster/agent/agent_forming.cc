@@ -171,6 +171,10 @@ void Agent::undoEntering() {
   }
 }
 
+std::string Agent::dataPathAddress() const {
+  return running_ ? running_->addresses.dataPath : std::string();
+}
+
 NodeId Agent::init(NodeAddresses addresses, ClusterOptions options,
                    const std::string& availability) {
   refuseWhileWaiting();

@@ -28,6 +28,7 @@ std::string encode(const NodeAddresses& addresses) {
   json.member("advertise", addresses.advertise.host())
       .member("advertisePort", addresses.advertise.port);
   json.member("joinedAt", addresses.joinedAt);
+  if (!addresses.dataPath.empty()) json.member("dataPath", addresses.dataPath);
   return json.endObject().text();
 }
 
@@ -36,7 +37,8 @@ std::optional<NodeAddresses> decodeNodeAddresses(std::string_view text) {
   std::optional<Endpoint> listen = endpoint(json, "listen", "listenPort");
   std::optional<Endpoint> advertise = endpoint(json, "advertise", "advertisePort");
   if (!listen || !advertise) return std::nullopt;
-  return NodeAddresses{*listen, *advertise, std::string(base::text(json, "joinedAt"))};
+  return NodeAddresses{*listen, *advertise, std::string(base::text(json, "joinedAt")),
+                       std::string(base::text(json, "dataPath"))};
 }
 
 bool isUnspecified(const Endpoint& endpoint) {

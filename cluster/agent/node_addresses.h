@@ -13,9 +13,10 @@
 namespace cluster {
 
 struct NodeAddresses {
-  Endpoint listen;       // TCP; UDP is at the same address, at gossipPort
-  Endpoint advertise;    // with an address of zeros: to be found out
-  std::string joinedAt;  // RFC 3339: when this node came there
+  Endpoint listen;            // TCP; UDP is at the same address, at gossipPort
+  Endpoint advertise;         // with an address of zeros: to be found out
+  std::string joinedAt;       // RFC 3339: when this node came there
+  std::string dataPath = {};  // the IP address for container traffic; empty: the advertised one
 };
 
 // As it is kept on the disk: JSON, and back. Nothing for what is none.

@@ -100,16 +100,12 @@ cluster::NodeAddresses placeOf(const std::string& listen, const std::string& adv
                             " - specify one with --advertise-addr");
 }
 
-// There are no networks between nodes whose path could be another one.
-void refuseDataPath(const rapidjson::Value& request, const cluster::NodeAddresses& place) {
+std::string dataPathAddressOf(const rapidjson::Value& request) {
   std::string given(base::text(request, "DataPathAddr"));
-  if (given.empty()) return;
-  Endpoint wanted = parseAddress(given, place.advertise.port, "--data-path-addr");
-  if (isAny(place.advertise) || wanted.host() == place.advertise.host()) return;
-  throw AgentError(400, "--data-path-addr: \"" + given +
-                            "\" is another address than --advertise-addr (" +
-                            place.advertise.host() +
-                            "), which drover has no use for: nodes talk over that one alone");
+  if (given.empty()) return given;
+  const Endpoint address = parseAddress(given, usualPort, "--data-path-addr");
+  if (isAny(address)) throw AgentError(400, "--data-path-addr must be a non-zero IP address");
+  return address.host();
 }
 
 }  // namespace proxy

@@ -15,7 +15,7 @@ namespace proxy {
 cluster::NodeAddresses placeOf(const std::string& listen, const std::string& advertise,
                                bool mustKnow);
 
-// Throws AgentError if the request asks for a data path of its own.
-void refuseDataPath(const rapidjson::Value& request, const cluster::NodeAddresses& place);
+// Returns the IP address that DataPathAddr names, or an empty string. Throws AgentError.
+std::string dataPathAddressOf(const rapidjson::Value& request);
 
 }  // namespace proxy

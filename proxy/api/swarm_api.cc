@@ -262,7 +262,7 @@ base::Task<SwarmApi::Reply> SwarmApi::init(RouteMatch, std::string body) {
                      "leave this swarm and join another one.");
   cluster::NodeAddresses place = placeOf(std::string(base::text(json, "ListenAddr")),
                                          std::string(base::text(json, "AdvertiseAddr")), true);
-  refuseDataPath(json, place);
+  place.dataPath = dataPathAddressOf(json);
   std::string availability = availabilityOf(base::text(json, "Availability"));
   cluster::ClusterOptions options = clusterOptionsOf(json);
   co_await refuseSwarmEngine();
@@ -276,7 +276,7 @@ base::Task<SwarmApi::Reply> SwarmApi::join(RouteMatch, std::string body) {
   rapidjson::Document json = base::parseJson(understoodObject(body, docker::swarmJoinType));
   cluster::NodeAddresses place = placeOf(std::string(base::text(json, "ListenAddr")),
                                          std::string(base::text(json, "AdvertiseAddr")), false);
-  refuseDataPath(json, place);
+  place.dataPath = dataPathAddressOf(json);
   std::string availability = availabilityOf(base::text(json, "Availability"));
   std::vector<std::string> remotes = base::texts(json, "RemoteAddrs");
   std::string token(base::text(json, "JoinToken"));

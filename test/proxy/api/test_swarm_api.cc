@@ -79,7 +79,7 @@ Test(swarm_api, requests_that_make_no_sense_form_no_cluster) {
       {"/swarm/init", R"({"ListenAddr":"127.0.0.1","Availability":"never"})", 400,
        "invalid Availability"},
       {"/swarm/init", R"({"ListenAddr":"127.0.0.1","DataPathPort":80})", 400, "1024-49151"},
-      {"/swarm/init", R"({"ListenAddr":"127.0.0.1","DataPathAddr":"127.0.0.9"})", 400,
+      {"/swarm/init", R"({"ListenAddr":"127.0.0.1","DataPathAddr":"0.0.0.0"})", 400,
        "--data-path-addr"},
       {"/swarm/init", R"({"ListenAddr":"127.0.0.1","DefaultAddrPool":["10.0.0.0"]})", 400,
        "invalid CIDR address: 10.0.0.0"},
