@@ -38,7 +38,7 @@ constexpr base::milliseconds joinAgainAfter(5'000);
 // By then what a start, or entering a cluster, needs has run.
 constexpr base::milliseconds atRestAfter(10'000);
 // A turn of the loop that takes longer is told of, but not each of many.
-constexpr base::milliseconds longTurn(50);
+constexpr base::milliseconds longTurn(50), stalledTurn(500);
 constexpr base::milliseconds longTurnsEvery(10'000);
 
 // Ten thousand clients are twenty thousand descriptors.
@@ -185,6 +185,8 @@ class Daemon {
 
   // Nobody else was served meanwhile.
   void tellLongTurn(const base::Turn& turn) {
+    // A host that starts containers preempts droverd for that long. The metrics show such turns.
+    if (turn.cpu < longTurn && turn.wall < stalledTurn) return;
     longTurns_++;
     if (toldLongTurn_ && loop_.now() - *toldLongTurn_ < longTurnsEvery) return;
     toldLongTurn_ = loop_.now();
