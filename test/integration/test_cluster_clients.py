@@ -45,7 +45,9 @@ def test_the_tests_use_the_intended_versions(cluster):
     def major(client, part):
         return int(client.docker("version", "--format", f"{{{{.{part}.Version}}}}").split(".")[0])
 
-    assert all(major(node.direct, "Server") >= 28 for node in cluster)
+    assert [min(major(node.direct, "Server"), 28) for node in cluster] == [28, 28, 20]
+    stores = [str(node.direct.get("/info").json()["DriverStatus"]) for node in cluster]
+    assert ["containerd" in each for each in stores] == [False, True, False]
     assert major(client_of(cluster[0], "current"), "Client") >= 28
     assert major(client_of(cluster[0], "20.10"), "Client") == 20
 

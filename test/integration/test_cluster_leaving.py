@@ -1,0 +1,33 @@
+"""What `docker swarm leave` removes from a node. Swarm mode removes its tasks and the swarm's networks."""
+
+from harness.cluster import run_on
+from harness.engine import wait_until
+from harness.services import ask, await_running
+
+STACK = b"""
+version: "3.8"
+services:
+  web:
+    image: busybox
+    init: true
+    command: httpd -f -h /etc
+    hostname: page
+    ports: ["8080:80"]
+    volumes: ["data:/data"]
+volumes:
+  data:
+"""
+
+
+def test_a_stack_deploys_again_after_the_last_node_has_left(start_node):
+    node = start_node(1)
+    run_on(node, node, "plain")
+    for _ in range(2):
+        node.init()
+        node.docker("stack", "deploy", "--compose-file", "-", "site", input=STACK)
+        await_running(node, "site_web", 1)
+        wait_until(lambda: ask(node.host, f"http://{node.host.address}:8080/hostname") == ["page"])
+        node.docker("swarm", "leave", "--force")
+        assert node.direct.docker("ps", "--all", "--format", "{{.Names}}") == "plain"
+        assert node.direct.docker("network", "ls", "--quiet", "--filter", "type=custom") == ""
+        assert node.direct.docker("volume", "ls", "--quiet") == "site_data"
