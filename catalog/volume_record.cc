@@ -18,15 +18,35 @@ std::optional<Records> volumeRecords(std::string_view list) {
     if (!name) return std::nullopt;
     if (name->empty() || name->size() > maxRecordName) continue;
     if (records.size() == maxObjectRecords) break;
-    records[*name] = leanRecord(*volume, {"CreatedAt", "Driver", "Scope", "Labels"},
-                                {"CreatedAt", "Driver", "Scope"});
+    // The options may contain a password, so the record only says that there is a device.
+    std::optional<docker::JsonObject> options = docker::JsonObject::parse(volume->find("Options"));
+    std::string record = leanRecord(*volume, {"CreatedAt", "Driver", "Scope", "Labels"},
+                                    {"CreatedAt", "Driver", "Scope"});
+    std::optional<docker::JsonObject> lean = docker::JsonObject::parse(record);
+    if (options && !options->find("device").empty() && lean) {
+      lean->set("Options", R"({"device":""})");
+      if (lean->text().size() <= maxObjectRecord) record = lean->text();
+    }
+    records[*name] = std::move(record);
   }
   return records;
 }
 
 std::optional<VolumeFacts> volumeFacts(std::string_view record) {
   if (record.size() > maxObjectRecord) return std::nullopt;
-  return VolumeFacts{base::text(base::parseJson(record), "Scope") == "global"};
+  const rapidjson::Document json = base::parseJson(record);
+  const rapidjson::Value* labels = base::member(json, "Labels");
+  const std::string_view driver = base::text(json, "Driver");
+  return VolumeFacts{
+      .isShared = base::text(json, "Scope") == "global",
+      .isExternal = (!driver.empty() && driver != "local") || base::member(json, "Options"),
+      .isPerNode = labels && base::text(*labels, perNodeVolumeLabel) == "true"};
+}
+
+VolumeFacts volumeFactsOn(const cluster::Records& records, const cluster::NodeId& node,
+                          const std::string& name) {
+  const cluster::Record* record = records.find(node, std::string(volumeKind.prefix) + name);
+  return record ? volumeFacts(record->value).value_or(VolumeFacts()) : VolumeFacts();
 }
 
 std::string listedVolume(std::string_view name, std::string_view record) {

@@ -13,6 +13,7 @@
 
 #include "catalog/record_kind.h"
 #include "catalog/record_text.h"
+#include "cluster/records.h"
 #include "docker/object_kind.h"
 
 namespace catalog {
@@ -20,13 +21,22 @@ namespace catalog {
 // Of the engine's GET /volumes. Nothing if that is no such list.
 std::optional<Records> volumeRecords(std::string_view list);
 
+// Marks a volume of which each node has its own by design.
+inline constexpr const char* perNodeVolumeLabel = "io.drover.per-node";
+
 struct VolumeFacts {
-  bool isShared = false;  // its driver shows it on every node (scope global)
+  bool isShared = false;    // its driver shows it on every node (scope global)
+  bool isExternal = false;  // a plugin or a device, such as an NFS export, holds its data
+  bool isPerNode = false;
 };
 // Nothing for what is too large for a record of a volume.
 std::optional<VolumeFacts> volumeFacts(std::string_view record);
 inline constexpr RecordKind<VolumeFacts> volumeKind{docker::recordsOf(docker::ObjectKind::volume),
                                                     decodeNamed<VolumeFacts, volumeFacts>};
+
+// Returns the defaults if that node has no record of the volume.
+VolumeFacts volumeFactsOn(const cluster::Records& records, const cluster::NodeId& node,
+                          const std::string& name);
 
 // The element of GET /volumes that a record of an unreachable node stands for. Its Status, which
 // drivers use for such things, says so.

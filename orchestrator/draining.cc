@@ -28,7 +28,9 @@ void append(std::string& list, const std::string& text) {
 }  // namespace
 
 Draining::Draining(Parts parts)
-    : parts_(parts), later_(parts.loop), tasks_(base::tellFaults(parts.log, "draining")) {
+    : parts_(std::move(parts)),
+      later_(parts_.loop),
+      tasks_(base::tellFaults(parts_.log, "draining")) {
   look();
 }
 
@@ -154,7 +156,7 @@ std::vector<Draining::Remaining> Draining::remaining(const cluster::NodeId& node
       if (!container->second.running || parts_.index.globals().contains(id)) continue;
       // Tasks are moved by whoever drives services.
       const bool isOurs = !isTask(container->second.labels);
-      std::string why = isOurs ? whyItStays(*container) : "";
+      std::string why = isOurs ? whyItStays(*container) : parts_.whyTaskStays(*container);
       if (why.empty() && isOurs) why = ofUnit;
       all.push_back({container, why.empty() ? failureOf(id) : std::move(why)});
     }

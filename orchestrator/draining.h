@@ -4,6 +4,7 @@
 // let them leave are moved to other nodes, one unit after the other, each without a gap
 // (container_move.h). The others go on where they are.
 
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -33,6 +34,8 @@ class Draining {
     Relocation& relocation;
     base::Log& log;
     HealingSettings settings;
+    // Returns an empty string for a task that leaves its drained node.
+    std::function<std::string(const catalog::ContainerIndex::Entry&)> whyTaskStays;
   };
   explicit Draining(Parts parts);
 

@@ -248,7 +248,8 @@ struct Parts {
         rebalancing(
             {loop, nodeClient, agent, agent, index, locator, scheduler, moves, relocation, log},
             options.settings.rebalanceInterval),
-        draining({loop, agent, agent, index, scheduler, moves, relocation, log, options.settings}),
+        draining({loop, agent, agent, index, scheduler, moves, relocation, log, options.settings,
+                  [this](const auto& container) { return volumeHomes.whyItStays(container); }}),
         recovery({loop, nodeClient, agent, agent, index, locator, relocation, log}),
         serviceDirectory(agent),
         serviceEvents(serviceDirectory),
@@ -262,12 +263,15 @@ struct Parts {
         dataEdits(objectEdits, serviceEdits, serviceDirectory),
         taskFiles(loop, agent, log),
         fileDelivery(serviceDirectory, taskFiles, agent),
+        volumeHomes(
+            {loop, agent, agent, agent, objectEdits, objects, index, serviceDirectory, log}),
         tasks({loop, nodeClient, agent, agent, index, locator, serviceDirectory, networks,
-               scheduler, creation, fileDelivery, log,
+               scheduler, creation, fileDelivery, volumeHomes, log,
                [this](const std::string& service) { serviceDriver.changed(service); },
                [this] { return defaultLogDriver(agent.config().options.spec); }}),
         serviceDriver({loop, agent, agent, index, serviceDirectory, scheduler, lostHosts, tasks,
-                       log, [this] { return taskHistoryLimit(agent.config().options.spec); }}),
+                       volumeHomes, log,
+                       [this] { return taskHistoryLimit(agent.config().options.spec); }}),
         autoscaler({loop, nodeClient, locator, serviceDirectory, serviceDriver, serviceEdits, log}),
         serviceImages({loop, nodeClient, serviceDirectory, serviceEdits, log}),
         imageWatch({loop, serviceDirectory, serviceDriver, serviceImages, log}),
@@ -493,6 +497,7 @@ struct Parts {
   services::DataEdits dataEdits;
   services::FileKeeper taskFiles;
   services::FileDelivery fileDelivery;
+  services::VolumeHomes volumeHomes;
   services::TaskRunner tasks;
   services::ServiceDriver serviceDriver;
   services::Autoscaler autoscaler;

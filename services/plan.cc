@@ -32,8 +32,14 @@ Instant waitsSince(const Task& task) {
 
 class Planner {
  public:
-  Planner(const Service& service, Places places, const PlanNodes& nodes, Instant now, uint64_t kept)
-      : service_(service), places_(std::move(places)), nodes_(nodes), now_(now), kept_(kept) {
+  Planner(const Service& service, Places places, const PlanNodes& nodes, Instant now, uint64_t kept,
+          bool staysWithData)
+      : service_(service),
+        places_(std::move(places)),
+        nodes_(nodes),
+        now_(now),
+        kept_(kept),
+        staysWithData_(staysWithData) {
     bool isBack = service.status.isRollback();
     policy_ = isBack ? service.asked.rollback : service.asked.update;
     // On one host two of them cannot have the same port.
@@ -48,7 +54,7 @@ class Planner {
     choosePlaces();
     for (const auto& [key, place] : places_) settle(key, place);
     update();
-    if (service_.asked.rebalancesAfter && plan_.orders.empty() && !plan_.status)
+    if (service_.asked.rebalancesAfter && !staysWithData_ && plan_.orders.empty() && !plan_.status)
       planMove(service_, places_, nodes_, now_, plan_);
     forgetKept();
     forgetOld(service_, places_, kept_, plan_.orders);
@@ -220,7 +226,9 @@ class Planner {
     if (task.state == State::pending && task.error.find(perNodeLimitReached) != std::string::npos)
       goesFirst = false;
     for (const Task* each : place.tasks) {
-      bool isLost = !each->node.empty() && node(each->node).isLost;
+      // A lost host may return with the old task still running, and two must not share a volume.
+      bool isLost = !each->node.empty() && node(each->node).isLost &&
+                    (!staysWithData_ || (!task.node.empty() && task.node != each->node));
       if (each == &task || isOver(each->state) || isLost) continue;
       othersEnd = false;
       // It has to go though there is nowhere else to be.
@@ -232,6 +240,7 @@ class Planner {
       stop(task);
     if (task.desired == Desired::ready) {
       bool isDue = (othersEnd || goesFirst || now_ >= waitsSince(task) + stopWait);
+      if (staysWithData_) isDue = othersEnd && task.state == State::ready;
       if (isDue && now_ >= task.notBefore)
         plan_.orders.push_back({.what = What::start, .task = task.id});
       lookAt(isDue ? task.notBefore : waitsSince(task) + stopWait);
@@ -250,6 +259,8 @@ class Planner {
 
   // Whether one that gives way has not ended yet, as when its node does not answer.
   bool isAwaited(const Place& place) const {
+    // The volume's node may return with a task of which nothing is known yet.
+    if (staysWithData_) return true;
     return !policy_.startsFirst &&
            std::any_of(place.tasks.begin(), place.tasks.end(), [this](const Task* each) {
              return each->desired == Desired::shutdown && !isOver(each->state) &&
@@ -372,6 +383,7 @@ class Planner {
   const PlanNodes& nodes_;
   const Instant now_;
   const uint64_t kept_;  // tasks that have ended
+  const bool staysWithData_;
   UpdatePolicy policy_;
   Instant trial_{0};      // for so long a new task has to run before anything goes by it
   uint64_t running_ = 0;  // places in which a task does
@@ -385,10 +397,10 @@ class Planner {
 }  // namespace
 
 Plan plan(const Service& service, std::span<const Task* const> tasks, const PlanNodes& nodes,
-          Instant now, uint64_t kept) {
+          Instant now, uint64_t kept, bool staysWithData) {
   Places places = placesOf(service, tasks);
   if (isJob(service.asked.mode)) return planJob(service, places, nodes, now, kept);
-  return Planner(service, std::move(places), nodes, now, kept).run();
+  return Planner(service, std::move(places), nodes, now, kept, staysWithData).run();
 }
 
 Progress progressOf(const Service& service, std::span<const Task* const> tasks) {

@@ -56,9 +56,10 @@ struct Plan {
 // Of tasks that have ended, in each place: swarm mode's TaskHistoryRetentionLimit.
 inline constexpr uint64_t usuallyKept = 5;
 
-// `tasks`: of this service alone.
+// `tasks`: of this service alone. `staysWithData`: a slot's tasks all run on the node of its
+// volume.
 Plan plan(const Service& service, std::span<const Task* const> tasks, const PlanNodes& nodes,
-          Instant now, uint64_t kept = usuallyKept);
+          Instant now, uint64_t kept = usuallyKept, bool staysWithData = false);
 
 // How many of its tasks run, how many should, and how many of a job's are complete.
 struct Progress {

@@ -237,7 +237,10 @@ std::vector<Order> ServiceDriver::ordersFor(const std::string& id) {
   for (const auto& [task, each] : parts_.runner.tasks().tasksOf(id)) tasks.push_back(&each);
   Plan next;
   next.status = statusByOurClock(*service);
-  if (!next.status) next = plan(*service, tasks, nodesFor(*service), instantNow(), parts_.kept());
+  const bool staysWithData = parts_.homes.staysWithData(*service);
+  if (!next.status)
+    next = plan(*service, tasks, nodesFor(*service, staysWithData), instantNow(), parts_.kept(),
+                staysWithData);
   if (next.next != Instant::max()) due_[id] = next.next;
   if (!next.status) return std::move(next.orders);
   // What it leads to is done when that is kept.
@@ -263,7 +266,7 @@ std::vector<Order> ServiceDriver::removals(const std::string& service) {
   return orders;
 }
 
-PlanNodes ServiceDriver::nodesFor(const Service& service) {
+PlanNodes ServiceDriver::nodesFor(const Service& service, bool staysWithData) {
   PlanNodes nodes;
   scheduler::Scheduler::Fitting fitting =
       parts_.scheduler.fitting(parts_.runner.policyOf(service, Task()));
@@ -276,7 +279,8 @@ PlanNodes ServiceDriver::nodesFor(const Service& service) {
   }
   for (const cluster::NodeView& each : parts_.nodes.nodeViews()) {
     auto node = nodes.find(std::string(each.id.text()));
-    if (node != nodes.end() && each.record.availability == "drain") node->second.keeps = false;
+    if (node != nodes.end() && each.record.availability == "drain")
+      node->second.keeps = node->second.keeps && staysWithData;
   }
   return nodes;
 }

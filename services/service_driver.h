@@ -40,6 +40,7 @@ class ServiceDriver {
     scheduler::Scheduler& scheduler;
     orchestrator::LostHosts& hosts;
     TaskRunner& runner;
+    const VolumeHomes& homes;
     base::Log& log;
     std::function<uint64_t()> kept;  // tasks of each place that have ended
   };
@@ -69,7 +70,7 @@ class ServiceDriver {
   base::Task<> workOn(std::string id);
   std::vector<Order> ordersFor(const std::string& id);
   std::vector<Order> removals(const std::string& service);
-  PlanNodes nodesFor(const Service& service);
+  PlanNodes nodesFor(const Service& service, bool staysWithData);
   base::Task<> keepStatus(std::string id, uint64_t written, UpdateStatus status, bool rollsBack);
 
   Parts parts_;

@@ -6,10 +6,12 @@
 #include <vector>
 
 #include "base/json.h"
+#include "catalog/volume_record.h"
 #include "labels/text.h"
 #include "services/spec_json.h"
 #include "services/swarm_networks.h"
 #include "services/task_files.h"
+#include "services/task_volumes.h"
 #include "services/template.h"
 
 namespace services {
@@ -87,12 +89,28 @@ void writeLabels(JsonWriter& json, const Value& container, const Service& servic
   json.endObject();
 }
 
-void writeMounts(JsonWriter& json, const Value& container, const Task& task, Filler& fill) {
+// Writes the member VolumeOptions with the label that marks the volume as one of each node.
+void writePerNodeOptions(JsonWriter& json, const Value& options) {
+  json.object("VolumeOptions");
+  for (const auto& each : options.GetObject()) {
+    if (base::asText(each.name) != "Labels") json.member(base::asText(each.name), each.value);
+  }
+  json.object("Labels").member(catalog::perNodeVolumeLabel, "true");
+  for (const auto& each : part(options, "Labels").GetObject())
+    json.member(base::asText(each.name), each.value);
+  json.endObject().endObject();
+}
+
+void writeMounts(JsonWriter& json, const Value& container, const Spec& asked, const Task& task,
+                 Filler& fill) {
   json.list("Mounts");
   each(container, "Mounts", [&](const Value& mount) {
     json.object();
+    const bool isPerNode = scopeOf(mount, asked) == VolumeScope::perNode;
+    if (isPerNode) writePerNodeOptions(json, part(mount, "VolumeOptions"));
     for (const auto& given : mount.GetObject()) {
       std::string_view name = base::asText(given.name);
+      if (isPerNode && name == "VolumeOptions") continue;
       bool isFilled = (name == "Source" || name == "Target") && given.value.IsString();
       json.key(name);
       if (isFilled) {
@@ -159,7 +177,7 @@ void writeHostConfig(JsonWriter& json, const Value& template_, const Service& se
                      const Value& defaultLog) {
   const Value& container = part(template_, "ContainerSpec");
   json.object("HostConfig");
-  writeMounts(json, container, task, fill);
+  writeMounts(json, container, service.asked, task, fill);
   writeHosts(json, container);
   writeSecurity(json, container);
   writeResources(json, template_, container);

@@ -14,7 +14,6 @@
 #include "services/swarm_networks.h"
 #include "services/task_containers.h"
 #include "services/task_request.h"
-#include "services/unplaced.h"
 
 namespace services {
 namespace {
@@ -34,6 +33,7 @@ bool isToldToStop(const Task& task) {
 TaskRunner::TaskRunner(Parts parts)
     : parts_(std::move(parts)),
       tasks_(parts_.records, parts_.changed),
+      placement_(parts_.loop, parts_.scheduler, parts_.homes, tasks_),
       steps_(base::tellFaults(parts_.log, "tasks of services")) {}
 
 // ---- what is known
@@ -61,6 +61,7 @@ void TaskRunner::adopt(Task task) {
   task.changed = task.state < State::running ? now : std::min(task.changed, now);
   task.ran = std::min(task.ran, now);
   latest_ = std::max(latest_, task.created);
+  if (task.state == State::running && isWanted(task)) steps_.spawn(storeUnknownHomes(task));
   advance(tasks_.add(std::move(task)).id);
 }
 
@@ -231,7 +232,7 @@ labels::Policy TaskRunner::policyOf(const Service& service, const Task& task) co
   for (const std::string& each : service.asked.platforms)
     policy.platform += (policy.platform.empty() ? "" : ",") + each;
   policy.reserve = service.asked.reserve;
-  // What the only one has written is found again, as long as its node is there.
+  // With io.drover.volumes=empty, the task still prefers the node that has its volume.
   if (service.asked.replicas == 1) {
     for (const std::string& each : policy.volumes)
       policy.affinities.push_back({.field = std::string(labels::field::volume),
@@ -260,20 +261,15 @@ bool TaskRunner::place(Task& task) {
     return false;
   }
   labels::Policy policy = policyOf(*service, task);
-  std::string name = nameOf(task, service->asked.name);
-  scheduler::Placement placement = parts_.scheduler.place(policy, name, false, false, task.node);
-  if (placement.candidates.empty()) {
-    std::string why = whyNowhere(placement);
-    if (task.node.empty()) nowhere_[task.service] = why;
-    if (why != task.error) tasks_.enter(task, State::pending, std::move(why));
+  TaskPlacement::Choice choice = placement_.choose(*service, task, policy);
+  if (choice.node.empty()) {
+    if (choice.holdsForAll) nowhere_[task.service] = choice.why;
+    if (choice.why != task.error) tasks_.enter(task, State::pending, std::move(choice.why));
     return false;
   }
-  // A task with a named volume stays on the best node, which may hold its data.
-  const std::string& node =
-      policy.volumes.empty() ? rejections_.choose(task, placement.candidates, parts_.loop.now()).id
-                             : placement.candidates.front().id;
-  reserved_[task.id] = parts_.scheduler.reserve(node, policy, name);
-  task.node = node;
+  reserved_[task.id] =
+      parts_.scheduler.reserve(choice.node, policy, nameOf(task, service->asked.name));
+  task.node = std::move(choice.node);
   tasks_.enter(task, State::assigned);
   making_++;
   return true;
@@ -320,7 +316,7 @@ base::Task<> TaskRunner::make(std::string id) {
     if (!task->container.empty()) co_return;
     // Another one follows at once, and to an update it is none that failed.
     if (made.isNodesFault() && isWanted(*task)) task->desired = Desired::shutdown;
-    rejections_.add(*task, parts_.loop.now());
+    placement_.rejected(*task);
     tasks_.enter(*task, State::rejected, std::move(fault));
     co_return;
   }
@@ -329,8 +325,27 @@ base::Task<> TaskRunner::make(std::string id) {
   if (task->state == State::preparing) tasks_.enter(*task, State::ready);
 }
 
+// Returns false if the task has volumes whose node could not be stored.
+base::Task<bool> TaskRunner::storeHomes(Task task, bool onlyUnknown) {
+  const Service* service = parts_.directory.service(task.service).object;
+  std::vector<std::string> volumes;
+  if (service) volumes = parts_.homes.localVolumesOf(*service, task).single;
+  if (onlyUnknown)
+    std::erase_if(volumes, [this](const std::string& each) { return parts_.homes.isStored(each); });
+  const bool isStored = co_await parts_.homes.store(std::move(volumes), task.node);
+  co_return isStored;
+}
+
+// For a task that an earlier version of droverd has started.
+base::Task<> TaskRunner::storeUnknownHomes(Task task) {
+  co_await storeHomes(std::move(task), true);
+}
+
 base::Task<> TaskRunner::start(std::string id) {
+  const bool isStored = co_await storeHomes(*tasks_.find(id), false);
+  if (!isStored) pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
   const Task* task = tasks_.find(id);
+  if (!isStored || !task || nextStep(*task) != &TaskRunner::start) co_return;
   std::string container = task->container;
   std::optional<cluster::Node> node = parts_.locator.node(*cluster::NodeId::parse(task->node));
   const Service* service = parts_.directory.service(task->service).object;
@@ -344,7 +359,7 @@ base::Task<> TaskRunner::start(std::string id) {
   } else if (reply.status == 0 || reply.outcomeUnknown()) {
     pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
   } else {
-    rejections_.add(*now, parts_.loop.now());
+    placement_.rejected(*now);
     tasks_.enter(*now, State::failed, "starting container failed: " + reply.why());
   }
 }

@@ -25,10 +25,10 @@
 #include "scheduler/scheduler.h"
 #include "services/file_delivery.h"
 #include "services/plan.h"
-#include "services/rejections.h"
 #include "services/service_directory.h"
 #include "services/task.h"
 #include "services/task_book.h"
+#include "services/task_placement.h"
 #include "services/task_request.h"
 
 namespace services {
@@ -47,6 +47,7 @@ class TaskRunner {
     scheduler::Scheduler& scheduler;
     orchestrator::ContainerCreate& creation;
     FileDelivery& files;
+    VolumeHomes& homes;
     base::Log& log;
     std::function<void(const std::string& service)> changed;  // a task of it
     std::function<std::string()> logDriver;                   // TaskDefaults.LogDriver, JSON
@@ -89,6 +90,8 @@ class TaskRunner {
   std::string networkName(const std::string& reference) const;
 
   base::Task<> make(std::string id);
+  base::Task<bool> storeHomes(Task task, bool onlyUnknown);
+  base::Task<> storeUnknownHomes(Task task);
   base::Task<> start(std::string id);
   base::Task<> stop(std::string id);
   base::Task<> remove(std::string id);
@@ -100,6 +103,7 @@ class TaskRunner {
 
   Parts parts_;
   TaskBook tasks_;
+  TaskPlacement placement_;
   std::map<std::string, scheduler::Scheduler::Reservation> reserved_;  // by task
   std::set<std::string> busy_;       // tasks for which a step is under way
   std::set<std::string> missing_;    // tasks of whose containers nobody tells
@@ -107,7 +111,6 @@ class TaskRunner {
   std::set<std::string> runAgain_;   // tasks that are over, and their containers run
   std::set<std::string> revived_;    // tasks whose containers have ended before their start
   std::map<std::string, base::Time> pausedUntil_;  // tasks of which a step has failed
-  Rejections rejections_;
   size_t making_ = 0;
   std::set<std::pair<Instant, std::string>> waiting_;  // tasks that wait for their turn to be made
   std::map<std::string, std::string> nowhere_;  // services that found no node just now, and why
