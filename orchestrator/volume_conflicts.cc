@@ -14,11 +14,25 @@ namespace {
 // next volume of its name.
 constexpr base::milliseconds recordsSettled(3'000);
 
-bool isGlobal(const cluster::Records& records, const cluster::NodeId& node,
-              const std::string& name) {
-  const cluster::Record* record =
-      records.find(node, std::string(docker::recordsOf(docker::ObjectKind::volume)) + name);
-  return record && base::text(base::parseJson(record->value), "Scope") == "global";
+// The copies that running tasks of one service use on several nodes, with the other copies of that
+// service. Volumes that an earlier version of droverd created for them have no label.
+std::set<cluster::NodeId> copiesOfReplicas(const std::string& name,
+                                           const std::vector<cluster::NodeId>& nodes,
+                                           const catalog::ContainerIndex& index) {
+  std::map<std::string, std::set<cluster::NodeId>> running, all;  // by service
+  for (const cluster::NodeId& node : nodes) {
+    for (const catalog::ContainerIndex::Entry* user : usersOn(index, node, name)) {
+      const std::string* service =
+          catalog::findLabel(user->second.labels, "com.docker.swarm.service.id");
+      if (service) all[*service].insert(node);
+      if (service && user->second.running) running[*service].insert(node);
+    }
+  }
+  std::set<cluster::NodeId> copies;
+  for (const auto& [service, on] : running) {
+    if (on.size() > 1) copies.merge(all[service]);
+  }
+  return copies;
 }
 
 std::string namesOf(const VolumeConflict& conflict, const cluster::Nodes& all) {
@@ -32,6 +46,17 @@ std::string namesOf(const VolumeConflict& conflict, const cluster::Nodes& all) {
 }
 
 }  // namespace
+
+std::vector<const catalog::ContainerIndex::Entry*> usersOn(const catalog::ContainerIndex& index,
+                                                           const cluster::NodeId& node,
+                                                           const std::string& volume) {
+  std::vector<const catalog::ContainerIndex::Entry*> users;
+  for (const auto& [id, entry] : index.of(node)) {
+    const std::vector<std::string>& mounted = entry->second.volumes;
+    if (std::find(mounted.begin(), mounted.end(), volume) != mounted.end()) users.push_back(entry);
+  }
+  return users;
+}
 
 std::string inWords(std::vector<std::string> nodes) {
   std::sort(nodes.begin(), nodes.end());
@@ -52,21 +77,13 @@ std::vector<VolumeConflict> volumeConflicts(const catalog::ObjectIndex& objects,
     const catalog::ContainerIndex::Container& entry = global.first->second;
     for (const std::string& volume : entry.volumes) ofEachNode.emplace(entry.owner, volume);
   }
-  // Each task of a service has volumes of its own, too.
-  for (const auto& [name, nodes] : shared) {
-    for (const cluster::NodeId& node : nodes) {
-      for (const auto& [id, entry] : index.of(node)) {
-        const std::vector<std::string>& used = entry->second.volumes;
-        bool isOfTask = catalog::findLabel(entry->second.labels, "com.docker.swarm.task.id") &&
-                        std::find(used.begin(), used.end(), name) != used.end();
-        if (isOfTask) ofEachNode.emplace(node, name);
-      }
-    }
-  }
   for (auto& [name, nodes] : shared) {
-    if (isGlobal(records, nodes.front(), name)) continue;
+    if (catalog::volumeFactsOn(records, nodes.front(), name).isShared) continue;
+    const std::set<cluster::NodeId> ofReplicas = copiesOfReplicas(name, nodes, index);
     std::erase_if(nodes, [&, &volume = name](const cluster::NodeId& each) {
-      return ofEachNode.contains({each, volume});
+      const catalog::VolumeFacts facts = catalog::volumeFactsOn(records, each, volume);
+      return facts.isPerNode || facts.isExternal || ofReplicas.contains(each) ||
+             ofEachNode.contains({each, volume});
     });
     if (nodes.size() > 1) conflicts.push_back({name, std::move(nodes)});
   }
@@ -79,8 +96,14 @@ std::vector<std::string> volumeWarnings(const cluster::Nodes& nodes,
                                         const catalog::ContainerIndex& index) {
   std::vector<std::string> warnings;
   for (const VolumeConflict& each : volumeConflicts(objects, records, index)) {
+    VolumeConflict inUse = each;
+    std::erase_if(inUse.nodes, [&](const cluster::NodeId& node) {
+      return std::ranges::none_of(usersOn(index, node, each.name),
+                                  [](const auto* user) { return user->second.running; });
+    });
     warnings.push_back("WARNING: volume " + each.name + " is on nodes " + namesOf(each, nodes) +
-                       "; keep one of them");
+                       "; keep one of them" +
+                       (inUse.nodes.empty() ? "" : " (in use on " + namesOf(inUse, nodes) + ")"));
   }
   return warnings;
 }

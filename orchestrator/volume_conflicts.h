@@ -34,6 +34,11 @@ std::vector<std::string> volumeWarnings(const cluster::Nodes& nodes,
                                         const catalog::ObjectIndex& objects,
                                         const catalog::ContainerIndex& index);
 
+// Returns the containers of that node that mount the volume.
+std::vector<const catalog::ContainerIndex::Entry*> usersOn(const catalog::ContainerIndex& index,
+                                                           const cluster::NodeId& node,
+                                                           const std::string& volume);
+
 // "one and two", by name.
 std::string inWords(std::vector<std::string> nodes);
 

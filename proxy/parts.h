@@ -304,7 +304,7 @@ struct Parts {
         networkCalls({local, nodeClient, agent, index, locator, dataPath, networkParts,
                       networkService, nameService, objectCalls, allNodes, loop, serviceDirectory,
                       swarmNetworks, log, options.maxBodyBytes, options.settings.spanningNetworks}),
-        volumeCalls(local, agent, agent, locator, volumes, objectCalls, allNodes,
+        volumeCalls(local, agent, agent, index, locator, volumes, objectCalls, allNodes,
                     options.maxBodyBytes),
         swarmApi(engine, local, agent, draining, log, options.swarmApi, options.maxBodyBytes),
         systemCalls({loop,       engine,    local,       agent,        index,

@@ -6,6 +6,7 @@
 
 #include "base/fault.h"
 #include "catalog/volume_record.h"
+#include "orchestrator/volume_conflicts.h"
 #include "services/spec_json.h"
 
 namespace services {
@@ -72,9 +73,7 @@ std::vector<std::string> VolumeHomes::holdersOf(const std::string& volume) const
   for (const cluster::NodeId& node : nodes) {
     auto& [isInUse, created, id] = ranked.emplace_back(false, 0, node.text());
     if (nodes.size() == 1) break;
-    for (const auto& [container, entry] : parts_.index.of(node)) {
-      const std::vector<std::string>& mounted = entry->second.volumes;
-      if (std::find(mounted.begin(), mounted.end(), volume) == mounted.end()) continue;
+    for (const auto* entry : orchestrator::usersOn(parts_.index, node, volume)) {
       isInUse = isInUse || entry->second.running;
       created = std::max(created, entry->second.created);
     }

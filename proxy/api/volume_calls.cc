@@ -6,6 +6,7 @@
 #include "base/go_json.h"
 #include "base/json.h"
 #include "base/url.h"
+#include "catalog/volume_record.h"
 #include "docker/heads.h"
 #include "orchestrator/node_name.h"
 #include "orchestrator/volume_conflicts.h"
@@ -132,12 +133,47 @@ base::Task<> VolumeCalls::change(Exchange& exchange, RouteMatch match) {
   if (named.isAnswered) co_return;
   catalog::Located located;
   located.node = std::move(named.node);
+  if (!located.node && exchange.request().method() == "DELETE") {
+    const bool isRemoved = co_await removePerNode(exchange, std::string(match.object));
+    if (isRemoved) co_return;
+  }
   if (!located.node) located = co_await holder(std::string(match.object));
   if (located.node) {
     co_await objects_.send(exchange, match, std::move(*located.node));
   } else {
     co_await objects_.sendLocated(exchange, located);
   }
+}
+
+// Responds and returns true if each node has such a volume by design. One copy may lack the label,
+// because its service had a single replica at first. Removes none while any is in use.
+base::Task<bool> VolumeCalls::removePerNode(Exchange& exchange, std::string object) {
+  const std::string name = base::decodePath(object).value_or(object);
+  catalog::Locator::Holders holders = co_await locator_.holders(catalog::Kind::volume, object);
+  if (holders.down) holders.up.push_back(*holders.down);
+  const auto unmarked = std::ranges::count_if(holders.up, [&](const cluster::Node& each) {
+    return !catalog::volumeFactsOn(records_, each.id, name).isPerNode;
+  });
+  if (holders.up.size() < 2 || unmarked > 1) co_return false;
+  docker::Refusal refusal;
+  if (holders.down) refusal = {503, holders.fault};
+  for (const cluster::Node& each : holders.up) {
+    for (const auto* user : orchestrator::usersOn(index_, each.id, name))
+      refusal = {409, "remove " + name + ": volume is in use - [" + user->first + "]"};
+  }
+  if (refusal.status) {
+    co_await sendRefusal(exchange, local_.commonHeaders(), std::move(refusal));
+    co_return true;
+  }
+  catalog::NodeReply reply;
+  for (const cluster::Node& each : holders.up) {
+    base::HttpCall call = passedOn(exchange.request(), {}, createTimeout, maxBody_);
+    reply = co_await nodeClient_.call(each, std::move(call));
+    reply.throwFault();
+    if (reply.status != 204) break;
+  }
+  co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
+  co_return true;
 }
 
 base::Task<catalog::Located> VolumeCalls::holder(std::string object) {
@@ -148,7 +184,7 @@ base::Task<catalog::Located> VolumeCalls::holder(std::string object) {
   if (holders.down) all.push_back(std::move(*holders.down));
   if (all.empty()) {
     located.node = locator_.node(nodes_.self());  // whose engine says that there is none
-  } else if (all.size() == 1 || isGlobal(all.front(), name)) {
+  } else if (all.size() == 1 || catalog::volumeFactsOn(records_, all.front().id, name).isShared) {
     located = co_await locator_.find(catalog::Kind::volume, std::move(object));
   } else {
     located.status = 409;
@@ -159,13 +195,6 @@ base::Task<catalog::Located> VolumeCalls::holder(std::string object) {
         "; say which one is meant, as in " + all.front().name + "/" + name);
   }
   co_return located;
-}
-
-// Whether all nodes that have its driver have it.
-bool VolumeCalls::isGlobal(const cluster::Node& node, const std::string& name) const {
-  const cluster::Record* record =
-      records_.find(node.id, std::string(docker::recordsOf(docker::ObjectKind::volume)) + name);
-  return record && base::text(base::parseJson(record->value), "Scope") == "global";
 }
 
 }  // namespace proxy

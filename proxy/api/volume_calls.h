@@ -25,13 +25,14 @@ class VolumeCalls {
  public:
   // All must outlive it. Bodies may have `maxBody` bytes.
   VolumeCalls(docker::LocalEngine& local, const cluster::Nodes& nodes,
-              const cluster::Records& records, catalog::Locator& locator,
-              orchestrator::VolumeClaims& claims, ObjectCalls& objects, AllNodes& all,
-              size_t maxBody)
+              const cluster::Records& records, const catalog::ContainerIndex& index,
+              catalog::Locator& locator, orchestrator::VolumeClaims& claims, ObjectCalls& objects,
+              AllNodes& all, size_t maxBody)
       : local_(local),
         nodeClient_(local),
         nodes_(nodes),
         records_(records),
+        index_(index),
         locator_(locator),
         claims_(claims),
         objects_(objects),
@@ -45,7 +46,7 @@ class VolumeCalls {
   // GET /volumes/{name}
   base::Task<> inspect(Exchange& exchange, RouteMatch match);
   // PUT and DELETE /volumes/{name}. One that several nodes have, as after a split, is changed on
-  // none of them unless it is said on which.
+  // none of them unless it is said on which. A volume that is per node by design is removed on all.
   base::Task<> change(Exchange& exchange, RouteMatch match);
   // POST /volumes/prune
   base::Task<> prune(Exchange& exchange, RouteMatch match);
@@ -55,12 +56,13 @@ class VolumeCalls {
   base::Task<catalog::Located> holder(std::string object);
   base::Task<> makeOn(Exchange& exchange, cluster::Node node, std::string body,
                       orchestrator::VolumeClaims::Claim claim);
-  bool isGlobal(const cluster::Node& node, const std::string& name) const;
+  base::Task<bool> removePerNode(Exchange& exchange, std::string object);
 
   docker::LocalEngine& local_;
   catalog::NodeClient nodeClient_;
   const cluster::Nodes& nodes_;
   const cluster::Records& records_;
+  const catalog::ContainerIndex& index_;
   catalog::Locator& locator_;
   orchestrator::VolumeClaims& claims_;
   ObjectCalls& objects_;
