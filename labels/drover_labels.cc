@@ -122,6 +122,12 @@ void readBind(Reading& reading) {
       chosen<Bind>(reading.value, "bind mode", {{"here", Bind::here}, {"any", Bind::any}});
 }
 
+void readPlacement(Reading& reading) {
+  reading.policy.composePlacement = chosen<ComposePlacement>(
+      reading.value, "placement",
+      {{"together", ComposePlacement::together}, {"spread", ComposePlacement::spread}});
+}
+
 void readSidekicks(Reading& reading) {
   reading.policy.sidekicks = names(reading.value);
 }

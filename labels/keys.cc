@@ -139,6 +139,10 @@ constexpr Key keyTable[] = {
      "unless the request names nodes, or asks for a label of theirs as Rancher and classic Swarm "
      "do), or on every node.",
      drover::readBind},
+    {drover, containerLabel, "io.drover.placement", "`together`, `spread`",
+     "With `together`, a Compose container goes to its project's node. With `spread`, it is placed "
+     "like any other container. The setting `compose_placement` is the default.",
+     drover::readPlacement},
     {drover, containerLabel, "io.drover.sidekicks", "services, separated by commas",
      "Services of its project whose containers of the same number run on its node.",
      drover::readSidekicks},

@@ -20,6 +20,9 @@ namespace labels {
 
 enum class Strategy { spread, binpack, random };
 inline constexpr std::string_view strategyNames[] = {"spread", "binpack", "random"};
+// Whether the containers of a Compose project follow its first one.
+enum class ComposePlacement { together, spread };
+inline constexpr std::string_view composePlacementNames[] = {"together", "spread"};
 enum class Reschedule { off, onNodeFailure };
 enum class Bind { here, any };  // where directories of the host are: at the node asked, or anywhere
 enum class DnsPriority { serviceFirst, serviceLast, none };
@@ -39,6 +42,7 @@ struct Policy {
   std::vector<Rule> whitelist;    // of nodes' names; all have to hold
   std::string node;               // name or id; empty: any
   std::optional<Strategy> strategy;
+  std::optional<ComposePlacement> composePlacement;
   std::string spreadBy;      // key of a node label whose values are domains of failure
   uint64_t maxPerNode = 0;   // containers of its group on one node; 0: any number
   std::optional<Bind> bind;  // unset: here, unless a node was asked for

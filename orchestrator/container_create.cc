@@ -133,7 +133,7 @@ base::Task<ContainerCreate::Created> ContainerCreate::create(CreateOrder order,
 void ContainerCreate::choose(const CreateOrder& order, bool explain, Choice& choice) {
   const labels::Policy& policy = order.asked.policy;
   bool leave = order.leaveToEngine;
-  choice.placement = scheduler_.place(policy, order.name, explain, leave);
+  choice.placement = scheduler_.placeForClient(policy, order.name, explain, leave);
   choice.following.clear();
   if (choice.placement.candidates.empty()) choice.following = volumeMove_.unused(policy);
   std::erase_if(choice.following,
@@ -144,7 +144,8 @@ void ContainerCreate::choose(const CreateOrder& order, bool explain, Choice& cho
       return std::find(choice.following.begin(), choice.following.end(), each) !=
              choice.following.end();
     });
-    choice.placement.candidates = scheduler_.place(freer, order.name, false, leave).candidates;
+    choice.placement.candidates =
+        scheduler_.placeForClient(freer, order.name, false, leave).candidates;
   }
   // Any engine will do that says what is wrong, so the one that was asked.
   if (leave) putFirst(choice.placement.candidates, nodes_.self().text());

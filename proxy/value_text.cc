@@ -179,6 +179,11 @@ std::string decode(std::string_view text, const base::SettingKey& key, labels::S
   return decodeWord(text, key, labels::strategyNames, value);
 }
 
+std::string decode(std::string_view text, const base::SettingKey& key,
+                   labels::ComposePlacement& value) {
+  return decodeWord(text, key, labels::composePlacementNames, value);
+}
+
 std::string decode(std::string_view text, const base::SettingKey&, EngineSocket& value) {
   return decode(text, value);
 }
@@ -223,6 +228,9 @@ std::string encode(base::LogFormat value) {
 }
 std::string encode(labels::Strategy value) {
   return std::string(labels::strategyNames[static_cast<int>(value)]);
+}
+std::string encode(labels::ComposePlacement value) {
+  return std::string(labels::composePlacementNames[static_cast<int>(value)]);
 }
 std::string encode(const std::optional<Address>& value) {
   return value ? encode(*value) : "";
@@ -289,6 +297,9 @@ std::string describe(const base::SettingKey&, base::LogFormat) {
 }
 std::string describe(const base::SettingKey&, labels::Strategy) {
   return oneOf(labels::strategyNames);
+}
+std::string describe(const base::SettingKey&, labels::ComposePlacement) {
+  return oneOf(labels::composePlacementNames);
 }
 std::string describe(const base::SettingKey&, const EngineSocket&) {
   return "unix:///PATH";

@@ -23,6 +23,8 @@ std::string decode(std::string_view text, const base::SettingKey& key, FileMode&
 std::string decode(std::string_view text, const base::SettingKey& key, base::Level& value);
 std::string decode(std::string_view text, const base::SettingKey& key, base::LogFormat& value);
 std::string decode(std::string_view text, const base::SettingKey& key, labels::Strategy& value);
+std::string decode(std::string_view text, const base::SettingKey& key,
+                   labels::ComposePlacement& value);
 std::string decode(std::string_view text, const base::SettingKey& key, EngineSocket& value);
 std::string decode(std::string_view text, const base::SettingKey& key,
                    std::optional<Address>& value);
@@ -37,6 +39,7 @@ std::string encode(FileMode value);
 std::string encode(base::Level value);
 std::string encode(base::LogFormat value);
 std::string encode(labels::Strategy value);
+std::string encode(labels::ComposePlacement value);
 std::string encode(const std::optional<Address>& value);
 std::string encode(const std::vector<std::string>& value);  // separated by ", "
 std::string encode(const std::vector<Listener>& value);     // likewise
@@ -52,6 +55,7 @@ std::string describe(const base::SettingKey& key, FileMode);
 std::string describe(const base::SettingKey& key, base::Level);
 std::string describe(const base::SettingKey& key, base::LogFormat);
 std::string describe(const base::SettingKey& key, labels::Strategy);
+std::string describe(const base::SettingKey& key, labels::ComposePlacement);
 std::string describe(const base::SettingKey& key, const EngineSocket&);
 std::string describe(const base::SettingKey& key, const std::optional<Address>&);
 std::string describe(const base::SettingKey& key, const std::vector<std::string>&);

@@ -21,6 +21,8 @@ struct Options {
   std::string name = {};  // the container's; it also breaks ties
   // The id of the one node that may have it, whichever the policy asks for; empty: any.
   std::string onlyNode = {};
+  std::string projectNode = {};       // ranks first, after soft rules (projects.h); empty: none
+  std::string firstReplicaNode = {};  // counts as having a container of the service already
   labels::Strategy strategy = labels::Strategy::spread;  // unless the policy says
   bool copiesApart = true;    // with spread: containers of a service before anything else
   double overcommit = 0.05;   // unless the node's labels say

@@ -9,6 +9,7 @@ namespace scheduler {
 
 struct PlacementSettings {
   labels::Strategy placementStrategy = labels::Strategy::spread;
+  labels::ComposePlacement composePlacement = labels::ComposePlacement::together;
   int overcommitPercent = 5;
 
   bool operator==(const PlacementSettings&) const = default;
@@ -22,6 +23,14 @@ struct PlacementSettings {
                     "the one with the most room, binpack the fullest on which it fits, random any. "
                     "Must be the same on every node."},
         &PlacementSettings::placementStrategy);
+    visit(
+        base::SettingKey{
+            .name = "compose_placement",
+            .help =
+                "With together, the containers of a Compose project run on the node that "
+                "received its first one, except further replicas and containers with placement "
+                "labels. With spread, each is placed by itself. Must be the same on every node."},
+        &PlacementSettings::composePlacement);
     visit(
         base::SettingKey{
             .name = "overcommit_percent",

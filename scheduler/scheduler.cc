@@ -261,6 +261,28 @@ Placement Scheduler::place(const labels::Policy& policy, const std::string& name
   return scheduler::place(policy, world_, asked);
 }
 
+Placement Scheduler::placeForClient(const labels::Policy& policy, const std::string& name,
+                                    bool explain, bool leaveToEngine) {
+  takeNodes();
+  takeHoldings();
+  Options asked = options(name);
+  asked.explain = explain;
+  asked.leaveToEngine = leaveToEngine;
+  const ProjectPlacement project = projectOf(policy);
+  asked.projectNode = project.preferred;
+  if (project.awaitsFirstReplica) asked.firstReplicaNode = project.home;
+  if (!project.home.empty()) asked.here = project.home;
+  if (std::string home = bindHome(policy, name); !home.empty()) asked.here = std::move(home);
+  return scheduler::place(policy, world_, asked);
+}
+
+ProjectPlacement Scheduler::projectOf(const labels::Policy& policy) const {
+  if (policy.composePlacement.value_or(settings_.composePlacement) ==
+      labels::ComposePlacement::spread)
+    return {};
+  return projectPlacement(policy, world_, std::string(nodes_.self().text()));
+}
+
 // The node whose directories are meant, as those of the container that is made again; empty if that
 // is the one that was asked.
 std::string Scheduler::bindHome(const labels::Policy& policy, const std::string& name) const {
@@ -279,8 +301,15 @@ std::string Scheduler::bindHome(const labels::Policy& policy, const std::string&
 std::string Scheduler::otherBinds(const labels::Policy& policy, const std::string& name,
                                   const std::string& node) const {
   const docker::RemovedBinds::Home* removed = removedBinds_.find(name, loop_.now());
-  if (policy.binds.empty() || policy.bind || !removed || removed->node == node) return {};
   const NodeInfo* now = world_.node(node);
+  if (policy.binds.empty() || policy.bind || (removed && removed->node == node)) return {};
+  if (!removed) {
+    const bool followsProject = now && policy.replaces.empty() && node != nodes_.self().text() &&
+                                !labels::namesNodes(policy) && projectOf(policy).home == node;
+    return followsProject ? "container " + name + " runs with its project on node " +
+                                now->facts.name + " and mounts the directories of that node"
+                          : "";
+  }
   return "container " + name + " was on node " + removed->nodeName +
          " before; the directories of the host that it mounts are now those of node " +
          (now ? now->facts.name : node);

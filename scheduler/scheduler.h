@@ -30,6 +30,7 @@
 #include "docker/removed_binds.h"
 #include "scheduler/place.h"
 #include "scheduler/placement_settings.h"
+#include "scheduler/projects.h"
 #include "scheduler/rebalance.h"
 #include "scheduler/units.h"
 
@@ -92,6 +93,9 @@ class Scheduler {
   // rest: see Options.
   Placement place(const labels::Policy& policy, const std::string& name, bool explain = false,
                   bool leaveToEngine = false, std::string onlyNode = {});
+  // The same for a client's request, which keeps a Compose project together.
+  Placement placeForClient(const labels::Policy& policy, const std::string& name, bool explain,
+                           bool leaveToEngine);
   Reservation reserve(const std::string& node, const labels::Policy& policy,
                       const std::string& name);
 
@@ -199,6 +203,7 @@ class Scheduler {
   void clear();
   Options options(const std::string& name);
   void rememberBinds(const Container& container);
+  ProjectPlacement projectOf(const labels::Policy& policy) const;
   std::string bindHome(const labels::Policy& policy, const std::string& name) const;
   void dropReserved(std::string_view node, const std::string& name);
   void release(const std::string& key);

@@ -61,8 +61,10 @@ Score scoreOf(const Decision& decision, const NodeInfo& node) {
     score.missedPreferences++;
     if (labels::isNegative(*wish.rule)) score.crowd += wish.counts[node.slot];
   }
+  score.leavesProject = node.facts.id != decision.options.projectNode;
   if (!decision.ofDomain.empty()) score.inDomain = decision.ofDomain[node.slot];
   score.ofGroup = decision.ofGroup[node.slot];
+  if (node.facts.id == decision.options.firstReplicaNode) score.ofGroup++;
   switch (strategyOf(decision)) {
     case labels::Strategy::spread:
       spread(score, fullnessOf(decision, node),
@@ -92,6 +94,7 @@ std::string reasonFor(const Decision& decision, const NodeInfo& node) {
   if (!decision.ofDomain.empty())
     text +=
         ", " + std::to_string(decision.ofDomain[node.slot]) + " in its " + decision.policy.spreadBy;
+  if (node.facts.id == decision.options.projectNode) text += ", keeps its project together";
   text += decision.hasImage[node.slot] ? ", has the image" : ", lacks the image";
   for (const Tally& wish : decision.preferences) {
     if (!wish.holds(node.slot))

@@ -4,6 +4,7 @@
 #include "labels/fields.h"
 #include "labels/words.h"
 #include "scheduler/platform.h"
+#include "scheduler/projects.h"
 
 #include <algorithm>
 #include <charconv>
@@ -88,6 +89,10 @@ void eachValue(const Container& container, const VisitValue& visit) {
   labels::Identity identity = labels::identityOf(container.labels);
   visit(labels::field::group, labels::groupOf(identity, container.image));
   if (!identity.project.empty()) visit(labels::field::project, identity.project);
+  if (followsProject(container.labels)) {
+    visit(labels::field::projectHome, identity.project);
+    if (!container.binds.empty()) visit(labels::field::projectBinds, identity.project);
+  }
   std::string service = identity.fullService();
   if (!service.empty()) {
     visit(labels::field::service, service);

@@ -104,6 +104,7 @@ gossip_port: 7947
 node_labels: [zone=a, ssd]
 swarm_api: off
 placement_strategy: binpack
+compose_placement: spread
 overcommit_percent: 20
 measure_load: off
 rebalance_interval: 2m
@@ -163,6 +164,7 @@ grace_time: 0
   want.nodeLabels = {"zone=a", "ssd"};
   want.swarmApi = false;
   want.placementStrategy = labels::Strategy::binpack;
+  want.composePlacement = labels::ComposePlacement::spread;
   want.overcommitPercent = 20;
   want.measureLoad = false;
   want.rebalanceInterval = std::chrono::minutes(2);
