@@ -8,6 +8,7 @@
 #include "docker/kept_names.h"
 #include "docker/merge_json.h"
 #include "docker/short_id.h"
+#include "docker/socket_mounts.h"
 
 namespace catalog {
 namespace {
@@ -77,6 +78,7 @@ std::optional<std::string> specOf(std::string_view id, std::string_view inspecti
   std::string given = docker::withShownNames(
       container->find("HostConfig"), settings ? settings->find("Networks") : "",
       docker::insideQuotes(container->find("Name")).value_or(""));
+  given = docker::withGivenSockets(std::move(given));
   std::optional<docker::JsonObject> host = docker::JsonObject::parse(given);
   if (!config || !host) return std::nullopt;
   std::string body = "{";

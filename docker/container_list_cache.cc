@@ -7,6 +7,7 @@
 #include "base/offload.h"
 #include "base/url.h"
 #include "docker/list_query.h"
+#include "docker/socket_mounts.h"
 #include "docker/version.h"
 
 namespace docker {
@@ -251,6 +252,7 @@ base::Task<> ContainerListCache::refreshOnce(ContainerTable::Need need) {
   base::HttpReply reply = co_await engine_.call(base::httpGet(target, listTimeout, maxBody_));
   fresh.answered = wallClock();
   std::optional<std::vector<ListedContainer>> listed;
+  reply.body = withGivenSockets(std::move(reply.body));
   bool isLong = reply.body.size() >= longAnswer;
   if (reply.status == 200 && isLong) {
     auto work = [body = std::move(reply.body)] { return parseList(body); };

@@ -375,6 +375,20 @@ void CreateRequest::setPublishAddress(const std::string& address) {
   });
 }
 
+void CreateRequest::replaceBindSources(const std::map<std::string, std::string>& sources) {
+  document_.each(ofHost("Binds"), [&](Node bind) {
+    const std::string given = document_.text(bind);
+    auto source = sources.find(before(given, ':'));
+    if (source != sources.end() && source->first.size() < given.size())
+      document_.replace(bind, jsonString(source->second + given.substr(source->first.size())));
+  });
+  eachMount([&](const std::string& type, const std::string& given, Node mount) {
+    auto source = sources.find(given);
+    if (type == "bind" && source != sources.end())
+      document_.put(mount, "Source", jsonString(source->second));
+  });
+}
+
 void CreateRequest::dropPublishAddresses(const std::vector<std::string>& addresses) {
   eachBinding([&](Node, Node binding) {
     std::string ip = document_.textOf(binding, "HostIp");

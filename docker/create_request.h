@@ -116,6 +116,8 @@ class CreateRequest {
   // As --no-healthcheck does, so that the image's does not count either.
   void dropHealthcheck();
   void setImage(const std::string& image);
+  // Replaces the source of each bind mount that is a key of `sources`.
+  void replaceBindSources(const std::map<std::string, std::string>& sources);
   void setNetworkMode(const std::string& network);
   // In the place of all that there are.
   void setEndpoints(const Endpoints& endpoints);

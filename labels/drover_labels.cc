@@ -128,6 +128,13 @@ void readPlacement(Reading& reading) {
       {{"together", ComposePlacement::together}, {"spread", ComposePlacement::spread}});
 }
 
+void readSocket(Reading& reading) {
+  reading.policy.socket = chosen<SocketView>(reading.value, "socket",
+                                             {{"engine", SocketView::engine},
+                                              {"node", SocketView::node},
+                                              {"cluster", SocketView::cluster}});
+}
+
 void readSidekicks(Reading& reading) {
   reading.policy.sidekicks = names(reading.value);
 }

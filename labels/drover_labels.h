@@ -17,6 +17,7 @@ void readSpreadBy(Reading& reading);
 void readMaxPerNode(Reading& reading);
 void readReserve(Reading& reading);
 void readBind(Reading& reading);
+void readSocket(Reading& reading);
 void readPlacement(Reading& reading);
 void readSidekicks(Reading& reading);
 void readGlobal(Reading& reading);

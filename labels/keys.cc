@@ -143,6 +143,10 @@ constexpr Key keyTable[] = {
      "With `together`, a Compose container goes to its project's node. With `spread`, it is placed "
      "like any other container. The setting `compose_placement` is the default.",
      drover::readPlacement},
+    {drover, containerLabel, "io.drover.socket", "`cluster`, `node`, `engine`",
+     "What a mounted Docker socket shows: the whole cluster (the default), this node's containers "
+     "and the cluster's services (the default for tasks and global containers), or the engine.",
+     drover::readSocket},
     {drover, containerLabel, "io.drover.sidekicks", "services, separated by commas",
      "Services of its project whose containers of the same number run on its node.",
      drover::readSidekicks},

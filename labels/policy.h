@@ -25,6 +25,8 @@ enum class ComposePlacement { together, spread };
 inline constexpr std::string_view composePlacementNames[] = {"together", "spread"};
 enum class Reschedule { off, onNodeFailure };
 enum class Bind { here, any };  // where directories of the host are: at the node asked, or anywhere
+// What a container sees through a mounted Docker socket.
+enum class SocketView { engine, node, cluster };
 enum class DnsPriority { serviceFirst, serviceLast, none };
 enum class VolumeCleanup { none, unnamed, all };
 
@@ -59,6 +61,7 @@ struct Policy {
   std::vector<std::string> boundVolumes;  // volumes that exist and whose node it follows
 
   // How it is to be run there.
+  std::optional<SocketView> socket;
   bool pullAlways = false;
   bool startOnce = false;  // a clean end is an end
   bool hostnameFromName = false;

@@ -75,6 +75,8 @@ class ContainerCreate {
   // want of it.
   std::optional<cluster::Node> nodeForPull(std::string_view query);
 
+  std::string ownNode() const { return std::string(nodes_.self().text()); }
+
  private:
   // Where a container can go.
   struct Choice {

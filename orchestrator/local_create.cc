@@ -143,6 +143,14 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
 base::Task<base::HttpReply> LocalCreate::byEngine(const CreateOrder& order,
                                                   std::string publishAddress) {
   EngineRequest asked = co_await engineRequest(order, std::move(publishAddress));
+  try {
+    if (substituteSocket_ && substituteSocket_(asked.request, order.asked.policy))
+      asked.body = asked.request.body();
+  } catch (const std::runtime_error& failed) {
+    co_return refused(500, std::string("cannot provide the cluster's Docker socket: ") +
+                               failed.what() +
+                               "; the label io.drover.socket=engine mounts the engine's own");
+  }
   if (networks_.concern(asked.request)) {
     docker::Refusal refusal = co_await networks_.prepare(
         asked.request, order.asked.policy.requestedIps, order.asked.policy.replaces);

@@ -70,6 +70,9 @@ class LocalCreate {
   using Vacate =
       std::function<base::Task<>(std::string container, std::vector<catalog::HostPort> ports)>;
   void onPublished(Vacate vacate) { vacate_ = std::move(vacate); }
+  // `substitute` replaces mounts of the engine's socket, and returns whether there was one.
+  using SubstituteSocket = std::function<bool(docker::CreateRequest&, const labels::Policy&)>;
+  void onBindMounts(SubstituteSocket substitute) { substituteSocket_ = std::move(substitute); }
 
  private:
   base::Task<> ownFactsKnown();
@@ -91,6 +94,7 @@ class LocalCreate {
   overlay::NetworkParts& networks_;
   ImageDigests digests_;
   Vacate vacate_;
+  SubstituteSocket substituteSocket_;
   // As whom we knew what our engine has. Who joins another cluster gets a new id, and publishes
   // anew.
   std::optional<cluster::NodeId> factsKnownAs_;

@@ -57,6 +57,7 @@ Connection::Connection(std::unique_ptr<base::Stream> stream, Arrival arrival, Ap
       timer_(client_.stream->loop()),
       isStranger_(arrival_.tls != nullptr) {
   client_.fromNode = arrival_.atPeersPort;
+  client_.seesOneNode = arrival_.seesOneNode;
   client_.onThisHost = base::isUnixSocket(client_.stream->fd());
 }
 

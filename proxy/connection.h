@@ -30,6 +30,7 @@ struct Arrival {
   // Gives what it is secured with, when it begins to speak; nothing for one that is not.
   std::function<const base::TlsContext*()> tls = {};
   bool atPeersPort = false;
+  bool seesOneNode = false;
 };
 
 class Connection {

@@ -26,8 +26,10 @@
 #include "proxy/command_line.h"
 #include "proxy/config.h"
 #include "proxy/metrics_server.h"
+#include "proxy/mounted_sockets.h"
 #include "proxy/parts.h"
 #include "proxy/server.h"
+#include "proxy/socket_holder.h"
 #include "proxy/webhook_server.h"
 
 namespace proxy {
@@ -105,6 +107,8 @@ class Daemon {
         parts_(loop_, partsOptions(config_), peerHooks(), log_),
         clientTls_(config_, parts_.agent, log_),
         server_(loop_, config_, clientTls_, parts_.api, parts_.engine, log_, parts_.metrics),
+        mountedSockets_(
+            {loop_, server_, parts_.nodeClient, log_, config_.stateDir, config_.engine.path}),
         background_([this](std::exception_ptr fault) { faulted(fault); }) {
     if (config_.metricsListen)
       metricsServer_.emplace(
@@ -133,7 +137,12 @@ class Daemon {
           "drover_log_lines_total", "Log lines by level.",
           [this, level = level] { return static_cast<double>(log_.lines(level)); },
           {{"level", name}});
+    parts_.localCreate.onBindMounts(
+        [this](docker::CreateRequest& request, const labels::Policy& policy) {
+          return mountedSockets_.substitute(request, policy);
+        });
     background_.spawn(parts_.run());
+    background_.spawn(mountedSockets_.resume());
     base::dropKeptSockets();
     if (!parts_.agent.clustered() && !config_.join.empty()) background_.spawn(joinUntilDone());
     releaseMemoryLater();
@@ -262,6 +271,7 @@ class Daemon {
   Parts parts_;
   ClientTls clientTls_;
   Server server_;
+  MountedSockets mountedSockets_;
   std::optional<MetricsServer> metricsServer_;
   std::optional<WebhookServer> webhookServer_;
   base::Timer flushTimer_{loop_};
@@ -276,6 +286,7 @@ class Daemon {
 int run(int argc, char** argv) {
   if (argc > 1 && std::string_view(argv[1]) == "client-cert")
     return clientCertCommand(argc - 1, argv + 1, std::cout);
+  if (argc == 3 && std::string_view(argv[1]) == "hold-sockets") return holdSocketsCommand(argv[2]);
   CommandLine commandLine = parseCommandLine(argc, argv, DROVER_VERSION, std::cout);
   if (commandLine.exitCode) return *commandLine.exitCode;
 

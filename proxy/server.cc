@@ -124,6 +124,16 @@ void Server::servePeers(const std::string& host, uint16_t port, TlsNow tls, Addr
   acceptFrom(*peerAcceptor_, peerListening_.back());
 }
 
+void Server::serveMounted(base::Fd fd, const std::string& path, bool seesOneNode) {
+  if (!acceptors_) return;  // droverd is stopping
+  Listening made;
+  made.url = "unix://" + path;
+  made.fd = std::move(fd);
+  made.seesOneNode = seesOneNode;
+  listening_.push_back(std::move(made));
+  acceptFrom(*acceptors_, listening_.back());
+}
+
 void Server::stopPeers() {
   if (peerListening_.empty()) return;
   peerAcceptor_.reset();
@@ -229,6 +239,7 @@ void Server::accepted(Listening& listening, base::Fd fd) {
     Arrival arrival;
     arrival.peer = base::peerOf(fd.get());
     arrival.atPeersPort = listening.peersTls != nullptr;
+    arrival.seesOneNode = listening.seesOneNode;
     std::string peer = arrival.peer;
     if (listening.tls && !arrival.atPeersPort && !tls_.now()) {
       quiet_.line(base::Level::warn, notServed, {{"listener", listening.url}, {"client", peer}});

@@ -43,6 +43,9 @@ class Server {
   // Ends that listener and all its connections.
   void stopPeers();
 
+  // Serves a socket that containers mount; see mounted_sockets.h.
+  void serveMounted(base::Fd fd, const std::string& path, bool seesOneNode);
+
   // Takes no more connections and no more requests, waits up to `grace` for those being answered,
   // then ends them.
   base::Task<> finish(base::milliseconds grace);
@@ -58,6 +61,7 @@ class Server {
     size_t metric = 0;
     TlsNow peersTls = {};                     // of the listener for peers
     std::optional<Newcomers> newcomers = {};  // where certificates are shown
+    bool seesOneNode = false;
   };
 
   // Listeners for TLS serve nobody as long as there is no certificate.

@@ -35,6 +35,7 @@ base::Task<> AllNodes::answer(Exchange& exchange, RouteMatch match, Options opti
   call.target = exchange.request().target();
   if (query && options.takesNodeFilter)
     call.target = takeNodeFilter(exchange.request().target(), *query, wanted);
+  if (exchange.seesOneNode && options.walksDisk) wanted = {std::string(nodes_.self().text())};
   call.timeout = options.walksDisk ? diskTimeout : catalog::listTimeout;
   call.maxAnswer = maxBody_;
   call.idempotent = call.method == "GET";

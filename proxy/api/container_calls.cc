@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/url.h"
 #include "docker/query.h"
+#include "docker/socket_mounts.h"
 #include "health/shown_health.h"
 #include "orchestrator/container_removal.h"
 #include "orchestrator/node_name.h"
@@ -51,7 +52,7 @@ base::Task<> ContainerCalls::inspectOn(Exchange& exchange, cluster::Node node) {
     ports.asked = parts_.nodes.self().text();
     ports.rewrite = !parts_.hasSharedPorts;
     std::string shown = co_await withClusterState(std::move(reply.body));
-    shown = overlay::shownInspection(std::move(shown), parts_.networks);
+    shown = overlay::shownInspection(docker::withGivenSockets(std::move(shown)), parts_.networks);
     shown = withShownImageIds(std::move(shown), "Image", *parts_.locator.shownImageIds());
     reply.body = inspectionOn(
         {std::string(node.id.text()), node.name, node.address, std::move(shown)}, ports);

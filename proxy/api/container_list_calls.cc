@@ -11,6 +11,7 @@
 #include "catalog/node_client.h"
 #include "catalog/offline_lists.h"
 #include "docker/heads.h"
+#include "docker/socket_mounts.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/image_ids.h"
 #include "proxy/merge/merge_containers.h"
@@ -42,6 +43,7 @@ base::Task<> ContainerListCalls::answer(Exchange& exchange, RouteMatch match) {
     co_await refuse(exchange, match);
     co_return;
   }
+  if (exchange.seesOneNode) plan->nodes = {std::string(nodes_.self().text())};
   catalog::Located missing = co_await anchor(*plan);
   if (missing.status == 200) missing = co_await ancestors(*plan);
   if (missing.status != 200) {
@@ -260,7 +262,8 @@ ContainerListCalls::Body ContainerListCalls::merged(const std::string& target,
   ports.rewrite = !hasSharedPorts_;
   bool isWhole = down.empty();
   auto merge = [&](const std::vector<catalog::NodeAnswer>& sound) {
-    return withShownImageIds(mergeContainers(plan, sound, down, ports), "ImageID", *imageIds);
+    return docker::withGivenSockets(
+        withShownImageIds(mergeContainers(plan, sound, down, ports), "ImageID", *imageIds));
   };
   auto isWrong = [&](const catalog::MergeError& wrong) {
     isWhole = false;

@@ -18,6 +18,7 @@ base::Task<> CreateCalls::create(Exchange& exchange, RouteMatch match) {
     co_await refuseContentType(exchange, local_.engine());
     co_return;
   }
+  if (exchange.seesOneNode) order.asked.policy.node = creation_.ownNode();
   orchestrator::ContainerCreate::Created created =
       co_await creation_.create(std::move(order), exchange.upstream);
   if (created.refusal.status) {

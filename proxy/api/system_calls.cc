@@ -120,6 +120,7 @@ base::Task<> SystemCalls::events(Exchange& exchange, RouteMatch match) {
   std::optional<docker::FilteredQuery> query = docker::parseFilteredQuery(match.query);
   std::vector<std::string> wanted;
   if (query) wanted = docker::takeNodeFilter(*query);
+  if (exchange.seesOneNode) wanted = {std::string(parts_.agent.self().text())};
   std::string text = query ? query->text() : std::string(match.query);
   std::string target = match.version.empty() ? "" : "/v" + std::string(match.version);
   target += "/events";
