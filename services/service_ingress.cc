@@ -67,8 +67,12 @@ void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
     ingress::ServicePorts published = portsOf(directory);
     ingress::ServiceLabels labels = labelsOf(directory);
     std::map<std::string, std::set<uint16_t>> reached;
+    std::set<uint16_t> tcpPorts;
     for (const auto& [service, all] : published) {
-      for (const ingress::ServicePort& each : all) reached[service].insert(each.target);
+      for (const ingress::ServicePort& each : all) {
+        reached[service].insert(each.target);
+        if (each.port.protocol == "tcp") tcpPorts.insert(each.port.number);
+      }
     }
     for (const auto& [service, given] : labels) reached[service].merge(routedPorts(given));
     ingress::ServiceAnswerers answering = answerers(directory.services());
@@ -78,6 +82,7 @@ void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
       for (const auto& [other, share] : each) reached[other].insert(own.begin(), own.end());
     }
     containerPorts.setServicePorts(std::move(reached));
+    balancer.setServicePorts(std::move(tcpPorts));
     balancer.setServices(std::move(labels), sharesOf(answering));
     ports.setServicePorts(std::move(published), std::move(answering));
   });

@@ -158,7 +158,8 @@ void chooseEntries(const std::vector<Entry>& configured, std::vector<Entry>& kno
   }
   std::erase_if(route.entries, [&](const Entry& each) {
     bool isTaken = !router.isUdp && published.contains(each.port);
-    if (isTaken) why = "port " + std::to_string(each.port) + " is published by a container";
+    if (isTaken)
+      why = "port " + std::to_string(each.port) + " is published by a container or service";
     return isTaken;
   });
   if (route.entries.empty() && route.problem.empty()) route.problem = why;

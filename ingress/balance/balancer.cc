@@ -240,6 +240,12 @@ std::vector<std::string> Balancer::warnings() const {
       all.push_back("certificate " + each.name + " is valid until " +
                     base::rfc3339(std::chrono::seconds(each.until)));
   }
+  const std::set<uint16_t> published = containers_.published();
+  for (const Entry& each : entries_) {
+    if (!plan_.routes.empty() && each.kind != Entry::Kind::udp && published.contains(each.port))
+      all.push_back("a container or service publishes port " + std::to_string(each.port) +
+                    ", so drover's load balancer does not serve the entry " + each.name);
+  }
   return all;
 }
 

@@ -68,6 +68,9 @@ class Balancer {
   void setServices(ServiceLabels services, Answerers shares) {
     if (!entries_.empty()) containers_.setServices(std::move(services), std::move(shares));
   }
+  void setServicePorts(std::set<uint16_t> ports) {
+    if (!entries_.empty()) containers_.setServicePorts(std::move(ports));
+  }
   // Something that no record tells of is different.
   void changed() { work_.changed(); }
   // Hosts that are served by https, and for which there is no certificate, or one that is to be
@@ -76,7 +79,7 @@ class Balancer {
 
   // GET /drover/balance: what is sent where, and why not, JSON.
   std::string report() const;
-  // For `docker info`: certificates that are about to end.
+  // For `docker info`: certificates that are about to end, and ports that others have taken.
   std::vector<std::string> warnings() const;
   // Requests by route and the ends of certificates, for Prometheus; see route_statistics.h.
   base::Task<std::string> statistics() const;

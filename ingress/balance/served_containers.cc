@@ -72,6 +72,7 @@ void ServedContainers::follow(catalog::RecordFeed& feed) {
                        all_.clear();
                        sources_.clear();
                        published_.clear();
+                       servicePorts_.clear();
                      }});
 }
 
@@ -163,7 +164,7 @@ bool ServedContainers::serves(const std::string& container) const {
 }
 
 std::set<uint16_t> ServedContainers::published() const {
-  std::set<uint16_t> all;
+  std::set<uint16_t> all = servicePorts_;
   for (const auto& [id, ports] : published_) {
     if (!index_.wasRemoved(id)) all.insert(ports.begin(), ports.end());
   }

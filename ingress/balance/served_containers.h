@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "catalog/container_index.h"
@@ -34,12 +35,17 @@ class ServedContainers {
   // Also before its record tells of them.
   void publishes(const std::string& container, const std::vector<catalog::HostPort>& ports);
 
+  // The TCP ports that services publish on every node.
+  void setServicePorts(std::set<uint16_t> ports) {
+    if (std::exchange(servicePorts_, ports) != ports) changed_();
+  }
+
   // As they stand now; valid until the index changes. `addressOf`: of a node, in the mesh.
   const AllServed& all(const Weights& weights,
                        const std::function<std::string(const cluster::NodeId&)>& addressOf);
   // Whether requests may be sent to this one.
   bool serves(const std::string& container) const;
-  // TCP ports of hosts that containers publish, or will again when they are started.
+  // TCP ports of hosts that services or containers publish, or will again when they are started.
   std::set<uint16_t> published() const;
 
  private:
@@ -53,6 +59,7 @@ class ServedContainers {
   AllServed all_;
   std::map<std::string, labels::RouteSource> sources_;   // by container, of their own specs
   std::map<std::string, std::set<uint16_t>> published_;  // by container
+  std::set<uint16_t> servicePorts_;
   ServiceLabels services_;
   Answerers shares_;
 };

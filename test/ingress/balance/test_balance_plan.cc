@@ -104,7 +104,7 @@ Test(balance_plan, what_is_in_the_way_is_said) {
   };
   labels::Labels base = router("web", "Host(`x`)");
   cr_expect_eq(problem(base), "");
-  cr_expect_eq(problem(base, {80}), "port 80 is published by a container");
+  cr_expect_eq(problem(base, {80}), "port 80 is published by a container or service");
   auto with = [&](const std::string& key, const std::string& value) {
     labels::Labels all = base;
     all["traefik.http.routers.web." + key] = value;
