@@ -23,4 +23,10 @@ ContainerAddress addressOf(std::string_view inspection) {
   return {};
 }
 
+int64_t firstProcessOf(std::string_view inspection) {
+  const rapidjson::Document json = base::parseJson(inspection);
+  const rapidjson::Value* state = base::member(json, "State");
+  return state ? static_cast<int64_t>(base::number(*state, "Pid")) : 0;
+}
+
 }  // namespace docker

@@ -2,6 +2,7 @@
 
 // Where a container's ports are reached from its host, by what its engine tells of it. Pure.
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -16,5 +17,8 @@ struct ContainerAddress {
 
 // Of the engine's answer to GET /containers/{id}/json.
 ContainerAddress addressOf(std::string_view inspection);
+
+// Returns 0 for a container that does not run.
+int64_t firstProcessOf(std::string_view inspection);
 
 }  // namespace docker

@@ -4,6 +4,8 @@
 
 #include "base/fault.h"
 #include "base/json.h"
+#include "docker/container_address.h"
+#include "ingress/default_route.h"
 
 namespace ingress {
 
@@ -135,15 +137,22 @@ base::Task<> ContainerPorts::open(std::string container, uint64_t attempt) {
     return own != own_.end() && own->second.attempt == attempt ? &own->second : nullptr;
   };
   catalog::NodeReply reply = co_await parts_.nodeClient.inspect(here, container);
-  std::string found = co_await parts_.nodeClient.addressOf(std::move(reply.body));
-  std::optional<overlay::Address> address = overlay::Address::parse(found);
+  if (std::string joined = docker::addressOf(reply.body).joins; !joined.empty())
+    reply = co_await parts_.nodeClient.inspect(here, std::move(joined));
+  const std::string found = docker::addressOf(reply.body).address;
+  const std::optional<overlay::Address> gateway =
+      defaultGatewayOf(docker::firstProcessOf(reply.body));
+  const std::optional<overlay::Address> routed =
+      gateway ? addressBehind(*gateway, reply.body) : std::nullopt;
+  const std::optional<overlay::Address> address = routed ? routed : overlay::Address::parse(found);
   Own* own = current();
   // What listens on the host itself, or has an address of IPv6 alone, is its host's to reach.
   bool isReached = address && address->bits == 32 && found != "127.0.0.1";
   if (!own || !isReached) co_return;
   Reach reach = table_.set(container, *address, portsOf(*own),
                            [this](uint16_t number) { return published_.contains(number); });
-  parts_.ports.setMeshPorts(table_.all());
+  own->unrouted = routed ? std::nullopt : address;
+  tellPorts();
   co_await parts_.ports.settled();
   own = current();
   if (!own || own->reach == reach) co_return;
@@ -156,8 +165,17 @@ void ContainerPorts::close(const std::string& container, Own& own) {
   if (own.reach.empty()) return;
   own.reach.clear();
   table_.remove(container);
-  parts_.ports.setMeshPorts(table_.all());
+  own.unrouted.reset();
+  tellPorts();
   parts_.records.erase(std::string(reachKind.prefix) + container);
+}
+
+void ContainerPorts::tellPorts() {
+  std::set<overlay::Address> unrouted;
+  for (const auto& [container, own] : own_) {
+    if (own.unrouted) unrouted.insert(*own.unrouted);
+  }
+  parts_.ports.setMeshPorts(table_.all(), std::move(unrouted));
 }
 
 // A container publishes one of our numbers, and is asked for that by other hosts.

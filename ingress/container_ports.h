@@ -58,10 +58,12 @@ class ContainerPorts {
     std::set<uint16_t> targeted;  // by the labels of other containers
     std::string service;          // of which it is a task; may be empty
     bool isRunning = false;
-    uint64_t attempt = 0;  // to open them
-    Reach reach;           // what is open
+    uint64_t attempt = 0;                      // to open them
+    Reach reach;                               // what is open
+    std::optional<overlay::Address> unrouted;  // its address, if it has no default route
   };
 
+  void tellPorts();
   void setTargets(const std::string& container, std::vector<TargetPort> ports);
   bool learnTargeted(const std::string& container, Own& own) const;
   void event(std::string_view json);

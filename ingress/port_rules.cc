@@ -56,8 +56,8 @@ std::string spreadTasks(const Targets& targets, const std::string& protocol) {
          choice(targets, 32, all.sum) + " map { " + all.map + " }\n";
 }
 
-// Also for processes of this host. The source address becomes one of the container's network, so
-// that answers find back from one without a way out.
+// Also for processes of this host. A container sees an address of the mesh as the source, because
+// servers trust their own subnet. Only a container without a default route sees its gateway.
 struct MeshPortRules {
   std::string chain, jump, masquerade;
 };
@@ -69,9 +69,22 @@ MeshPortRules rulesOf(const OwnMeshPorts& own) {
     elements.append(elements.empty() ? "" : ", ")
         .append(std::to_string(number) + " : " + target.address.text() + " . " +
                 std::to_string(target.port));
+  std::string unrouted, masquerade;
+  for (const overlay::Address& each : own.unrouted)
+    unrouted.append(unrouted.empty() ? "" : ", ").append(each.text());
+  for (const std::string& ours :
+       {"ct original ip daddr " + asked, "ct mark " + std::string(taskMark)}) {
+    if (!unrouted.empty())
+      masquerade.append("ct status dnat ")
+          .append(ours)
+          .append(" ip daddr { ")
+          .append(unrouted)
+          .append(" } masquerade\n");
+  }
+  masquerade += "ct mark " + std::string(taskMark) + " snat ip to " + asked + "\n";
   return {"chain mesh_ports {\nip daddr " + asked + " dnat ip to tcp dport map { " + elements +
               " }\nip daddr " + asked + " dnat ip to udp dport map { " + elements + " }\n}\n",
-          "jump mesh_ports\n", "ct status dnat ct original ip daddr " + asked + " masquerade\n"};
+          "jump mesh_ports\n", masquerade};
 }
 
 std::string rulesOf(int bits, const SharedPorts& ports, const MeshHosts& hosts,

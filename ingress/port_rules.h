@@ -28,6 +28,8 @@ using MeshHosts = std::map<cluster::NodeId, MeshHost>;
 struct OwnMeshPorts {
   std::optional<overlay::Address> address;  // without one there are none
   MeshPorts ports;
+  // The targets without a default route, as on an internal network.
+  std::set<overlay::Address> unrouted = {};
   bool empty() const { return !address || ports.empty(); }
   bool operator==(const OwnMeshPorts&) const = default;
 };

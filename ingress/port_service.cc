@@ -150,8 +150,9 @@ void PortService::setRoutedPorts(RoutedPorts ports) {
   work_.changed();
 }
 
-void PortService::setMeshPorts(MeshPorts ports) {
-  if (ports == meshPorts_) return;
+void PortService::setMeshPorts(MeshPorts ports, std::set<overlay::Address> unrouted) {
+  if (ports == meshPorts_ && unrouted == unrouted_) return;
+  unrouted_ = std::move(unrouted);
   meshPorts_ = std::move(ports);
   work_.changed();
 }
@@ -200,7 +201,7 @@ base::Task<> PortService::carryOut() {
     addServicePorts(services_, parts_.nodes.self(), up_, plan.hosts, meshPorts_, plan.ports,
                     plan.holders);
     auto own = plan.hosts.find(parts_.nodes.self());
-    if (own != plan.hosts.end()) plan.own = {own->second.v4, meshPorts_};
+    if (own != plan.hosts.end()) plan.own = {own->second.v4, meshPorts_, unrouted_};
     addRoutedPorts(routedPorts_, plan.own, plan.ports);
     plan.virtualIps = virtualNetworks(parts_.networks.all(), services_.tasks, parts_.nodes.self(),
                                       up_, services_.answerers);

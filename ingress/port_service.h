@@ -44,7 +44,7 @@ class PortService {
   base::Task<> settled() { return work_.settled(); }
   // What other hosts reach of this one's containers beside published ports, from now on; see
   // container_ports.h.
-  void setMeshPorts(MeshPorts ports);
+  void setMeshPorts(MeshPorts ports, std::set<overlay::Address> unrouted);
   // The ports of services that every node answers, and who answers for those that have clones, from
   // now on.
   void setServicePorts(ServicePorts ports, ServiceAnswerers answerers);
@@ -75,6 +75,7 @@ class PortService {
   bool isActive_ = false;
   Publications publications_;
   MeshPorts meshPorts_;
+  std::set<overlay::Address> unrouted_;  // OwnMeshPorts::unrouted
   RoutedPorts routedPorts_;
   ServiceWorld services_;
   std::set<MeshTarget> ended_;    // tasks, connections to which are still to be removed

@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "base/offload.h"
 #include "base/url.h"
+#include "docker/container_address.h"
 #include "labels/quantity.h"
 #include "overlay/network.h"
 
@@ -33,13 +34,6 @@ base::milliseconds drainOf(const catalog::ContainerFacts& container) {
   return drain ? labels::parseDuration(*drain).value_or(usual) : usual;
 }
 
-// 0 for one that does not run.
-int64_t firstProcessIn(std::string_view inspection) {
-  const rapidjson::Document json = base::parseJson(inspection);
-  const rapidjson::Value* state = base::member(json, "State");
-  return state ? static_cast<int64_t>(base::number(*state, "Pid")) : 0;
-}
-
 }  // namespace
 
 base::Task<std::shared_ptr<void>> Withdrawal::withdraw(std::string object) {
@@ -63,7 +57,7 @@ base::Task<> Withdrawal::awaitClients(std::string container, base::milliseconds 
   base::Time until = parts_.loop.now() + limit;
   const cluster::Node here = catalog::NodeClient::here();
   catalog::NodeReply reply = co_await parts_.nodeClient.inspect(here, std::move(container));
-  int64_t process = firstProcessIn(reply.body);
+  int64_t process = docker::firstProcessOf(reply.body);
   while (process && parts_.loop.now() < until) {
     auto count = [clientsOf = parts_.clientsOf, process] { return clientsOf(process); };
     std::optional<size_t> clients = co_await base::offload(parts_.loop, std::move(count));
