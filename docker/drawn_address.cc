@@ -9,13 +9,15 @@ namespace docker {
 namespace {
 
 constexpr std::string_view mark = "io.drover.address";
-constexpr std::string_view markV4 = "v4", markBoth = "v4 and v6";
+constexpr std::string_view markV4 = "v4", markV6 = "v6", markBoth = "v4 and v6";
 
 // The addresses that the client asked for; there may be none.
-std::string askedOf(const JsonObject& addresses, bool isV6Drawn) {
+std::string askedOf(const JsonObject& addresses, std::string_view drawn) {
   std::string kept;
   for (const JsonMember& each : addresses.members()) {
-    if (each.name == "IPv4Address" || (each.name == "IPv6Address" && isV6Drawn)) continue;
+    if ((each.name == "IPv4Address" && drawn != markV6) ||
+        (each.name == "IPv6Address" && drawn != markV4))
+      continue;
     kept.append(kept.empty() ? "{\"" : ",\"").append(each.name).append("\":").append(each.value);
   }
   return kept.empty() ? std::string("null") : kept + "}";
@@ -43,6 +45,14 @@ std::string withDrawnAddress(std::string_view endpoint, const std::string& v4,
   return json->text();
 }
 
+std::string withDrawnV6(std::string_view endpoint, const std::string& v4, const std::string& v6) {
+  const std::string given = withAddress(endpoint, v4, v6);
+  std::optional<JsonObject> json = parseEndpoint(given);
+  if (!json) return std::string(endpoint);
+  json->set("DriverOpts", withMark(*json, mark, markV6));
+  return json->text();
+}
+
 std::string withMac(std::string_view endpoint, const std::string& mac) {
   std::optional<JsonObject> json = parseEndpoint(endpoint);
   std::string_view given = json ? json->find("MacAddress") : std::string_view();
@@ -58,7 +68,7 @@ std::string withoutDrawnAddress(std::string_view endpoint) {
   std::string drawn = json ? markOf(*json, mark) : std::string();
   if (drawn.empty()) return std::string(endpoint);
   if (std::optional<JsonObject> addresses = JsonObject::parse(json->find("IPAMConfig")))
-    json->set("IPAMConfig", askedOf(*addresses, drawn == markBoth));
+    json->set("IPAMConfig", askedOf(*addresses, drawn));
   json->set("DriverOpts", withoutMarks(*json, {mark}));
   return json->text();
 }

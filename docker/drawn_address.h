@@ -15,6 +15,8 @@ std::string withAddress(std::string_view endpoint, const std::string& v4, const 
 // The same with the mark.
 std::string withDrawnAddress(std::string_view endpoint, const std::string& v4,
                              const std::string& v6);
+// The same where the client has chosen `v4`.
+std::string withDrawnV6(std::string_view endpoint, const std::string& v4, const std::string& v6);
 // With this MAC, if it has none.
 std::string withMac(std::string_view endpoint, const std::string& mac);
 // Undoes the first; a MAC is shown in any case.

@@ -147,12 +147,17 @@ std::optional<cluster::NodeId> Network::ownerOf(const Address& address) const {
   return isOwned ? std::optional(owner->second) : std::nullopt;
 }
 
-// At the same place of its subnet, as with containers. One that was asked for before is that one's.
-std::optional<Address> Network::virtualV6(const Address& v4) const {
+std::optional<Address> Network::v6Beside(const Address& v4) const {
   const Pool *four = pool(32), *six = pool(128);
-  if (!four || !six || four->subnet.placeOf(v4) >= six->subnet.size()) return std::nullopt;
-  Address address = six->subnet.at(four->subnet.placeOf(v4));
-  return fixed.contains(address) ? std::nullopt : std::optional(address);
+  if (!four || !six || !four->subnet.contains(v4) || four->subnet.placeOf(v4) >= six->subnet.size())
+    return std::nullopt;
+  return six->subnet.at(four->subnet.placeOf(v4));
+}
+
+// One that was asked for before is that container's.
+std::optional<Address> Network::virtualV6(const Address& v4) const {
+  const std::optional<Address> beside = v6Beside(v4);
+  return beside && fixed.contains(*beside) ? std::nullopt : beside;
 }
 
 bool Network::isVirtual(const Address& address) const {

@@ -77,6 +77,8 @@ struct Network {
   bool isVirtual(const Address& address) const;
   // The IPv6 address that goes with a virtual one of IPv4; nothing if the network has none.
   std::optional<Address> virtualV6(const Address& v4) const;
+  // Returns the IPv6 address that has the same place in its subnet.
+  std::optional<Address> v6Beside(const Address& v4) const;
   bool operator==(const Network&) const = default;
 };
 

@@ -125,6 +125,18 @@ base::Task<docker::Refusal> NetworkAddresses::take(std::string id, Address asked
   co_return refusal;
 }
 
+base::Task<docker::Refusal> NetworkAddresses::takeBeside(std::string id, Address v4, Address v6,
+                                                         std::string replaced) {
+  docker::Refusal refusal = co_await take(id, v6, std::move(replaced));
+  const Network* network = parts_.directory.find(id);
+  if (refusal.status || !network || network->ownerOf(v6) == parts_.nodes.self() ||
+      network->ownerOf(v4) != parts_.nodes.self())
+    co_return refusal;
+  const std::optional<cluster::NodeId> owner = network->ownerOf(v6);
+  refusal = co_await note(std::move(id), v6, owner);
+  co_return refusal;
+}
+
 base::Task<docker::Refusal> NetworkAddresses::note(std::string id, Address asked,
                                                    std::optional<cluster::NodeId> from) {
   cluster::NodeId self = parts_.nodes.self();
@@ -160,8 +172,14 @@ base::Task<> NetworkAddresses::lend(cluster::NodeId asking, std::string request)
   if (network->ownerOf(*asked) != self || taken.contains(*asked))
     throw cluster::AgentError(inUse.status, inUse.message);
   hold(*network, *asked);
-  std::function<bool(Network&)> note = [self, to, asked](Network& network) {
+  // A container that moves also takes along the IPv6 address that came with its IPv4 address.
+  std::optional<Address> v6 = network->v6Beside(*asked);
+  if (v6 &&
+      !hasAddress(parts_.index, std::string(base::text(json, "container")), self, *network, *v6))
+    v6.reset();
+  std::function<bool(Network&)> note = [self, to, asked, v6](Network& network) {
     bool isOurs = network.ownerOf(*asked) == self;
+    if (isOurs && v6 && network.ownerOf(*v6) == self) network.fixed.insert_or_assign(*v6, to);
     if (isOurs) network.fixed.insert_or_assign(*asked, to);
     return isOurs;
   };

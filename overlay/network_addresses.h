@@ -49,6 +49,9 @@ class NetworkAddresses {
   // has it. Of a node that is lost it is taken; one that is up hands it over before this one starts
   // (lend). What is not of the network is for the engine to refuse.
   base::Task<docker::Refusal> take(std::string network, Address asked, std::string replaced = {});
+  // Takes the IPv6 address that is at the place of `v4`, which take() has granted.
+  base::Task<docker::Refusal> takeBeside(std::string network, Address v4, Address v6,
+                                         std::string replaced);
   // The same of the first of `wanted` that is free, else of any: its place in the subnets.
   base::Task<base::Result<uint64_t>> takeAny(std::string network, std::vector<std::string> wanted);
   // The address at such a place, in another subnet of the network.

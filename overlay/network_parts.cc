@@ -356,6 +356,14 @@ base::Task<docker::Refusal> NetworkParts::address(std::string id, std::string& e
     if (refusal.status) co_return refusal;
   }
   std::optional<Address> v4 = asked.v4;
+  // The engine would pick an IPv6 address from another node's block.
+  const Network* known = parts_.directory.find(id);
+  if (const std::optional<Address> v6 =
+          known && v4 && !asked.v6 ? known->v6Beside(*v4) : std::nullopt) {
+    refusal = co_await parts_.addresses.takeBeside(id, *v4, *v6, replaced);
+    if (refusal.status) co_return refusal;
+    endpoint = docker::withDrawnV6(endpoint, v4->text(), v6->text());
+  }
   if (!v4) {
     base::Result<uint64_t> place = co_await parts_.addresses.takeAny(id, wanted);
     const Network* network = parts_.directory.find(id);
