@@ -78,6 +78,7 @@ class Decoder {
       Routes routes = routesOf(routeSource(request, {}));
       std::move(routes.warnings.begin(), routes.warnings.end(),
                 std::back_inserter(result_.warnings));
+      result_.routes = std::move(routes);
     } catch (const Problem& problem) {
       result_.problem = problem;
     }

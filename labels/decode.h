@@ -6,6 +6,7 @@
 #include "docker/create_request.h"
 #include "labels/policy.h"
 #include "labels/problem.h"
+#include "labels/routes.h"
 
 #include <optional>
 #include <string>
@@ -30,6 +31,7 @@ struct Decoded {
   std::vector<std::string> warnings;  // what was understood as far as it goes
   // Nothing is to be created; answer 400 with its message().
   std::optional<Problem> problem;
+  Routes routes = {};  // with Defaults::balances
 };
 
 // A request that is no JSON object, or whose members have other types than they should, is the

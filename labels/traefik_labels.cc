@@ -9,6 +9,7 @@
 #include "labels/label_group.h"
 #include "labels/route_rule.h"
 #include "labels/text.h"
+#include "labels/traefik1_labels.h"
 #include "labels/traefik_middlewares.h"
 
 namespace labels {
@@ -49,9 +50,7 @@ void sortIn(Sorted& sorted, const std::string& label, const std::string& value, 
   if (!groups) {
     // Containers are reached whichever networks they are on.
     if (label.ends_with(".network")) return;
-    bool isOld = words[1].text == "frontend" || words[1].text == "port";
-    routes.warnings.push_back(label + ": has no effect" +
-                              (isOld ? "; labels of Traefik 2 and 3 have" : ""));
+    routes.warnings.push_back(label + ": has no effect");
     return;
   }
   std::string name(words[3].text);
@@ -277,9 +276,7 @@ void complete(Groups& routers, Groups& services, const RouteSource& source,
     routers[base] = {label + ".routers." + base, base, {}};
 }
 
-}  // namespace
-
-void readTraefikLabels(const RouteSource& source, Routes& routes) {
+void readRouterLabels(const RouteSource& source, Routes& routes) {
   Sorted sorted;
   bool isAsked = false, isEnabled = true;
   for (const auto& [label, value] : source.labels) {
@@ -333,6 +330,31 @@ void readTraefikLabels(const RouteSource& source, Routes& routes) {
     routes.middlewares.push_back(readMiddleware(group, routes));
   for (const auto& [name, group] : sorted.tcpMiddlewares)
     routes.middlewares.push_back(readTcpMiddleware(group, routes));
+}
+
+}  // namespace
+
+void readTraefikLabels(const RouteSource& source, Routes& routes) {
+  auto isFrontend = [](const auto& label) {
+    return label.first.size() > root.size() && label.first.starts_with(root) &&
+           lowered(label.first).ends_with(".frontend.rule");
+  };
+  auto isRouter = [](const auto& label) {
+    return lowered(label.first).starts_with("traefik.http.routers.");
+  };
+  if (std::ranges::none_of(source.labels, isFrontend) ||
+      std::ranges::any_of(source.labels, isRouter))
+    return readRouterLabels(source, routes);
+  RouteSource translated = source;
+  try {
+    translated.labels = withTraefik1Translated(source.labels, baseName(source));
+    Routes read = routes;
+    readRouterLabels(translated, read);
+    routes = std::move(read);
+  } catch (const Problem& problem) {
+    // The user's own Traefik 1 may understand the labels, so they are no reason to reject a create.
+    routes.warnings.push_back("the labels of Traefik 1 are not served: " + problem.message());
+  }
 }
 
 }  // namespace labels

@@ -151,7 +151,9 @@ bool guards(std::string_view kind) {
 
 std::string ownName(std::string_view name) {
   size_t at = name.find('@');
-  return std::string(at == name.npos || name.substr(at) == "@docker" ? name.substr(0, at) : name);
+  const bool isOfLabels =
+      at == name.npos || name.substr(at) == "@docker" || name.substr(at) == "@swarm";
+  return std::string(isOfLabels ? name.substr(0, at) : name);
 }
 
 void tellOfRest(const LabelGroup& group, Routes& routes) {

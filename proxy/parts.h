@@ -290,7 +290,8 @@ struct Parts {
         allNodes(engine, local, lists, agent, agent, index, apiVersions, log, options.maxBodyBytes),
         containerListCalls(loop, engine, local, lists, agent, agent, agent, index, locator, log,
                            options.maxBodyBytes, options.settings.spanningNetworks),
-        createCalls(loop, local, creation, localCreate, serviceDirectory, options.maxBodyBytes,
+        createCalls(loop, local, creation, localCreate, serviceDirectory, balancer,
+                    options.maxBodyBytes,
                     options.settings.spanningNetworks && !options.settings.balanceEntries.empty()),
         renameCalls({local, index, names, objectCalls}),
         globalCalls(
@@ -318,7 +319,7 @@ struct Parts {
             {local, nodeClient, locator, agent, objectEdits, creation, withdrawal, balancer}),
         certificateCalls(local, certificates, balancer, certificateOrders),
         serviceCalls({loop, local, nodeClient, agent, index, locator, networks, serviceDirectory,
-                      serviceEdits, draining, log}),
+                      serviceEdits, draining, balancer, log}),
         dataCalls(local, serviceDirectory, dataEdits),
         webhookCalls(local, serviceDirectory, webhooks),
         api(agent, agent, local, apiVersions,

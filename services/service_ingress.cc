@@ -60,6 +60,28 @@ std::set<uint16_t> routedPorts(const labels::Labels& labels) {
 
 }  // namespace
 
+std::vector<std::string> routeWarnings(const std::string& spec, const ingress::Balancer& balancer) {
+  if (!labels::mayAskForRoutes(spec) || !balancer.hasEntries()) return {};
+  const rapidjson::Document json = base::parseJson(spec);
+  labels::RouteSource source;
+  source.name = base::text(json, "Name");
+  for (const rapidjson::Value* owner : std::initializer_list<const rapidjson::Value*>{
+           &part(part(json, "TaskTemplate"), "ContainerSpec"), &json}) {
+    for (const auto& each : part(*owner, "Labels").GetObject()) {
+      if (each.value.IsString())
+        source.labels.emplace(base::asText(each.name), base::asText(each.value));
+    }
+  }
+  try {
+    labels::Routes routes = labels::routesOf(source);
+    for (std::string& each : balancer.warningsFor(routes))
+      routes.warnings.push_back(std::move(each));
+    return std::move(routes.warnings);
+  } catch (const labels::Problem& problem) {
+    return {"drover's load balancer does not serve this service: " + problem.message()};
+  }
+}
+
 void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
                    ingress::ContainerPorts& containerPorts, ingress::Balancer& balancer) {
   directory.onChange([&](const ServiceDirectory::Change& change) {

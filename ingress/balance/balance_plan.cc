@@ -105,6 +105,7 @@ void addSteps(const std::vector<std::string>& names,
     if (!found || depth > maxChain) {
       route.problem =
           found ? "its middlewares name each other in a ring" : "there is no middleware " + name;
+      if (name.ends_with("@file")) route.problem += "; define it with labels";
       return;
     }
     for (const Step& each : found->steps) {
@@ -121,6 +122,14 @@ const Entry* entryNamed(std::vector<Entry>& entries, const std::string& name) {
   auto found = std::find_if(entries.begin(), entries.end(),
                             [&](const Entry& each) { return each.name == name; });
   if (found != entries.end()) return &*found;
+  // Traefik has no fixed names, and files use these for the ports 80 and 443.
+  const bool isPlain = name == "web" || name == "http" || name == "web-insecure";
+  if (isPlain || name == "websecure" || name == "web-secure" || name == "https") {
+    const Entry::Kind kind = isPlain ? Entry::Kind::http : Entry::Kind::tls;
+    found = std::ranges::find(entries, kind, &Entry::kind);
+    // An entry that another route named by its port is not one of the configured ones.
+    return found == entries.end() || entryAtPort(found->name) ? nullptr : &*found;
+  }
   std::optional<Entry> asked = entryAtPort(name);
   if (!asked) return nullptr;
   found = std::find_if(entries.begin(), entries.end(),
@@ -145,7 +154,8 @@ void chooseEntries(const std::vector<Entry>& configured, std::vector<Entry>& kno
     const Entry* entry = entryNamed(known, name);
     if (!entry) why = "there is no entry " + name + " (setting balance_entries)";
     if (entry && !fits(*entry, router)) why = "entry " + name + " is of another kind";
-    if (entry && fits(*entry, router)) route.entries.push_back(*entry);
+    if (entry && fits(*entry, router) && std::ranges::count(route.entries, *entry) == 0)
+      route.entries.push_back(*entry);
   }
   if (router.entries.empty() && (router.isUdp || (router.isTcp && !router.isTls))) {
     why = "a router for TCP or UDP has to name its entry";
@@ -276,6 +286,43 @@ std::string exactHost(const labels::Condition& condition) {
     if (isOne) return each.value;
   }
   return {};
+}
+
+std::vector<std::string> whyNotServed(const labels::Routes& routes, const AllServed& all,
+                                      const std::vector<Entry>& entries,
+                                      const std::set<uint16_t>& published) {
+  if (routes.routers.empty()) return {};
+  std::vector<std::string> conflicts, warnings;
+  Services services("service", conflicts);
+  Definitions<labels::Middleware> middlewares("middleware", conflicts);
+  auto define = [&](const Container& container) {
+    for (const auto& each : container.second.routes.services) services.add(each, container);
+    for (const auto& each : container.second.routes.middlewares) middlewares.add(each, container);
+  };
+  Container own;
+  own.second.routes = routes;
+  define(own);
+  for (const Container& each : all) define(each);
+  for (const Router& router : routes.routers) {
+    Route route, unpublished;
+    route.router = unpublished.router = router;
+    std::vector<Entry> known = entries;
+    chooseEntries(entries, known, {}, unpublished);
+    chooseEntries(entries, known, published, route);
+    // The user's own proxy has the ports, and serves what drover cannot.
+    if (route.entries.empty() && !unpublished.entries.empty()) continue;
+    takeService(services, route);
+    addSteps(router.middlewares, middlewares, 0, route);
+    if (!route.problem.empty())
+      warnings.push_back("drover's load balancer does not serve router " + router.name + ": " +
+                         route.problem);
+    for (const std::string& name : router.entries) {
+      if (route.problem.empty() && !entryNamed(known, name))
+        warnings.push_back("router " + router.name + " is not served at " + name +
+                           ": there is no such entry (setting balance_entries)");
+    }
+  }
+  return warnings;
 }
 
 BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,

@@ -86,6 +86,11 @@ using HostAddresses = std::map<std::string, std::vector<std::string>>;
 // The one host that a condition names; empty if it names none.
 std::string exactHost(const labels::Condition& condition);
 
+// Returns one warning for each router in `routes` that could not be served beside `all`.
+std::vector<std::string> whyNotServed(const labels::Routes& routes, const AllServed& all,
+                                      const std::vector<Entry>& entries,
+                                      const std::set<uint16_t>& published);
+
 // `published`: ports of hosts that containers publish, which are theirs. `hasCertificate`: whether
 // there is one for a host.
 BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,

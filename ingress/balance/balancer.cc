@@ -240,6 +240,14 @@ std::vector<std::string> Balancer::warnings() const {
       all.push_back("certificate " + each.name + " is valid until " +
                     base::rfc3339(std::chrono::seconds(each.until)));
   }
+  // `docker stack deploy` does not print the warnings of a new service.
+  constexpr size_t mostWarnings = 20;
+  for (const Route& each : plan_.routes) {
+    if (!each.problem.empty() && !each.isGuard && all.size() < mostWarnings &&
+        (!each.entries.empty() || each.problem.starts_with("there is no entry")))
+      all.push_back("drover's load balancer does not serve router " + each.router.name + ": " +
+                    each.problem);
+  }
   const std::set<uint16_t> published = containers_.published();
   for (const Entry& each : entries_) {
     if (!plan_.routes.empty() && each.kind != Entry::Kind::udp && published.contains(each.port))
@@ -247,6 +255,11 @@ std::vector<std::string> Balancer::warnings() const {
                     ", so drover's load balancer does not serve the entry " + each.name);
   }
   return all;
+}
+
+std::vector<std::string> Balancer::warningsFor(const labels::Routes& routes) const {
+  if (!hasEntries() || routes.routers.empty()) return {};
+  return whyNotServed(routes, containers_.known(), entries_, containers_.published());
 }
 
 // Each trouble once, as long as it lasts.

@@ -81,8 +81,11 @@ class Balancer {
   std::string report() const;
   // For `docker info`: certificates that are about to end, and ports that others have taken.
   std::vector<std::string> warnings() const;
+  // For the response to a create: the routes that would not be served, and why.
+  std::vector<std::string> warningsFor(const labels::Routes& routes) const;
   // Requests by route and the ends of certificates, for Prometheus; see route_statistics.h.
   base::Task<std::string> statistics() const;
+  bool hasEntries() const { return parts_.isOn && !entries_.empty(); }
   size_t routes() const { return plan_.routes.size(); }
   const HaproxyDone& done() const { return done_; }
 

@@ -43,6 +43,8 @@ class ServedContainers {
   // As they stand now; valid until the index changes. `addressOf`: of a node, in the mesh.
   const AllServed& all(const Weights& weights,
                        const std::function<std::string(const cluster::NodeId&)>& addressOf);
+  // The same with only the members that labels determine.
+  const AllServed& known() const { return all_; }
   // Whether requests may be sent to this one.
   bool serves(const std::string& container) const;
   // TCP ports of hosts that services or containers publish, or will again when they are started.

@@ -18,6 +18,8 @@ base::Task<> CreateCalls::create(Exchange& exchange, RouteMatch match) {
     co_await refuseContentType(exchange, local_.engine());
     co_return;
   }
+  for (std::string& each : balancer_.warningsFor(order.asked.routes))
+    order.asked.warnings.push_back(std::move(each));
   if (exchange.seesOneNode) order.asked.policy.node = creation_.ownNode();
   orchestrator::ContainerCreate::Created created =
       co_await creation_.create(std::move(order), exchange.upstream);

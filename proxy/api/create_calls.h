@@ -8,6 +8,7 @@
 #include "base/loop.h"
 #include "base/task.h"
 #include "docker/local_engine.h"
+#include "ingress/balance/balancer.h"
 #include "orchestrator/container_create.h"
 #include "orchestrator/create_order.h"
 #include "orchestrator/local_create.h"
@@ -23,12 +24,13 @@ class CreateCalls {
   // `services`: who drives them may have tasks made here.
   CreateCalls(base::Loop& loop, docker::LocalEngine& local, orchestrator::ContainerCreate& creation,
               orchestrator::LocalCreate& here, const services::ServiceDirectory& services,
-              size_t maxBody, bool balances)
+              const ingress::Balancer& balancer, size_t maxBody, bool balances)
       : loop_(loop),
         local_(local),
         creation_(creation),
         here_(here),
         services_(services),
+        balancer_(balancer),
         maxBody_(maxBody),
         balances_(balances) {}
 
@@ -49,6 +51,7 @@ class CreateCalls {
   orchestrator::ContainerCreate& creation_;
   orchestrator::LocalCreate& here_;
   const services::ServiceDirectory& services_;
+  const ingress::Balancer& balancer_;
   size_t maxBody_;
   bool balances_;
 };

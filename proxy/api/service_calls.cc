@@ -13,6 +13,7 @@
 #include "proxy/http/respond.h"
 #include "scheduler/placement_answers.h"
 #include "services/clone.h"
+#include "services/service_ingress.h"
 #include "services/volume_options.h"
 
 namespace proxy {
@@ -69,6 +70,8 @@ base::Task<std::vector<std::string>> ServiceCalls::warningsFor(std::string spec)
   std::vector<std::string> warnings =
       co_await services::volumeOptionWarnings(spec, parts_.locator, parts_.nodeClient);
   for (std::string& each : services::warningsOf(services::readSpec(spec)))
+    warnings.push_back(std::move(each));
+  for (std::string& each : services::routeWarnings(spec, parts_.balancer))
     warnings.push_back(std::move(each));
   co_return warnings;
 }

@@ -10,6 +10,7 @@
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "cluster/nodes.h"
+#include "ingress/balance/balancer.h"
 #include "orchestrator/draining.h"
 #include "overlay/network_directory.h"
 #include "proxy/api/local_api.h"
@@ -34,6 +35,7 @@ class ServiceCalls {
     const services::ServiceDirectory& directory;
     services::ServiceEdits& edits;
     const orchestrator::Draining& draining;
+    const ingress::Balancer& balancer;
     base::Log& log;
   };
   // All must outlive it.
