@@ -343,6 +343,7 @@ std::vector<NameDirectory::Found> NameDirectory::named(const Asker& asker,
                                                        std::string_view name) const {
   std::vector<Found> found;
   lookUp(asker, nullptr, name, found);
+  if (found.size() > 1) keepOwnProject(asker, found);
   const Known* known = found.empty() ? knownOf(asker) : nullptr;
   if (known) lookUpInProject(asker, known->project, name, found);
   for (const overlay::Network* each : asker.networks) {
@@ -357,6 +358,19 @@ std::vector<NameDirectory::Found> NameDirectory::named(const Asker& asker,
   if (found.empty() && known && !known->project.empty())
     lookUpSidekicks(asker, name.substr(0, dot), service + "." + known->project, found);
   return found;
+}
+
+// Projects that share a network, such as a proxy's, often each have a service "db".
+void NameDirectory::keepOwnProject(const Asker& asker, std::vector<Found>& found) const {
+  const Known* own = knownOf(asker);
+  if (!own || own->project.empty()) return;
+  auto projectOf = [this](const Found& each) -> const std::string& {
+    return known_.find(each.container->first)->second.project;
+  };
+  if (std::ranges::count(found, own->project, projectOf) == 0) return;
+  std::erase_if(found, [&](const Found& each) {
+    return !projectOf(each).empty() && projectOf(each) != own->project;
+  });
 }
 
 void NameDirectory::lookUp(const Asker& asker, const overlay::Network* only, std::string_view name,

@@ -110,6 +110,7 @@ class NameDirectory {
   std::vector<Found> named(const Asker& asker, std::string_view name) const;
   void lookUp(const Asker& asker, const overlay::Network* only, std::string_view name,
               std::vector<Found>& found) const;
+  void keepOwnProject(const Asker& asker, std::vector<Found>& found) const;
   void lookUpInProject(const Asker& asker, const std::string& project, std::string_view name,
                        std::vector<Found>& found) const;
   void lookUpSidekicks(const Asker& asker, std::string_view sidekick, const std::string& service,
