@@ -89,6 +89,8 @@ void Agent::comeBack() {
   if (!config || !addresses) throw StoreError("the cluster's configuration on disk is damaged");
   std::vector<Member> members;
   for (const Seed& seed : saved.members) {
+    // The list of members may have been saved before the removal.
+    if (removed_.contains(seed.id)) continue;
     Member member;
     member.id = seed.id;
     member.name = seed.name;
