@@ -315,6 +315,16 @@ void CreateRequest::setHostname(const std::string& name) {
   document_.put(document_.root(), "Hostname", jsonString(name));
 }
 
+void CreateRequest::copyMacToConfig() {
+  if (!macAddress().empty()) return;
+  const Endpoints all = endpoints();
+  for (const auto& [network, endpoint] : all) {
+    const std::string mac(base::text(base::parseJson(endpoint), "MacAddress"));
+    if (!mac.empty() && (all.size() == 1 || network == networkMode()))
+      document_.put(document_.root(), "MacAddress", jsonString(mac));
+  }
+}
+
 void CreateRequest::dropHealthcheck() {
   document_.put(document_.root(), "Healthcheck", R"({"Test":["NONE"]})");
 }

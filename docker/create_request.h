@@ -113,6 +113,8 @@ class CreateRequest {
   // Without these elements of env(): their indexes, in order.
   void dropEnv(const std::vector<size_t>& indexes);
   void setHostname(const std::string& name);
+  // Repeats the MAC address of its first network in the member that API 1.43 and earlier read.
+  void copyMacToConfig();
   // As --no-healthcheck does, so that the image's does not count either.
   void dropHealthcheck();
   void setImage(const std::string& image);

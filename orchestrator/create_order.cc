@@ -9,6 +9,7 @@
 #include "catalog/moving_name.h"
 #include "docker/filtered_query.h"
 #include "docker/query.h"
+#include "docker/version.h"
 #include "labels/rancher_balancer.h"
 #include "orchestrator/name_claims.h"
 
@@ -99,6 +100,10 @@ CreateOrder readHead(const base::Head& request, std::string_view query) {
 CreateOrder withBody(CreateOrder order, std::string_view body) {
   order.request = docker::CreateRequest(body);
   labels::keepPseudoContainer(order.request);
+  // CLI 29 uses the newer member even if an old engine in the cluster makes it negotiate API 1.41.
+  if (order.target.starts_with("/v1.") &&
+      docker::isOlderVersion(order.target.substr(2, order.target.find('/', 1) - 2), "1.44"))
+    order.request.copyMacToConfig();
   order.asked = labels::decode(order.request, {order.platform, order.balances});
   labels::Policy& policy = order.asked.policy;
   // What runs once is nothing that is made again, be it of the same name.
