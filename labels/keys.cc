@@ -161,7 +161,8 @@ constexpr Key keyTable[] = {
      drover::readFence},
     {drover, containerLabel, "io.drover.volumes", "`keep`, `empty`",
      "With `empty` it is created again elsewhere, with new, empty volumes, when its node fails or "
-     "is drained, or when it is recreated for bad health. The old volumes stay. For caches.",
+     "is drained, or when it is recreated for bad health. The old volumes stay. For caches. "
+     "A service's task then also leaves the node of its volumes.",
      drover::readVolumes},
     {drover, containerLabel, "io.drover.rebalance", yesNo,
      "Whether it may be moved when nodes are loaded unevenly; never with local volumes.",
