@@ -39,7 +39,8 @@ base::Task<std::string> restOf(base::HttpConnection& connection) {
 
 ImageTransfer::ImageTransfer(base::Loop& loop, docker::Engine& engine, const cluster::Nodes& nodes,
                              const cluster::Causality& causality, const catalog::Locator& locator,
-                             base::Log& log, std::function<base::Task<>()> publishImages)
+                             base::Log& log, std::function<base::Task<>()> publishImages,
+                             std::function<base::Task<>(cluster::Node)> catchUpWith)
     : loop_(loop),
       engine_(engine),
       nodes_(nodes),
@@ -47,6 +48,7 @@ ImageTransfer::ImageTransfer(base::Loop& loop, docker::Engine& engine, const clu
       locator_(locator),
       log_(log),
       publishImages_(std::move(publishImages)),
+      catchUpWith_(std::move(catchUpWith)),
       tasks_(base::tellFaults(log, "images between nodes")) {}
 
 bool ImageTransfer::takeFetched(const std::string& name, const std::string& image) {
@@ -79,6 +81,8 @@ base::Task<> ImageTransfer::fetch(std::string request) {
 base::Task<> ImageTransfer::run(std::string image, cluster::Node from,
                                 std::shared_ptr<Transfer> transfer) {
   co_await loop_.nextTurn();
+  // Without the record of an image that was just built, our copy would count as a newer image.
+  co_await catchUpWith_(from);
   if (std::string meant = locator_.meaning(image); !meant.empty()) {
     if (fetched_.size() >= maxFetched) fetched_.clear();
     fetched_[docker::listedImageName(image)] = std::move(meant);

@@ -22,7 +22,8 @@ class ImageTransfer {
   // All must outlive it. `publishImages` waits until our engine's current images are published.
   ImageTransfer(base::Loop& loop, docker::Engine& engine, const cluster::Nodes& nodes,
                 const cluster::Causality& causality, const catalog::Locator& locator,
-                base::Log& log, std::function<base::Task<>()> publishImages);
+                base::Log& log, std::function<base::Task<>()> publishImages,
+                std::function<base::Task<>(cluster::Node)> catchUpWith);
 
   // Fetches an image from another node into our engine; `request` is {"image": ..., "from": node
   // id}. Those who ask for the same image meanwhile wait for the same transfer. Throws
@@ -52,6 +53,7 @@ class ImageTransfer {
   const catalog::Locator& locator_;
   base::Log& log_;
   std::function<base::Task<>()> publishImages_;
+  std::function<base::Task<>(cluster::Node)> catchUpWith_;
   std::map<std::string, std::shared_ptr<Transfer>> running_;
   std::map<std::string, std::string>
       fetched_;  // by name, the id of an image, until it is asked for

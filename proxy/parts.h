@@ -153,11 +153,13 @@ struct Parts {
         claimHolders(index, objects, agent),
         locator(engine, agent, index, objects),
         spread(loop, nodeClient, agent, agent, agent),
-        images(loop, engine, agent, agent, locator, log,
-               [this] {
-                 publisher.imagesChanged();
-                 return publisher.published();
-               }),
+        images(
+            loop, engine, agent, agent, locator, log,
+            [this] {
+              publisher.imagesChanged();
+              return publisher.published();
+            },
+            [this](cluster::Node source) { return catchUp.with({std::move(source)}); }),
         networks(agent),
         networkEdits(loop, agent, agent, networks),
         dataPath({loop, agent, agent, index, networks, log, options.settings,
