@@ -4,6 +4,7 @@ import os
 import subprocess
 from pathlib import Path
 
+import pytest
 import yaml
 from harness.engine import wait_until
 from harness.services import ask, await_running, cleaned, inspect, running, update_state
@@ -117,3 +118,31 @@ def test_what_cannot_be_had_is_refused_with_the_reason(tmp_path):
         refused = rancher_compose("convert", file=file)
         assert refused.returncode == 1 and words in refused.stderr, refused
         assert "Traceback" not in refused.stderr
+
+
+def convert(tmp_path, service, rancher):
+    (tmp_path / "docker-compose.yml").write_text(f"version: '2'\nservices:\n  web: {service}\n")
+    (tmp_path / "rancher-compose.yml").write_text(rancher)
+    return rancher_compose("convert", file=tmp_path / "docker-compose.yml", version="3")
+
+
+def test_variables_are_expanded_before_numbers_are_read(tmp_path):
+    catalog = ".catalog: {questions: [{variable: MEMORY, default: 64m}, {variable: SECRET, default: a$b}]}\n"
+    service = "{image: busybox, shm_size: $MEMORY, privileged: '${ROOT:-false}', environment: [A=$SECRET, B=$$HOME]}"
+    made = convert(tmp_path, service, catalog + "version: '2'\nservices:\n  web:\n    scale: ${VERSION}\n")
+    web = yaml.safe_load(made.stdout)["services"]["web"]
+    assert web["deploy"]["replicas"] == 3 and web["environment"] == {"A": "a$$b", "B": "$$HOME"}
+    assert yaml.safe_load(web["labels"]["io.drover.host-config"]) == {"Privileged": False, "ShmSize": 64 << 20}
+
+
+@pytest.mark.parametrize(("service", "rancher", "cause"), [
+    ("{image: busybox}", "web: {scale: $UNSET}", "variable that is not set"),
+    ("{image: busybox}", "web: {scale: many}", "is not a number"),
+    ("{image: busybox}", "web: {upgrade_strategy: true}", "service web"),
+    ("{image: busybox, ports: 80}", "", "service web"),
+    ("{image: busybox, links: 7}", "", "docker-compose.yml"),
+    ("{image: busybox}", ".catalog: [1]", "docker-compose.yml"),
+])  # fmt: skip
+def test_a_value_of_the_wrong_form_is_named(tmp_path, service, rancher, cause):
+    made = convert(tmp_path, service, rancher)
+    assert made.returncode == 1 and cause in made.stderr and "Traceback" not in made.stderr

@@ -1,0 +1,90 @@
+"""Images that are built without a registry: Debian's nginx, PostgreSQL and Redis, and conda-forge's Traefik."""
+
+import io
+import re
+import shutil
+import subprocess
+import tarfile
+import tempfile
+from pathlib import Path
+
+import pytest
+
+from harness import toolchain
+from harness.engine import REPOSITORY
+
+PACKAGES = "postgresql-15 postgresql-client-15 libpq5 libicu72 redis-tools libjemalloc2 liblzf1 libatomic1".split()
+DEBIAN = toolchain.CACHE / "standins"
+POSTGRES = "usr/lib/postgresql/15"
+TRAEFIK_VERSION = "3.7.1"
+USERS = "root:x:0:0::/:/bin/sh\nnobody:x:65534:65534::/:/bin/sh\npostgres:x:999:999::/:/bin/sh\n"
+GROUPS = "root:x:0:\nnogroup:x:65534:\npostgres:x:999:\n"
+
+
+def _debian() -> Path:
+    subprocess.run([REPOSITORY / "contrib/fetch-debian", "bookworm", *PACKAGES, DEBIAN], check=True)
+    return DEBIAN
+
+
+def _libraries(program: Path) -> dict[str, Path]:
+    search = ":".join(str(each) for each in DEBIAN.glob("usr/lib/*-linux-gnu"))
+    listed = subprocess.run(["ldd", program], env={"LD_LIBRARY_PATH": search}, capture_output=True, text=True).stdout
+    assert "not found" not in listed, listed
+    return {each.removeprefix(str(DEBIAN)): Path(each) for each in re.findall(r"(/\S+) \(0x", listed)}
+
+
+def _import(node, tag: str, programs: dict[str, Path], folders: tuple[str, ...] = (), entrypoint: str = "") -> None:
+    """Imports busybox with these programs and their libraries, and with these folders of the Debian packages."""
+    busybox = Path("/bin/busybox")
+    files = {"/bin/busybox": busybox} | programs
+    for program in programs.values():
+        files |= _libraries(program)
+    with tempfile.NamedTemporaryFile() as archive:
+        with tarfile.open(archive.name, "w", dereference=True) as tar:
+            for folder in folders:
+                tar.add(DEBIAN / folder, folder, filter=lambda each: None if "bitcode" in each.name else each)
+            for path, source in files.items():
+                tar.add(source, path.lstrip("/"))
+            for applet in subprocess.check_output([busybox, "--list"], text=True).split():
+                link = tarfile.TarInfo(f"bin/{applet}")
+                link.type, link.linkname = tarfile.SYMTYPE, "busybox"
+                if applet != "busybox":
+                    tar.addfile(link)
+            for path, text in (("etc/passwd", USERS), ("etc/group", GROUPS)):
+                entry = tarfile.TarInfo(path)
+                entry.size = len(text)
+                tar.addfile(entry, io.BytesIO(text.encode()))
+            temporary = tarfile.TarInfo("tmp")
+            temporary.type, temporary.mode = tarfile.DIRTYPE, 0o1777
+            tar.addfile(temporary)
+        changes = ["--change", f"ENV PATH=/{POSTGRES}/bin:/usr/bin:/bin"]
+        changes += ["--change", f'ENTRYPOINT ["{entrypoint}"]'] if entrypoint else []
+        node.docker("import", *changes, archive.name, tag, timeout=180)
+
+
+def nginx(node, tag: str) -> None:
+    _import(node, tag, {"/usr/bin/nginx": Path("/usr/sbin/nginx")})
+
+
+def postgres(node, tag: str) -> None:
+    """The image also has psql."""
+    folder = _debian() / POSTGRES / "bin"
+    programs = {f"/{POSTGRES}/bin/{each}": folder / each for each in ("postgres", "initdb", "psql")}
+    _import(node, tag, programs, (f"{POSTGRES}/lib", "usr/share/postgresql/15"))
+
+
+def redis(node, tag: str) -> None:
+    """Debian's redis-server is a link to redis-check-rdb."""
+    _import(node, tag, {"/usr/bin/redis-server": _debian() / "usr/bin/redis-check-rdb"})
+
+
+def traefik(node, tag: str) -> None:
+    prefix = toolchain.CACHE / f"traefik-{TRAEFIK_VERSION}"
+    if not (prefix / "bin/traefik").exists():
+        if not shutil.which("micromamba"):
+            pytest.skip("Traefik comes from conda-forge, which needs micromamba on the PATH")
+        subprocess.run(["micromamba", "create", "--yes", "--quiet", "--no-deps", "--override-channels", "--channel",
+                        "conda-forge", "--prefix", prefix, f"traefik={TRAEFIK_VERSION}"], check=True)  # fmt: skip
+    # Traefik needs the dynamic loader, which ldd lists only for a program with libraries.
+    programs = {"/usr/bin/traefik": prefix / "bin/traefik", "/usr/bin/true": Path("/usr/bin/true")}
+    _import(node, tag, programs, entrypoint="traefik")
