@@ -23,7 +23,8 @@ def test_containers_talk_over_the_data_path(start_node, options):
             stack.callback(node.host.run, "ip", "address", "del", *address)
             # Between the advertised addresses, only gossip and TCP pass.
             rule = f"ip daddr {other.host.address} udp dport != 7946 drop"
-            node.host.run("nft", f"table ip only {{ chain out {{ type filter hook postrouting priority 0; {rule}; }}; }}")
+            chain = f"chain out {{ type filter hook postrouting priority 0; {rule}; }}"
+            node.host.run("nft", f"table ip only {{ {chain}; }}")
             stack.callback(node.host.run, "nft", "delete table ip only")
         one.init("--data-path-addr", data_address(one))
         two.joined(one, None, "--data-path-addr", data_address(two))

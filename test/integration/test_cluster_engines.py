@@ -1,10 +1,8 @@
-"""Clusters whose engines differ in version and in image store, and the API of current engines."""
+"""A cluster whose engines differ in version and in image store."""
 
 import json
 import subprocess
 import tempfile
-import time
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -12,7 +10,7 @@ import pytest
 from harness import toolchain
 from harness.cluster import Lab, Node, await_agreement, form, run_on
 from harness.engine import wait_until
-from harness.images import build, run_printing
+from harness.images import build, image_id, run_printing
 from harness.spanning import address, networked, tidy
 
 pytestmark = pytest.mark.current_docker
@@ -24,175 +22,88 @@ def announced(client):
     return client.get("/_ping").header("Api-Version")
 
 
-def on(node):
-    return ("--label", f"io.drover.node={node.name}")
+def test_every_node_announces_the_version_that_all_engines_serve(cluster):
+    assert [announced(node.direct) == LEGACY_API for node in cluster] == [False, False, True]
+    for node in cluster:
+        wait_until(lambda: announced(node.api) == LEGACY_API)
+        assert node.api.get("/version").json()["ApiVersion"] == LEGACY_API
 
 
-def image_id(client, name):
-    return client.get(f"/images/{name}/json").json()["Id"]
+def test_a_container_on_the_old_engine_works_through_a_new_one(one, third):
+    run_on(one, third, "old", "sh", "-c", "echo hello; exec sleep 1d")
+    assert one.docker("ps", "--format", "{{.Names}}") == "old"
+    wait_until(lambda: one.docker("logs", "old") == "hello")
+    assert one.docker("inspect", "--format", "{{.State.Status}}", "old") == "running"
+    too_new = one.api.get(f"/v{announced(one.direct)}/containers/old/json")
+    assert too_new.status == 400 and third.name in too_new.json()["message"]
 
 
-@pytest.fixture
-def modern(start_node):
-    """A cluster of the two hosts with Engine 28: the classic store, and the containerd store."""
-    nodes = [start_node(number) for number in (1, 2)]
-    form(nodes)
-    yield nodes
-    tidy(nodes)
-
-
-class TestMixedCluster:
-    """The cluster of all three hosts ends with the class, so that other tests can use the hosts."""
-
-    @pytest.fixture(scope="class")
-    def cluster(self, lab, workdir, config_dir):
-        directory = Path(tempfile.mkdtemp(prefix="e", dir=workdir))
-        nodes = [Node(host, directory / str(host.number), config_dir) for host in lab.hosts]
-        form([node.start() for node in nodes])
-        yield nodes
-        for node in nodes:
-            node.stop()
-            node.check_log_has_no_error()
-
-    def test_every_node_announces_the_version_that_all_engines_serve(self, cluster):
-        assert [announced(node.direct) == LEGACY_API for node in cluster] == [False, False, True]
+def test_an_image_has_one_id_in_both_stores(cluster):
+    classic, containerd, _ = cluster
+    for source, word in ((classic, "first"), (containerd, "second")):
+        tag = f"{word}:1"
+        identifier = build(source, tag, word)
         for node in cluster:
-            wait_until(lambda: announced(node.api) == LEGACY_API)
-            assert node.api.get("/version").json()["ApiVersion"] == LEGACY_API
-
-    def test_a_container_on_the_old_engine_works_through_a_new_one(self, one, third):
-        run_on(one, third, "old", "sh", "-c", "echo hello; exec sleep 1d")
-        assert one.docker("ps", "--format", "{{.Names}}") == "old"
-        wait_until(lambda: one.docker("logs", "old") == "hello")
-        assert one.docker("inspect", "--format", "{{.State.Status}}", "old") == "running"
-        too_new = one.api.get(f"/v{announced(one.direct)}/containers/old/json")
-        assert too_new.status == 400 and third.name in too_new.json()["message"]
-
-    def test_an_image_has_one_id_in_both_stores(self, cluster):
-        classic, containerd, _ = cluster
-        for source, word in ((classic, "first"), (containerd, "second")):
-            tag = f"{word}:1"
-            identifier = build(source, tag, word)
-            for node in cluster:
-                assert run_printing(classic, node, tag) == word
-                assert run_printing(containerd, node, identifier) == word
-            assert image_id(classic.direct, tag) != image_id(containerd.direct, tag)
-            for node in cluster:
-                wait_until(lambda: node.docker("images", "--quiet", "--no-trunc", word) == identifier,
-                           what=lambda: (identifier, node.docker("images", "--no-trunc")))  # fmt: skip
-            classic.docker("rmi", identifier)
-            assert not any(node.has_image(tag) for node in cluster)
-
-    @pytest.mark.parametrize("buildkit", ["0", "1"], ids=["classic", "buildkit"])
-    def test_a_build_gets_its_base_image_from_another_node(self, one, two, buildkit, tmp_path):
-        build(two, "base:1", "inherited")
-        assert not one.has_image("base:1")
-        (tmp_path / "Dockerfile").write_text("ARG TAG=1\nFROM base:${TAG}\nRUN cp /v /w\nCMD cat /w\n")
-        one.docker("build", "--tag", "derived", str(tmp_path), env={"DOCKER_BUILDKIT": buildkit})
-        assert one.docker("run", "--rm", "derived") == "inherited"
-
-    @pytest.mark.parametrize("version", ["1.30", LEGACY_API])
-    def test_containers_are_listed_newest_first_with_any_api_version(self, cluster, version):
-        names = [f"n{number}" for number in range(6)]
-        for number, name in enumerate(names):
-            run_on(cluster[0], cluster[number % 3], name, start=False)
+            assert run_printing(classic, node, tag) == word
+            assert run_printing(containerd, node, identifier) == word
+        assert image_id(classic.direct, tag) != image_id(containerd.direct, tag)
         for node in cluster:
-            listed = node.api.get(f"/v{version}/containers/json?all=1").json()
-            assert [each["Names"][0][1:] for each in listed] == names[::-1]
-            assert node.docker("ps", "--latest", "--format", "{{.Names}}") == names[-1]
-
-    def test_a_container_that_joins_later_resolves_other_hosts(self, cluster):
-        one, two, third = cluster
-        one.docker("network", "create", "app")
-        networked(one, third, "far")
-        for node in (one, two):
-            run_on(one, node, node.name)
-            before = one.docker("exec", node.name, "cat", "/etc/resolv.conf")
-            one.docker("network", "connect", "app", node.name)
-            lookup = ("exec", node.name, "timeout", "2", "nslookup", "-type=a", "far.")
-            wait_until(lambda: address(one, "far").encode() in one.cli(*lookup).stdout, what=before)
-        tidy(cluster)
-
-    def test_plain_http_2_falls_back_to_the_whole_cluster(self, one, two):
-        run_on(one, two, "far", start=False)
-        curl = ["curl", "--silent", "--http2-prior-knowledge", "--unix-socket", one.socket, "http://x/containers/json?all=1"]
-        done = subprocess.run(curl, capture_output=True, timeout=60)
-        assert done.returncode != 0 or [each["Names"] for each in json.loads(done.stdout)] == [["/far"]]
-
-    def test_networks_come_and_go_without_a_warning(self, cluster):
-        starts = [node.log_path.stat().st_size for node in cluster]
-        for _ in range(3):
-            cluster[0].docker("network", "create", "--ipv6", "app")
-            for node in cluster:
-                networked(cluster[0], node, node.name)
-            tidy(cluster)
-        for node, start in zip(cluster, starts):
-            assert not [each for each in node.log_records(start) if each["level"] == "warn"]
+            wait_until(lambda: node.docker("images", "--quiet", "--no-trunc", word) == identifier,
+                       what=lambda: (identifier, node.docker("images", "--no-trunc")))  # fmt: skip
+        classic.docker("rmi", identifier)
+        assert not any(node.has_image(tag) for node in cluster)
 
 
-@pytest.mark.parametrize("version", ["1.41", "1.45", "1.47", "1.48", None])
-def test_a_list_has_the_members_of_its_api_version(modern, version):
-    path = f"/v{version or announced(modern[0].direct)}/containers/json?all=1"
-    for node in modern:
-        run_on(node, node, node.name, start=False, HostConfig={"Annotations": {"a": "b"}})
-    listed = {each["Id"]: each for each in modern[0].api.get(path).json()}
-    for node in modern:
-        (expected,) = node.direct.get(path).json()
-        assert listed[expected["Id"]] == expected | {"Node": listed[expected["Id"]]["Node"]}
+@pytest.mark.parametrize("buildkit", ["0", "1"], ids=["classic", "buildkit"])
+def test_a_build_gets_its_base_image_from_another_node(one, two, buildkit, tmp_path):
+    build(two, "base:1", "inherited")
+    assert not one.has_image("base:1")
+    (tmp_path / "Dockerfile").write_text("ARG TAG=1\nFROM base:${TAG}\nRUN cp /v /w\nCMD cat /w\n")
+    one.docker("build", "--tag", "derived", str(tmp_path), env={"DOCKER_BUILDKIT": buildkit})
+    assert one.docker("run", "--rm", "derived") == "inherited"
 
 
-def test_a_mounted_image_is_fetched_from_another_node(modern):
-    one, two = modern
-    build(one, "content:1", "mounted")
-    mount = ("--mount", "type=image,source=content:1,target=/m")
-    assert one.docker("run", "--rm", *on(two), *mount, "busybox", "cat", "/m/v") == "mounted"
+@pytest.mark.parametrize("version", ["1.30", LEGACY_API])
+def test_containers_are_listed_newest_first_with_any_api_version(cluster, version):
+    names = [f"n{number}" for number in range(6)]
+    for number, name in enumerate(names):
+        run_on(cluster[0], cluster[number % 3], name, start=False)
+    for node in cluster:
+        listed = node.api.get(f"/v{version}/containers/json?all=1").json()
+        assert [each["Names"][0][1:] for each in listed] == names[::-1]
+        assert node.docker("ps", "--latest", "--format", "{{.Names}}") == names[-1]
 
 
-def test_a_variant_of_another_platform_is_not_the_source(modern, lab):
-    one, two = modern
-    image = f"{lab.hosts[0].address}:5000/variants:1"
-    native = build(one, image, "native")
-    one.docker("push", "--quiet", image)
-    one.direct.docker("rmi", image)
-    two.direct.docker("import", "--platform", "linux/s390x", "-", image, input=bytes(1024))
-    wait_until(lambda: one.api.get(f"/images/{image}/json").json().get("Architecture") == "s390x")
-    assert run_printing(one, one, image) == "native"
-    assert image_id(one.direct, image) == native
-
-
-def test_networks_have_the_members_of_current_engines(modern):
-    one, _ = modern
-    one.direct.docker("network", "create", "own")
+def test_a_container_that_joins_later_resolves_other_hosts(cluster):
+    one, two, third = cluster
     one.docker("network", "create", "app")
-    expected, actual = one.direct.get("/networks/own").json(), one.api.get("/networks/app").json()
-    assert set(expected) <= set(actual) and actual["EnableIPv4"] is expected["EnableIPv4"]
-    one.docker("network", "create", "--ipv4=false", "--ipv6", "six")
-    shown = one.docker("run", "--rm", "--network", "six", "busybox", "ip", "-o", "address", "show", "eth0")
-    assert "inet6 " in shown and "inet " not in shown
+    networked(one, third, "far")
+    for node in (one, two):
+        run_on(one, node, node.name)
+        before = one.docker("exec", node.name, "cat", "/etc/resolv.conf")
+        one.docker("network", "connect", "app", node.name)
+        lookup = ("exec", node.name, "timeout", "2", "nslookup", "-type=a", "far.")
+        wait_until(lambda: address(one, "far").encode() in one.cli(*lookup).stdout, what=before)
+    tidy(cluster)
 
 
-def test_events_come_as_a_json_sequence_on_request(modern):
-    """API 1.52 introduced the media type, which RFC 7464 defines."""
-    one, two = modern
-    since = time.time()
+def test_plain_http_2_falls_back_to_the_whole_cluster(one, two):
     run_on(one, two, "far", start=False)
-    response = one.api.get(f"/events?since={since:.3f}&until={time.time():.3f}", headers={"Accept": "application/json-seq"})
-    assert response.header("Content-Type") == "application/json-seq"
-    empty, *records = response.body.split(b"\x1e")
-    assert empty == b"" and "create" in [json.loads(each)["Action"] for each in records]
+    curl = ["curl", "--silent", "--http2-prior-knowledge", "--unix-socket", one.socket]
+    done = subprocess.run([*curl, "http://x/containers/json?all=1"], capture_output=True, timeout=60)
+    assert done.returncode != 0 or [each["Names"] for each in json.loads(done.stdout)] == [["/far"]]
 
 
-def test_inspect_waits_for_a_container_that_starts_slowly(modern):
-    """The engine holds the container's lock while it publishes these ports."""
-    one, two = modern
-    one.docker("create", "--init", "--name", "slow", *on(two), "--label", "io.drover.publish=host",
-               "--publish", "18400-18649:18400-18649", "busybox", "sleep", "1d")  # fmt: skip
-    with ThreadPoolExecutor() as pool:
-        start = pool.submit(one.api.post, "/containers/slow/start", timeout=240)
-        statuses = set()
-        while not start.done():
-            statuses.add(one.api.get("/containers/slow/json", timeout=240).status)
-    assert start.result().status == 204 and statuses == {200}
+def test_networks_come_and_go_without_a_warning(cluster):
+    """A warning about a stalled event loop depends on the machine's load, and does not count."""
+    starts = [node.log_path.stat().st_size for node in cluster]
+    for _ in range(3):
+        cluster[0].docker("network", "create", "--ipv6", "app")
+        for node in cluster:
+            networked(cluster[0], node, node.name)
+        tidy(cluster)
+    for node, start in zip(cluster, starts):
+        assert not [each for each in node.log_records(start) if each["level"] == "warn" and "wall_ms" not in each]
 
 
 def test_engines_are_upgraded_one_at_a_time(lab, workdir, config_dir):

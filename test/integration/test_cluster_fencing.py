@@ -66,7 +66,7 @@ def test_one_that_is_moved_is_stopped_first(three):
     wait_until(lambda: running(one, "web") or running(two, "web"), 30, what="moved")
     span = ("--since", str(began), "--until", str(time.time()), "--filter=event=start", "--filter=event=die")
     told = [line.split() for each in three
-            for line in each.direct.docker("events", *span, "--format", "{{.TimeNano}} {{.Action}} {{.ID}}").splitlines()]  # fmt: skip
+            for line in each.direct.docker("events", *span, "--format", "{{.TimeNano}} {{.Action}} {{.Actor.ID}}").splitlines()]  # fmt: skip
     assert [(action, id == old) for _, action, id in sorted(told)] == [("die", True), ("start", False)]
 
 

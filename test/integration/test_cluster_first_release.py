@@ -20,10 +20,10 @@ FIXTURE = FIXTURES / COMMIT
 
 
 def view(node):
-    swarm = node.api.get("/swarm").json()
+    swarm, members = node.api.get("/swarm").json(), node.api.get("/nodes").json()
     return {
         "swarm": {name: swarm[name] for name in ("ID", "CreatedAt", "Spec", "JoinTokens", "TLSInfo")},
-        "nodes": {each["ID"]: {name: each[name] for name in ("CreatedAt", "Spec")} for each in node.api.get("/nodes").json()},
+        "nodes": {each["ID"]: {name: each[name] for name in ("CreatedAt", "Spec")} for each in members},
     }
 
 

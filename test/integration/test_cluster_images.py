@@ -13,7 +13,7 @@ import pytest
 
 from harness.cluster import run_on
 from harness.engine import wait_until
-from harness.images import build, run_printing
+from harness.images import build, layers, run_printing
 
 
 def make_image(node, name, size=1000):
@@ -124,7 +124,8 @@ def test_a_repository_is_saved_with_the_tags_of_all_nodes(cluster, one, two, thi
     # Of a tag that has moved, what it means; be the former image here.
     assert saved_tags(third, "whole") == every
     for node in (one, third):
-        assert node.direct.get("/images/whole:moved/json").json()["Id"] == new != old
+        assert node.api.get("/images/whole:moved/json").json()["Id"] == new != old
+        assert layers(node, "whole:moved") == layers(two, "whole:moved")
     make_image(two, "whole:away")
     wait_until(lambda: one.api.get("/images/whole:away/json").status == 200)
     time.sleep(0.5)  # by then records have told of what was made at an engine itself
@@ -324,13 +325,14 @@ def test_a_tag_that_is_built_anew_is_the_new_image_on_every_node(cluster, one, t
 def test_a_tag_is_one_however_its_name_is_written(cluster, one, two, third):
     names = [f"{folder}spelt:1" for folder in ("", "library/", "docker.io/", "docker.io/library/")]
     names += ["index.docker.io/library/spelt:1"]
-    old = build(two, "spelt:1", "old")
+    build(two, "spelt:1", "old")
     assert run_printing(two, third, "spelt:1") == "old"
+    old = layers(third, "spelt:1")
     new = build(two, "spelt:1", "new")
     for name in names:
         answer = third.api.get(f"/images/{quote(name, safe='')}/json")
         assert (name, answer.json()["Id"]) == (name, new)
-    assert third.direct.get("/images/spelt:1/json").json()["Id"] == old
+    assert layers(third, "spelt:1") == old
     assert run_printing(one, third, "library/spelt:1") == "new"
 
 

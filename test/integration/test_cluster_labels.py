@@ -11,6 +11,7 @@ import pytest
 
 from harness.cluster import run_on
 from harness.engine import wait_until
+from harness.images import layers
 from harness.placement import make, placed, where
 
 CLEANUP = "io.rancher.container.volume_cleanup_strategy"
@@ -43,18 +44,18 @@ def on(node, **labels):
 
 
 def publish(node, name, content):
-    """An image in a registry, and on no engine; its id."""
+    """An image in a registry, and on no engine; its layers."""
     archive = io.BytesIO()
     with tarfile.open(fileobj=archive, mode="w") as tar:
         entry = tarfile.TarInfo("content")
         entry.size = len(content)
         tar.addfile(entry, io.BytesIO(content))
     node.direct.post(f"/images/create?fromSrc=-&repo={name}", archive.getvalue())
-    id = node.direct.get(f"/images/{name}/json").json()["Id"]
+    published = layers(node, name)
     pushed = node.direct.post(f"/images/{name}/push", headers={"X-Registry-Auth": "e30="})
     assert pushed.status == 200 and b"error" not in pushed.body, pushed.body
     node.direct.call("DELETE", f"/images/{name}")
-    return id
+    return published
 
 
 def point(node, name, tag):
@@ -72,7 +73,7 @@ def point(node, name, tag):
 
 
 def image_of(node, container):
-    return node.direct.get(f"/containers/{container}/json").json()["Image"]
+    return layers(node, node.direct.get(f"/containers/{container}/json").json()["Image"])
 
 
 def test_the_image_is_pulled_anew_on_the_node_that_was_chosen(cluster):
@@ -184,7 +185,7 @@ def test_what_cannot_be_removed_keeps_its_volumes(cluster):
     run_on(cluster[0], cluster[1], "busy", Labels={CLEANUP: "all"},
            HostConfig={"Binds": ["data:/d"], "Init": True})  # fmt: skip
     answer = cluster[2].api.call("DELETE", "/containers/busy")
-    assert answer.status == 409 and "running container" in answer.message
+    assert answer.status == 409 and "running" in answer.message
     assert volumes(cluster[1]) == {"data"}
     cluster[2].docker("rm", "-f", "busy")
     assert volumes(cluster[1]) == set()

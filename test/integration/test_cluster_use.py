@@ -148,7 +148,8 @@ def test_inspect_is_the_engines_own_with_the_node(one, two, far):
     ours = one.api.get(f"/containers/{far}/json").json()
     theirs = two.direct.get(f"/containers/{far}/json").json()
     node = ours.pop("Node")
-    assert ours == theirs
+    # The image has another ID in each image store, and the cluster shows one of them.
+    assert ours == theirs | {"Image": one.api.get("/images/busybox/json").json()["Id"]}
     assert (node["Name"], node["ID"], node["IP"]) == (two.name, two.id(), two.host.address)
 
 
@@ -392,10 +393,11 @@ def test_system_df_counts_all_nodes(cluster, one):
 
 def test_version_names_each_droverd(cluster, one):
     version = one.api.get("/version").json()
-    theirs = cluster[1].direct.get("/version").json()
+    engines = [each.direct.get("/version").json() for each in cluster]
+    theirs = engines[1]
     assert (version["ApiVersion"], version["MinAPIVersion"]) == (
-        theirs["ApiVersion"],
-        theirs["MinAPIVersion"],
+        min(each["ApiVersion"] for each in engines),
+        max(each["MinAPIVersion"] for each in engines),
     )
     components = {each["Name"]: each for each in version["Components"]}
     assert any("drover" in name.lower() for name in components)

@@ -10,3 +10,12 @@ def build(node, tag, word, base="busybox"):
 
 def run_printing(via, on, image):
     return via.docker("run", "--rm", "-e", f"constraint:node=={on.name}", image).strip()
+
+
+def layers(node, image):
+    """Identifies an image of that node's engine. Its ID depends on the image store."""
+    return node.direct.get(f"/images/{image}/json").json()["RootFS"]["Layers"]
+
+
+def image_id(client, name):
+    return client.get(f"/images/{name}/json").json()["Id"]
