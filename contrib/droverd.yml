@@ -131,6 +131,11 @@
 # of spread, binpack, random. Default: spread.
 #placement_strategy: spread
 
+# With together, the containers of a Compose project run on the node that received its first one,
+# except further replicas and containers with placement labels. With spread, each is placed by
+# itself. Must be the same on every node. Takes one of together, spread. Default: together.
+#compose_placement: together
+
 # How many percent more processors and memory than a node has its containers may reserve, unless its
 # label io.drover.overcommit says otherwise. Must be the same on every node. Takes a whole number
 # from 0 to 1000. Default: 5.
