@@ -237,6 +237,16 @@ def lab():
 
 
 @pytest.fixture(scope="session")
+def uniform_lab():
+    """Three hosts with equal engines. A module that needs them overrides the fixture `lab` with it."""
+    lab = Lab(f"{LAB_NAME}e", 3)
+    lab.up()
+    yield lab
+    if not KEEP:
+        lab.down()
+
+
+@pytest.fixture(scope="session")
 def lab_of_five():
     """One more lab, of five hosts."""
     lab = Lab(f"{LAB_NAME}5", 5)

@@ -10,6 +10,12 @@ from harness.cluster import run_on
 
 
 @pytest.fixture(scope="module")
+def lab(uniform_lab):
+    """The expected values come from engines that must agree with each other."""
+    return uniform_lab
+
+
+@pytest.fixture(scope="module")
 def odd(cluster):
     """A container on each node, one of them with a label whose key holds '='."""
     one = cluster[0]

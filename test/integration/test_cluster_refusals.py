@@ -23,6 +23,12 @@ CREATES = {
 }  # fmt: skip
 
 
+@pytest.fixture(scope="module")
+def lab(uniform_lab):
+    """The wording of an error depends on the version of the engine."""
+    return uniform_lab
+
+
 def create(endpoint, more, body):
     return endpoint.post(f"/containers/create?name=odd{more}", {"Image": "busybox"} | body)
 

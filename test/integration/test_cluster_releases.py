@@ -32,6 +32,12 @@ OBJECT_KINDS = {
 ARGS = ("--acme-server=https://127.0.0.1:1/directory", "--webhook-listen=127.0.0.1:8098")
 
 
+@pytest.fixture(scope="module")
+def lab(uniform_lab):
+    """Commit 7b83109 does not support mixed engines."""
+    return uniform_lab
+
+
 def address(node):
     """A state directory holds its node's address, so this one is the same in every lab."""
     return f"10.98.0.{node.host.number}"

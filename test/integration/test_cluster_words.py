@@ -10,6 +10,12 @@ from harness.engine import wait_until
 from harness.images import build
 
 
+@pytest.fixture(scope="module")
+def lab(uniform_lab):
+    """The wording of an error depends on the version of the engine."""
+    return uniform_lab
+
+
 def said(answer):
     return answer.status, answer.header("Content-Type"), answer.body
 
