@@ -18,7 +18,9 @@ base::Task<ImageDigests::Found> ImageDigests::find(cluster::NodeId self, std::st
                                                    std::string headers) {
   Found found;
   std::vector<std::string> ids = co_await locator_.imageIds(image);
-  if (std::string copy = locator_.imageIdOn(self, image); !copy.empty()) ids.push_back(copy);
+  for (const std::string& id : std::vector(ids)) {
+    if (std::string copy = locator_.imageIdOn(self, id); !copy.empty()) ids.push_back(copy);
+  }
   for (const std::string& id : ids) {
     base::HttpCall call =
         base::httpGet("/images/" + id + "/json", catalog::lookupTimeout, catalog::maxAnswer);
