@@ -1,7 +1,7 @@
 #pragma once
 
 // Has a service run what its registry has by now under the name that it asks for. This host
-// asks the registry (registry_lookup.h), with the credentials of whoever made the service.
+// asks the registry (registry_lookup.h), with the credentials stored in the service.
 //
 // The new spec names the image by its digest, as `docker service create` does, so the update can be
 // rolled back.
