@@ -12,6 +12,8 @@
 #include "base/fd.h"
 #include "cluster/agent/database.h"
 #include "cluster/agent/value_seal.h"
+#include "cluster/objects/object_wire.h"
+#include "cluster/objects/voters.h"
 
 namespace cluster {
 namespace {
@@ -239,12 +241,27 @@ class Store::Impl {
       for (const char* step : {setFirstLayoutAside, schema, copyFirstLayout}) database_.run(step);
     }
     if (from < 2) database_.run(addedByVersion2);
+    if (from == 1) addVoters();
     put(valueKeyName, Secret::random(valueKeySize).reveal());
     sealAll();
     database_.run(("PRAGMA application_id=" + std::to_string(applicationId)).c_str());
     database_.run(("PRAGMA user_version=" + std::to_string(schemaVersion)).c_str());
     transaction.commit();
     dropLog();
+  }
+
+  // Version 1 had no objects, and no object can be written before the voters are known. Every node
+  // starts with the members that it had stored; the nodes then converge on the highest ballot.
+  void addVoters() {
+    std::string self = value("node");
+    if (self.empty() || value("config").empty()) return;
+    std::set<NodeId> members{id(self)};
+    Statement rows(database_, "SELECT id FROM member EXCEPT SELECT id FROM removed_member");
+    while (rows.step()) members.insert(id(rows.blob(0)));
+    uint64_t edit = 0;
+    fillRandom(&edit, sizeof edit);
+    std::string slot = encodeSlot(votersKey, firstVoters(id(self), Voters(members), edit));
+    Statement(database_, "INSERT INTO object VALUES (?, ?)").bind(votersKey).bindBlob(slot).run();
   }
 
   // What was written before version 3.

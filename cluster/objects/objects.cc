@@ -20,12 +20,7 @@ void Objects::Impl::start(Time now, Slots slots, ObjectStore* store) {
 }
 
 void Objects::Impl::found() {
-  ObjectVersion first;
-  first.index = 1;
-  first.value = Voters({self_}).text();
-  first.edit = draw();
-  Accepted own{{1, self_}, std::make_shared<const ObjectVersion>(std::move(first))};
-  take({{votersKey, {own.ballot, own, own}}});
+  take({{votersKey, firstVoters(self_, Voters({self_}), draw())}});
 }
 
 // ---- what is kept

@@ -37,4 +37,13 @@ bool Voters::isMajority(const std::set<NodeId>& said, const std::set<NodeId>& go
   return positive > count / 2;
 }
 
+Slot firstVoters(const NodeId& self, const Voters& voters, uint64_t edit) {
+  ObjectVersion first;
+  first.index = 1;
+  first.value = voters.text();
+  first.edit = edit;
+  Accepted own{{1, self}, std::make_shared<const ObjectVersion>(std::move(first))};
+  return {own.ballot, own, own};
+}
+
 }  // namespace cluster

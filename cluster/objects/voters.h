@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "cluster/objects/object.h"
 #include "cluster/types.h"
 
 namespace cluster {
@@ -32,5 +33,8 @@ class Voters {
  private:
   std::set<NodeId> members_;
 };
+
+// Returns the first version of the object `voters`, as committed by `self`. `edit` is a random ID.
+Slot firstVoters(const NodeId& self, const Voters& voters, uint64_t edit);
 
 }  // namespace cluster
