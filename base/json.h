@@ -8,6 +8,7 @@
 #include <rapidjson/writer.h>
 
 #include <concepts>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -56,6 +57,18 @@ inline std::vector<std::string> texts(const rapidjson::Value& object, const char
   return found;
 }
 
+// Returns the string members of the member's object.
+inline std::map<std::string, std::string> textMap(const rapidjson::Value& object,
+                                                  const char* name) {
+  std::map<std::string, std::string> found;
+  const rapidjson::Value* map = member(object, name);
+  if (!map || !map->IsObject()) return found;
+  for (const auto& each : map->GetObject()) {
+    if (each.value.IsString()) found.emplace(asText(each.name), asText(each.value));
+  }
+  return found;
+}
+
 // Writes a value from top to bottom. Within an object each member is given with its name, within a
 // list without.
 class JsonWriter {
@@ -88,6 +101,12 @@ class JsonWriter {
     list(name);
     for (const std::string& each : all) value(std::string_view(each));
     return endList();
+  }
+  template <class Less>
+  JsonWriter& members(std::string_view name, const std::map<std::string, std::string, Less>& all) {
+    object(name);
+    for (const auto& [each, text] : all) member(each, std::string_view(text));
+    return endObject();
   }
 
   // The name of the member that is written next.

@@ -324,14 +324,14 @@ struct Parts {
                       serviceEdits, draining, balancer, log}),
         dataCalls(local, serviceDirectory, dataEdits),
         webhookCalls(local, serviceDirectory, webhooks),
+        joinTokenCalls(local, agent, objectEdits),
         api(agent, agent, local, apiVersions,
-            {{balanceCalls,       buildCalls,     certificateCalls,
-              clientCertificates, containerCalls, containerListCalls,
-              createCalls,        dataCalls,      globalCalls,
-              imageCalls,         local,          networkCalls,
-              objectCalls,        peerApi,        renameCalls,
-              serviceCalls,       swarmApi,       systemCalls,
-              volumeCalls,        webhookCalls}}),
+            {{balanceCalls,   buildCalls,         certificateCalls, clientCertificates,
+              containerCalls, containerListCalls, createCalls,      dataCalls,
+              globalCalls,    imageCalls,         joinTokenCalls,   local,
+              networkCalls,   objectCalls,        peerApi,          renameCalls,
+              serviceCalls,   swarmApi,           systemCalls,      volumeCalls,
+              webhookCalls}}),
         publisher(loop, engine, state, lists, agent, agent, agent, index, objects.tags(), log,
                   {[this] { scheduler.published(); },
                    [this](const std::string& name, const std::string& image) {
@@ -539,6 +539,7 @@ struct Parts {
   ServiceCalls serviceCalls;
   DataCalls dataCalls;
   WebhookCalls webhookCalls;
+  JoinTokenCalls joinTokenCalls;
   Api api;
 
   // What this node tells the others.

@@ -1,6 +1,7 @@
 #include "cluster/agent/admission.h"
 
 #include "base/json.h"
+#include "cluster/agent/limited_token.h"
 #include "cluster/agent_error.h"
 #include "cluster/ca/certificates.h"
 #include "cluster/wire_version.h"
@@ -95,7 +96,9 @@ std::string encode(const Admission& admission) {
   }
   json.endList().list("removed");
   for (const NodeId& each : admission.removed) json.value(each.text());
-  return json.endList().endObject().text();
+  json.endList();
+  if (!admission.labels.empty()) json.members("labels", admission.labels);
+  return json.endObject().text();
 }
 
 std::optional<Admission> decodeAdmission(std::string_view json, const std::string& cluster) {
@@ -105,6 +108,7 @@ std::optional<Admission> decodeAdmission(std::string_view json, const std::strin
   Admission admission;
   admission.certificate = base::text(document, "certificate");
   admission.config = std::move(*config);
+  admission.labels = base::textMap(document, "labels");
   if (const rapidjson::Value* list = base::member(document, "members"); list && list->IsArray()) {
     for (const rapidjson::Value& each : list->GetArray()) {
       std::optional<Member> member = takeMember(each);
@@ -117,13 +121,17 @@ std::optional<Admission> decodeAdmission(std::string_view json, const std::strin
   return admission;
 }
 
+std::string presentedTokenId(std::string_view request) {
+  return joinTokenId(base::text(base::parseJson(request), "secret"));
+}
+
 Member joinerOf(std::string_view request, const ClusterConfig& config,
-                const std::set<NodeId>& removed) {
+                const std::set<NodeId>& removed, bool hasLimitedToken) {
   rapidjson::Document json = base::parseJson(request);
   Secret presented(base::text(json, "secret"));
   bool invited = !presented.empty() &&
                  (presented.equals(config.workerSecret) || presented.equals(config.managerSecret));
-  if (!invited)
+  if (!invited && !hasLimitedToken)
     throw AgentError(403,
                      "this join token is not valid here, or no longer; get the present one "
                      "with \"docker swarm join-token worker\" on a node of the cluster");

@@ -3,6 +3,7 @@
 // What a host that joins and the node that lets it in say to each other (POST /drover/v1/join), and
 // what is decided about it. JSON in and out; pure.
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -37,14 +38,18 @@ struct Admission {
   ClusterConfig config;
   std::vector<Member> members;  // those that live
   std::set<NodeId> removed;
+  std::map<std::string, std::string> labels = {};  // of its join token
 };
 std::string encode(const Admission& admission);
 // Nothing if it is not one for this cluster.
 std::optional<Admission> decodeAdmission(std::string_view json, const std::string& cluster);
 
-// The joiner of this request, if it may come in. Throws AgentError.
+// Returns the ID of the request's join token (limited_token.h).
+std::string presentedTokenId(std::string_view request);
+// Returns the joining node if it may join, and throws AgentError otherwise. With `hasLimitedToken`,
+// the caller checks the token.
 Member joinerOf(std::string_view request, const ClusterConfig& config,
-                const std::set<NodeId>& removed);
+                const std::set<NodeId>& removed, bool hasLimitedToken = false);
 // The certificate that it asks for. Throws AgentError.
 std::string certify(std::string_view request, const Member& joiner, const ClusterConfig& config,
                     WallTime now);

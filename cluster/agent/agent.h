@@ -114,6 +114,7 @@ class Agent : public Nodes,
   void changeConfig(const std::function<void(ClusterConfig&)>& change);
   std::string workerToken() const;
   std::string managerToken() const;
+  std::string joinTokenWith(const Secret& secret) const;
   // A new authority and new gossip keys, taken over step by step without a pause.
   void rotateAuthority();
   const base::TlsContext& tlsForPeers() const;
@@ -172,8 +173,10 @@ class Agent : public Nodes,
 
   // ---- what peers ask of us over HTTP; throw AgentError
   void receiveBatch(const NodeId& sender, std::string_view body);
-  std::string describe() const;                   // GET cluster: JSON
-  std::string admit(const std::string& request);  // POST join: JSON in and out
+  std::string describe() const;                        // GET cluster: JSON
+  base::Task<std::string> admit(std::string request);  // POST join: JSON in and out
+  // Throws with status 410 unless the join token with this ID would admit a node.
+  void checkJoinToken(std::string_view id) const;
   void takeNodeUpdate(const std::string& request);
 
  private:
@@ -209,6 +212,8 @@ class Agent : public Nodes,
   base::Task<EditResult> edited(BeginEdit begin);
   base::Task<> joinBy(const NodeAddresses& addresses, const std::string& remote,
                       const std::string& token, const std::string& availability);
+  // Returns the token's labels.
+  base::Task<std::map<std::string, std::string>> useJoinToken(std::string id);
   Running& running() const;
 
   base::Loop& loop_;

@@ -255,6 +255,8 @@ base::Task<> Agent::joinBy(const NodeAddresses& addresses, const std::string& re
   conditions_.clear();
   Store::Change change;
   change.node = joined.self;
+  for (auto& [key, value] : joined.admission.labels) record_.labels[key] = std::move(value);
+  if (!joined.admission.labels.empty()) change.labels = record_.labels;
   change.removed.emplace(removed_.begin(), removed_.end());
   store_.save(change);
   try {
@@ -308,22 +310,6 @@ void Agent::forget() {
 
 std::string Agent::describe() const {
   return encodeCluster(running().config.id);
-}
-
-std::string Agent::admit(const std::string& request) {
-  Running& run = running();
-  Member joiner = joinerOf(request, run.config, removed_);
-  Admission admission;
-  admission.certificate = certify(request, joiner, run.config, wallNow());
-  admission.config = run.config;
-  for (const Member* each : run.membership.members()) {
-    if (each->status == Status::alive || each->status == Status::suspect)
-      admission.members.push_back(*each);
-  }
-  admission.removed = removed_;
-  log_.info("node admitted",
-            {{"node", joiner.id.text()}, {"name", joiner.name}, {"address", joiner.gossip.text()}});
-  return encode(admission);
 }
 
 }  // namespace cluster

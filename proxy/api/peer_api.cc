@@ -42,7 +42,14 @@ base::Task<> PeerApi::describe(Exchange& exchange, RouteMatch) {
 
 base::Task<> PeerApi::admit(Exchange& exchange, RouteMatch) {
   std::string body = co_await bodyOf(exchange);
-  std::string text = agent_.admit(body);
+  std::string text = co_await agent_.admit(std::move(body));
+  co_await sendText(exchange, text);
+}
+
+base::Task<> PeerApi::checkJoinToken(Exchange& exchange, RouteMatch match) {
+  agent_.checkJoinToken(match.object);
+  co_await bodyOf(exchange);
+  const std::string text = "{}";
   co_await sendText(exchange, text);
 }
 

@@ -53,6 +53,8 @@ class PeerApi {
   // For who wants to join: what is to be known of the cluster, and being let in.
   base::Task<> describe(Exchange& exchange, RouteMatch match);
   base::Task<> admit(Exchange& exchange, RouteMatch match);
+  // Lets the installer test a token by its hash before it changes the host.
+  base::Task<> checkJoinToken(Exchange& exchange, RouteMatch match);
 
   // Actions.
   base::Task<std::string> takeMessages(cluster::NodeId from, std::string body);

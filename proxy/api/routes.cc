@@ -200,6 +200,9 @@ constexpr Route table[] = {
     {"POST", "/drover/rebalance", inCluster<&SystemCalls::rebalance>, forClients},
     {"GET", "/drover/network", inCluster<&NetworkCalls::report>, forClients},
     {"GET", "/drover/names", inCluster<&NetworkCalls::explainName>, forClients},
+    {"GET", "/drover/join-tokens", inCluster<&JoinTokenCalls::list>, forClients},
+    {"POST", "/drover/join-tokens", inCluster<&JoinTokenCalls::create>, forClients},
+    {"DELETE", "/drover/join-tokens/{id}", inCluster<&JoinTokenCalls::remove>, forClients},
     {"GET", "/swarm", swarm<&SwarmApi::inspect>, forClients},
     {"POST", "/swarm/init", swarm<&SwarmApi::init, When::always>, forClients},
     {"POST", "/swarm/join", swarm<&SwarmApi::join, When::always>, forClients},
@@ -238,6 +241,7 @@ constexpr Route table[] = {
     // Between nodes
     {"GET", "/drover/v1/cluster", atPeersPort<&PeerApi::describe>, forStrangers},
     {"POST", "/drover/v1/join", atPeersPort<&PeerApi::admit>, forStrangers},
+    {"GET", "/drover/v1/join-tokens/{id}", atPeersPort<&PeerApi::checkJoinToken>, forStrangers},
     {"POST", "/drover/v1/messages", peer<&PeerApi::takeMessages>},
     {"GET", "/drover/v1/published", peer<&PeerApi::published>},
     {"POST", "/drover/v1/node", peer<&PeerApi::updateNode>},

@@ -18,6 +18,7 @@
 #include "proxy/api/data_calls.h"
 #include "proxy/api/global_calls.h"
 #include "proxy/api/image_calls.h"
+#include "proxy/api/join_token_calls.h"
 #include "proxy/api/local_api.h"
 #include "proxy/api/network_calls.h"
 #include "proxy/api/object_calls.h"
@@ -35,9 +36,9 @@ namespace proxy {
 // Those whose members the rows name. All must outlive it.
 struct Handlers {
   std::tuple<BalanceCalls&, BuildCalls&, CertificateCalls&, ClientCertificates&, ContainerCalls&,
-             ContainerListCalls&, CreateCalls&, DataCalls&, GlobalCalls&, ImageCalls&, LocalApi&,
-             NetworkCalls&, ObjectCalls&, PeerApi&, RenameCalls&, ServiceCalls&, SwarmApi&,
-             SystemCalls&, VolumeCalls&, WebhookCalls&>
+             ContainerListCalls&, CreateCalls&, DataCalls&, GlobalCalls&, ImageCalls&,
+             JoinTokenCalls&, LocalApi&, NetworkCalls&, ObjectCalls&, PeerApi&, RenameCalls&,
+             ServiceCalls&, SwarmApi&, SystemCalls&, VolumeCalls&, WebhookCalls&>
       all;
 };
 

@@ -1,0 +1,31 @@
+#pragma once
+
+// The routes under /drover/join-tokens: join tokens with an expiry time and a number of uses.
+
+#include "cluster/agent/agent.h"
+#include "docker/local_engine.h"
+#include "proxy/http/route.h"
+#include "services/object_edits.h"
+
+namespace proxy {
+
+class JoinTokenCalls {
+ public:
+  // All must outlive it.
+  JoinTokenCalls(docker::LocalEngine& local, const cluster::Agent& agent,
+                 services::ObjectEdits& edits)
+      : local_(local), agent_(agent), edits_(edits) {}
+
+  base::Task<> create(Exchange& exchange, RouteMatch match);
+  base::Task<> list(Exchange& exchange, RouteMatch match);
+  base::Task<> remove(Exchange& exchange, RouteMatch match);
+
+ private:
+  base::Task<> eraseExpired(int64_t now);
+
+  docker::LocalEngine& local_;
+  const cluster::Agent& agent_;
+  services::ObjectEdits& edits_;
+};
+
+}  // namespace proxy
