@@ -1,6 +1,7 @@
 #include "catalog/volume_record.h"
 
 #include "base/json.h"
+#include "labels/protection_labels.h"
 
 namespace catalog {
 
@@ -40,7 +41,8 @@ std::optional<VolumeFacts> volumeFacts(std::string_view record) {
   return VolumeFacts{
       .isShared = base::text(json, "Scope") == "global",
       .isExternal = (!driver.empty() && driver != "local") || base::member(json, "Options"),
-      .isPerNode = labels && base::text(*labels, perNodeVolumeLabel) == "true"};
+      .isPerNode = labels && base::text(*labels, perNodeVolumeLabel) == "true",
+      .isLocked = labels::protectionOf(json) != docker::Protection::none};
 }
 
 VolumeFacts volumeFactsOn(const cluster::Records& records, const cluster::NodeId& node,

@@ -28,6 +28,7 @@ struct VolumeFacts {
   bool isShared = false;    // its driver shows it on every node (scope global)
   bool isExternal = false;  // a plugin or a device, such as an NFS export, holds its data
   bool isPerNode = false;
+  bool isLocked = false;
 };
 // Nothing for what is too large for a record of a volume.
 std::optional<VolumeFacts> volumeFacts(std::string_view record);

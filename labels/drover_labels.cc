@@ -167,6 +167,10 @@ void readRebalance(Reading& reading) {
   reading.policy.rebalance = yesOrNo(reading.value);
 }
 
+void readProtection(Reading& reading) {
+  yesOrNo(reading.value);
+}
+
 void readExplain(Reading& reading) {
   reading.policy.explain = yesOrNo(reading.value);
 }

@@ -25,6 +25,7 @@ void readReschedule(Reading& reading);
 void readFence(Reading& reading);
 void readVolumes(Reading& reading);
 void readRebalance(Reading& reading);
+void readProtection(Reading& reading);
 void readExplain(Reading& reading);
 void readLinkEnvironment(Reading& reading);
 void readNetwork(Reading& reading);

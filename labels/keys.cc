@@ -219,6 +219,14 @@ constexpr Key keyTable[] = {
      "Whether its links (`--link db:store`) are told of in its environment, too, as on an engine's "
      "default bridge: `STORE_PORT`, `STORE_PORT_5432_TCP_ADDR`, `STORE_ENV_...`.",
      drover::readLinkEnvironment},
+    {drover, containerLabel, "io.drover.lock", yesNo,
+     "Rejects removal of the container, and excludes it from prune. Also valid on a service or a "
+     "volume.",
+     drover::readProtection},
+    {drover, containerLabel, "io.drover.system", yesNo,
+     "Locks the container, rejects stop, kill, pause, rename and update, and hides it from lists. "
+     "Also valid on a service.",
+     drover::readProtection},
     {drover, containerLabel, "io.drover.explain", yesNo,
      "Whether `Warnings` in the answer name the chosen node and the reason.", drover::readExplain},
 
@@ -284,6 +292,8 @@ constexpr Key keyTable[] = {
      "As io.drover.health.quorum.", rancher::readHealthQuorum},
     {rancher, containerLabel, "io.rancher.container.pull_image", "`always`",
      "The image is pulled before each create.", rancher::readPullImage},
+    {rancher, containerLabel, "io.rancher.container.system", "`true`", "As io.drover.system.",
+     readElsewhere},
     {rancher, containerLabel, "io.rancher.container.start_once", "`true`",
      "It is not restarted after it exits with status 0.", rancher::readStartOnce},
     {rancher, containerLabel, "io.rancher.container.hostname_override", "`container_name`",

@@ -80,6 +80,7 @@ base::Task<ContainerCreate::Created> ContainerCreate::create(CreateOrder order,
   const labels::Policy& policy = order.asked.policy;
   CreateClaims claimed(names_, volumes_);
   docker::Refusal refusal = malformed(order);
+  if (refusal.status == 0) markProtection(order, nodes_.clusterId());
   if (refusal.status == 0 && networkService_.isOn()) {
     std::string why = scheduler::whyNotPublished(policy);
     if (!why.empty()) refusal = {400, std::move(why)};

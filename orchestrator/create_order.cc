@@ -10,6 +10,7 @@
 #include "docker/filtered_query.h"
 #include "docker/query.h"
 #include "docker/version.h"
+#include "labels/protection_labels.h"
 #include "labels/rancher_balancer.h"
 #include "orchestrator/name_claims.h"
 
@@ -111,6 +112,14 @@ CreateOrder withBody(CreateOrder order, std::string_view body) {
   if (isOnce && !labels::namesNodes(policy)) policy.bind = labels::Bind::here;
   order.facts = catalog::requestedFacts(order.request);
   return order;
+}
+
+void markProtection(CreateOrder& order, std::string_view clusterId) {
+  const labels::Labels& given = order.asked.policy.labels;
+  const std::string mark = docker::protectionMark(labels::protectionOf(given), clusterId);
+  if (mark.empty() && !given.contains(docker::protectionMarkLabel)) return;
+  order.request.setLabel(docker::protectionMarkLabel, mark);
+  order.facts = catalog::requestedFacts(order.request);
 }
 
 EngineEdits editsFor(const CreateOrder& order, std::string publishAddress) {

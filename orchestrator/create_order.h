@@ -42,6 +42,9 @@ CreateOrder readHead(const base::Head& request, std::string_view query);
 // The same with what the body says. The one place where it is parsed.
 CreateOrder withBody(CreateOrder order, std::string_view body);
 
+// Marks the container of a client's request as locked or system, if its labels say so.
+void markProtection(CreateOrder& order, std::string_view clusterId);
+
 // What its engine is to get in the place of what was asked for.
 struct EngineEdits {
   std::vector<size_t> envTaken;  // which elements of Env were expressions, and become labels

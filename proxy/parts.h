@@ -295,11 +295,11 @@ struct Parts {
         createCalls(loop, local, creation, localCreate, serviceDirectory, balancer,
                     options.maxBodyBytes,
                     options.settings.spanningNetworks && !options.settings.balanceEntries.empty()),
-        renameCalls({local, index, names, objectCalls}),
+        renameCalls({local, index, names, objectCalls, agent}),
         globalCalls(
             {nodeClient, agent, index, locator, names, objectCalls, log, options.maxBodyBytes}),
         containerCalls({local, nodeClient, agent, index, locator, networks, observations, observer,
-                        successors, names, scheduler, objectCalls, globalCalls, allNodes,
+                        successors, names, scheduler, objectCalls, globalCalls, agent,
                         options.maxBodyBytes, options.settings.spanningNetworks}),
         imageCalls({engine, local, nodeClient, lists, agent, locator, images, creation, objectCalls,
                     allNodes, options.maxBodyBytes}),
@@ -325,13 +325,13 @@ struct Parts {
         dataCalls(local, serviceDirectory, dataEdits),
         webhookCalls(local, serviceDirectory, webhooks),
         joinTokenCalls(local, agent, objectEdits),
+        pruneCalls({local, nodeClient, agent, agent, index, allNodes, log, options.maxBodyBytes}),
         api(agent, agent, local, apiVersions,
-            {{balanceCalls,   buildCalls,         certificateCalls, clientCertificates,
-              containerCalls, containerListCalls, createCalls,      dataCalls,
-              globalCalls,    imageCalls,         joinTokenCalls,   local,
-              networkCalls,   objectCalls,        peerApi,          renameCalls,
-              serviceCalls,   swarmApi,           systemCalls,      volumeCalls,
-              webhookCalls}}),
+            {{balanceCalls,       buildCalls,  certificateCalls, clientCertificates, containerCalls,
+              containerListCalls, createCalls, dataCalls,        globalCalls,        imageCalls,
+              joinTokenCalls,     local,       networkCalls,     objectCalls,        peerApi,
+              pruneCalls,         renameCalls, serviceCalls,     swarmApi,           systemCalls,
+              volumeCalls,        webhookCalls}}),
         publisher(loop, engine, state, lists, agent, agent, agent, index, objects.tags(), log,
                   {[this] { scheduler.published(); },
                    [this](const std::string& name, const std::string& image) {
@@ -540,6 +540,7 @@ struct Parts {
   DataCalls dataCalls;
   WebhookCalls webhookCalls;
   JoinTokenCalls joinTokenCalls;
+  PruneCalls pruneCalls;
   Api api;
 
   // What this node tells the others.

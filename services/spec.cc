@@ -10,6 +10,7 @@
 #include "base/json.h"
 #include "docker/image_reference.h"
 #include "labels/problem.h"
+#include "labels/protection_labels.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
 #include "services/constraint.h"
@@ -367,6 +368,8 @@ Spec readSpec(std::string_view text_) {
   spec.rebalancesAfter = labels::parseDuration(text(own, "io.drover.rebalance.after"));
   spec.leastReplicas = labels::parseCount(text(own, "io.drover.scale.min")).value_or(UINT64_MAX);
   spec.madeOf = text(own, "io.drover.template");
+  spec.protection =
+      std::max(labels::protectionOf(json), labels::protectionOf(part(task, "ContainerSpec")));
   spec.cloneOf = text(own, "io.drover.clone-of");
   readAnsweredBy(text(own, "io.drover.answered-by"), spec);
   const Value& placement = part(task, "Placement");
@@ -421,6 +424,7 @@ std::string specFault(std::string_view text_) {
     modes += isGiven(mode, name);
   if (modes > 1) return "must specify only one service mode";
   std::string fault = nameFault(spec.name);
+  if (fault.empty()) fault = labels::protectionFault(json);
   if (fault.empty()) fault = labelsFault(part(json, "Labels"), spec);
   if (fault.empty()) fault = resourcesFault(part(task, "Resources"));
   if (fault.empty()) fault = containerFault(part(task, "ContainerSpec"));

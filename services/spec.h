@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "docker/protection.h"
 #include "labels/autoscale.h"
 #include "labels/resources.h"
 
@@ -86,6 +87,7 @@ struct Spec {
   uint64_t canaries = 0;  // tasks after which an update waits for a word; 0: it does not
   std::chrono::milliseconds watch{0};  // how often its image is looked for; 0: never
   // By labels of its own (clone.h): names or ids; empty: none.
+  docker::Protection protection = docker::Protection::none;
   std::string cloneOf, answeredBy;
   uint32_t answeredShare = 100;  // per cent of what comes
   // For so long the tasks that an update has stopped are there for a rollback to start again.

@@ -212,7 +212,13 @@ std::string TaskRunner::networkName(const std::string& reference) const {
 TaskRequest TaskRunner::request(const Service& service, const Task& task) const {
   auto name = [this](const std::string& reference) { return networkName(reference); };
   TaskNode node = taskNode(parts_.nodes, task.node);
-  return requestOf(service, task, node, name, parts_.logDriver());
+  TaskRequest request = requestOf(service, task, node, name, parts_.logDriver());
+  if (service.asked.protection == docker::Protection::none) return request;
+  docker::CreateRequest marked(request.body);
+  marked.setLabel(docker::protectionMarkLabel,
+                  docker::protectionMark(service.asked.protection, parts_.nodes.clusterId()));
+  request.body = marked.body();
+  return request;
 }
 
 labels::Policy TaskRunner::policyOf(const Service& service, const Task& task) const {

@@ -2,6 +2,7 @@
 
 #include "base/url.h"
 #include "docker/asked_image.h"
+#include "docker/protection.h"
 
 namespace proxy {
 
@@ -9,10 +10,10 @@ std::string commitTarget(std::string_view target, const catalog::LabelList& labe
   std::string result(target);
   for (const char* key : {"com.docker.swarm.constraints", "com.docker.swarm.affinities",
                           "com.docker.swarm.reschedule-policies", "com.docker.swarm.whitelists",
-                          docker::askedImageLabel.data()}) {
+                          docker::askedImageLabel.data(), docker::protectionMarkLabel}) {
     if (!catalog::findLabel(labels, key)) continue;
-    std::string change =
-        std::string("LABEL ") + key + (key == docker::askedImageLabel ? "=" : "=[]");
+    const bool isList = std::string_view(key).starts_with("com.docker.swarm.");
+    std::string change = std::string("LABEL ") + key + (isList ? "=[]" : "=");
     result += (result.find('?') == result.npos ? "?changes=" : "&changes=") +
               base::encodeQueryValue(change);
   }

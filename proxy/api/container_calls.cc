@@ -6,6 +6,8 @@
 
 #include "base/json.h"
 #include "base/url.h"
+#include "catalog/volume_record.h"
+#include "docker/protection.h"
 #include "docker/query.h"
 #include "docker/socket_mounts.h"
 #include "health/shown_health.h"
@@ -13,6 +15,7 @@
 #include "orchestrator/node_name.h"
 #include "overlay/shown_networks.h"
 #include "proxy/api/commit_target.h"
+#include "proxy/api/protection_guard.h"
 #include "proxy/api/routes.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/image_ids.h"
@@ -53,6 +56,7 @@ base::Task<> ContainerCalls::inspectOn(Exchange& exchange, cluster::Node node) {
     ports.rewrite = !parts_.hasSharedPorts;
     std::string shown = co_await withClusterState(std::move(reply.body));
     shown = overlay::shownInspection(docker::withGivenSockets(std::move(shown)), parts_.networks);
+    shown = docker::withoutProtectionMarks(std::move(shown));
     shown = withShownImageIds(std::move(shown), "Image", *parts_.locator.shownImageIds());
     reply.body = inspectionOn(
         {std::string(node.id.text()), node.name, node.address, std::move(shown)}, ports);
@@ -89,6 +93,7 @@ base::Task<> ContainerCalls::remove(Exchange& exchange, RouteMatch match) {
   ObjectCalls::Owner owner =
       co_await parts_.objects.owner(exchange, match, catalog::Kind::container);
   if (!owner.node) co_return;
+  guardContainer(exchange, match, parts_.index, parts_.nodes);
   if (parts_.globals.concerns(match)) {
     co_await parts_.globals.handle(exchange, match, std::move(*owner.node));
     co_return;
@@ -136,6 +141,7 @@ base::Task<> ContainerCalls::removeWith(labels::VolumeCleanup cleanup, Exchange&
   reply.throwFault();
   if (reply.status == 204) {
     for (const std::string& each : volumes) {
+      if (catalog::volumeFactsOn(parts_.records, node.id, each).isLocked) continue;
       base::HttpCall call =
           catalog::changeCall("DELETE", "/volumes/" + base::encodeQueryValue(each));
       co_await server.call(std::move(call));
@@ -144,7 +150,7 @@ base::Task<> ContainerCalls::removeWith(labels::VolumeCleanup cleanup, Exchange&
   co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
 }
 
-// ---- commit, prune
+// ---- commit
 
 base::Task<> ContainerCalls::commit(Exchange& exchange, RouteMatch match) {
   std::string container = docker::parseQuery(match.query).value("container");
@@ -178,10 +184,6 @@ base::Task<> ContainerCalls::commitNamed(Exchange& exchange, std::string contain
   }
   RouteMatch match = proxy::match(routes(), request.method(), request.target());
   co_await parts_.objects.send(exchange, match, std::move(*located.node));
-}
-
-base::Task<> ContainerCalls::prune(Exchange& exchange, RouteMatch match) {
-  return parts_.all.prune(exchange, match, "containers");
 }
 
 }  // namespace proxy

@@ -9,13 +9,13 @@
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "cluster/nodes.h"
+#include "cluster/records.h"
 #include "health/observations.h"
 #include "health/observer.h"
 #include "labels/policy.h"
 #include "orchestrator/name_claims.h"
 #include "orchestrator/successors.h"
 #include "overlay/network_directory.h"
-#include "proxy/api/all_nodes.h"
 #include "proxy/api/global_calls.h"
 #include "proxy/api/local_api.h"
 #include "proxy/api/object_calls.h"
@@ -42,7 +42,7 @@ class ContainerCalls {
     scheduler::Scheduler& scheduler;
     ObjectCalls& objects;
     GlobalCalls& globals;
-    AllNodes& all;
+    const cluster::Records& records;
     size_t maxBody;       // bytes that a body may have which we have to understand
     bool hasSharedPorts;  // published ports answer on every node
   };
@@ -54,8 +54,6 @@ class ContainerCalls {
   base::Task<> remove(Exchange& exchange, RouteMatch match);
   // POST /commit: what a container was asked for is not asked for by its image.
   base::Task<> commit(Exchange& exchange, RouteMatch match);
-  // POST /containers/prune
-  base::Task<> prune(Exchange& exchange, RouteMatch match);
 
  private:
   base::Task<> inspectOn(Exchange& exchange, cluster::Node node);

@@ -11,7 +11,9 @@
 #include "catalog/node_client.h"
 #include "catalog/offline_lists.h"
 #include "docker/heads.h"
+#include "docker/protection.h"
 #include "docker/socket_mounts.h"
+#include "proxy/api/protection_guard.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/image_ids.h"
 #include "proxy/merge/merge_containers.h"
@@ -44,6 +46,7 @@ base::Task<> ContainerListCalls::answer(Exchange& exchange, RouteMatch match) {
     co_return;
   }
   if (exchange.seesOneNode) plan->nodes = {std::string(nodes_.self().text())};
+  if (hidesSystemObjects(exchange, plan->rest)) hideSystemContainers(*plan);
   catalog::Located missing = co_await anchor(*plan);
   if (missing.status == 200) missing = co_await ancestors(*plan);
   if (missing.status != 200) {
@@ -60,9 +63,19 @@ base::Task<> ContainerListCalls::answer(Exchange& exchange, RouteMatch match) {
     co_await sendAnswer(exchange, each.status, each.head, *each.body);
     co_return;
   }
-  std::string target(exchange.request().target());
+  std::string target = std::string(exchange.request().target()) + " " + plan->hiddenMark;
   Body body = merged(target, *plan, std::move(parts));
   co_await sendJson(exchange, 200, local_.commonHeaders(), *body);
+}
+
+void ContainerListCalls::hideSystemContainers(ContainerListPlan& plan) const {
+  plan.hiddenMark = docker::protectionMark(docker::Protection::system, nodes_.clusterId());
+  if (plan.limit == 0) return;
+  for (const cluster::Node& node : nodes_.nodes()) {
+    for (const auto& [id, entry] : index_.of(node.id))
+      plan.hasHidden =
+          plan.hasHidden || catalog::findLabel(entry->second.labels, docker::protectionMarkLabel);
+  }
 }
 
 // A query that we cannot read, in our engine's words. Should it understand more than we do, its
@@ -262,8 +275,8 @@ ContainerListCalls::Body ContainerListCalls::merged(const std::string& target,
   ports.rewrite = !hasSharedPorts_;
   bool isWhole = down.empty();
   auto merge = [&](const std::vector<catalog::NodeAnswer>& sound) {
-    return docker::withGivenSockets(
-        withShownImageIds(mergeContainers(plan, sound, down, ports), "ImageID", *imageIds));
+    return docker::withoutProtectionMarks(docker::withGivenSockets(
+        withShownImageIds(mergeContainers(plan, sound, down, ports), "ImageID", *imageIds)));
   };
   auto isWrong = [&](const catalog::MergeError& wrong) {
     isWhole = false;

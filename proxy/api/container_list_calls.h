@@ -74,6 +74,7 @@ class ContainerListCalls {
     Body body;
   };
 
+  void hideSystemContainers(ContainerListPlan& plan) const;
   base::Task<> refuse(Exchange& exchange, RouteMatch match);
   base::Task<catalog::Located> anchor(ContainerListPlan& plan);
   base::Task<catalog::Located> ancestors(ContainerListPlan& plan);

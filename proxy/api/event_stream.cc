@@ -8,6 +8,7 @@
 #include "base/fault.h"
 #include "base/http_heads.h"
 #include "catalog/node_client.h"
+#include "docker/protection.h"
 #include "health/shown_health.h"
 #include "overlay/shown_networks.h"
 #include "proxy/http/respond.h"
@@ -236,7 +237,9 @@ base::Task<> EventStream::run(Exchange& exchange, std::string_view common, std::
     bool waits = awaitsMore && now() < until && !merger_.isFull();
     std::string lines = waits ? std::string() : merger_.take(now());
     if (!lines.empty())
-      lines = encodeEvents(overlay::shownEvents(std::move(lines), networks_), mediaType);
+      lines = encodeEvents(
+          overlay::shownEvents(docker::withoutProtectionMarks(std::move(lines)), networks_),
+          mediaType);
     if (!lines.empty() && isOld) {
       co_await exchange.stream->write(lines);
       continue;

@@ -5,6 +5,7 @@
 
 #include "base/json.h"
 #include "orchestrator/container_removal.h"
+#include "proxy/api/protection_guard.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "scheduler/placement_answers.h"
@@ -30,6 +31,7 @@ base::Task<> GlobalCalls::change(Exchange& exchange, RouteMatch match) {
   ObjectCalls::Owner owner =
       co_await parts_.objects.owner(exchange, match, catalog::Kind::container);
   if (!owner.node) co_return;
+  guardContainer(exchange, match, parts_.index, parts_.nodes);
   if (concerns(match)) {
     co_await handle(exchange, match, std::move(*owner.node));
   } else {

@@ -6,6 +6,7 @@
 
 #include "base/url.h"
 #include "docker/query.h"
+#include "proxy/api/protection_guard.h"
 #include "proxy/http/respond.h"
 
 namespace proxy {
@@ -14,6 +15,7 @@ base::Task<> RenameCalls::rename(Exchange& exchange, RouteMatch match) {
   ObjectCalls::Owner owner =
       co_await parts_.objects.owner(exchange, match, catalog::Kind::container);
   if (!owner.node) co_return;
+  guardContainer(exchange, match, parts_.index, parts_.nodes);
   cluster::Node node = std::move(*owner.node);
   std::string name(orchestrator::withoutSlash(docker::parseQuery(match.query).value("name")));
   std::string object = name;

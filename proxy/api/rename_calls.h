@@ -21,6 +21,7 @@ class RenameCalls {
     catalog::ContainerIndex& index;
     orchestrator::NameClaims& names;
     ObjectCalls& objects;
+    const cluster::Nodes& nodes;
   };
   explicit RenameCalls(Parts parts) : parts_(parts) {}
 

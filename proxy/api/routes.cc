@@ -86,7 +86,8 @@ constexpr Route table[] = {
     {"POST", "/containers/create",
      inCluster<&CreateCalls::create, &LocalApi::passThrough, &CreateCalls::createHere>,
      createsContainer | takesQuery},
-    {"POST", "/containers/prune", inCluster<&ContainerCalls::prune>, changesContainers | takesForm},
+    {"POST", "/containers/prune", inCluster<&PruneCalls::containers>,
+     changesContainers | takesForm},
     {"GET", "/containers/{id}/json", inCluster<&ContainerCalls::inspect>},
     {"GET", "/containers/{id}/top", inCluster<&ObjectCalls::container>},
     {"GET", "/containers/{id}/logs", inCluster<&ObjectCalls::container>, stream},
@@ -164,7 +165,7 @@ constexpr Route table[] = {
     // Volumes
     {"GET", "/volumes", inCluster<&VolumeCalls::list>},
     {"POST", "/volumes/create", inCluster<&VolumeCalls::create>},
-    {"POST", "/volumes/prune", inCluster<&VolumeCalls::prune>, takesForm},
+    {"POST", "/volumes/prune", inCluster<&PruneCalls::volumes>, takesForm},
     {"GET", "/volumes/{name}", inCluster<&VolumeCalls::inspect>},
     {"PUT", "/volumes/{name}", inCluster<&VolumeCalls::change>},
     {"DELETE", "/volumes/{name}", inCluster<&VolumeCalls::change>},

@@ -23,6 +23,7 @@
 #include "proxy/api/network_calls.h"
 #include "proxy/api/object_calls.h"
 #include "proxy/api/peer_api.h"
+#include "proxy/api/prune_calls.h"
 #include "proxy/api/rename_calls.h"
 #include "proxy/api/service_calls.h"
 #include "proxy/api/swarm_api.h"
@@ -37,8 +38,8 @@ namespace proxy {
 struct Handlers {
   std::tuple<BalanceCalls&, BuildCalls&, CertificateCalls&, ClientCertificates&, ContainerCalls&,
              ContainerListCalls&, CreateCalls&, DataCalls&, GlobalCalls&, ImageCalls&,
-             JoinTokenCalls&, LocalApi&, NetworkCalls&, ObjectCalls&, PeerApi&, RenameCalls&,
-             ServiceCalls&, SwarmApi&, SystemCalls&, VolumeCalls&, WebhookCalls&>
+             JoinTokenCalls&, LocalApi&, NetworkCalls&, ObjectCalls&, PeerApi&, PruneCalls&,
+             RenameCalls&, ServiceCalls&, SwarmApi&, SystemCalls&, VolumeCalls&, WebhookCalls&>
       all;
 };
 

@@ -8,6 +8,7 @@
 #include "docker/query.h"
 #include "docker/request_types.h"
 #include "orchestrator/healed.h"
+#include "proxy/api/protection_guard.h"
 #include "proxy/api/service_logs.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
@@ -53,6 +54,9 @@ base::Task<> ServiceCalls::list(Exchange& exchange, RouteMatch match) {
   json.list();
   for (const auto& [id, service] : parts_.directory.services()) {
     if (!services::passes(query, service)) continue;
+    if (service.asked.protection == docker::Protection::system &&
+        hidesSystemObjects(exchange, query))
+      continue;
     std::vector<const Task*> tasks;
     if (withStatus) tasks = pointersTo(parts_.directory.tasksOf(id));
     services::Progress progress = services::progressOf(service, tasks);
@@ -118,6 +122,7 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
   std::string spec = understoodObject(body, docker::serviceSpecType);
   const std::vector<std::string> warnings = co_await warningsFor(spec);
   std::string answer = scheduler::withWarnings(R"({"Warnings":null})", warnings) + "\n";
+  guardService(exchange, parts_.edits.service(service));
   co_await parts_.edits.updateService(std::move(service), std::move(spec), std::move(update));
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), answer);
 }
@@ -140,6 +145,7 @@ base::Task<> ServiceCalls::clone(Exchange& exchange, RouteMatch match) {
 
 base::Task<> ServiceCalls::remove(Exchange& exchange, RouteMatch match) {
   std::string service = objectOf(match);
+  guardService(exchange, parts_.edits.service(service));
   co_await parts_.edits.removeService(std::move(service));
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), "");
 }

@@ -8,9 +8,11 @@
 #include "base/url.h"
 #include "catalog/volume_record.h"
 #include "docker/heads.h"
+#include "labels/protection_labels.h"
 #include "orchestrator/node_name.h"
 #include "orchestrator/volume_conflicts.h"
 #include "orchestrator/volume_move.h"
+#include "proxy/api/protection_guard.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/merge_lists.h"
@@ -50,6 +52,8 @@ base::Task<> VolumeCalls::create(Exchange& exchange, RouteMatch) {
     std::string fault = base::readAsGo(body, base::go::any).fault;
     throw base::HttpError(400, fault.empty() ? "the request's body is not JSON" : fault);
   }
+  if (std::string fault = labels::protectionFault(base::parseJson(body)); !fault.empty())
+    throw cluster::AgentError(400, fault);
   std::string name = std::move(*asked);
   std::string wanted = nodeWanted(base::parseJson(body));
   std::optional<cluster::Node> node =
@@ -98,10 +102,6 @@ base::Task<> VolumeCalls::list(Exchange& exchange, RouteMatch match) {
                      [](const auto& answers) { return mergeVolumes(answers); });
 }
 
-base::Task<> VolumeCalls::prune(Exchange& exchange, RouteMatch match) {
-  return all_.prune(exchange, match, "volumes");
-}
-
 base::Task<> VolumeCalls::inspect(Exchange& exchange, RouteMatch match) {
   ObjectCalls::Named named = co_await objects_.named(exchange, match, catalog::Kind::volume);
   if (named.isAnswered) co_return;
@@ -139,6 +139,7 @@ base::Task<> VolumeCalls::change(Exchange& exchange, RouteMatch match) {
   }
   if (!located.node) located = co_await holder(std::string(match.object));
   if (located.node) {
+    guardVolume(exchange, base::decodePath(match.object).value_or(""), *located.node, records_);
     co_await objects_.send(exchange, match, std::move(*located.node));
   } else {
     co_await objects_.sendLocated(exchange, located);
@@ -158,6 +159,7 @@ base::Task<bool> VolumeCalls::removePerNode(Exchange& exchange, std::string obje
   docker::Refusal refusal;
   if (holders.down) refusal = {503, holders.fault};
   for (const cluster::Node& each : holders.up) {
+    guardVolume(exchange, name, each, records_);
     for (const auto* user : orchestrator::usersOn(index_, each.id, name))
       refusal = {409, "remove " + name + ": volume is in use - [" + user->first + "]"};
   }

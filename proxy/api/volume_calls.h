@@ -48,8 +48,6 @@ class VolumeCalls {
   // PUT and DELETE /volumes/{name}. One that several nodes have, as after a split, is changed on
   // none of them unless it is said on which. A volume that is per node by design is removed on all.
   base::Task<> change(Exchange& exchange, RouteMatch match);
-  // POST /volumes/prune
-  base::Task<> prune(Exchange& exchange, RouteMatch match);
 
  private:
   base::Task<> inspectOn(Exchange& exchange, cluster::Node node);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "docker/asked_image.h"
+#include "docker/protection.h"
 #include "proxy/merge/merge_filters.h"
 
 namespace proxy {
@@ -86,6 +87,13 @@ std::string_view imageOf(const docker::JsonObject& entry) {
   return docker::insideQuotes(entry.find("ImageID")).value_or("");
 }
 
+bool hasMark(const docker::JsonObject& entry, const std::string& mark) {
+  const std::string_view labels = entry.find("Labels");
+  if (mark.empty() || labels.find(mark) == labels.npos) return false;
+  const std::optional<docker::JsonObject> all = docker::JsonObject::parse(labels);
+  return all && docker::insideQuotes(all->find(docker::protectionMarkLabel)) == mark;
+}
+
 void collect(const ContainerListPlan& plan, const catalog::NodeAnswer& node, bool live,
              std::vector<Listed>& all) {
   Side before(plan.beforeAt, node);
@@ -106,6 +114,7 @@ void collect(const ContainerListPlan& plan, const catalog::NodeAnswer& node, boo
     bool cutBySince = since.cuts() && since.place(each) != Side::Place::before;
     if (cutByBefore || cutBySince) continue;
     if (plan.images && !plan.images->contains(imageOf(each.entry))) continue;
+    if (hasMark(each.entry, plan.hiddenMark)) continue;
     docker::showAskedImage(each.entry);
     if (!live && !matchesFilters(each.entry.original(), plan.rest.filters)) continue;
     all.push_back(std::move(each));

@@ -29,7 +29,7 @@ std::string ContainerListPlan::query() const {
   query.erase("since");
   // The newest may all be cut off here, so that a limit would hide what is to be shown. But a limit
   // means stopped ones, too.
-  bool cutsHere = beforeAt || images;
+  bool cutsHere = beforeAt || images || hasHidden;
   if (all || (limit > 0 && cutsHere)) query.query.add("all", "1");
   if (limit > 0 && !cutsHere) query.query.add("limit", std::to_string(limit));
   return query.text();

@@ -42,6 +42,10 @@ struct ContainerListPlan {
   // `ancestor`, which an engine takes by the images that it has itself.
   std::optional<catalog::ImageIds> images;
 
+  // Set by the caller: containers with this protection mark are left out, unless it is empty.
+  std::string hiddenMark;
+  bool hasHidden = false;  // then the nodes cannot apply the limit
+
   // What every node is asked.
   std::string query() const;
   // Whether containers that do not run are shown.

@@ -1,0 +1,96 @@
+#include "proxy/api/prune_calls.h"
+
+#include <ctime>
+
+#include "base/fault.h"
+#include "base/json.h"
+#include "base/url.h"
+#include "catalog/volume_record.h"
+#include "cluster/agent_error.h"
+#include "docker/protection.h"
+#include "proxy/api/protection_guard.h"
+#include "proxy/http/respond.h"
+
+namespace proxy {
+
+base::Task<> PruneCalls::containers(Exchange& exchange, RouteMatch match) {
+  bool hasLocked = false;
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    for (const auto& [id, entry] : parts_.index.of(node.id))
+      hasLocked =
+          hasLocked || catalog::findLabel(entry->second.labels, docker::protectionMarkLabel);
+  }
+  return hasLocked && !liftsProtection(exchange) ? pruneUnlocked(exchange, match, "containers")
+                                                 : parts_.all.prune(exchange, match, "containers");
+}
+
+base::Task<> PruneCalls::volumes(Exchange& exchange, RouteMatch match) {
+  bool hasLocked = false;
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    parts_.records.eachOf(node.id, catalog::volumeKind.prefix,
+                          [&](const auto&, const cluster::Record& record) {
+                            const auto facts = catalog::volumeFacts(record.value);
+                            hasLocked = hasLocked || (facts && facts->isLocked);
+                          });
+  }
+  return hasLocked && !liftsProtection(exchange) ? pruneUnlocked(exchange, match, "volumes")
+                                                 : parts_.all.prune(exchange, match, "volumes");
+}
+
+base::Task<> PruneCalls::pruneUnlocked(Exchange& exchange, RouteMatch match,
+                                       std::string_view kind) {
+  std::optional<docker::FilteredQuery> query = docker::parseFilteredQuery(match.query);
+  if (!query) throw cluster::AgentError(400, "invalid filter");
+  std::vector<std::string> wanted = docker::takeNodeFilter(*query);
+  if (exchange.seesOneNode) wanted = {std::string(parts_.nodes.self().text())};
+  const std::string_view version =
+      match.version.empty() ? parts_.local.engineVersion() : match.version;
+  base::Result<PruneRules> rules = pruneRules(*query, kind, version, std::time(nullptr));
+  if (!rules.ok()) throw cluster::AgentError(400, rules.why());
+  rules.value().clusterId = parts_.nodes.clusterId();
+
+  std::vector<Prunable> removed;
+  base::Scope pruning(base::tellFaults(parts_.log, "prune"));
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    if (node.up && docker::wantsNode(wanted, node.id.text(), node.name))
+      pruning.spawn(pruneNode(node, kind, rules.value(), removed));
+  }
+  while (!pruning.empty()) co_await pruning.taskEnded().wait();
+
+  uint64_t reclaimed = 0;
+  base::JsonWriter json;
+  json.object().list(kind == "volumes" ? "VolumesDeleted" : "ContainersDeleted");
+  for (const Prunable& each : removed) {
+    json.value(std::string_view(each.id));
+    reclaimed += each.size;
+  }
+  json.endList().member("SpaceReclaimed", reclaimed);
+  const std::string body = json.endObject().text() + "\n";
+  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
+}
+
+// The engine rejects the removal of an object that has come into use meanwhile.
+base::Task<> PruneCalls::pruneNode(cluster::Node node, std::string_view kind,
+                                   const PruneRules& rules, std::vector<Prunable>& removed) {
+  const bool isVolumes = kind == "volumes";
+  base::HttpCall listing = base::httpGet(
+      isVolumes ? "/system/df?type=volume&verbose=1" : "/containers/json?all=1&size=1", diskTimeout,
+      parts_.maxBody);
+  const catalog::NodeReply listed = co_await parts_.nodeClient.call(node, std::move(listing));
+  if (!listed.done) {
+    parts_.log.warn("node was not pruned", {{"node", node.name}, {"reason", listed.why()}});
+    co_return;
+  }
+  const std::vector<Prunable> candidates =
+      isVolumes ? prunableVolumes(listed.body, rules) : prunableContainers(listed.body, rules);
+  const docker::Effect effect = isVolumes ? docker::Effect::none : docker::Effect::stop;
+  for (const Prunable& each : candidates) {
+    base::HttpCall removal = catalog::changeCall(
+        "DELETE", "/" + std::string(kind) + "/" + base::encodeQueryValue(each.id));
+    const catalog::NodeReply reply =
+        co_await parts_.nodeClient.change(node, std::move(removal), effect, each.id);
+    if (reply.status == 204) removed.push_back(each);
+  }
+}
+
+}  // namespace proxy

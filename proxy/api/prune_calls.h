@@ -1,0 +1,40 @@
+#pragma once
+
+// Prunes containers and volumes. If nothing is locked, the engines do it. Otherwise droverd lists
+// and removes the objects itself (proxy/merge/prune_plan.h).
+
+#include "catalog/container_index.h"
+#include "catalog/node_client.h"
+#include "cluster/records.h"
+#include "proxy/api/all_nodes.h"
+#include "proxy/merge/prune_plan.h"
+
+namespace proxy {
+
+class PruneCalls {
+ public:
+  // All must outlive it.
+  struct Parts {
+    LocalApi& local;
+    catalog::NodeClient nodeClient;
+    const cluster::Nodes& nodes;
+    const cluster::Records& records;
+    const catalog::ContainerIndex& index;
+    AllNodes& all;
+    base::Log& log;
+    size_t maxBody;
+  };
+  explicit PruneCalls(Parts parts) : parts_(parts) {}
+
+  base::Task<> containers(Exchange& exchange, RouteMatch match);
+  base::Task<> volumes(Exchange& exchange, RouteMatch match);
+
+ private:
+  base::Task<> pruneUnlocked(Exchange& exchange, RouteMatch match, std::string_view kind);
+  base::Task<> pruneNode(cluster::Node node, std::string_view kind, const PruneRules& rules,
+                         std::vector<Prunable>& removed);
+
+  Parts parts_;
+};
+
+}  // namespace proxy

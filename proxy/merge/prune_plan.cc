@@ -1,0 +1,111 @@
+#include "proxy/merge/prune_plan.h"
+
+#include <algorithm>
+#include <cstring>
+#include <ctime>
+
+#include "base/json.h"
+#include "docker/version.h"
+#include "labels/protection_labels.h"
+#include "labels/quantity.h"
+
+namespace proxy {
+namespace {
+
+// Accepts a duration before now, a Unix time, or a date with an optional time and zone.
+std::optional<int64_t> pruneTime(const std::string& text, int64_t now) {
+  if (std::optional<uint64_t> seconds = labels::parseCount(text.substr(0, text.find('.')));
+      seconds && text.find_first_not_of("0123456789.") == text.npos)
+    return static_cast<int64_t>(std::min<uint64_t>(*seconds, INT64_MAX));
+  if (std::optional<std::chrono::milliseconds> ago = labels::parseDuration(text))
+    return now - ago->count() / 1000;
+  for (const char* format : {"%FT%T", "%FT%R", "%FT%H", "%F"}) {
+    std::tm time{}, zone{};
+    const char* rest = ::strptime(text.c_str(), format, &time);
+    if (!rest) continue;
+    if (*rest == '.') rest += 1 + std::strspn(rest + 1, "0123456789");
+    time.tm_isdst = -1;
+    if (*rest == '\0') return std::mktime(&time);
+    rest = ::strptime(rest, "%z", &zone);
+    if (rest && *rest == '\0') return ::timegm(&time) - zone.tm_gmtoff;
+  }
+  return std::nullopt;
+}
+
+bool passesPruneLabels(const std::map<std::string, std::string>& given, const PruneRules& rules) {
+  auto matches = [&](const std::string& filter) {
+    const size_t equals = filter.find('=');
+    const auto found = given.find(filter.substr(0, equals));
+    return found != given.end() &&
+           (equals == filter.npos || found->second == filter.substr(equals + 1));
+  };
+  return std::ranges::all_of(rules.required, matches) &&
+         (rules.excluded.empty() || !std::ranges::all_of(rules.excluded, matches));
+}
+
+}  // namespace
+
+base::Result<PruneRules> pruneRules(const docker::FilteredQuery& query, std::string_view kind,
+                                    std::string_view apiVersion, int64_t now) {
+  PruneRules rules;
+  rules.takesNamedVolumes = docker::isOlderVersion(apiVersion, "1.42");
+  for (const docker::ListFilter& filter : query.filters) {
+    if (filter.values.empty()) continue;
+    const std::string& value = filter.values.front();
+    const bool isSingle = filter.values.size() == 1;
+    const std::optional<int64_t> until = pruneTime(value, now);
+    if (filter.name == "label") {
+      rules.required = filter.values;
+    } else if (filter.name == "label!") {
+      rules.excluded = filter.values;
+    } else if (filter.name == "until" && kind == "containers" && isSingle && until) {
+      rules.until = *until;
+    } else if (filter.name == "all" && kind == "volumes" && isSingle &&
+               labels::parseBoolean(value)) {
+      rules.takesNamedVolumes = rules.takesNamedVolumes || *labels::parseBoolean(value);
+    } else {
+      return base::Status::failed("invalid filter '" + filter.name + "=" + value + "'");
+    }
+  }
+  return rules;
+}
+
+std::vector<Prunable> prunableContainers(std::string_view list, const PruneRules& rules) {
+  std::vector<Prunable> found;
+  const rapidjson::Document json = base::parseJson(list);
+  if (!json.IsArray()) return found;
+  for (const rapidjson::Value& each : json.GetArray()) {
+    const std::string_view state = base::text(each, "State");
+    std::map<std::string, std::string> given = base::textMap(each, "Labels");
+    const bool isCandidate = (state == "created" || state == "exited" || state == "dead") &&
+                             static_cast<int64_t>(base::number(each, "Created")) <= rules.until &&
+                             passesPruneLabels(given, rules);
+    if (isCandidate && docker::markedProtection(given[docker::protectionMarkLabel],
+                                                rules.clusterId) == docker::Protection::none)
+      found.push_back({std::string(base::text(each, "Id")), base::number(each, "SizeRw")});
+  }
+  return found;
+}
+
+std::vector<Prunable> prunableVolumes(std::string_view usage, const PruneRules& rules) {
+  std::vector<Prunable> found;
+  const rapidjson::Document json = base::parseJson(usage);
+  const rapidjson::Value* volumes = base::member(json, "Volumes");
+  // API 1.52 moved the list.
+  if (const rapidjson::Value* moved = base::member(json, "VolumeUsage"); moved && !volumes)
+    volumes = base::member(*moved, "Items");
+  if (!volumes || !volumes->IsArray()) return found;
+  for (const rapidjson::Value& each : volumes->GetArray()) {
+    const std::map<std::string, std::string> given = base::textMap(each, "Labels");
+    const rapidjson::Value* data = base::member(each, "UsageData");
+    const bool isCandidate =
+        base::text(each, "Driver") == "local" && base::textMap(each, "Options").empty() && data &&
+        base::number(*data, "RefCount") == 0 && passesPruneLabels(given, rules) &&
+        (rules.takesNamedVolumes || given.contains("com.docker.volume.anonymous"));
+    if (isCandidate && labels::protectionOf(each) == docker::Protection::none)
+      found.push_back({std::string(base::text(each, "Name")), base::number(*data, "Size")});
+  }
+  return found;
+}
+
+}  // namespace proxy

@@ -1,0 +1,39 @@
+#pragma once
+
+// Chooses the containers and volumes that a prune removes, by the engine's rules, but without those
+// that are locked. An engine cannot do that, because it combines several `label!` filters with AND.
+// Pure.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/status.h"
+#include "docker/filtered_query.h"
+
+namespace proxy {
+
+struct PruneRules {
+  std::vector<std::string> required;  // "key" or "key=value"; an object must match all
+  std::vector<std::string> excluded;  // an object that matches all of these stays
+  int64_t until = INT64_MAX;          // seconds since 1970
+  bool takesNamedVolumes = true;
+  std::string clusterId;
+};
+
+// `kind` is "containers" or "volumes". Fails for a filter that the engine rejects.
+base::Result<PruneRules> pruneRules(const docker::FilteredQuery& query, std::string_view kind,
+                                    std::string_view apiVersion, int64_t now);
+
+struct Prunable {
+  std::string id;     // of a container, or the name of a volume
+  uint64_t size = 0;  // bytes
+  bool operator==(const Prunable&) const = default;
+};
+// `list` is an engine's response to GET /containers/json?all=1&size=1.
+std::vector<Prunable> prunableContainers(std::string_view list, const PruneRules& rules);
+// `usage` is an engine's response to GET /system/df.
+std::vector<Prunable> prunableVolumes(std::string_view usage, const PruneRules& rules);
+
+}  // namespace proxy
