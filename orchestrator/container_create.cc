@@ -174,7 +174,7 @@ void ContainerCreate::keepFixedAddress(const CreateOrder& order, scheduler::Plac
 // On the first candidate that does not refuse; the reply is its engine's. False, and why, if all
 // refuse.
 base::Task<bool> ContainerCreate::createOnOne(std::string& upstream, Choice& choice,
-                                              const CreateOrder& order, CreateClaims& claimed,
+                                              CreateOrder& order, CreateClaims& claimed,
                                               docker::Refusal& refused, base::HttpReply& reply) {
   for (const scheduler::Candidate& candidate : choice.placement.candidates) {
     std::optional<cluster::Node> node = nodeOf(candidate.id);
@@ -185,6 +185,7 @@ base::Task<bool> ContainerCreate::createOnOne(std::string& upstream, Choice& cho
       co_return false;
     }
     upstream = catalog::clientFor(engine_, *node).name();
+    order.reason = candidate.reason;
     scheduler::Scheduler::Reservation reservation = reserveOn(*node, order);
     CreateAttempt made = co_await createOn(*node, order, reservation, claimed);
     if (!made.refusedBy.empty()) {
@@ -270,6 +271,9 @@ base::Task<CreateAttempt> ContainerCreate::attemptOn(
         call.headers.append(replacesHeader).append(": ").append(policy.replaces).append("\r\n");
       call.headers.append(reservationHeader).append(": ").append(reservation.token());
       call.headers.append("\r\n");
+      if (!order.reason.empty())
+        call.headers.append(reasonHeader)
+            .append(": " + base::encodeQueryValue(order.reason) + "\r\n");
       if (order.leaveToEngine) call.headers.append(leaveToEngineHeader).append(": 1\r\n");
       if (order.term)
         call.headers.append(termHeader).append(": " + std::to_string(order.term) + "\r\n");
@@ -418,7 +422,8 @@ base::Task<base::Status> ContainerCreate::fetchOrPull(std::string image, cluster
 base::Task<base::Result<std::string>> ContainerCreate::createInternal(labels::Policy policy,
                                                                       docker::CreateRequest request,
                                                                       std::string name,
-                                                                      cluster::Node node) {
+                                                                      cluster::Node node,
+                                                                      std::string reason) {
   CreateClaims claimed(names_, volumes_);
   // Or all that are placed while the name is claimed would choose the same node.
   std::optional meanwhile = scheduler_.reserve(std::string(node.id.text()), policy, {});
@@ -426,6 +431,7 @@ base::Task<base::Result<std::string>> ContainerCreate::createInternal(labels::Po
   meanwhile.reset();
   if (refusal.status) co_return base::Status::failed(std::move(refusal.message));
   CreateOrder order = internalOrder(std::move(policy), std::move(request), std::move(name));
+  order.reason = std::move(reason);
   freeOfLinks(order);
   scheduler::Scheduler::Reservation reservation = reserveOn(node, order);
   CreateAttempt made =

@@ -63,7 +63,8 @@ class ContainerCreate {
   // there. Its image is sent by a node that has it, or else pulled. Its id.
   base::Task<base::Result<std::string>> createInternal(labels::Policy policy,
                                                        docker::CreateRequest request,
-                                                       std::string name, cluster::Node node);
+                                                       std::string name, cluster::Node node,
+                                                       std::string reason);
   // The same of what was placed and reserved on `node` already, under a name that nobody else can
   // want: a task's. `auth`: X-Registry-Auth, for an image that has to be pulled; `term`: see
   // create_headers.h. Throws nothing.
@@ -87,7 +88,7 @@ class ContainerCreate {
 
   void choose(const CreateOrder& order, bool explain, Choice& choice);
   void keepFixedAddress(const CreateOrder& order, scheduler::Placement& placement);
-  base::Task<bool> createOnOne(std::string& upstream, Choice& choice, const CreateOrder& order,
+  base::Task<bool> createOnOne(std::string& upstream, Choice& choice, CreateOrder& order,
                                CreateClaims& claimed, docker::Refusal& refused,
                                base::HttpReply& reply);
   base::Task<CreateAttempt> createOn(const cluster::Node& node, const CreateOrder& order,

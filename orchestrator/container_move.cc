@@ -150,7 +150,8 @@ base::Task<base::Result<ContainerMove::Member>> ContainerMove::makeSuccessor(
   if (asked.problem) co_return base::Status::failed(asked.problem->message());
   asked.policy.replaces = member.old;
   base::Result<std::string> made = co_await parts_.creation.createInternal(
-      std::move(asked.policy), std::move(request), member.waiting, member.to);
+      std::move(asked.policy), std::move(request), member.waiting, member.to,
+      "moved from node " + member.from.name);
   if (!made.ok()) co_return made.status();
   member.successor = std::move(made.value());
   co_return member;

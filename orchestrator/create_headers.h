@@ -12,6 +12,8 @@ constexpr std::string_view refusedHeader = "Drover-Refused";
 constexpr std::string_view replacesHeader = "Drover-Replaces";
 // Which reservation of the asking node is about the same container.
 constexpr std::string_view reservationHeader = "Drover-Reservation";
+// Why the node was chosen, percent-encoded (placement_log.h).
+constexpr std::string_view reasonHeader = "Drover-Reason";
 // With the value 1: what the engine checks by itself is left to it.
 constexpr std::string_view leaveToEngineHeader = "Drover-Leave-To-Engine";
 

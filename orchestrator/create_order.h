@@ -30,6 +30,7 @@ struct CreateOrder {
   bool balances = false;       // labels::Defaults
   uint64_t term = 0;           // termHeader; 0: it is no task
   std::string token;           // of a reservation that the node has which asked us to make it
+  std::string reason;          // reasonHeader
   bool isSaidToBeJson = true;  // by its Content-Type
   bool leaveToEngine = false;  // what an engine checks by itself: see labels::Options
   labels::Decoded asked;

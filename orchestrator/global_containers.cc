@@ -406,7 +406,8 @@ base::Task<base::Status> GlobalContainers::create(labels::Policy policy,
   std::optional<cluster::Node> self = parts_.locator.node(parts_.nodes.self());
   if (!self) co_return base::Status::failed("this node is in no cluster");
   base::Result<std::string> made = co_await parts_.creation.createInternal(
-      std::move(policy), std::move(request), std::move(name), std::move(*self));
+      std::move(policy), std::move(request), std::move(name), std::move(*self),
+      "a global container runs on every eligible node");
   co_return made.status();
 }
 

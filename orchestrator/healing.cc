@@ -353,8 +353,9 @@ base::Task<base::Result<Healed>> Healing::makeAgain(std::string container, clust
     std::optional<cluster::Node> node = id ? parts_.locator.node(*id) : std::nullopt;
     if (!node || !node->up || node->id == from.id) continue;
     docker::CreateRequest again(body);
-    base::Result<std::string> made =
-        co_await parts_.creation.createInternal(asked.policy, std::move(again), waiting, *node);
+    std::string reason = "rescheduled after the loss of node " + from.name + "; " + each.reason;
+    base::Result<std::string> made = co_await parts_.creation.createInternal(
+        asked.policy, std::move(again), waiting, *node, std::move(reason));
     if (made.ok()) {
       healed.successor = std::move(made.value());
       healed.to = node->id;

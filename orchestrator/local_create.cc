@@ -51,7 +51,8 @@ base::HttpCall createCall(const CreateOrder& order, std::string body) {
 LocalCreate::LocalCreate(base::Loop& loop, docker::Engine& engine, docker::LocalEngine& local,
                          const cluster::Nodes& nodes, cluster::Causality& causality,
                          catalog::Locator& locator, scheduler::Scheduler& scheduler,
-                         NameClaims& names, VolumeMove& volumeMove, overlay::NetworkParts& networks)
+                         NameClaims& names, VolumeMove& volumeMove, overlay::NetworkParts& networks,
+                         PlacementLog& placements)
     : loop_(loop),
       local_(local),
       nodes_(nodes),
@@ -61,6 +62,7 @@ LocalCreate::LocalCreate(base::Loop& loop, docker::Engine& engine, docker::Local
       names_(names),
       volumeMove_(volumeMove),
       networks_(networks),
+      placements_(placements),
       digests_(loop, engine, local, locator) {}
 
 base::Task<EngineRequest> LocalCreate::engineRequest(const CreateOrder& order,
@@ -129,6 +131,7 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
     std::string id = made.id();
     admission.reservation.commit(id);
     names_.expectHere(id);
+    placements_.add(id, order.reason);
     if (networks_.concern(order.request)) co_await networks_.made();
     if (vacate_ && !asked.policy.ports.empty()) {
       std::vector<catalog::HostPort> ports = catalog::reservesOf(order.request).ports;

@@ -21,6 +21,7 @@
 #include "orchestrator/create_order.h"
 #include "orchestrator/image_digests.h"
 #include "orchestrator/name_claims.h"
+#include "orchestrator/placement_log.h"
 #include "orchestrator/volume_move.h"
 #include "overlay/network_parts.h"
 #include "scheduler/scheduler.h"
@@ -62,7 +63,7 @@ class LocalCreate {
   LocalCreate(base::Loop& loop, docker::Engine& engine, docker::LocalEngine& local,
               const cluster::Nodes& nodes, cluster::Causality& causality, catalog::Locator& locator,
               scheduler::Scheduler& scheduler, NameClaims& names, VolumeMove& volumeMove,
-              overlay::NetworkParts& networks);
+              overlay::NetworkParts& networks, PlacementLog& placements);
 
   // `order` must outlive the task. Throws StreamError if the engine breaks off.
   base::Task<CreateAttempt> create(const CreateOrder& order);
@@ -92,6 +93,7 @@ class LocalCreate {
   NameClaims& names_;
   VolumeMove& volumeMove_;
   overlay::NetworkParts& networks_;
+  PlacementLog& placements_;
   ImageDigests digests_;
   Vacate vacate_;
   SubstituteSocket substituteSocket_;

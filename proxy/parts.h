@@ -229,8 +229,9 @@ struct Parts {
         volumeMove(
             {nodeClient, agent, agent, agent, locator, index, objects, scheduler, volumes, log}),
         catchUp({loop, agent, agent, [this] { return publisher.published(); }, log}),
+        placements(options.agent.stateDir + "/placements", index, log),
         localCreate(loop, engine, local, agent, agent, locator, scheduler, names, volumeMove,
-                    networkParts),
+                    networkParts, placements),
         creation(loop, engine, local, agent, agent, locator, index, scheduler, names, volumes,
                  volumeMove, localCreate, catchUp, images, networkParts, networkService, log),
         renames({nodeClient, agent, index, names}),
@@ -476,6 +477,7 @@ struct Parts {
   orchestrator::VolumeClaims volumes;
   orchestrator::VolumeMove volumeMove;
   orchestrator::CatchUp catchUp;
+  orchestrator::PlacementLog placements;
   orchestrator::LocalCreate localCreate;
   orchestrator::ContainerCreate creation;
   orchestrator::ContainerRename renames;

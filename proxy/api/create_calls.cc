@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/offload.h"
+#include "base/url.h"
 #include "orchestrator/create_headers.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
@@ -37,6 +38,9 @@ base::Task<> CreateCalls::createHere(Exchange& exchange, RouteMatch match) {
           exchange.request().find(orchestrator::replacesHeader))
     order.asked.policy.replaces = *replaced;
   order.token = exchange.request().find(orchestrator::reservationHeader).value_or("");
+  order.reason =
+      base::decodeQueryValue(exchange.request().find(orchestrator::reasonHeader).value_or(""))
+          .value_or("");
   order.leaveToEngine = exchange.request().find(orchestrator::leaveToEngineHeader) == "1";
   orchestrator::CreateAttempt made;
   if (isOfFormerDriver(exchange.request())) {
