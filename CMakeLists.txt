@@ -165,7 +165,8 @@ drover_room(ingress USES overlay WITH OpenSSL::SSL PkgConfig::NETLINK LAYERS . b
 drover_room(orchestrator USES scheduler overlay)
 drover_room(hooks USES orchestrator)
 drover_room(services USES orchestrator ingress)
-drover_room(proxy USES hooks metadata services health
+drover_room(diagnosis USES services WITH PkgConfig::RE2)
+drover_room(proxy USES diagnosis hooks metadata services health
             WITH prometheus-cpp::core PkgConfig::NGHTTP2 PkgConfig::SYSTEMD
             LAYERS "merge http" api .)
 

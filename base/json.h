@@ -9,6 +9,7 @@
 
 #include <concepts>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,6 +45,23 @@ inline uint64_t number(const rapidjson::Value& object, const char* name) {
 inline bool isTrue(const rapidjson::Value& object, const char* name) {
   const rapidjson::Value* found = member(object, name);
   return found && found->IsTrue();
+}
+
+// Returns the member, or a null value if there is none. Calls can be nested.
+inline const rapidjson::Value& child(const rapidjson::Value& object, const char* name) {
+  static const rapidjson::Value none;
+  const rapidjson::Value* found = member(object, name);
+  return found ? *found : none;
+}
+
+// Returns the elements of a list, and nothing for any other value.
+inline std::span<const rapidjson::Value> elements(const rapidjson::Value& list) {
+  return list.IsArray() ? std::span(list.Begin(), list.Size())
+                        : std::span<const rapidjson::Value>();
+}
+inline std::span<const rapidjson::Value> elements(const rapidjson::Value& object,
+                                                  const char* name) {
+  return elements(child(object, name));
 }
 
 // The texts in the member's list.

@@ -74,6 +74,14 @@ class DataPath {
   const std::map<cluster::NodeId, MeshFacts>& hosts() const { return hosts_; }
   // What could not be put into the kernel, and why; empty if all is there.
   const std::string& fault() const { return fault_; }
+  // Returns how the mesh reaches this node, according to the latest probes.
+  ProbeTable::Way wayTo(const cluster::NodeId& node) const {
+    return probes_.table().wayTo(meshAddress(parts_.nodes.clusterId(), node), parts_.loop.now());
+  }
+  // The UDP port of the mesh; 0 without overlay networks.
+  int meshPort() const { return isActive_ ? meshPort_ : 0; }
+  // The size to which this node has lowered its packets after losing larger ones, or 0.
+  uint32_t loweredMtu() const { return measuredMtu_; }
   // Nodes that are not reached as they should be, each with the reason.
   std::vector<std::string> closedWays() const;
   // These, the fault, and what has to be settled by hand, for `docker info`.

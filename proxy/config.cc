@@ -240,6 +240,14 @@ Reloaded reload(const Config& running, const Config& fresh) {
   return result;
 }
 
+diagnosis::Settings shownSettings(const Config& config) {
+  diagnosis::Settings shown;
+  Config::fields([&](const base::SettingKey& key, auto member) {
+    if (key.name != "hooks") shown.emplace(key.name, encode(config.*member));
+  });
+  return shown;
+}
+
 std::vector<std::string> systemProblems(const Config& config) {
   std::vector<std::string> problems;
   for (auto [key, file] : {std::pair{"tls_ca", &config.tlsCa},

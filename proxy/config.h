@@ -53,6 +53,9 @@ struct Reloaded {
 };
 Reloaded reload(const Config& running, const Config& fresh);
 
+// Returns all settings as text. The items of `hooks` are left out, because a URL may be a secret.
+diagnosis::Settings shownSettings(const Config& config);
+
 // What can only be told by looking at the system: files that cannot be read. One line for each.
 std::vector<std::string> systemProblems(const Config& config);
 

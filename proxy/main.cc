@@ -89,6 +89,7 @@ Parts::Options partsOptions(const Config& config) {
   options.agent = agentOptions(config);
   options.swarmApi = config.swarmApi;
   options.settings = config;
+  options.shownSettings = shownSettings(config);
   if (config.webhookListen) {
     Address own = *config.webhookListen;
     if (own.host == "0.0.0.0") own.host = "127.0.0.1";

@@ -127,6 +127,7 @@ struct Parts {
     bool swarmApi = true;  // clients see an active swarm
     std::string webhooks;  // where they come in, ADDRESS:PORT; may be empty
     PartSettings settings;
+    diagnosis::Settings shownSettings;  // for doctor
     overlay::Kernel kernel = overlay::hostKernel();
     ingress::PortKernel portKernel = ingress::hostPortKernel();
     ingress::HaproxyControl haproxy = ingress::hostHaproxy();
@@ -327,12 +328,15 @@ struct Parts {
         webhookCalls(local, serviceDirectory, webhooks),
         joinTokenCalls(local, agent, objectEdits),
         pruneCalls({local, nodeClient, agent, agent, index, allNodes, log, options.maxBodyBytes}),
+        doctorCalls(local, {loop, engine, agent, networks, dataPath, balancer, serviceDirectory,
+                            volumeHomes, options.agent, options.kernel, options.shownSettings}),
         api(agent, agent, local, apiVersions,
-            {{balanceCalls,       buildCalls,  certificateCalls, clientCertificates, containerCalls,
-              containerListCalls, createCalls, dataCalls,        globalCalls,        imageCalls,
-              joinTokenCalls,     local,       networkCalls,     objectCalls,        peerApi,
-              pruneCalls,         renameCalls, serviceCalls,     swarmApi,           systemCalls,
-              volumeCalls,        webhookCalls}}),
+            {{balanceCalls,   buildCalls,         certificateCalls, clientCertificates,
+              containerCalls, containerListCalls, createCalls,      dataCalls,
+              doctorCalls,    globalCalls,        imageCalls,       joinTokenCalls,
+              local,          networkCalls,       objectCalls,      peerApi,
+              pruneCalls,     renameCalls,        serviceCalls,     swarmApi,
+              systemCalls,    volumeCalls,        webhookCalls}}),
         publisher(loop, engine, state, lists, agent, agent, agent, index, objects.tags(), log,
                   {[this] { scheduler.published(); },
                    [this](const std::string& name, const std::string& image) {
@@ -543,6 +547,7 @@ struct Parts {
   WebhookCalls webhookCalls;
   JoinTokenCalls joinTokenCalls;
   PruneCalls pruneCalls;
+  DoctorCalls doctorCalls;
   Api api;
 
   // What this node tells the others.

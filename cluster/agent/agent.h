@@ -167,6 +167,8 @@ class Agent : public Nodes,
 
   // ---- what others answered before (freshness.h)
   base::Task<bool> isStill(NodeId node, std::string target, std::string tag) override;
+  // Sends one datagram to the node's gossip port, and returns whether the node responds in time.
+  base::Task<bool> respondsToDatagram(NodeId node);
   // Who looks what we would answer; set once, before begin(). Without, others have no answer.
   void answerFreshness(Look look);
   const Questions::Counts& freshnessCounts() const { return questions_.counts(); }

@@ -13,6 +13,7 @@ namespace {
 constexpr base::milliseconds answerWithin(20);
 // In each turn of the loop some tens of datagrams are taken in.
 constexpr int lastTurns = 8;
+constexpr base::milliseconds datagramTimeout(400);
 
 }  // namespace
 
@@ -34,6 +35,16 @@ base::Task<bool> Agent::isStill(NodeId node, std::string target, std::string tag
   for (int i = 0; i < lastTurns && !question.answer(); i++) co_await loop_.nextTurn();
   question.end(loop_.now().time_since_epoch());
   co_return question.answer().value_or(false);
+}
+
+base::Task<bool> Agent::respondsToDatagram(NodeId node) {
+  Questions::Question question(questions_, node);
+  if (running_) running_->askFreshness(node, question.number(), "/", "");
+  base::Timer deadline(loop_);
+  deadline.start(datagramTimeout, [&question] { question.answered().fire(); });
+  co_await question.answered().wait();
+  co_await loop_.nextTurn();  // the response arrives from within the automata
+  co_return question.answer().has_value();
 }
 
 bool Agent::Running::askFreshness(const NodeId& node, uint64_t number, const std::string& target,

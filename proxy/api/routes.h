@@ -16,6 +16,7 @@
 #include "proxy/api/container_list_calls.h"
 #include "proxy/api/create_calls.h"
 #include "proxy/api/data_calls.h"
+#include "proxy/api/doctor_calls.h"
 #include "proxy/api/global_calls.h"
 #include "proxy/api/image_calls.h"
 #include "proxy/api/join_token_calls.h"
@@ -37,7 +38,7 @@ namespace proxy {
 // Those whose members the rows name. All must outlive it.
 struct Handlers {
   std::tuple<BalanceCalls&, BuildCalls&, CertificateCalls&, ClientCertificates&, ContainerCalls&,
-             ContainerListCalls&, CreateCalls&, DataCalls&, GlobalCalls&, ImageCalls&,
+             ContainerListCalls&, CreateCalls&, DataCalls&, DoctorCalls&, GlobalCalls&, ImageCalls&,
              JoinTokenCalls&, LocalApi&, NetworkCalls&, ObjectCalls&, PeerApi&, PruneCalls&,
              RenameCalls&, ServiceCalls&, SwarmApi&, SystemCalls&, VolumeCalls&, WebhookCalls&>
       all;

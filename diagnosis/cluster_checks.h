@@ -1,0 +1,27 @@
+#pragma once
+
+// The checks of `doctor` that compare nodes or concern the whole cluster. Pure.
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "diagnosis/host_checks.h"
+
+namespace diagnosis {
+
+struct MemberFacts {
+  std::string name;
+  bool isUp = true;
+  std::string version;     // of its droverd
+  Settings settings = {};  // empty if it has not reported them
+  // By how much its clock is ahead of the clock of the node that compares.
+  std::optional<std::chrono::milliseconds> clockOffset = {};
+};
+
+// `pinnedServices` are those whose only replica has a local volume.
+Findings checkCluster(const std::vector<MemberFacts>& members,
+                      const std::vector<std::string>& pinnedServices);
+
+}  // namespace diagnosis

@@ -1,0 +1,223 @@
+#include "diagnosis/doctor.h"
+
+#include <algorithm>
+
+#include "catalog/driver.h"
+#include "catalog/locator.h"
+
+namespace diagnosis {
+namespace {
+
+constexpr base::milliseconds pathTimeout(1'500), nodeReportTimeout(5'000);
+
+uint64_t wallMilliseconds() {
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  return static_cast<uint64_t>(std::chrono::duration_cast<base::milliseconds>(now).count());
+}
+
+// Runs tasks side by side. Unlike a plain Scope, it passes a task's exception on to the waiter.
+struct Parallel {
+  base::Task<> wait() {
+    while (!scope.empty()) co_await scope.taskEnded().wait();
+    if (fault) std::rethrow_exception(fault);
+  }
+  std::exception_ptr fault;
+  base::Scope scope{[this](std::exception_ptr thrown) { fault = std::move(thrown); }};
+};
+
+}  // namespace
+
+base::Task<std::string> Doctor::report(std::string only) {
+  const cluster::Agent& agent = parts_.agent;
+  const std::vector<cluster::Node> nodes = agent.nodes();
+  const std::optional<cluster::Node> wanted = catalog::nodeCalled(agent, only);
+  if (!only.empty() && !wanted) throw cluster::AgentError(404, "node " + only + " not found");
+  std::vector<MemberFacts> members(nodes.size());
+  std::vector<Findings> reported(nodes.size());
+  Parallel collecting;
+  for (size_t i = 0; i < nodes.size(); i++) {
+    members[i].name = nodes[i].self ? parts_.node.name : nodes[i].name;
+    members[i].isUp = nodes[i].up;
+    if (!wanted || wanted->id == nodes[i].id)
+      collecting.scope.spawn(collect(nodes[i], members[i], reported[i]));
+  }
+  co_await collecting.wait();
+
+  Findings all;
+  for (size_t i = 0; i < nodes.size(); i++) {
+    for (Finding& each : reported[i]) each.node = members[i].name;
+    append(all, std::move(reported[i]));
+  }
+  if (!agent.clustered()) {
+    all.push_back(warning("cluster", "this host is not in a cluster",
+                          "run \"docker swarm init\" or \"docker swarm join\""));
+    co_return encodeReport(all, members, "");
+  }
+  std::string leader = catalog::driverOf(agent)->name;
+  for (const cluster::NodeView& view : agent.nodeViews()) {
+    const auto node = std::ranges::find(nodes, view.id, &cluster::Node::id);
+    if (node == nodes.end()) continue;
+    members[static_cast<size_t>(node - nodes.begin())].version = view.record.droverVersion;
+    if (node->up && node->id == parts_.services.driver()) leader = node->name;
+  }
+  append(all, checkCluster(members, pinnedServices()));
+  co_return encodeReport(all, members, leader);
+}
+
+base::Task<> Doctor::collect(cluster::Node node, MemberFacts& member, Findings& found) {
+  if (!node.up) {
+    found.push_back(
+        failure("node", "the node is down",
+                "start the host and droverd, or run \"docker node rm " + node.name + "\""));
+    co_return;
+  }
+  catalog::NodeReply reply;
+  const uint64_t sent = wallMilliseconds();
+  if (node.self) {
+    reply.body = co_await nodeReport();
+  } else {
+    base::HttpCall call = base::httpGet("/drover/v1/doctor", nodeReportTimeout, catalog::maxAnswer);
+    call.isProbe = true;  // a node whose engine hangs still reports
+    co_await catalog::receive(reply, node.http->call(std::move(call)));
+  }
+  const uint64_t received = wallMilliseconds();
+  if (reply.status == 403 || reply.status == 404) {
+    found.push_back(warning("node", "its version of droverd cannot run these checks",
+                            "upgrade it with \"docker drover node upgrade\""));
+  } else if (!node.self && !reply.done) {
+    found.push_back(failure("node", "the node sent no report: " + reply.why(),
+                            "run \"droverd doctor\" on that host"));
+  } else {
+    const rapidjson::Document json = base::parseJson(reply.body);
+    found = readFindings(json, "Checks");
+    member.settings = base::textMap(json, "Settings");
+    // The formula of NTP (RFC 5905, section 8), which cancels the time that the checks took.
+    const uint64_t twice =
+        base::number(json, "Started") + base::number(json, "Finished") - sent - received;
+    member.clockOffset = base::milliseconds(static_cast<int64_t>(twice) / 2);
+  }
+}
+
+base::Task<std::string> Doctor::nodeReport() {
+  const uint64_t started = wallMilliseconds();
+  Findings found, paths;
+  Parallel checking;
+  checking.scope.spawn(checkThisHost(found));
+  if (parts_.agent.clustered()) checking.scope.spawn(checkPaths(paths));
+  co_await checking.wait();
+  if (parts_.agent.clustered()) append(found, checkDataPlane());
+  append(found, std::move(paths));
+  base::JsonWriter json;
+  writeFindings(json.object(), "Checks", found);
+  json.members("Settings", parts_.settings);
+  co_return json.member("Started", started)
+      .member("Finished", wallMilliseconds())
+      .endObject()
+      .text();
+}
+
+base::Task<> Doctor::checkThisHost(Findings& found) {
+  const HostFacts facts = co_await measureHost(parts_.engine, parts_.node.stateDir);
+  found = checkHost(facts, parts_.settings);
+}
+
+Findings Doctor::checkDataPlane() const {
+  const ingress::HaproxyDone& balancer = parts_.balancer.done();
+  std::map<std::string, int64_t> ends;
+  for (const ingress::Certificate& each : balancer.certificates.all) ends[each.name] = each.until;
+  const cluster::Validity own = cluster::validityOf(parts_.agent.clientTrust()->certificate);
+  Findings found = checkCertificates(own.until.time_since_epoch().count(), ends,
+                                     static_cast<int64_t>(wallMilliseconds() / 1000));
+  if (parts_.dataPath.meshPort() == 0) return found;
+
+  std::vector<std::pair<overlay::Subnet, std::string>> subnets;
+  for (const auto& [id, network] : parts_.networks.all()) {
+    for (const overlay::Pool& pool : network.pools) subnets.emplace_back(pool.subnet, network.name);
+  }
+  const std::optional<overlay::Address> address = overlay::Address::parse(
+      catalog::nodeCalled(parts_.agent, parts_.agent.self().text())->address);
+  if (address) append(found, checkSubnets(subnets, parts_.kernel.describe(*address).routes));
+
+  const std::string readLog = "read \"journalctl -u droverd\" on that host";
+  if (!parts_.dataPath.fault().empty())
+    found.push_back(
+        failure("overlay", "cannot configure the kernel: " + parts_.dataPath.fault(), readLog));
+  if (!balancer.fault.empty())
+    found.push_back(
+        failure("load-balancer", "cannot configure HAProxy: " + balancer.fault, readLog));
+  for (uint16_t port : balancer.taken)
+    found.push_back(warning("load-balancer",
+                            "another program listens on port " + std::to_string(port),
+                            "stop that program, or change the setting lb_entrypoints"));
+  return found;
+}
+
+base::Task<> Doctor::checkPaths(Findings& found) {
+  std::map<cluster::NodeId, PeerFacts> peers;
+  for (const cluster::NodeView& view : parts_.agent.nodeViews()) {
+    if (view.self || view.status == cluster::Status::left) continue;
+    PeerFacts& peer = peers[view.id];
+    peer.name = view.name;
+    peer.address = view.api.host();
+    peer.apiPort = view.api.port;
+    peer.mesh = parts_.dataPath.wayTo(view.id);
+  }
+  {
+    base::Scope probing([](std::exception_ptr) {});
+    for (const cluster::Node& node : parts_.agent.nodes()) {
+      // A node that is down has one finding of its own, and not one for each path to it.
+      if (!node.up) peers.erase(node.id);
+      if (!peers.contains(node.id)) continue;
+      probing.spawn(connectTo(node, peers[node.id]));
+      probing.spawn(gossipWith(node.id, peers[node.id]));
+    }
+    const base::Time deadline = parts_.loop.now() + pathTimeout;
+    while (!probing.empty() && parts_.loop.now() < deadline)
+      co_await base::sleepFor(parts_.loop, base::milliseconds(5));
+  }
+  std::vector<PeerFacts> all;
+  all.reserve(peers.size());
+  for (auto& [id, peer] : peers) all.push_back(std::move(peer));
+  found = checkPeers(
+      all, {parts_.node.gossipPort, parts_.dataPath.meshPort(), parts_.dataPath.loweredMtu()});
+}
+
+// An established connection passes a stateful firewall that rejects new ones, so this opens one.
+base::Task<> Doctor::connectTo(cluster::Node node, PeerFacts& peer) {
+  try {
+    std::unique_ptr<base::HttpConnection> connection = co_await node.http->connect(true, true);
+    node.http->giveBack(std::move(connection));
+    peer.connectError.clear();
+  } catch (const base::Unreachable& error) {
+    peer.connectError = error.what();
+  }
+}
+
+base::Task<> Doctor::gossipWith(cluster::NodeId node, PeerFacts& peer) {
+  while (!peer.respondsToGossip)
+    peer.respondsToGossip = co_await parts_.agent.respondsToDatagram(node);
+}
+
+std::vector<std::string> Doctor::pinnedServices() const {
+  std::vector<std::string> names;
+  for (const auto& [id, service] : parts_.services.services()) {
+    if (service.asked.replicas == 1 && parts_.volumeHomes.staysWithData(service))
+      names.push_back(service.asked.name);
+  }
+  return names;
+}
+
+std::string encodeReport(const Findings& findings, const std::vector<MemberFacts>& members,
+                         const std::string& leader) {
+  base::JsonWriter json;
+  json.object().member("Status", nameOf(worstOf(findings))).member("Leader", leader);
+  writeFindings(json, "Checks", findings);
+  json.list("Nodes");
+  for (const MemberFacts& each : members) {
+    json.object().member("Name", each.name).member("Up", each.isUp).member("Version", each.version);
+    json.members("Settings", each.settings).endObject();
+  }
+  return json.endList().endObject().text() + "\n";
+}
+
+}  // namespace diagnosis

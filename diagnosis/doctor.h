@@ -1,0 +1,58 @@
+#pragma once
+
+// Runs the checks of `docker drover doctor`: each node checks itself and its paths to the others,
+// and the node that received the request compares them.
+
+#include <string>
+#include <vector>
+
+#include "cluster/agent/agent.h"
+#include "diagnosis/cluster_checks.h"
+#include "diagnosis/peer_checks.h"
+#include "ingress/balance/balancer.h"
+#include "overlay/data_path.h"
+#include "services/volume_homes.h"
+
+namespace diagnosis {
+
+class Doctor {
+ public:
+  // All must outlive it.
+  struct Parts {
+    base::Loop& loop;
+    docker::Engine& engine;
+    cluster::Agent& agent;
+    const overlay::NetworkDirectory& networks;
+    const overlay::DataPath& dataPath;
+    const ingress::Balancer& balancer;
+    const services::ServiceDirectory& services;
+    const services::VolumeHomes& volumeHomes;
+    cluster::AgentOptions node;
+    overlay::Kernel kernel;
+    Settings settings;
+  };
+  explicit Doctor(Parts parts) : parts_(std::move(parts)) {}
+
+  // Returns the JSON for GET /drover/doctor. `only` is a node's name or ID, or empty for all nodes.
+  // Throws cluster::AgentError if there is no such node.
+  base::Task<std::string> report(std::string only);
+  // Returns this node's part of it, for the node that compares.
+  base::Task<std::string> nodeReport();
+
+ private:
+  base::Task<> checkThisHost(Findings& found);
+  base::Task<> checkPaths(Findings& found);
+  base::Task<> connectTo(cluster::Node node, PeerFacts& peer);
+  base::Task<> gossipWith(cluster::NodeId node, PeerFacts& peer);
+  base::Task<> collect(cluster::Node node, MemberFacts& member, Findings& found);
+  Findings checkDataPlane() const;
+  std::vector<std::string> pinnedServices() const;
+
+  Parts parts_;
+};
+
+// Returns the JSON of a report. `leader` is a node's name, or empty outside of a cluster.
+std::string encodeReport(const Findings& findings, const std::vector<MemberFacts>& members,
+                         const std::string& leader);
+
+}  // namespace diagnosis
