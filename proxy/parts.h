@@ -330,13 +330,15 @@ struct Parts {
         pruneCalls({local, nodeClient, agent, agent, index, allNodes, log, options.maxBodyBytes}),
         doctorCalls(local, {loop, engine, agent, networks, dataPath, balancer, serviceDirectory,
                             volumeHomes, options.agent, options.kernel, options.shownSettings}),
+        whyCalls({loop, local, nodeClient, agent, index, locator, scheduler, placements,
+                  serviceDirectory, tasks, balancer, containerCalls}),
         api(agent, agent, local, apiVersions,
             {{balanceCalls,   buildCalls,         certificateCalls, clientCertificates,
               containerCalls, containerListCalls, createCalls,      dataCalls,
               doctorCalls,    globalCalls,        imageCalls,       joinTokenCalls,
               local,          networkCalls,       objectCalls,      peerApi,
               pruneCalls,     renameCalls,        serviceCalls,     swarmApi,
-              systemCalls,    volumeCalls,        webhookCalls}}),
+              systemCalls,    volumeCalls,        webhookCalls,     whyCalls}}),
         publisher(loop, engine, state, lists, agent, agent, agent, index, objects.tags(), log,
                   {[this] { scheduler.published(); },
                    [this](const std::string& name, const std::string& image) {
@@ -548,6 +550,7 @@ struct Parts {
   JoinTokenCalls joinTokenCalls;
   PruneCalls pruneCalls;
   DoctorCalls doctorCalls;
+  WhyCalls whyCalls;
   Api api;
 
   // What this node tells the others.

@@ -87,6 +87,8 @@ class Balancer {
   base::Task<std::string> statistics() const;
   bool hasEntries() const { return parts_.isOn && !entries_.empty(); }
   size_t routes() const { return plan_.routes.size(); }
+  const BalancePlan& currentPlan() const { return plan_; }
+  const AllServed& containers() const { return containers_.known(); }
   const HaproxyDone& done() const { return done_; }
 
  private:

@@ -55,9 +55,11 @@ class ContainerCalls {
   // POST /commit: what a container was asked for is not asked for by its image.
   base::Task<> commit(Exchange& exchange, RouteMatch match);
 
+  // Adds the results of the nodes' health checks, and restarts on earlier nodes, to an inspection.
+  base::Task<std::string> withClusterState(std::string inspection) const;
+
  private:
   base::Task<> inspectOn(Exchange& exchange, cluster::Node node);
-  base::Task<std::string> withClusterState(std::string inspection) const;
   base::Task<> removeWith(labels::VolumeCleanup cleanup, Exchange& exchange, RouteMatch match,
                           const cluster::Node& node);
   base::Task<> commitNamed(Exchange& exchange, std::string container);

@@ -31,6 +31,7 @@
 #include "proxy/api/system_calls.h"
 #include "proxy/api/volume_calls.h"
 #include "proxy/api/webhook_calls.h"
+#include "proxy/api/why_calls.h"
 #include "proxy/http/route.h"
 
 namespace proxy {
@@ -40,7 +41,8 @@ struct Handlers {
   std::tuple<BalanceCalls&, BuildCalls&, CertificateCalls&, ClientCertificates&, ContainerCalls&,
              ContainerListCalls&, CreateCalls&, DataCalls&, DoctorCalls&, GlobalCalls&, ImageCalls&,
              JoinTokenCalls&, LocalApi&, NetworkCalls&, ObjectCalls&, PeerApi&, PruneCalls&,
-             RenameCalls&, ServiceCalls&, SwarmApi&, SystemCalls&, VolumeCalls&, WebhookCalls&>
+             RenameCalls&, ServiceCalls&, SwarmApi&, SystemCalls&, VolumeCalls&, WebhookCalls&,
+             WhyCalls&>
       all;
 };
 

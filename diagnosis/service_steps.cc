@@ -1,0 +1,136 @@
+#include "diagnosis/service_steps.h"
+
+#include <algorithm>
+
+#include "diagnosis/container_steps.h"
+
+namespace diagnosis {
+namespace {
+
+using services::State;
+using services::Task;
+
+bool isRunning(const Task& task) {
+  return services::isWanted(task) && task.state == State::running;
+}
+
+bool sharesSlot(const Task& one, const Task& other) {
+  return one.slot == other.slot && (one.slot != 0 || one.node == other.node);
+}
+
+// Returns the newest task that explains why its slot has no running task. A crash loop always has a
+// new task that waits to start, so a failed predecessor explains more than that task does.
+const Task* culpritOf(const ServiceFacts& facts) {
+  const Task *failed = nullptr, *waiting = nullptr;
+  for (const auto& [id, task] : facts.tasks) {
+    const bool isSettled = std::ranges::any_of(facts.tasks, [&task = task](const auto& other) {
+      return sharesSlot(task, other.second) && other.second.created >= task.created &&
+             (isRunning(other.second) || other.second.state == State::complete);
+    });
+    if (isSettled || task.revision != facts.service.revision) continue;
+    if (task.desired == services::Desired::remove) continue;
+    if (services::isWanted(task) && task.state == State::pending && !task.error.empty())
+      return &task;
+    const bool hasFailed = task.state == State::failed || task.state == State::rejected;
+    if (!hasFailed && !services::isLive(task)) continue;
+    const Task*& newest = hasFailed ? failed : waiting;
+    if (!newest || task.created > newest->created) newest = &task;
+  }
+  return failed ? failed : waiting;
+}
+
+bool isAboutImage(const std::string& error) {
+  return std::ranges::any_of(
+      std::initializer_list<const char*>{"No such image", "pull", "manifest", "registry", "/v2/"},
+      [&](const char* word) { return error.find(word) != error.npos; });
+}
+
+Findings taskSteps(const Task& task, const ServiceFacts& facts) {
+  const std::string& service = facts.service.asked.name;
+  const auto named = facts.nodeNames.find(task.node);
+  const std::string node = named == facts.nodeNames.end() ? task.node : named->second;
+  const std::string subject =
+      "task " + service + "." + (task.slot ? std::to_string(task.slot) : node);
+  if (task.state == State::pending && task.error.empty())
+    return {warning("placement", subject + " waits for a node", "check again in a moment")};
+  if (task.state == State::pending)
+    return {failure("placement", subject + " is pending: " + task.error,
+                    "change the constraints, ports or reservations with \"docker service update\", "
+                    "or make a node eligible")};
+  Findings steps{ok("placement", subject + " was placed on " + node)};
+  if (task.state == State::rejected && task.container.empty() && isAboutImage(task.error)) {
+    steps.push_back(
+        failure("image", node + " cannot get image " + task.image + ": " + task.error,
+                "correct the image's name; for a private registry, run \"docker login\" "
+                "and \"docker service update --with-registry-auth " +
+                    service + "\""));
+  } else if (task.state == State::rejected || (task.state == State::failed && task.exitCode == 0)) {
+    steps.push_back(
+        failure("start", subject + " failed: " + task.error,
+                "correct the setting that the error names with \"docker service update\""));
+  } else if (task.state == State::failed && task.error.find("unhealthy") != task.error.npos) {
+    steps.push_back(failure("health", subject + " was stopped because its health check failed",
+                            "correct the check or the application, or raise the start period"));
+  } else if (task.state == State::failed) {
+    steps.push_back(exitStep(task.exitCode, subject));
+  } else if (task.state <= State::preparing) {
+    steps.push_back(warning("image", node + " is still preparing image " + task.image,
+                            "wait for the pull to finish"));
+  } else {
+    steps.push_back(warning("start", subject + " is starting", "check again in a moment"));
+  }
+  return steps;
+}
+
+Finding runningStep(const ServiceFacts& facts) {
+  std::map<std::string, size_t> counts;  // by node
+  for (const auto& [id, task] : facts.tasks) {
+    const auto named = facts.nodeNames.find(task.node);
+    if (isRunning(task)) counts[named == facts.nodeNames.end() ? task.node : named->second]++;
+  }
+  std::vector<std::string> places;
+  places.reserve(counts.size());
+  for (const auto& [node, count] : counts) places.push_back(std::to_string(count) + " on " + node);
+  if (!places.empty()) return ok("running", "running tasks: " + listOf(places));
+  const services::Spec& spec = facts.service.asked;
+  if (spec.mode == services::Mode::replicated && spec.replicas == 0)
+    return warning("running", "it is scaled to zero",
+                   "run \"docker service scale " + spec.name + "=1\"");
+  if (facts.tasks.empty())
+    return failure("placement", "it has no tasks",
+                   "make a node eligible, or change the constraints");
+  return warning("running", "all of its tasks have completed",
+                 "run \"docker service update --force " + spec.name + "\" to run them again");
+}
+
+}  // namespace
+
+ServiceSteps serviceSteps(const ServiceFacts& facts) {
+  const services::Service& service = facts.service;
+  ServiceSteps result;
+  if (!facts.hasQuorum) {
+    result.steps = {
+        failure("quorum", "the cluster has no quorum, so no task is created or replaced",
+                "restore the nodes that are down, or remove them with \"docker node rm\"")};
+    return result;
+  }
+  if (!facts.awaited.empty()) {
+    result.steps = {
+        failure("dependency", facts.awaited,
+                "run \"docker drover why\" for that service, or change io.drover.depends-on")};
+    return result;
+  }
+  if (service.status.isPaused() || service.status.isRollback())
+    result.steps.push_back(warning("update",
+                                   "the last update did not complete: " + service.status.message,
+                                   "correct the cause, and run \"docker service update\" again"));
+  result.culprit = culpritOf(facts);
+  if (result.culprit) {
+    append(result.steps, taskSteps(*result.culprit, facts));
+  } else {
+    result.steps.push_back(runningStep(facts));
+  }
+  return result;
+}
+
+}  // namespace diagnosis

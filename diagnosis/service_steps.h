@@ -1,0 +1,30 @@
+#pragma once
+
+// Explains the state of a service from its tasks: dependency, placement, image, start, exit and
+// health. Pure.
+
+#include <map>
+#include <string>
+
+#include "diagnosis/finding.h"
+#include "services/service_directory.h"
+
+namespace diagnosis {
+
+struct ServiceFacts {
+  const services::Service& service;
+  const services::ServiceDirectory::Tasks& tasks;
+  std::string awaited;  // services/dependencies.h
+  bool hasQuorum = true;
+  std::map<std::string, std::string> nodeNames = {};  // by ID
+};
+
+struct ServiceSteps {
+  Findings steps;
+  // The task that shows the failure, if there is one. Its container may add more steps.
+  const services::Task* culprit = nullptr;
+};
+
+ServiceSteps serviceSteps(const ServiceFacts& facts);
+
+}  // namespace diagnosis

@@ -1,0 +1,193 @@
+#include "proxy/api/why_calls.h"
+
+#include <netdb.h>
+
+#include <algorithm>
+
+#include "base/offload.h"
+#include "catalog/container_spec.h"
+#include "cluster/agent_error.h"
+#include "diagnosis/container_steps.h"
+#include "diagnosis/service_steps.h"
+#include "docker/query.h"
+#include "labels/decode.h"
+#include "orchestrator/held_claim.h"
+#include "proxy/http/respond.h"
+#include "services/dependencies.h"
+
+namespace proxy {
+namespace {
+
+// Blocks. The host's resolver is used, because a client on this network would use the same one.
+std::vector<std::string> addressesOfHost(const std::string& host) {
+  addrinfo hints{}, *found = nullptr;
+  hints.ai_socktype = SOCK_STREAM;
+  std::vector<std::string> addresses;
+  if (::getaddrinfo(host.c_str(), nullptr, &hints, &found) != 0) return addresses;
+  for (const addrinfo* each = found; each; each = each->ai_next) {
+    char text[NI_MAXHOST];
+    if (::getnameinfo(each->ai_addr, each->ai_addrlen, text, sizeof text, nullptr, 0,
+                      NI_NUMERICHOST) == 0)
+      addresses.emplace_back(text);
+  }
+  ::freeaddrinfo(found);
+  return addresses;
+}
+
+}  // namespace
+
+base::Task<> WhyCalls::explain(Exchange& exchange, RouteMatch match) {
+  const std::string target = docker::parseQuery(match.query).value("target");
+  if (target.empty())
+    throw cluster::AgentError(400,
+                              "the parameter target must name a container, a service or a URL");
+  const services::Service* service = parts_.services.service(target).object;
+  const catalog::ContainerIndex::Entry* container = parts_.index.find(target).entry;
+  const bool isContainerName = !parts_.index.named(target).empty();
+  Explanation explanation;
+  if (target.find("://") != target.npos) {
+    std::optional<diagnosis::Url> url = diagnosis::parseUrl(target);
+    if (!url)
+      throw cluster::AgentError(400, "invalid URL; use the form https://HOST[:PORT][/PATH]");
+    explanation = co_await explainUrl(std::move(*url));
+  } else if (service && (service->asked.name == target || !isContainerName)) {
+    explanation = co_await explainService(service->id);
+  } else if (container) {
+    explanation = co_await explainContainer(container->first);
+  } else {
+    throw cluster::AgentError(404, "No such container or service: " + target +
+                                       "; a URL must start with http:// or https://");
+  }
+  const std::string body = encode(explanation);
+  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
+}
+
+base::Task<diagnosis::Explanation> WhyCalls::explainContainer(std::string id) {
+  Explanation explanation{"container", id};
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(id).entry;
+  const std::optional<cluster::Node> node =
+      entry ? parts_.locator.node(entry->second.owner) : std::nullopt;
+  if (!node) co_return explanation;
+  if (!entry->second.names.empty()) explanation.name = entry->second.names.front();
+  const std::string* service =
+      catalog::findLabel(entry->second.labels, services::label::serviceName);
+  std::string reason = service ? "it is a task of service " + *service : "";
+
+  catalog::NodeReply inspected;
+  if (node->up) inspected = co_await parts_.nodeClient.inspect(*node, id);
+  if (!inspected.done) {
+    const std::string cause = node->up ? " does not respond: " + inspected.why() : " is down";
+    explanation.steps.push_back(diagnosis::failure(
+        "node", "its node " + node->name + cause,
+        "restore the node; \"docker drover heal --dry-run\" shows whether the container can move"));
+    co_return explanation;
+  }
+  if (reason.empty()) reason = co_await placementReason(*node, id);
+  explanation.steps.push_back(diagnosis::ok("placement", "it is on " + node->name + ": " + reason));
+  const std::string inspection = co_await parts_.containers.withClusterState(inspected.body);
+  diagnosis::append(explanation.steps, diagnosis::containerSteps(inspection));
+
+  labels::Policy policy = labels::decode(catalog::specOf(id, inspected.body).value_or("{}")).policy;
+  policy.replaces = id;
+  if (!policy.isTask)
+    explanation.placement = parts_.scheduler.place(policy, explanation.name, true);
+  if (!explanation.hasFailed()) co_return explanation;
+  const catalog::NodeReply logs = co_await parts_.nodeClient.get(
+      *node, "/containers/" + id + "/logs?stdout=1&stderr=1&tail=5", catalog::lookupTimeout);
+  if (logs.done) explanation.logs = diagnosis::logLines(logs.body);
+  co_return explanation;
+}
+
+base::Task<std::string> WhyCalls::placementReason(cluster::Node node, std::string id) {
+  std::string reason;
+  if (node.self) {
+    reason = parts_.placements.find(id);
+  } else {
+    const catalog::NodeReply reply =
+        co_await parts_.nodeClient.get(node, "/drover/v1/placements/" + id, catalog::lookupTimeout);
+    reason = base::text(base::parseJson(reply.body), "Reason");
+  }
+  if (reason.empty()) reason = "no placement decision is recorded for it";
+  co_return reason;
+}
+
+base::Task<> WhyCalls::placement(Exchange& exchange, RouteMatch match) {
+  base::JsonWriter json;
+  json.object().member("Reason", parts_.placements.find(std::string(match.object)));
+  const std::string body = json.endObject().text();
+  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
+}
+
+base::Task<diagnosis::Explanation> WhyCalls::explainService(std::string id) {
+  const services::Service& service = *parts_.services.service(id).object;
+  diagnosis::ServiceFacts facts{service, parts_.services.tasksOf(id),
+                                services::awaitedBy(service, parts_.services),
+                                !orchestrator::hasNoMajority(parts_.nodes)};
+  for (const cluster::Node& each : parts_.nodes.nodes())
+    facts.nodeNames.emplace(each.id.text(), each.name);
+  diagnosis::ServiceSteps found = diagnosis::serviceSteps(facts);
+  Explanation explanation{"service", service.asked.name, std::move(found.steps)};
+
+  services::Task task = found.culprit ? *found.culprit : services::Task();
+  labels::Policy policy = parts_.tasks.policyOf(service, task);
+  policy.replaces = task.container;
+  explanation.placement =
+      parts_.scheduler.place(policy, services::nameOf(task, service.asked.name), true);
+  if (task.container.empty()) co_return explanation;
+
+  // The container knows more than its task: an OOM kill, the output of a probe, and the logs.
+  Explanation container = co_await explainContainer(task.container);
+  explanation.logs = std::move(container.logs);
+  const bool isStoppedByUs = explanation.steps.back().check == "health";
+  if (!container.steps.empty() && container.steps.back().severity != diagnosis::Severity::ok &&
+      !isStoppedByUs)
+    explanation.steps.back() = container.steps.back();
+  co_return explanation;
+}
+
+base::Task<diagnosis::Explanation> WhyCalls::explainUrl(diagnosis::Url url) {
+  auto lookUp = [host = url.host] { return addressesOfHost(host); };
+  const std::vector<std::string> resolved = co_await base::offload(parts_.loop, std::move(lookUp));
+  std::vector<std::string> addresses;
+  for (const cluster::Node& each : parts_.nodes.nodes()) addresses.push_back(each.address);
+  std::ranges::sort(addresses);
+  Explanation explanation{"url", url.host + ":" + std::to_string(url.port) + url.path};
+  explanation.steps.push_back(diagnosis::dnsStep(url, resolved, addresses));
+
+  Explanation publisher = co_await explainPublisher(url.port);
+  if (publisher.name.empty()) {
+    const ingress::Balancer& balancer = parts_.balancer;
+    diagnosis::append(explanation.steps,
+                      diagnosis::routeSteps(
+                          url, {balancer.currentPlan(), balancer.containers(), balancer.done()}));
+    co_return explanation;
+  }
+  explanation.steps.push_back(diagnosis::ok(
+      "entry point",
+      publisher.kind + " " + publisher.name + " publishes port " + std::to_string(url.port)));
+  diagnosis::append(explanation.steps, std::move(publisher.steps));
+  explanation.logs = std::move(publisher.logs);
+  co_return explanation;
+}
+
+// A published port takes precedence over the load balancer's. The name is empty if there is none.
+base::Task<diagnosis::Explanation> WhyCalls::explainPublisher(uint16_t port) {
+  std::string service, container;
+  for (const auto& [id, each] : parts_.services.services()) {
+    for (const services::ServicePort& published : each.ports) {
+      if (published.published == port && published.protocol == "tcp") service = id;
+    }
+  }
+  if (!service.empty()) co_return co_await explainService(std::move(service));
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    for (const auto& [id, entry] : parts_.index.of(node.id)) {
+      for (const catalog::HostPort& published : entry->second.ports) {
+        if (published.port == port && published.protocol == "tcp") container = id;
+      }
+    }
+  }
+  if (container.empty()) co_return Explanation();
+  co_return co_await explainContainer(std::move(container));
+}
+
+}  // namespace proxy

@@ -1,0 +1,50 @@
+#pragma once
+
+// GET /drover/why: gathers the state that diagnosis/ explains for a container, a service or a URL.
+
+#include "diagnosis/explanation.h"
+#include "diagnosis/url_steps.h"
+#include "ingress/balance/balancer.h"
+#include "orchestrator/placement_log.h"
+#include "proxy/api/container_calls.h"
+#include "services/task_runner.h"
+
+namespace proxy {
+
+class WhyCalls {
+ public:
+  // All must outlive it.
+  struct Parts {
+    base::Loop& loop;
+    LocalApi& local;
+    catalog::NodeClient nodeClient;
+    const cluster::Nodes& nodes;
+    const catalog::ContainerIndex& index;
+    const catalog::Locator& locator;
+    scheduler::Scheduler& scheduler;
+    const orchestrator::PlacementLog& placements;
+    const services::ServiceDirectory& services;
+    const services::TaskRunner& tasks;
+    const ingress::Balancer& balancer;
+    const ContainerCalls& containers;
+  };
+  explicit WhyCalls(Parts parts) : parts_(parts) {}
+
+  // GET /drover/why?target=
+  base::Task<> explain(Exchange& exchange, RouteMatch match);
+  // GET /drover/v1/placements/{id}, from another node
+  base::Task<> placement(Exchange& exchange, RouteMatch match);
+
+ private:
+  using Explanation = diagnosis::Explanation;
+
+  base::Task<Explanation> explainContainer(std::string id);
+  base::Task<Explanation> explainService(std::string id);
+  base::Task<Explanation> explainUrl(diagnosis::Url url);
+  base::Task<Explanation> explainPublisher(uint16_t port);
+  base::Task<std::string> placementReason(cluster::Node node, std::string id);
+
+  Parts parts_;
+};
+
+}  // namespace proxy
