@@ -8,8 +8,8 @@
 #include "docker/query.h"
 #include "docker/request_types.h"
 #include "orchestrator/healed.h"
+#include "proxy/api/merged_logs.h"
 #include "proxy/api/protection_guard.h"
-#include "proxy/api/service_logs.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "scheduler/placement_answers.h"
@@ -302,8 +302,8 @@ base::Task<> ServiceCalls::sendLogs(Exchange& exchange, RouteMatch match, std::s
   const rapidjson::Value* container = base::member(template_, "ContainerSpec");
   LogFormat format{container && base::isTrue(*container, "TTY"), query.flag("timestamps"),
                    query.flag("details")};
-  ServiceLogs logs({parts_.loop, parts_.nodeClient, parts_.locator, parts_.directory, parts_.log},
-                   std::move(service), std::move(task), std::move(query), format);
+  MergedLogs logs({parts_.loop, parts_.nodeClient, parts_.locator, parts_.directory, parts_.log},
+                  std::move(service), std::move(task), std::move(query), format);
   co_await logs.run(exchange, parts_.local.commonHeaders(), match.version);
 }
 

@@ -1,4 +1,4 @@
-#include "proxy/api/service_logs.h"
+#include "proxy/api/merged_logs.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -18,8 +18,8 @@ constexpr base::milliseconds pastLogsPatience(3'000);
 
 }  // namespace
 
-ServiceLogs::ServiceLogs(Parts parts, std::string service, std::string task, docker::Query query,
-                         LogFormat format)
+MergedLogs::MergedLogs(Parts parts, std::string service, std::string task, docker::Query query,
+                       LogFormat format)
     : parts_(parts),
       service_(std::move(service)),
       task_(std::move(task)),
@@ -29,7 +29,7 @@ ServiceLogs::ServiceLogs(Parts parts, std::string service, std::string task, doc
       streams_(base::tellFaults(parts.log, "logs of a service")) {}
 
 // `isNew`: it came while the client looked on, so all of it is told.
-std::string ServiceLogs::targetOf(const std::string& container, bool isNew) const {
+std::string MergedLogs::targetOf(const std::string& container, bool isNew) const {
   docker::Query asked;
   for (const char* each : {"stdout", "stderr", "follow", "since"}) {
     if (query_.has(each)) asked.add(each, query_.value(each));
@@ -39,7 +39,7 @@ std::string ServiceLogs::targetOf(const std::string& container, bool isNew) cons
   return "/containers/" + container + "/logs?" + asked.text();
 }
 
-void ServiceLogs::followNew() {
+void MergedLogs::followNew() {
   for (const auto& [id, task] : parts_.directory.tasksOf(service_)) {
     bool isMeant = (task_.empty() || task_ == id) && !task.container.empty() &&
                    task.state >= services::State::starting;
@@ -48,7 +48,7 @@ void ServiceLogs::followNew() {
   }
 }
 
-base::Task<> ServiceLogs::follow(std::string task, std::string container, std::string node) {
+base::Task<> MergedLogs::follow(std::string task, std::string container, std::string node) {
   std::string details = "com.docker.swarm.node.id=" + node +
                         ",com.docker.swarm.service.id=" + service_ +
                         ",com.docker.swarm.task.id=" + task;
@@ -65,7 +65,7 @@ base::Task<> ServiceLogs::follow(std::string task, std::string container, std::s
   news_.fire();
 }
 
-base::Task<> ServiceLogs::read(std::string task, std::string container, cluster::Node node) {
+base::Task<> MergedLogs::read(std::string task, std::string container, cluster::Node node) {
   std::string request =
       "GET " + targetOf(container, isBegun_) + " HTTP/1.1\r\nHost: docker\r\n\r\n";
   base::HttpClient& server = parts_.nodeClient.clientFor(node);
@@ -96,13 +96,13 @@ base::Task<> ServiceLogs::read(std::string task, std::string container, cluster:
 }
 
 // In a turn of its own: see EventStream::news().
-base::Task<> ServiceLogs::news() {
+base::Task<> MergedLogs::news() {
   co_await news_.wait();
   co_await parts_.loop.nextTurn();
 }
 
-base::Task<> ServiceLogs::run(Exchange& exchange, std::string_view common,
-                              std::string_view version) {
+base::Task<> MergedLogs::run(Exchange& exchange, std::string_view common,
+                             std::string_view version) {
   exchange.status = 200;
   exchange.keepAlive = false;
   bool isOld = version.empty() || docker::isOlderVersion(version, "1.42");

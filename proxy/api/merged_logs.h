@@ -19,7 +19,7 @@
 
 namespace proxy {
 
-class ServiceLogs {
+class MergedLogs {
  public:
   struct Parts {
     base::Loop& loop;
@@ -29,8 +29,8 @@ class ServiceLogs {
     base::Log& log;
   };
   // All must outlive it. `task`: of that one alone, if it is not empty.
-  ServiceLogs(Parts parts, std::string service, std::string task, docker::Query query,
-              LogFormat format);
+  MergedLogs(Parts parts, std::string service, std::string task, docker::Query query,
+             LogFormat format);
 
   // Streams until all is told, or the client goes away.
   base::Task<> run(Exchange& exchange, std::string_view common, std::string_view version);
