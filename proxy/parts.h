@@ -332,13 +332,15 @@ struct Parts {
                             volumeHomes, options.agent, options.kernel, options.shownSettings}),
         whyCalls({loop, local, nodeClient, agent, index, locator, scheduler, placements,
                   serviceDirectory, tasks, balancer, containerCalls}),
+        logCalls({loop, nodeClient, locator, log}, local, agent, index),
         api(agent, agent, local, apiVersions,
             {{balanceCalls,   buildCalls,         certificateCalls, clientCertificates,
               containerCalls, containerListCalls, createCalls,      dataCalls,
               doctorCalls,    globalCalls,        imageCalls,       joinTokenCalls,
-              local,          networkCalls,       objectCalls,      peerApi,
-              pruneCalls,     renameCalls,        serviceCalls,     swarmApi,
-              systemCalls,    volumeCalls,        webhookCalls,     whyCalls}}),
+              local,          logCalls,           networkCalls,     objectCalls,
+              peerApi,        pruneCalls,         renameCalls,      serviceCalls,
+              swarmApi,       systemCalls,        volumeCalls,      webhookCalls,
+              whyCalls}}),
         publisher(loop, engine, state, lists, agent, agent, agent, index, objects.tags(), log,
                   {[this] { scheduler.published(); },
                    [this](const std::string& name, const std::string& image) {
@@ -551,6 +553,7 @@ struct Parts {
   PruneCalls pruneCalls;
   DoctorCalls doctorCalls;
   WhyCalls whyCalls;
+  LogCalls logCalls;
   Api api;
 
   // What this node tells the others.

@@ -12,62 +12,63 @@
 namespace proxy {
 namespace {
 
-constexpr base::milliseconds lookForTasks(250);
+constexpr base::milliseconds lookForTasks(250), resumeAfter(500);
 // Logs that are not followed all end, so only a node that hangs makes anybody wait this long.
 constexpr base::milliseconds pastLogsPatience(3'000);
 
 }  // namespace
 
-MergedLogs::MergedLogs(Parts parts, std::string service, std::string task, docker::Query query,
-                       LogFormat format)
+MergedLogs::MergedLogs(Parts parts, Sources sources, docker::Query query, LogFormat format)
     : parts_(parts),
-      service_(std::move(service)),
-      task_(std::move(task)),
+      sources_(std::move(sources)),
       query_(std::move(query)),
       format_(format),
       merger_(format, query_.flag("follow") ? LogMerger::livePatience : pastLogsPatience),
-      streams_(base::tellFaults(parts.log, "logs of a service")) {}
+      streams_(base::tellFaults(parts.log, "merged logs")) {}
 
-// `isNew`: it came while the client looked on, so all of it is told.
-std::string MergedLogs::targetOf(const std::string& container, bool isNew) const {
+// `tail` applies only to the containers that existed when the request arrived.
+std::string MergedLogs::targetOf(const std::string& container, const std::string& since) const {
   docker::Query asked;
+  if (!since.empty()) asked.add("since", since);
   for (const char* each : {"stdout", "stderr", "follow", "since"}) {
-    if (query_.has(each)) asked.add(each, query_.value(each));
+    if (query_.has(each) && !asked.has(each)) asked.add(each, query_.value(each));
   }
-  if (!isNew && query_.has("tail")) asked.add("tail", query_.value("tail"));
+  if (!isBegun_ && query_.has("tail")) asked.add("tail", query_.value("tail"));
   asked.add("timestamps", "1");
   return "/containers/" + container + "/logs?" + asked.text();
 }
 
 void MergedLogs::followNew() {
-  for (const auto& [id, task] : parts_.directory.tasksOf(service_)) {
-    bool isMeant = (task_.empty() || task_ == id) && !task.container.empty() &&
-                   task.state >= services::State::starting;
-    if (isMeant && followed_.insert(id).second)
-      streams_.spawn(follow(id, task.container, task.node));
+  for (LogSource& source : sources_()) {
+    std::optional<cluster::NodeId> id = cluster::NodeId::parse(source.node);
+    std::optional<cluster::Node> node = id ? parts_.locator.node(*id) : std::nullopt;
+    if (!node || !node->up) continue;
+    auto [entry, isNew] = followed_.try_emplace(source.container);
+    Followed& followed = entry->second;
+    const bool isDue = followed.endedAt && parts_.loop.now() >= *followed.endedAt + resumeAfter;
+    if (!isNew && !(source.resumes && isDue)) continue;
+    followed.endedAt.reset();
+    std::string target = targetOf(source.container, followed.since);
+    streams_.spawn(follow(std::move(source), std::move(*node), std::move(target)));
   }
 }
 
-base::Task<> MergedLogs::follow(std::string task, std::string container, std::string node) {
-  std::string details = "com.docker.swarm.node.id=" + node +
-                        ",com.docker.swarm.service.id=" + service_ +
-                        ",com.docker.swarm.task.id=" + task;
-  std::optional<cluster::NodeId> id = cluster::NodeId::parse(node);
-  std::optional<cluster::Node> home = id ? parts_.locator.node(*id) : std::nullopt;
-  if (!home || !home->up) co_return;
-  merger_.add(task, std::move(details));
+base::Task<> MergedLogs::follow(LogSource source, cluster::Node node, std::string target) {
+  merger_.add(source.container, source.details);
   try {
-    co_await read(task, std::move(container), std::move(*home));
+    co_await read(source.container, std::move(node), std::move(target));
   } catch (const std::exception& failed) {
-    parts_.log.debug("logs of a task ended", {{"task", task}, {"reason", failed.what()}});
+    parts_.log.debug("log stream ended",
+                     {{"container", source.container}, {"reason", failed.what()}});
   }
-  merger_.remove(task);
+  const std::chrono::duration<double> wall = std::chrono::system_clock::now().time_since_epoch();
+  followed_[source.container] = {parts_.loop.now(), std::to_string(wall.count())};
+  merger_.remove(source.container);
   news_.fire();
 }
 
-base::Task<> MergedLogs::read(std::string task, std::string container, cluster::Node node) {
-  std::string request =
-      "GET " + targetOf(container, isBegun_) + " HTTP/1.1\r\nHost: docker\r\n\r\n";
+base::Task<> MergedLogs::read(std::string container, cluster::Node node, std::string target) {
+  std::string request = "GET " + target + " HTTP/1.1\r\nHost: docker\r\n\r\n";
   base::HttpClient& server = parts_.nodeClient.clientFor(node);
   std::unique_ptr<base::HttpConnection> connection = co_await server.connect(true);
   co_await connection->stream->write(request);
@@ -80,12 +81,12 @@ base::Task<> MergedLogs::read(std::string task, std::string container, cluster::
     size_t used = reader.feedBody(connection->rest);
     connection->rest.erase(0, used);
     if (!text.empty()) {
-      merger_.push(task, text, now());
+      merger_.push(container, text, now());
       news_.fire();
     }
     text.clear();
     if (reader.bodyDone()) co_return;
-    while (merger_.isFull(task)) co_await room_.wait();
+    while (merger_.isFull(container)) co_await room_.wait();
     co_await connection->stream->readable();
     std::span<char> buffer = parts_.loop.scratch();
     std::optional<size_t> got = connection->stream->tryRead(buffer);

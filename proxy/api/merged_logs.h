@@ -1,54 +1,64 @@
 #pragma once
 
-// GET /services/{id}/logs and /tasks/{id}/logs: the logs of tasks wherever they run, those that
-// come later included, as one stream in the order of time.
+// Streams the logs of several containers, wherever they run, in the order of time. Containers that
+// appear later are included.
 
+#include <functional>
 #include <map>
-#include <set>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "docker/query.h"
 #include "proxy/http/exchange.h"
 #include "proxy/merge/merge_logs.h"
-#include "services/service_directory.h"
 
 namespace proxy {
 
+struct LogSource {
+  std::string container, node;  // IDs
+  std::string details;          // what its lines start with if the client requests details
+  bool resumes = false;         // it is running, so a stream that has ended is opened again
+};
+
 class MergedLogs {
  public:
+  // All must outlive it.
   struct Parts {
     base::Loop& loop;
     catalog::NodeClient nodeClient;
     const catalog::Locator& locator;
-    const services::ServiceDirectory& directory;
     base::Log& log;
   };
-  // All must outlive it. `task`: of that one alone, if it is not empty.
-  MergedLogs(Parts parts, std::string service, std::string task, docker::Query query,
-             LogFormat format);
+  // `sources` is called again and again while the client follows.
+  using Sources = std::function<std::vector<LogSource>()>;
+  MergedLogs(Parts parts, Sources sources, docker::Query query, LogFormat format);
 
-  // Streams until all is told, or the client goes away.
+  // Streams until all logs have ended, or the client disconnects.
   base::Task<> run(Exchange& exchange, std::string_view common, std::string_view version);
 
  private:
   void followNew();
-  base::Task<> follow(std::string task, std::string container, std::string node);
-  base::Task<> read(std::string task, std::string container, cluster::Node node);
-  std::string targetOf(const std::string& container, bool isNew) const;
+  base::Task<> follow(LogSource source, cluster::Node node, std::string target);
+  base::Task<> read(std::string container, cluster::Node node, std::string target);
+  std::string targetOf(const std::string& container, const std::string& since) const;
   base::Task<> news();
   LogMerger::Time now() const { return parts_.loop.now().time_since_epoch(); }
 
+  struct Followed {
+    std::optional<base::Time> endedAt;  // nothing while its stream is open
+    std::string since;                  // the wall clock at that time, as the engine takes it
+  };
+
   Parts parts_;
-  std::string service_, task_;
+  Sources sources_;
   docker::Query query_;
   LogFormat format_;
   LogMerger merger_;
-  std::set<std::string> followed_;  // tasks
+  std::map<std::string, Followed> followed_;  // by container
   bool isBegun_ = false;
   base::Event news_, room_;
   base::Scope streams_;

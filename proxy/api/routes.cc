@@ -203,6 +203,7 @@ constexpr Route table[] = {
     {"GET", "/drover/names", inCluster<&NetworkCalls::explainName>, forClients},
     {"GET", "/drover/doctor", everywhere<&DoctorCalls::report>, forClients},
     {"GET", "/drover/why", inCluster<&WhyCalls::explain>, forClients},
+    {"GET", "/drover/logs", inCluster<&LogCalls::logs>, stream | forClients},
     {"GET", "/drover/join-tokens", inCluster<&JoinTokenCalls::list>, forClients},
     {"POST", "/drover/join-tokens", inCluster<&JoinTokenCalls::create>, forClients},
     {"DELETE", "/drover/join-tokens/{id}", inCluster<&JoinTokenCalls::remove>, forClients},

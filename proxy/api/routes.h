@@ -21,6 +21,7 @@
 #include "proxy/api/image_calls.h"
 #include "proxy/api/join_token_calls.h"
 #include "proxy/api/local_api.h"
+#include "proxy/api/log_calls.h"
 #include "proxy/api/network_calls.h"
 #include "proxy/api/object_calls.h"
 #include "proxy/api/peer_api.h"
@@ -40,9 +41,9 @@ namespace proxy {
 struct Handlers {
   std::tuple<BalanceCalls&, BuildCalls&, CertificateCalls&, ClientCertificates&, ContainerCalls&,
              ContainerListCalls&, CreateCalls&, DataCalls&, DoctorCalls&, GlobalCalls&, ImageCalls&,
-             JoinTokenCalls&, LocalApi&, NetworkCalls&, ObjectCalls&, PeerApi&, PruneCalls&,
-             RenameCalls&, ServiceCalls&, SwarmApi&, SystemCalls&, VolumeCalls&, WebhookCalls&,
-             WhyCalls&>
+             JoinTokenCalls&, LocalApi&, LogCalls&, NetworkCalls&, ObjectCalls&, PeerApi&,
+             PruneCalls&, RenameCalls&, ServiceCalls&, SwarmApi&, SystemCalls&, VolumeCalls&,
+             WebhookCalls&, WhyCalls&>
       all;
 };
 

@@ -302,8 +302,20 @@ base::Task<> ServiceCalls::sendLogs(Exchange& exchange, RouteMatch match, std::s
   const rapidjson::Value* container = base::member(template_, "ContainerSpec");
   LogFormat format{container && base::isTrue(*container, "TTY"), query.flag("timestamps"),
                    query.flag("details")};
-  MergedLogs logs({parts_.loop, parts_.nodeClient, parts_.locator, parts_.directory, parts_.log},
-                  std::move(service), std::move(task), std::move(query), format);
+  MergedLogs::Sources sources = [this, service, task] {
+    std::vector<LogSource> found;
+    for (const auto& [id, each] : parts_.directory.tasksOf(service)) {
+      if ((!task.empty() && task != id) || each.container.empty() ||
+          each.state < services::State::starting)
+        continue;
+      found.push_back({each.container, each.node,
+                       "com.docker.swarm.node.id=" + each.node + ",com.docker.swarm.service.id=" +
+                           service + ",com.docker.swarm.task.id=" + id});
+    }
+    return found;
+  };
+  MergedLogs logs({parts_.loop, parts_.nodeClient, parts_.locator, parts_.log}, std::move(sources),
+                  std::move(query), format);
   co_await logs.run(exchange, parts_.local.commonHeaders(), match.version);
 }
 

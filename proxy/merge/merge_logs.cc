@@ -19,7 +19,10 @@ uint32_t lengthIn(std::string_view frame) {
 }  // namespace
 
 void LogMerger::add(const std::string& name, std::string details) {
-  streams_[name].details = std::move(details);
+  Stream& stream = streams_[name];
+  stream.details = std::move(details);
+  stream.partial.clear();
+  stream.isOpen = true;
 }
 
 void LogMerger::remove(const std::string& name) {
@@ -41,7 +44,8 @@ void LogMerger::push(const std::string& name, std::string_view bytes, Time now) 
   size_t used = 0;
   for (;;) {
     std::string_view rest = std::string_view(partial).substr(used);
-    if (format_.isTerminal) {
+    // A terminal's line starts with the year, and a frame with the number of its stream.
+    if (format_.isTerminal || (format_.takesTerminals && !rest.empty() && rest[0] >= '0')) {
       size_t end = rest.find('\n');
       if (end == rest.npos) break;
       pushLine(stream, 1, rest.substr(0, end + 1), now);

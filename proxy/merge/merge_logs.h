@@ -22,6 +22,7 @@ struct LogFormat {
   bool isTerminal = false;  // frames neither in nor out
   bool withTimes = false;
   bool withDetails = false;
+  bool takesTerminals = false;  // streams without frames may be among those with frames
 };
 
 class LogMerger {

@@ -1,0 +1,64 @@
+#include "proxy/api/log_calls.h"
+
+#include "base/url.h"
+#include "cluster/agent_error.h"
+
+namespace proxy {
+namespace {
+
+// Each source is a connection to an engine for as long as the client reads.
+constexpr size_t maxLogSources = 1000;
+
+}  // namespace
+
+std::vector<LogSource> LogCalls::select(const LogSelection& selection,
+                                        std::set<std::string>& down) const {
+  std::vector<LogSource> sources;
+  for (const cluster::Node& node : nodes_.nodes()) {
+    for (const auto& [id, entry] : index_.of(node.id)) {
+      const catalog::ContainerFacts& facts = entry->second;
+      if (facts.names.empty() || !selection.includes(id, facts, node.id.text(), node.name))
+        continue;
+      if (!node.up) down.insert(node.name);
+      if (sources.size() > maxLogSources) continue;
+      sources.push_back({entry->first, std::string(node.id.text()),
+                         "name=" + base::encodeQueryValue(facts.names.front()) +
+                             ",node=" + base::encodeQueryValue(node.name),
+                         facts.state == "running"});
+    }
+  }
+  return sources;
+}
+
+base::Task<> LogCalls::logs(Exchange& exchange, RouteMatch match) {
+  std::optional<docker::FilteredQuery> filtered = docker::parseFilteredQuery(match.query);
+  if (!filtered) throw cluster::AgentError(400, "invalid filters");
+  const base::Result<LogSelection> selection = LogSelection::parse(*filtered);
+  if (!selection.ok()) throw cluster::AgentError(400, selection.why());
+  docker::Query query = std::move(filtered->query);
+  // An engine would reject these for each container, and the client would see an empty log.
+  if (query.value("tail") != "all" && !query.number("tail"))
+    throw cluster::AgentError(400, "the parameter tail must be a number or \"all\"");
+  if (query.value("since").find_first_not_of("0123456789.") != std::string::npos)
+    throw cluster::AgentError(400, "the parameter since must be a Unix time");
+  for (const char* stream : {"stdout", "stderr"}) {
+    if (!query.has(stream)) query.add(stream, "1");
+  }
+
+  std::set<std::string> down;
+  const size_t count = select(selection.value(), down).size();
+  if (count == 0 && !query.flag("follow"))
+    throw cluster::AgentError(404, "no container matches the selection; see \"docker ps -a\"");
+  if (count > maxLogSources)
+    throw cluster::AgentError(400, "more than 1000 containers match the selection; add a filter");
+  std::string headers = local_.commonHeaders();
+  for (const std::string& each : down)
+    headers.append("Drover-Unreachable: ").append(each).append("\r\n");
+
+  const LogFormat format{false, query.flag("timestamps"), true, true};
+  MergedLogs::Sources sources = [&] { return select(selection.value(), down); };
+  MergedLogs merged(parts_, std::move(sources), std::move(query), format);
+  co_await merged.run(exchange, headers, "1.42");
+}
+
+}  // namespace proxy
