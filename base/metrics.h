@@ -9,6 +9,10 @@
 
 namespace base {
 
+struct MetricFamily {
+  std::string name, type, help;
+};
+
 class MetricRegistry {
  public:
   using Labels = std::map<std::string, std::string>;

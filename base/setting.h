@@ -38,6 +38,7 @@ struct SettingKey {
   std::int64_t max = 0;
   Form form = Form::path;
   std::string_view empty = {};  // what the empty value means, if it may be empty
+  std::string_view alias = {};  // an earlier name that keeps working
 };
 
 // Several such structs as one, in this order.

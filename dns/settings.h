@@ -17,11 +17,12 @@ struct NameSettings {
   template <class Visit>
   static void fields(Visit&& visit) {
     using Key = base::SettingKey;
-    visit(Key{.name = "name_servers",
+    visit(Key{.name = "dns_servers",
               .help = "IP addresses of the name servers that are asked for names outside the "
                       "cluster, in this order.",
               .form = Key::Form::address,
-              .empty = "those of the host's /etc/resolv.conf"},
+              .empty = "those of the host's /etc/resolv.conf",
+              .alias = "name_servers"},
           &NameSettings::nameServers);
   }
 };

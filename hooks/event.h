@@ -8,10 +8,21 @@
 
 namespace hooks {
 
-// Beside "test", which every hook hears.
-inline constexpr std::string_view eventNames[] = {
-    "container-died", "container-oom", "container-unhealthy", "container-healed",
-    "node-down",      "node-up",       "certificate-ends",    "disk-full"};
+struct EventKind {
+  std::string_view name, help;
+  std::string_view alias = {};  // the earlier name, which Event::name has
+};
+// Every hook also receives the event "test".
+inline constexpr EventKind eventKinds[] = {
+    {"container-died", "A container exited with a status other than 0 without being stopped."},
+    {"container-oom", "A container ran out of memory."},
+    {"container-unhealthy", "A container failed Docker's health check or the nodes' probes."},
+    {"container-healed", "A container was rescheduled on another node after its node was lost."},
+    {"node-down", "A node stopped responding."},
+    {"node-up", "A node that was down responds again."},
+    {"certificate-expiring", "An HTTPS certificate expires in less than 30 days.",
+     "certificate-ends"},
+    {"disk-full", "The disk that holds `state_dir` is 90% full."}};
 
 struct Event {
   std::string name;  // "container-unhealthy"

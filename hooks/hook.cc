@@ -22,13 +22,22 @@ constexpr std::pair<std::string_view, std::string Event::*> fields[] = {
     {"{{container}}", &Event::container},
 };
 
+// A hook that subscribes to an event by its current name receives it under that name.
+Event asSubscribed(const Hook& hook, Event event) {
+  for (const EventKind& each : eventKinds) {
+    if (each.alias == event.name && std::ranges::count(hook.events, each.name) > 0)
+      event.name = each.name;
+  }
+  return event;
+}
+
 // Each of these says what is wrong; nothing if all is well.
 std::string takeEvent(Hook& hook, std::string_view name) {
   hook.events.emplace_back(name);
   std::string known;
-  for (std::string_view each : eventNames) {
-    if (each == name) return {};
-    known.append(each).append(", ");
+  for (const EventKind& each : eventKinds) {
+    if (each.name == name || (!name.empty() && each.alias == name)) return {};
+    known.append(each.name).append(", ");
   }
   return name == "none" ? "" : "event must be one of " + known + "none";
 }
@@ -96,10 +105,11 @@ std::string textOf(const Hook& hook) {
 bool hears(const Hook& hook, const std::vector<Hook>& all, const Event& event) {
   auto isNamed = [&](const Hook& each) { return !each.name.empty() && each.name == event.action; };
   if (std::any_of(all.begin(), all.end(), isNamed)) return isNamed(hook);
-  return hook.events.empty() || std::count(hook.events.begin(), hook.events.end(), event.name) > 0;
+  return hook.events.empty() || std::ranges::count(hook.events, asSubscribed(hook, event).name) > 0;
 }
 
-std::string bodyFor(const Hook& hook, const Event& event) {
+std::string bodyFor(const Hook& hook, const Event& occurred) {
+  const Event event = asSubscribed(hook, occurred);
   if (hook.body.empty()) return encode(event);
   std::string body;
   for (std::string_view rest = hook.body; !rest.empty();) {

@@ -40,12 +40,13 @@ Autoscale parseAutoscale(std::string_view text) {
       asked.cpu = countIn(part, value);
     } else if (name == "memory") {
       asked.memory = countIn(part, value);
-    } else if (name == "every") {
+    } else if (name == "interval" || name == "every") {
       asked.every = pauseIn(part, value);
-    } else if (name == "calm") {
+    } else if (name == "cooldown" || name == "calm") {
       asked.calm = pauseIn(part, value);
     } else {
-      throw unknownWord(part.at, name, "option", {"min", "max", "cpu", "memory", "every", "calm"});
+      throw unknownWord(part.at, name, "option",
+                        {"min", "max", "cpu", "memory", "interval", "cooldown"});
     }
   }
   if (asked.max < asked.min) throw BadValue{0, "needs max, and no more than that as min"};

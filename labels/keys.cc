@@ -200,10 +200,12 @@ constexpr Key keyTable[] = {
      drover::readHealthAction},
     {drover, containerLabel, "io.drover.health.quorum", "number of containers",
      "That is done only while so many of its service are healthy.", drover::readHealthQuorum},
-    {drover, containerLabel, "io.drover.drain", duration,
+    {drover, containerLabel, "io.drover.drain-timeout", duration,
      "For how long at most its clients may end their connections before it is stopped: 2s for "
      "tasks of services and 10s for others, unless it is unhealthy. New ones go elsewhere "
      "meanwhile.",
+     drover::readDrain},
+    {drover, containerLabel, "io.drover.drain", duration, "Alias of `io.drover.drain-timeout`.",
      drover::readDrain},
     {drover, containerLabel, "io.drover.on.died", hookAction,
      "Which of the `hooks` is told when this container has died, instead of those that ask for the "

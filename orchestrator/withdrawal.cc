@@ -27,7 +27,8 @@ constexpr base::milliseconds drainOfOthers(10'000);
 base::milliseconds drainOf(const catalog::ContainerFacts& container) {
   // On its host's network its clients could not be told from others.
   if (container.isOnHostNetwork || container.state != "running") return {};
-  const std::string* drain = catalog::findLabel(container.labels, "io.drover.drain");
+  const std::string* drain = catalog::findLabel(container.labels, "io.drover.drain-timeout");
+  if (!drain) drain = catalog::findLabel(container.labels, "io.drover.drain");
   bool isTask = catalog::findLabel(container.labels, overlay::serviceLabel) != nullptr;
   base::milliseconds usual = isTask ? drainOfTasks : drainOfOthers;
   if (container.health == "unhealthy") usual = {};

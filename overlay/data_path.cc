@@ -479,13 +479,14 @@ base::Task<std::string> DataPath::report() {
                     std::chrono::system_clock::now().time_since_epoch())
                     .count();
   base::JsonWriter json;
-  json.object().member("Fault", fault_).member("MTU", own_.mtu).list("Peers");
+  json.object().member("Error", fault_).member("Fault", fault_);
+  json.member("MTU", own_.mtu).list("Peers");
   for (const cluster::Node& node : parts_.nodes.nodes()) {
     if (node.self) continue;
     json.object().member("ID", node.id.text()).member("Name", node.name);
     json.member("Address", node.address).member("Up", node.up);
     Address inMesh = meshAddress(parts_.nodes.clusterId(), node.id);
-    json.member("Way", wordFor(probes_.table().wayTo(inMesh, parts_.loop.now())));
+    json.member("Reachability", wordFor(wayTo(node.id))).member("Way", wordFor(wayTo(node.id)));
     if (auto roundTrip = probes_.table().roundTrip(inMesh))
       json.member("RoundTripMicroseconds", static_cast<int64_t>(roundTrip->count()));
     auto facts = hosts_.find(node.id);

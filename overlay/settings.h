@@ -23,10 +23,11 @@ struct NetworkSettings {
   template <class Visit>
   static void fields(Visit&& visit) {
     using Key = base::SettingKey;
-    visit(Key{.name = "spanning_networks",
+    visit(Key{.name = "overlay_networks",
               .help = "Whether the networks that clients create span all nodes, so that their "
                       "containers reach each other wherever they run, and published ports answer "
-                      "on every node. Must be the same on every node."},
+                      "on every node. Must be the same on every node.",
+              .alias = "spanning_networks"},
           &NetworkSettings::spanningNetworks);
     visit(Key{.name = "network_pool",
               .help = "Addresses from which networks get their subnets if none is asked for.",

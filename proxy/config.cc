@@ -39,6 +39,15 @@ Setting joined(const Setting& setting) {
   return {setting.key, {encode(setting.values)}, setting.where};
 }
 
+// Returns the name of the setting for which `key` is an alias, or else `key`.
+std::string currentName(const std::string& key) {
+  std::string name = key;
+  Config::fields([&](const base::SettingKey& each, auto) {
+    if (!each.alias.empty() && each.alias == key) name = each.name;
+  });
+  return name;
+}
+
 // Puts settings into a Config, noting what is wrong with them and where each key came from.
 class Assembly {
  public:
@@ -46,9 +55,10 @@ class Assembly {
   void apply(const Setting& setting) {
     bool known = false;
     Config::fields([&](const base::SettingKey& key, auto member) {
-      if (key.name != setting.key) return;
+      if (key.name != currentName(setting.key)) return;
       known = true;
-      where_[setting.key] = isFlag(setting) ? setting.where : setting.where + ": " + setting.key;
+      where_[std::string(key.name)] =
+          isFlag(setting) ? setting.where : setting.where + ": " + setting.key;
       using Form = base::SettingKey::Form;
       if (setting.isMapping && key.form != Form::label && key.form != Form::entries) {
         problemAt(key.name, "cannot be a mapping");
@@ -189,7 +199,7 @@ Config assemble(const base::YamlFile& yaml, std::string_view file,
                     entry.isList,
                     entry.isMapping};
     std::replace(setting.key.begin(), setting.key.end(), '-', '_');
-    if (auto [first, isNew] = lines.emplace(setting.key, entry.line); !isNew)
+    if (auto [first, isNew] = lines.emplace(currentName(setting.key), entry.line); !isNew)
       assembly.problem(setting.where + ": " + inQuotes(entry.key) + " is already given in line " +
                        std::to_string(first->second));
     bool hasNull = false;

@@ -168,11 +168,12 @@ struct DaemonSettings {
               .max = 1000000},
           &DaemonSettings::maxConnections);
     visit(
-        Key{.name = "max_head_bytes",
+        Key{.name = "max_header_bytes",
             .help = "Maximum size of a request line with its headers; larger ones get status 431.",
             .reloads = true,
             .min = kib,
-            .max = mib},
+            .max = mib,
+            .alias = "max_head_bytes"},
         &DaemonSettings::maxHeadBytes);
     visit(Key{.name = "max_headers",
               .help = "Maximum number of headers in a request; more get status 431.",
@@ -188,11 +189,12 @@ struct DaemonSettings {
             .min = 64 * kib,
             .max = 1024 * mib},
         &DaemonSettings::maxBodyBytes);
-    visit(Key{.name = "head_timeout",
+    visit(Key{.name = "header_timeout",
               .help = "How long a client may take to send the request line and headers.",
               .reloads = true,
               .min = 100,
-              .max = hour},
+              .max = hour,
+              .alias = "head_timeout"},
           &DaemonSettings::headTimeout);
     visit(Key{.name = "idle_timeout",
               .help = "How long a connection may stay open without a request.",
@@ -206,11 +208,12 @@ struct DaemonSettings {
               .min = 100,
               .max = 10 * minute},
           &DaemonSettings::connectTimeout);
-    visit(Key{.name = "grace_time",
+    visit(Key{.name = "shutdown_timeout",
               .help = "How long open streams may continue after SIGTERM.",
               .reloads = true,
               .min = 0,
-              .max = hour},
+              .max = hour,
+              .alias = "grace_time"},
           &DaemonSettings::graceTime);
   }
 };

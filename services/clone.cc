@@ -36,6 +36,7 @@ std::string cloneSpec(std::string_view original, std::string_view changes) {
   objectIn(spec, "EndpointSpec", memory).RemoveMember("Ports");
   eachAttachment(spec, [](Value& attachment) { attachment.RemoveMember("Aliases"); });
   Value& labels = objectIn(spec, "Labels", memory);
+  labels.RemoveMember("io.drover.route-to");
   labels.RemoveMember("io.drover.answered-by");
   setText(labels, "io.drover.clone-of", name, memory);
   setText(spec, "Name", name + "-clone", memory);

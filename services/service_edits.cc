@@ -136,7 +136,7 @@ void ServiceEdits::tryAnswerer(const Service& service) const {
   if (service.asked.mode == Mode::replicated && service.asked.replicas == 0)
     refuse(400, "InvalidArgument",
            "service " + service.asked.name + " must keep one task as long as " + by +
-               " answers for it (label io.drover.answered-by)");
+               " answers for it (label io.drover.route-to)");
 }
 
 // Those that every node answers are one service's each.

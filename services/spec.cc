@@ -38,6 +38,10 @@ double real(const Value& object, const char* name) {
   return found && found->IsNumber() ? found->GetDouble() : 0;
 }
 
+std::string_view textOrAlias(const Value& labels, const char* key, const char* alias) {
+  return text(labels, member(labels, key) ? key : alias);
+}
+
 bool isGiven(const Value& object, const char* name) {
   const Value* found = member(object, name);
   return found && !found->IsNull();
@@ -210,8 +214,8 @@ std::string hostNetworkFault(const Spec& spec) {
 
 // Of the service's own labels.
 std::string labelsFault(const Value& own, const Spec& spec) {
-  for (const char* key :
-       {"io.drover.upgrade.keep", "io.drover.update.deadline", "io.drover.rebalance.after"}) {
+  for (const char* key : {"io.drover.update.keep", "io.drover.upgrade.keep",
+                          "io.drover.update.deadline", "io.drover.rebalance.after"}) {
     if (isGiven(own, key) && !labels::parseDuration(text(own, key)))
       return std::string("label ") + key + " must be a duration, such as 5m or 24h";
   }
@@ -362,7 +366,8 @@ Spec readSpec(std::string_view text_) {
   spec.canaries = labels::parseCount(text(given, "io.drover.update.canary")).value_or(0);
   spec.autoscale = readAutoscale(text(given, "io.drover.autoscale"));
   const Value& own = part(json, "Labels");
-  spec.keepsOld = labels::parseDuration(text(own, "io.drover.upgrade.keep"));
+  spec.keepsOld =
+      labels::parseDuration(textOrAlias(own, "io.drover.update.keep", "io.drover.upgrade.keep"));
   spec.progressDeadline =
       labels::parseDuration(text(own, "io.drover.update.deadline")).value_or(spec.progressDeadline);
   spec.rebalancesAfter = labels::parseDuration(text(own, "io.drover.rebalance.after"));
@@ -371,7 +376,7 @@ Spec readSpec(std::string_view text_) {
   spec.protection =
       std::max(labels::protectionOf(json), labels::protectionOf(part(task, "ContainerSpec")));
   spec.cloneOf = text(own, "io.drover.clone-of");
-  readAnsweredBy(text(own, "io.drover.answered-by"), spec);
+  readAnsweredBy(textOrAlias(own, "io.drover.route-to", "io.drover.answered-by"), spec);
   const Value& placement = part(task, "Placement");
   spec.constraints = base::texts(placement, "Constraints");
   spec.maxPerNode = base::number(placement, "MaxReplicas");

@@ -11,7 +11,7 @@ void addMetrics(const Agent& agent, base::MetricRegistry& metrics) {
                 "1 while a CA rotation has been waiting for a node for long, else 0.",
                 [&agent] { return agent.rotationWaits().empty() ? 0 : 1; });
   auto questions = [&](const char* answer, uint64_t Questions::Counts::*count) {
-    metrics.counter("drover_freshness_questions_total",
+    metrics.counter("drover_list_revalidations_total",
                     "Nodes asked by datagram whether their list is still the same, by answer.",
                     [&agent, count] { return static_cast<double>(agent.freshnessCounts().*count); },
                     {{"answer", answer}});

@@ -326,7 +326,8 @@ std::string Balancer::report() const {
     std::string problem = refused == done_.refused.end() ? route.problem : refused->second.why;
     json.object().member("Name", route.router.name).member("Rule", route.router.rule);
     json.member("Priority", route.router.priority).members("Entries", entries);
-    json.member("Service", route.router.service).member("Problem", problem).list("Servers");
+    json.member("Service", route.router.service).member("Error", problem);
+    json.member("Problem", problem).list("Servers");
     for (const Server& server : route.servers) {
       const catalog::ContainerIndex::Entry* entry = parts_.index.find(server.container).entry;
       json.object().member("Id", server.container);
@@ -336,7 +337,8 @@ std::string Balancer::report() const {
     }
     json.endList().endObject();
   }
-  json.endList().members("Problems", std::vector<std::string>(told_.begin(), told_.end()));
+  const std::vector<std::string> errors(told_.begin(), told_.end());
+  json.endList().members("Errors", errors).members("Problems", errors);
   return json.endObject().text();
 }
 

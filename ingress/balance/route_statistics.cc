@@ -27,33 +27,45 @@ std::string inQuotes(std::string_view text) {
 
 // One figure of every route.
 struct Family {
-  const char *name, *type, *help;
-  std::string samples;
-
+  const base::MetricFamily& family;
+  std::string samples = {};
   void add(const std::string& labels, std::string_view value) {
     if (value.empty()) return;
-    samples.append(name).append("{").append(labels).append("} ").append(value).append("\n");
+    samples.append(family.name).append("{").append(labels).append("} ").append(value).append("\n");
   }
   std::string text() const {
     if (samples.empty()) return {};
-    return std::string("# HELP ") + name + " " + help + "\n# TYPE " + name + " " + type + "\n" +
-           samples;
+    return "# HELP " + family.name + " " + family.help + "\n# TYPE " + family.name + " " +
+           family.type + "\n" + samples;
   }
 };
+
+const base::MetricFamily routeRequestCount{"drover_route_requests_total", "counter",
+                                           "Requests by route and status class."},
+    routeInFlight{"drover_route_requests_in_flight", "gauge", "Requests in progress, by route."},
+    routeErrors{"drover_route_errors_total", "counter",
+                "Failed connections to backends, and failed responses, by route."},
+    routeLatency{"drover_route_latency_seconds", "gauge",
+                 "Mean duration of a route's last 1,024 requests."},
+    routeUnderWay{"drover_route_requests", "gauge", "Alias of drover_route_requests_in_flight."},
+    routeFaults{"drover_route_faults_total", "counter", "Alias of drover_route_errors_total."},
+    routeTaken{"drover_route_milliseconds", "gauge",
+               "drover_route_latency_seconds in milliseconds."},
+    certificateExpiry{"drover_certificate_expiry_timestamp_seconds", "gauge",
+                      "Expiry time of an HTTPS certificate, in seconds since the epoch."};
+
+std::string secondsOf(std::string_view milliseconds) {
+  return milliseconds.empty() ? ""
+                              : std::to_string(std::atof(std::string(milliseconds).c_str()) / 1000);
+}
 
 }  // namespace
 
 std::string routeStatistics(std::string_view listed,
                             const std::map<std::string, RouteNames>& names) {
-  Family requests{
-      "drover_route_requests_total", "counter", "Requests by the class of their answers.", {}};
-  Family underWay{"drover_route_requests", "gauge", "Requests under way.", {}};
-  Family faults{"drover_route_faults_total",
-                "counter",
-                "Containers that could not be asked, or did not answer.",
-                {}};
-  Family taken{
-      "drover_route_milliseconds", "gauge", "What the last 1,024 requests took in the mean.", {}};
+  Family requests{routeRequestCount}, inFlight{routeInFlight}, errors{routeErrors},
+      latency{routeLatency};
+  Family underWay{routeUnderWay}, faults{routeFaults}, taken{routeTaken};
   std::vector<std::string_view> columns;
   while (!listed.empty()) {
     size_t end = std::min(listed.find('\n'), listed.size());
@@ -76,19 +88,26 @@ std::string routeStatistics(std::string_view listed,
     faults.add(route + ",kind=\"connection\"", value("econ"));
     faults.add(route + ",kind=\"answer\"", value("eresp"));
     taken.add(route, value("ttime"));
+    inFlight.add(route, value("scur"));
+    errors.add(route + ",kind=\"connection\"", value("econ"));
+    errors.add(route + ",kind=\"response\"", value("eresp"));
+    latency.add(route, secondsOf(value("ttime")));
   }
-  return requests.text() + underWay.text() + faults.text() + taken.text();
+  return requests.text() + underWay.text() + faults.text() + taken.text() + inFlight.text() +
+         errors.text() + latency.text();
 }
 
 std::string certificateStatistics(const std::vector<Certificate>& certificates) {
-  Family ends{"drover_certificate_expiry_timestamp_seconds",
-              "gauge",
-              "When a certificate for https ends, in seconds since the epoch.",
-              {}};
+  Family ends{certificateExpiry};
   for (const Certificate& each : certificates)
     ends.add("name=" + inQuotes(each.name) + ",digest=" + inQuotes(each.digest.substr(0, 12)),
              std::to_string(each.until));
   return ends.text();
+}
+
+std::vector<base::MetricFamily> statisticsFamilies() {
+  return {routeRequestCount, routeInFlight, routeErrors, routeLatency,
+          routeUnderWay,     routeFaults,   routeTaken,  certificateExpiry};
 }
 
 }  // namespace ingress

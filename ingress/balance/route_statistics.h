@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/metrics.h"
 #include "ingress/balance/certificates.h"
 
 namespace ingress {
@@ -23,5 +24,8 @@ std::string routeStatistics(std::string_view listed,
 
 // When each ends, in the same format.
 std::string certificateStatistics(const std::vector<Certificate>& certificates);
+
+// Returns the metrics that both functions write, for the reference.
+std::vector<base::MetricFamily> statisticsFamilies();
 
 }  // namespace ingress

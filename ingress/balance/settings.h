@@ -22,14 +22,15 @@ struct BalanceSettings {
   template <class Visit>
   static void fields(Visit&& visit) {
     using Key = base::SettingKey;
-    visit(Key{.name = "balance_entries",
+    visit(Key{.name = "lb_entrypoints",
               .help =
                   "Where requests come in that labels lead to containers: names and ports, "
                   "as web=80, websecure=443/tls, db=5432/tcp, dns=53/udp. A port is opened when a "
                   "container asks for it. Must be the same on every node. With /proxy behind "
                   "it those of balance_trust say by the PROXY protocol who asks.",
               .form = Key::Form::entries,
-              .empty = "no balancing"},
+              .empty = "no balancing",
+              .alias = "balance_entries"},
           &BalanceSettings::balanceEntries);
     visit(Key{.name = "balance_nodes",
               .help = "Only nodes with this label (docker node update --label-add) open entries. "
@@ -42,11 +43,12 @@ struct BalanceSettings {
                       "and its key. Changes are noticed.",
               .empty = "those of the cluster's own authority"},
           &BalanceSettings::balanceCertificates);
-    visit(Key{.name = "balance_trust",
+    visit(Key{.name = "lb_trusted_proxies",
               .help = "Subnets of proxies in front of the nodes, whose X-Forwarded-* headers are "
                       "kept. Those of others are replaced.",
               .form = Key::Form::subnet,
-              .empty = "none"},
+              .empty = "none",
+              .alias = "balance_trust"},
           &BalanceSettings::balanceTrust);
     visit(Key{.name = "balance_access_log",
               .help = "A syslog server that is told of each request, as JSON: /dev/log, or an "

@@ -35,7 +35,7 @@ base::Task<> CertificateCalls::list(Exchange& exchange, RouteMatch) {
     bool isShared = shared.contains(std::filesystem::path(each.file).stem());
     json.object().member("Name", each.name);
     json.member("File", isShared ? "" : each.file).members("Hosts", each.hosts);
-    json.member("Until", each.until).endObject();
+    json.member("NotAfter", each.until).member("Until", each.until).endObject();
   }
   json.endList().list("Orders");
   for (const auto& [host, order] : orders_.orders()) {

@@ -35,6 +35,14 @@ constexpr int codes[] = {100, 101, 200, 201, 202, 204, 206, 301, 302, 304, 307, 
 constexpr double buckets[] = {0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05,
                               0.1,    0.25,    0.5,    1,     2.5,    5,     10,   30};
 
+// Each of these metrics is also served under its earlier name.
+constexpr std::pair<std::string_view, const char*> metricAliases[] = {
+    {"drover_network_peers_unreachable", "drover_network_ways_closed"},
+    {"drover_network_sync_failed", "drover_network_faulty"},
+    {"drover_shared_ports_sync_failed", "drover_shared_ports_faulty"},
+    {"drover_balance_sync_failed", "drover_balance_faulty"},
+    {"drover_list_revalidations_total", "drover_freshness_questions_total"}};
+
 double inSeconds(base::nanoseconds time) {
   return std::chrono::duration<double>(time).count();
 }
@@ -300,12 +308,18 @@ void Metrics::turnsAre(std::function<base::TurnTimes()> take) {
 
 void Metrics::gauge(const std::string& name, const std::string& help, Read read,
                     const Labels& labels) {
+  for (const auto& [current, alias] : metricAliases) {
+    if (current == name) gauge(alias, "Alias of " + name + ".", read, labels);
+  }
   Gauge& series = gauges(series_->registry, name, help).Add(labels);
   series_->registered.push_back([&series, read = std::move(read)] { series.Set(read()); });
 }
 
 void Metrics::counter(const std::string& name, const std::string& help, Read read,
                       const Labels& labels) {
+  for (const auto& [current, alias] : metricAliases) {
+    if (current == name) counter(alias, "Alias of " + name + ".", read, labels);
+  }
   Counter& series = counters(series_->registry, name, help).Add(labels);
   series_->registered.push_back(
       [&series, read = std::move(read)] { series.Increment(read() - series.Value()); });
