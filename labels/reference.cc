@@ -57,6 +57,35 @@ constexpr std::pair<const char*, const char*> routeKeys[] = {
     {"io.rancher.lb_config", "Its `lb_config` as JSON: `port_rules`, `stickiness_policy`."},
 };
 
+// Labels of objects other than containers and nodes. Their readers are beside those objects.
+constexpr struct {
+  const char *name, *object, *help;
+} objectKeys[] = {
+    {"io.drover.route-to", "service",
+     "`CLONE` or `CLONE=10%`: sends all or a share of the service's new connections to its clone. "
+     "Alias: `io.drover.answered-by`."},
+    {"io.drover.clone-of", "service",
+     "The name of the original service. `docker drover service clone` sets it."},
+    {"io.drover.rebalance.after", "service",
+     "A duration. Tasks move to emptier nodes once the service has been stable for this long."},
+    {"io.drover.scale.min", "service",
+     "A number of tasks. The replica count becomes a maximum, and an update completes with this "
+     "many tasks."},
+    {"io.drover.update.deadline", "service",
+     "A duration. An update counts as failed if it makes no progress for this long."},
+    {"io.drover.update.keep", "service",
+     "A duration. Containers that an update has stopped are kept for this long, and a rollback "
+     "restarts them. Alias: `io.drover.upgrade.keep`."},
+    {"io.drover.lock", "service, volume",
+     "With `true`, removal is rejected, and prune skips the object."},
+    {"io.drover.system", "service",
+     "With `true`, the service is locked, rejects updates and is hidden from lists, and so are its "
+     "new tasks."},
+    {"io.drover.rotate", "secret, config",
+     "With `true`, an update may change the content, and the services that use it are updated."},
+    {"io.drover.network.scope", "network", "With `local`, the network stays on one host."},
+    {"io.drover.node", "volume", "The name or ID of the node on which the volume is created."}};
+
 std::string row(const Key& key) {
   std::string name(key.name);
   if (name.ends_with('.')) name += "<name>";
@@ -81,7 +110,10 @@ std::string reference() {
     }
     text += "\n";
   }
-  text += "### Load balancing\n\n| Key | Meaning |\n|---|---|\n" + balanceLabelRows();
+  text += "### Labels of other objects\n\n| Key | Object | Meaning |\n|---|---|---|\n";
+  for (const auto& key : objectKeys)
+    text += std::string("| `") + key.name + "` | " + key.object + " | " + key.help + " |\n";
+  text += "\n### Load balancing\n\n| Key | Meaning |\n|---|---|\n" + balanceLabelRows();
   for (const auto& [key, help] : routeKeys)
     text += std::string("| `") + key + "` | " + help + " |\n";
   text += "\n";

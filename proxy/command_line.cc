@@ -2,6 +2,7 @@
 
 #include "base/spelling.h"
 #include "labels/reference.h"
+#include "proxy/references.h"
 #include "proxy/value_text.h"
 
 #include <CLI/CLI.hpp>
@@ -207,9 +208,15 @@ std::string reference(std::string_view form) {
         [&](const base::SettingKey& key, auto member) { text += yamlEntry(key, member); });
   } else if (form == "labels") {
     text = labels::reference();
+  } else if (form == "routes") {
+    text = routeReference();
+  } else if (form == "metrics") {
+    text = metricReference();
+  } else if (form == "events") {
+    text = eventReference();
   } else {
     throw ConfigError({"--print-reference: " + inQuotes(form) +
-                       " is not markdown, man, man-file, yaml or labels"});
+                       " is not markdown, man, man-file, yaml, labels, routes, metrics or events"});
   }
   return text;
 }

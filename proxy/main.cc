@@ -133,11 +133,6 @@ class Daemon {
     parts_.state.listen({[this] { parts_.metrics.engineUp(true); }, nullptr,
                          [this] { parts_.metrics.engineUp(false); }});
     parts_.metrics.turnsAre([this] { return loop_.takeTurnTimes(); });
-    for (auto [name, level] : {std::pair{"warn", base::Level::warn}, {"error", base::Level::error}})
-      parts_.metrics.counter(
-          "drover_log_lines_total", "Log lines by level.",
-          [this, level = level] { return static_cast<double>(log_.lines(level)); },
-          {{"level", name}});
     parts_.localCreate.onBindMounts(
         [this](docker::CreateRequest& request, const labels::Policy& policy) {
           return mountedSockets_.substitute(request, policy);

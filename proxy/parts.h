@@ -353,6 +353,10 @@ struct Parts {
                       return balancer.serves(container) || ports.serves(container);
                     },
                     log}) {
+    for (auto [name, level] : {std::pair{"warn", base::Level::warn}, {"error", base::Level::error}})
+      metrics.counter("drover_log_lines_total", "Log lines by level.",
+                      [&log, level = level] { return static_cast<double>(log.lines(level)); },
+                      {{"level", name}});
     cluster::addMetrics(agent, metrics);
     feed.onMembership({std::move(hooks.servePeers), std::move(hooks.stopPeers)});
     // Who is told of records, in this order: first what is known of all nodes, then who acts on it.

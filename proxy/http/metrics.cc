@@ -124,14 +124,27 @@ using prometheus::Family;
 using prometheus::Gauge;
 using prometheus::Histogram;
 
-Family<Counter>& counters(prometheus::Registry& registry, const std::string& name,
+// The library lists only families that have a series, but the reference needs all of them.
+struct DescribedRegistry : prometheus::Registry {
+  std::map<std::string, base::MetricFamily> families;
+};
+
+Family<Counter>& counters(DescribedRegistry& registry, const std::string& name,
                           const std::string& help) {
+  registry.families[name] = {name, "counter", help};
   return prometheus::BuildCounter().Name(name).Help(help).Register(registry);
 }
 
-Family<Gauge>& gauges(prometheus::Registry& registry, const std::string& name,
+Family<Gauge>& gauges(DescribedRegistry& registry, const std::string& name,
                       const std::string& help) {
+  registry.families[name] = {name, "gauge", help};
   return prometheus::BuildGauge().Name(name).Help(help).Register(registry);
+}
+
+Family<Histogram>& histograms(DescribedRegistry& registry, const std::string& name,
+                              const std::string& help) {
+  registry.families[name] = {name, "histogram", help};
+  return prometheus::BuildHistogram().Name(name).Help(help).Register(registry);
 }
 
 }  // namespace
@@ -153,14 +166,12 @@ struct Metrics::Series {
     Counter& refused;
   };
 
-  prometheus::Registry registry;
+  DescribedRegistry registry;
   Family<Counter>& requests =
       counters(registry, "drover_http_requests_total", "Requests answered, by route and code.");
   Family<Histogram>& durations =
-      prometheus::BuildHistogram()
-          .Name("drover_http_request_duration_seconds")
-          .Help("From the end of a request's head to the end of its answer.")
-          .Register(registry);
+      histograms(registry, "drover_http_request_duration_seconds",
+                 "From the end of a request's head to the end of its answer.");
   Family<Counter>& bytesIn = counters(registry, "drover_http_received_bytes_total",
                                       "Bytes received from clients, heads included.");
   Family<Counter>& bytesOut =
@@ -187,11 +198,9 @@ struct Metrics::Series {
   // Registered by other parts; each brings its series up to date.
   std::vector<std::function<void()>> registered;
 
-  Histogram& turns = prometheus::BuildHistogram()
-                         .Name("drover_loop_turn_seconds")
-                         .Help("How long the turns of the event loop took.")
-                         .Register(registry)
-                         .Add({}, turnBuckets());
+  Histogram& turns =
+      histograms(registry, "drover_loop_turn_seconds", "How long the turns of the event loop took.")
+          .Add({}, turnBuckets());
   Family<Gauge>& longest =
       gauges(registry, "drover_loop_longest_turn_seconds",
              "The longest turn of the event loop since the last scrape, on the clock and in "
@@ -327,15 +336,17 @@ void Metrics::counter(const std::string& name, const std::string& help, Read rea
 
 void Metrics::histogram(const std::string& name, const std::string& help,
                         const std::vector<double>& bounds, std::function<Observations()> take) {
-  Histogram& series = prometheus::BuildHistogram()
-                          .Name(name)
-                          .Help(help)
-                          .Register(series_->registry)
-                          .Add({}, bounds);
+  Histogram& series = histograms(series_->registry, name, help).Add({}, bounds);
   series_->registered.push_back([&series, take = std::move(take)] {
     Observations seen = take();
     series.ObserveMultiple(seen.counts, seen.sum);
   });
+}
+
+std::vector<base::MetricFamily> Metrics::families() const {
+  std::vector<base::MetricFamily> all;
+  for (const auto& [name, family] : series_->registry.families) all.push_back(family);
+  return all;
 }
 
 std::string Metrics::render() {

@@ -67,6 +67,8 @@ class Metrics : public base::MetricRegistry {
 
   // All series and those of this process, in Prometheus' text format.
   std::string render();
+  // Returns every registered metric, also if it has no series yet.
+  std::vector<base::MetricFamily> families() const;
 
  private:
   struct Series;
