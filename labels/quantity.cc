@@ -2,8 +2,11 @@
 
 #include "labels/text.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <cstring>
+#include <ctime>
 #include <utility>
 
 namespace labels {
@@ -70,6 +73,25 @@ std::optional<std::chrono::milliseconds> parseDuration(std::string_view text) {
   }
   if (total > most) return std::nullopt;
   return std::chrono::milliseconds(std::llround(total));
+}
+
+std::optional<int64_t> parseTime(const std::string& text, int64_t now) {
+  if (std::optional<uint64_t> seconds = parseCount(text.substr(0, text.find('.')));
+      seconds && text.find_first_not_of("0123456789.") == text.npos)
+    return static_cast<int64_t>(std::min<uint64_t>(*seconds, INT64_MAX));
+  if (std::optional<std::chrono::milliseconds> ago = parseDuration(text))
+    return now - ago->count() / 1000;
+  for (const char* format : {"%FT%T", "%FT%R", "%FT%H", "%F"}) {
+    std::tm time{}, zone{};
+    const char* rest = ::strptime(text.c_str(), format, &time);
+    if (!rest) continue;
+    if (*rest == '.') rest += 1 + std::strspn(rest + 1, "0123456789");
+    time.tm_isdst = -1;
+    if (*rest == '\0') return std::mktime(&time);
+    rest = ::strptime(rest, "%z", &zone);
+    if (rest && *rest == '\0') return ::timegm(&time) - zone.tm_gmtoff;
+  }
+  return std::nullopt;
 }
 
 }  // namespace labels

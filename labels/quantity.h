@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 namespace labels {
@@ -20,5 +21,9 @@ std::optional<uint64_t> parseCount(std::string_view text);
 // "2s", "1m30s", "1.5h", "500ms", and 0: as Go writes durations, and with it Docker. At most a
 // thousand days.
 std::optional<std::chrono::milliseconds> parseDuration(std::string_view text);
+
+// Accepts what Docker's --since and --until do: a duration before `now`, a Unix time, or a date
+// with an optional time and zone. Times are in seconds since 1970.
+std::optional<int64_t> parseTime(const std::string& text, int64_t now);
 
 }  // namespace labels

@@ -2,6 +2,7 @@
 
 #include "base/url.h"
 #include "cluster/agent_error.h"
+#include "labels/quantity.h"
 
 namespace proxy {
 namespace {
@@ -39,8 +40,15 @@ base::Task<> LogCalls::logs(Exchange& exchange, RouteMatch match) {
   // An engine would reject these for each container, and the client would see an empty log.
   if (query.value("tail") != "all" && !query.number("tail"))
     throw cluster::AgentError(400, "the parameter tail must be a number or \"all\"");
-  if (query.value("since").find_first_not_of("0123456789.") != std::string::npos)
-    throw cluster::AgentError(400, "the parameter since must be a Unix time");
+  if (query.has("since")) {
+    const std::optional<int64_t> since =
+        labels::parseTime(query.value("since"), std::time(nullptr));
+    if (!since)
+      throw cluster::AgentError(400,
+                                "the parameter since must be a time or a duration, such as 30m");
+    query.erase("since");
+    query.add("since", std::to_string(std::max<int64_t>(*since, 0)));
+  }
   for (const char* stream : {"stdout", "stderr"}) {
     if (!query.has(stream)) query.add(stream, "1");
   }

@@ -1,8 +1,6 @@
 #include "proxy/merge/prune_plan.h"
 
 #include <algorithm>
-#include <cstring>
-#include <ctime>
 
 #include "base/json.h"
 #include "docker/version.h"
@@ -11,26 +9,6 @@
 
 namespace proxy {
 namespace {
-
-// Accepts a duration before now, a Unix time, or a date with an optional time and zone.
-std::optional<int64_t> pruneTime(const std::string& text, int64_t now) {
-  if (std::optional<uint64_t> seconds = labels::parseCount(text.substr(0, text.find('.')));
-      seconds && text.find_first_not_of("0123456789.") == text.npos)
-    return static_cast<int64_t>(std::min<uint64_t>(*seconds, INT64_MAX));
-  if (std::optional<std::chrono::milliseconds> ago = labels::parseDuration(text))
-    return now - ago->count() / 1000;
-  for (const char* format : {"%FT%T", "%FT%R", "%FT%H", "%F"}) {
-    std::tm time{}, zone{};
-    const char* rest = ::strptime(text.c_str(), format, &time);
-    if (!rest) continue;
-    if (*rest == '.') rest += 1 + std::strspn(rest + 1, "0123456789");
-    time.tm_isdst = -1;
-    if (*rest == '\0') return std::mktime(&time);
-    rest = ::strptime(rest, "%z", &zone);
-    if (rest && *rest == '\0') return ::timegm(&time) - zone.tm_gmtoff;
-  }
-  return std::nullopt;
-}
 
 bool passesPruneLabels(const std::map<std::string, std::string>& given, const PruneRules& rules) {
   auto matches = [&](const std::string& filter) {
@@ -53,7 +31,7 @@ base::Result<PruneRules> pruneRules(const docker::FilteredQuery& query, std::str
     if (filter.values.empty()) continue;
     const std::string& value = filter.values.front();
     const bool isSingle = filter.values.size() == 1;
-    const std::optional<int64_t> until = pruneTime(value, now);
+    const std::optional<int64_t> until = labels::parseTime(value, now);
     if (filter.name == "label") {
       rules.required = filter.values;
     } else if (filter.name == "label!") {
