@@ -150,6 +150,7 @@ drover_room(base USES flags
                  spdlog::spdlog)
 include(pause_image)
 drover_room(docker USES base WITH drover-pause-image)
+drover_room(cli USES docker)
 drover_room(labels USES docker WITH PkgConfig::RE2)
 drover_room(cluster USES base wire WITH OpenSSL::SSL PkgConfig::SQLITE
             LAYERS . transport "membership state claims objects" ca agent)
@@ -166,13 +167,16 @@ drover_room(orchestrator USES scheduler overlay)
 drover_room(hooks USES orchestrator)
 drover_room(services USES orchestrator ingress)
 drover_room(diagnosis USES services WITH PkgConfig::RE2)
-drover_room(proxy USES diagnosis hooks metadata services health
+drover_room(proxy USES cli diagnosis hooks metadata services health
             WITH prometheus-cpp::core PkgConfig::NGHTTP2 PkgConfig::SYSTEMD
             LAYERS "merge http" api .)
 
 add_executable(droverd proxy/main.cc)
 target_link_libraries(droverd PRIVATE drover-proxy)
 drover_precompile(droverd)
+# droverd is also the Docker CLI plugin, which it recognizes by the name that it is started under.
+add_custom_command(TARGET droverd POST_BUILD COMMAND ln -sf droverd docker-drover
+                                             COMMAND ln -sf droverd drover)
 install(TARGETS droverd DESTINATION ${CMAKE_INSTALL_SBINDIR})
 
 if(DROVER_TESTS)

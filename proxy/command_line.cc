@@ -1,6 +1,7 @@
 #include "proxy/command_line.h"
 
 #include "base/spelling.h"
+#include "cli/arguments.h"
 #include "labels/reference.h"
 #include "proxy/references.h"
 #include "proxy/value_text.h"
@@ -124,6 +125,7 @@ CommandLine parseCommandLine(int argc, const char* const* argv, std::string_view
   app.allow_extras();
   app.footer(
       "Each setting is also a key of the file, with _ for -. Flags win over the file.\n"
+      "\"droverd doctor\" checks this host; \"droverd client-cert\" issues a client certificate.\n"
       "SIGTERM stops gracefully, a second one at once; SIGHUP reloads. See droverd(8).");
 
   bool wantsVersion = false, wantsCheck = false;
@@ -208,6 +210,8 @@ std::string reference(std::string_view form) {
         [&](const base::SettingKey& key, auto member) { text += yamlEntry(key, member); });
   } else if (form == "labels") {
     text = labels::reference();
+  } else if (form == "cli") {
+    text = cli::commandReference();
   } else if (form == "routes") {
     text = routeReference();
   } else if (form == "metrics") {
@@ -215,8 +219,9 @@ std::string reference(std::string_view form) {
   } else if (form == "events") {
     text = eventReference();
   } else {
-    throw ConfigError({"--print-reference: " + inQuotes(form) +
-                       " is not markdown, man, man-file, yaml, labels, routes, metrics or events"});
+    throw ConfigError(
+        {"--print-reference: " + inQuotes(form) +
+         " is not markdown, man, man-file, yaml, labels, cli, routes, metrics or events"});
   }
   return text;
 }

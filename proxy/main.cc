@@ -19,12 +19,14 @@
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/resident_memory.h"
+#include "cli/cli.h"
 #include "cluster/agent/agent.h"
 #include "proxy/balance_page.h"
 #include "proxy/client_cert_command.h"
 #include "proxy/client_tls.h"
 #include "proxy/command_line.h"
 #include "proxy/config.h"
+#include "proxy/doctor_command.h"
 #include "proxy/metrics_server.h"
 #include "proxy/mounted_sockets.h"
 #include "proxy/parts.h"
@@ -283,8 +285,11 @@ int run(int argc, char** argv) {
   if (argc > 1 && std::string_view(argv[1]) == "client-cert")
     return clientCertCommand(argc - 1, argv + 1, std::cout);
   if (argc == 3 && std::string_view(argv[1]) == "hold-sockets") return holdSocketsCommand(argv[2]);
-  CommandLine commandLine = parseCommandLine(argc, argv, DROVER_VERSION, std::cout);
+  const bool isDoctor = argc > 1 && std::string_view(argv[1]) == "doctor";
+  CommandLine commandLine =
+      parseCommandLine(argc - isDoctor, argv + isDoctor, DROVER_VERSION, std::cout);
   if (commandLine.exitCode) return *commandLine.exitCode;
+  if (isDoctor) return doctorCommand(commandLine.config, std::cout);
 
   ::signal(SIGPIPE, SIG_IGN);
   ::prctl(PR_SET_DUMPABLE, 0);  // a core dump would hold the cluster's keys and secrets
@@ -302,6 +307,7 @@ int run(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   try {
+    if (argc > 0 && cli::isCliName(argv[0])) return cli::run({argv, argv + argc});
     return proxy::run(argc, argv);
   } catch (const std::exception& wrong) {
     std::cerr << "droverd: " << wrong.what() << "\n";

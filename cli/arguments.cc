@@ -1,0 +1,160 @@
+#include "cli/arguments.h"
+
+#include <CLI/CLI.hpp>
+
+#include <algorithm>
+#include <sstream>
+
+#include "cli/table.h"
+
+namespace cli {
+namespace {
+
+std::string joinedPath(const std::string& group, std::string_view name) {
+  return (group.empty() ? "" : group + " ").append(name);
+}
+
+std::string optionLabel(const Option& option) {
+  std::string label(option.names);
+  if (const size_t comma = label.find(','); comma != label.npos) label.insert(comma + 1, " ");
+  return option.value.empty() ? label : label.append(" ").append(option.value);
+}
+
+void checkOperands(const Command& command, size_t count) {
+  size_t least = 0, most = 0;
+  std::istringstream words{std::string(command.operands)};
+  for (std::string word; words >> word;) {
+    if (word == "--") continue;
+    least += !word.starts_with('[');
+    most = word.find("...") == word.npos ? most + 1 : SIZE_MAX;
+  }
+  if (count < least) throw UsageError("an argument is missing");
+  if (count > most) throw UsageError("there are too many arguments");
+}
+
+}  // namespace
+
+Resolved resolve(const Words& arguments) {
+  Resolved resolved;
+  auto word = arguments.begin();
+  for (; word != arguments.end() && !resolved.command; ++word) {
+    const std::string name = *word == "list" ? "ls" : *word;
+    const std::string path = joinedPath(resolved.path, name);
+    const auto group = std::ranges::find_if(allGroups(), [&](const Group& each) {
+      return each.path == path || (!each.alias.empty() && each.alias == path);
+    });
+    const auto command = std::ranges::find(allCommands(), path, &Command::path);
+    if (group == allGroups().end() && command == allCommands().end()) break;
+    if (command != allCommands().end()) resolved.command = &*command;
+    resolved.path = resolved.command ? path : std::string(group->path);
+  }
+  resolved.rest.assign(word, arguments.end());
+  return resolved;
+}
+
+std::vector<std::pair<std::string, std::string>> childrenOf(const std::string& group) {
+  std::vector<std::pair<std::string, std::string>> children;
+  const std::string prefix = joinedPath(group, "");
+  auto add = [&](std::string_view path, std::string_view help) {
+    if (path.starts_with(prefix) && path.find(' ', prefix.size()) == path.npos)
+      children.emplace_back(path.substr(prefix.size()), help);
+  };
+  for (const Group& each : allGroups()) add(each.path, each.help);
+  for (const Command& each : allCommands()) add(each.path, each.help);
+  std::ranges::sort(children);
+  return children;
+}
+
+bool parseArguments(const Command& command, const Words& arguments, Context& context) {
+  // A command that passes its arguments on has options of its own only before a leading "--".
+  auto passed = arguments.end();
+  if (command.operands.starts_with("--")) {
+    if (arguments == Words{"--help"} || arguments == Words{"-h"}) return false;
+    passed = std::ranges::find(arguments, "--");
+    if (passed == arguments.end() || command.options.empty()) passed = arguments.begin();
+  }
+
+  CLI::App app;
+  std::vector<CLI::Option*> options;
+  for (const Option& each : command.options) {
+    const std::string names(each.names);
+    CLI::Option* option =
+        each.value.empty() ? app.add_flag(names) : app.add_option(names)->expected(1);
+    if (each.repeats) option->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
+    options.push_back(option->allow_extra_args(false));
+  }
+  app.add_option("operands", context.operands);
+  Words reversed(std::make_reverse_iterator(passed), arguments.rend());
+  try {
+    app.parse(reversed);
+  } catch (const CLI::CallForHelp&) {
+    return false;
+  } catch (const CLI::ExtrasError&) {
+    throw UsageError("unknown flag: " + app.remaining().front());
+  } catch (const CLI::ParseError& error) {
+    throw UsageError(error.what());
+  }
+  for (size_t i = 0; i < options.size(); i++) {
+    const bool isOff = command.options[i].value.empty() && options[i]->count() > 0 &&
+                       options[i]->results().back() == "false";
+    if (options[i]->count() > 0 && !isOff)
+      context.options[command.options[i].name()] = options[i]->results();
+  }
+  if (passed != arguments.end() && *passed == "--") ++passed;
+  context.operands.insert(context.operands.end(), passed, arguments.end());
+  checkOperands(command, context.operands.size());
+  if (context.value("format", "table") != "table" && context.value("format") != "json" &&
+      command.path != "node join-command")
+    throw UsageError("--format must be table or json; Go templates are not supported");
+  return true;
+}
+
+std::string usageOf(const Command& command) {
+  std::string usage = "docker drover " + std::string(command.path);
+  if (!command.options.empty()) usage += " [OPTIONS]";
+  return command.operands.empty() ? usage : usage.append(" ").append(command.operands);
+}
+
+std::string helpText(const Resolved& resolved) {
+  std::ostringstream text;
+  Rows rows;
+  if (resolved.command) {
+    text << "Usage:  " << usageOf(*resolved.command) << "\n\n" << resolved.command->help << "\n";
+    for (const Option& each : resolved.command->options)
+      rows.push_back({(each.names.starts_with("--") ? "      " : "  ") + optionLabel(each),
+                      std::string(each.help)});
+    if (!rows.empty()) text << "\nOptions:\n" << aligned(rows);
+    return text.str();
+  }
+  const std::string name =
+      joinedPath("docker drover", resolved.path) + (resolved.path.empty() ? "" : " ");
+  const auto group = std::ranges::find(allGroups(), resolved.path, &Group::path);
+  for (auto& [child, help] : childrenOf(resolved.path))
+    rows.push_back({"  " + child, std::move(help)});
+  text << "Usage:  " << name << "COMMAND\n\n"
+       << (group == allGroups().end() ? "Manage a drover cluster" : group->help)
+       << "\n\nCommands:\n"
+       << aligned(rows) << "\nRun '" << name
+       << "COMMAND --help' for more information on a command.\n";
+  return text.str();
+}
+
+std::string commandReference() {
+  std::ostringstream text;
+  for (const Command& command : allCommands()) {
+    text << "### " << command.path << "\n\n"
+         << command.help << ".\n\n    " << usageOf(command) << "\n\n";
+    if (command.options.empty()) continue;
+    text << "| Option | Description |\n|---|---|\n";
+    for (const Option& each : command.options)
+      text << "| `" << optionLabel(each) << "` | " << each.help << " |\n";
+    text << "\n";
+  }
+  text << "### Aliases\n\n| Command | Alias |\n|---|---|\n| `ls` | `list` |\n";
+  for (const Group& each : allGroups()) {
+    if (!each.alias.empty()) text << "| `" << each.path << "` | `" << each.alias << "` |\n";
+  }
+  return text.str();
+}
+
+}  // namespace cli

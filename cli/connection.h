@@ -1,0 +1,64 @@
+#pragma once
+
+// A blocking connection to the Docker API.
+//
+// It normally runs `docker system dial-stdio`, so that contexts, TLS and ssh:// behave as they do
+// for every other Docker command.
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "base/fd.h"
+#include "base/http.h"
+#include "cli/process.h"
+
+namespace cli {
+
+struct Endpoint {
+  Words docker;        // the Docker CLI with its global flags
+  std::string socket;  // if it is set, this unix socket is used without the CLI
+};
+
+// Chooses the endpoint from the environment. Under the name `drover`, DOCKER_HOST or droverd's
+// default socket is used directly where that is possible.
+Endpoint endpointOf(const Invocation& invocation);
+
+class Connection {
+ public:
+  explicit Connection(base::Fd socket) : socket_(std::move(socket)) {}
+  // Throws std::runtime_error.
+  explicit Connection(const Endpoint& endpoint);
+
+  // Returns the next bytes, or an empty string at the end of the stream.
+  std::string read();
+  // Puts bytes back for the next read().
+  void unread(std::string_view bytes) { unread_.insert(0, bytes); }
+  // Returns false if the other side has closed the connection.
+  bool write(std::string_view bytes);
+  void closeWrite();
+  void close();
+  // Blocks until both directions are closed.
+  void waitUntilClosed();
+
+  // Feeds the reader until it has a head. Returns false if the stream ends first.
+  bool readHead(base::MessageReader& reader);
+  // Feeds the reader once, and returns the body's next bytes with their framing. Throws if the
+  // stream ends before the body does.
+  std::string readBody(base::MessageReader& reader);
+
+  // Returns the Docker CLI's error after the stream has ended unexpectedly.
+  std::string whyClosed();
+
+ private:
+  base::Fd socket_;
+  std::string unread_;
+  std::unique_ptr<MemoryFile> errors_;
+  std::unique_ptr<Process> dialer_;
+};
+
+// Both throw std::system_error.
+base::Fd connectTo(const std::string& path);
+base::Fd listenAt(const std::string& path);
+
+}  // namespace cli

@@ -1,0 +1,50 @@
+#include "cli/invocation.h"
+
+#include <algorithm>
+
+namespace cli {
+namespace {
+
+// The value of such a flag may itself be "drover", as in --context drover.
+constexpr std::string_view dockerFlagsWithValue[] = {
+    "--config",    "--context", "-c",          "--host",    "-H",
+    "--log-level", "-l",        "--tlscacert", "--tlscert", "--tlskey"};
+
+std::string_view baseName(std::string_view path) {
+  return path.substr(path.rfind('/') + 1);
+}
+
+}  // namespace
+
+bool isCliName(std::string_view program) {
+  return baseName(program) == "docker-drover" || baseName(program) == "drover";
+}
+
+Invocation parseInvocation(const Words& words) {
+  Invocation invocation;
+  if (words.empty()) return invocation;
+  auto next = words.begin() + 1;
+  if (next != words.end() && *next == "docker-cli-plugin-metadata") {
+    invocation.kind = Invocation::Kind::metadata;
+    return invocation;
+  }
+  if (next != words.end() && next->starts_with("__complete")) {
+    invocation.kind = Invocation::Kind::completion;
+    ++next;
+  }
+  if (baseName(words.front()) == "docker-drover") {
+    auto name = next;
+    while (name != words.end() && name->starts_with('-')) {
+      const bool takesValue = std::ranges::count(dockerFlagsWithValue, *name) > 0;
+      name += takesValue && name + 1 != words.end() ? 2 : 1;
+    }
+    if (name != words.end() && *name == "drover") {
+      invocation.dockerFlags.assign(next, name);
+      next = name + 1;
+    }
+  }
+  invocation.arguments.assign(next, words.end());
+  return invocation;
+}
+
+}  // namespace cli

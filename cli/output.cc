@@ -1,0 +1,155 @@
+#include "cli/output.h"
+
+#include <algorithm>
+#include <charconv>
+#include <iostream>
+
+namespace cli {
+namespace {
+
+std::string lowerCase(std::string text) {
+  for (char& each : text) each = static_cast<char>(std::tolower(static_cast<uint8_t>(each)));
+  return text;
+}
+
+// As in Docker, values of one key are alternatives, and different keys must all match.
+std::map<size_t, Words> filtersByColumn(const Context& context,
+                                        const std::vector<Column>& columns) {
+  Words keys;
+  for (const Column& each : columns) keys.push_back(lowerCase(each.header));
+  std::map<size_t, Words> filters;
+  for (const std::string& each : context.values("filter")) {
+    auto [key, value] = splitPair(each);
+    const auto found = std::ranges::find(keys, lowerCase(key));
+    if (found == keys.end())
+      throw UsageError("invalid filter '" + key + "'; use one of: " + joined(keys));
+    filters[static_cast<size_t>(found - keys.begin())].push_back(std::move(value));
+  }
+  return filters;
+}
+
+}  // namespace
+
+std::vector<Option> listOptions(std::initializer_list<Option> more) {
+  std::vector<Option> options{
+      {"--filter", "COLUMN=TEXT", "Show only rows whose column contains the text", true},
+      formatOption,
+      {"--no-trunc", "", "Do not truncate output"},
+      {"-q,--quiet", "", "Show only the first column"}};
+  options.insert(options.end(), more);
+  return options;
+}
+
+std::string textOf(const Json& item, const char* name) {
+  const Json& value = base::child(item, name);
+  if (value.IsInt64()) return std::to_string(value.GetInt64());
+  return value.IsArray() ? joined(base::texts(item, name)) : std::string(base::text(item, name));
+}
+
+std::function<std::string(const Json&)> field(const char* name) {
+  return [name](const Json& item) { return textOf(item, name); };
+}
+
+void printList(Context& context, std::span<const Json> items, const std::vector<Column>& columns) {
+  const std::map<size_t, Words> filters = filtersByColumn(context, columns);
+  Rows rows(1);
+  for (const Column& each : columns) rows.front().push_back(each.header);
+  for (const Json& item : items) {
+    Words row;
+    for (const Column& each : columns) row.push_back(printable(each.text(item)));
+    const bool passes = std::ranges::all_of(filters, [&](const auto& filter) {
+      return std::ranges::any_of(filter.second, [&](const std::string& text) {
+        return row[filter.first].find(text) != text.npos;
+      });
+    });
+    if (!passes) continue;
+    if (context.has("quiet")) {
+      context.out << row.front() << "\n";
+    } else if (!printedAsJson(context, item)) {
+      for (size_t i = 0; i < row.size() && !context.has("no-trunc"); i++)
+        row[i] =
+            columns[i].header == "ID" ? row[i].substr(0, 12) : truncated(row[i], columns[i].width);
+      rows.push_back(std::move(row));
+    }
+  }
+  if (!context.has("quiet") && context.value("format") != "json") context.out << aligned(rows);
+}
+
+bool printedAsJson(Context& context, const Json& value) {
+  if (context.value("format") != "json") return false;
+  context.out << base::JsonWriter().value(value).text() << "\n";
+  return true;
+}
+
+void printWarnings(Context& context, const Words& warnings) {
+  for (const std::string& each : warnings) {
+    if (!each.empty()) context.err << "WARNING: " << printable(each) << "\n";
+  }
+}
+
+void confirm(Context& context, const std::string& question) {
+  if (context.has("force")) return;
+  context.err << question << " [y/N] " << std::flush;
+  std::string reply;
+  if (!std::getline(std::cin, reply)) context.err << "\n";
+  reply = lowerCase(reply);
+  if (reply != "y" && reply != "yes")
+    throw std::runtime_error("canceled; use --force to skip this question");
+}
+
+Progress::Progress(Context& context, const std::string& activity) {
+  context.err << activity << "..." << std::endl;
+  ticker_ = std::thread([this, &err = context.err] {
+    constexpr std::chrono::seconds interval(10);
+    std::unique_lock lock(mutex_);
+    for (auto elapsed = interval; !ended_.wait_for(lock, interval, [this] { return hasEnded_; });
+         elapsed += interval)
+      err << "Still working after " << elapsed.count() << " s" << std::endl;
+  });
+}
+
+Progress::~Progress() {
+  {
+    const std::lock_guard lock(mutex_);
+    hasEnded_ = true;
+  }
+  ended_.notify_one();
+  ticker_.join();
+}
+
+void waitUntil(Context& context, std::chrono::seconds limit,
+               const std::function<std::string()>& pending) {
+  const auto deadline = std::chrono::steady_clock::now() + limit;
+  for (std::string shown;;) {
+    const std::string now = printable(pending());
+    if (now.empty()) return;
+    if (std::chrono::steady_clock::now() > deadline)
+      throw std::runtime_error("timed out after " + std::to_string(limit.count()) + " s: " + now);
+    if (std::exchange(shown, now) != now) context.err << "Waiting: " << now << std::endl;
+    std::this_thread::sleep_for(std::chrono::milliseconds(500));
+  }
+}
+
+std::optional<int64_t> parseInteger(std::string_view text) {
+  if (text.starts_with('+')) text.remove_prefix(1);
+  int64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
+int64_t numberOption(const Context& context, const std::string& name, int64_t otherwise) {
+  if (!context.has(name)) return otherwise;
+  const std::optional<int64_t> number = parseInteger(context.value(name));
+  if (!number) throw UsageError("--" + name + " must be a whole number");
+  return *number;
+}
+
+std::pair<std::string, std::string> splitPair(const std::string& text) {
+  const size_t equals = text.find('=');
+  if (equals == 0 || equals == text.npos)
+    throw UsageError("\"" + text + "\" must have the form KEY=VALUE");
+  return {text.substr(0, equals), text.substr(equals + 1)};
+}
+
+}  // namespace cli

@@ -1,0 +1,116 @@
+// explain, heal and rebalance.
+
+#include <ostream>
+
+#include "cli/output.h"
+#include "cli/private_socket.h"
+
+namespace cli {
+namespace {
+
+// Serves `docker create` up to its create request, which it stores and rejects. It forwards only
+// requests that change nothing.
+void captureCreate(Connection& docker, const Endpoint& endpoint, std::optional<Request>& captured) {
+  base::MessageReader reader(base::MessageReader::Kind::request, base::HttpLimits());
+  Client server(endpoint);
+  for (; docker.readHead(reader); reader.reset()) {
+    Request request{std::string(reader.head().method()), std::string(reader.head().target())};
+    reader.collectInto(&request.body);
+    while (!reader.bodyDone()) docker.readBody(reader);
+    std::string head = "HTTP/1.1 200 OK\r\n", body;
+    if (request.method == "GET" || request.method == "HEAD") {
+      Response response = server.send(request);
+      head = "HTTP/1.1 " + std::to_string(response.head.status()) + " -\r\n";
+      for (const char* name : {"Api-Version", "Ostype", "Content-Type"})
+        head.append(name).append(": ").append(response.head.find(name).value_or("")).append("\r\n");
+      body = std::move(response.body);
+    } else if (request.target.find("/containers/create") != std::string::npos) {
+      captured = std::move(request);
+      head = "HTTP/1.1 400 Bad Request\r\n";
+    }
+    docker.write(head.append("Content-Length: ")
+                     .append(std::to_string(body.size()))
+                     .append("\r\n\r\n")
+                     .append(body));
+  }
+}
+
+int explain(Context& context) {
+  const Endpoint& endpoint = context.client.endpoint();
+  Words arguments{"create"};
+  // `docker create` has every flag of `docker run` but this one.
+  for (const std::string& each : context.operands) {
+    if (each != "-d" && each != "--detach") arguments.push_back(each);
+  }
+  std::optional<Request> captured;
+  const MemoryFile output;
+  runDockerThrough(endpoint, arguments, {STDIN_FILENO, output.fd(), output.fd()},
+                   [&](Connection& docker) { captureCreate(docker, endpoint, captured); });
+  if (!captured) throw std::runtime_error(output.text());
+
+  const size_t query = std::min(captured->target.find('?'), captured->target.size());
+  const rapidjson::Document placement =
+      context.client.post("/drover/placement" + captured->target.substr(query), captured->body);
+  const std::span<const Json> candidates = base::elements(placement, "Candidates");
+  if (!printedAsJson(context, placement)) {
+    Rows rows{{"NODE", "RESULT", "REASON"}};
+    for (const Json& each : candidates)
+      rows.push_back({printable(textOf(each, "Node")), rows.size() == 1 ? "chosen" : "eligible",
+                      printable(textOf(each, "Reason"))});
+    for (const Json& each : base::elements(placement, "Rejected"))
+      rows.push_back({printable(textOf(each, "Node")), "rejected",
+                      printable(textOf(each, "Filter") + ": " + textOf(each, "Reason"))});
+    context.out << aligned(rows);
+    printWarnings(context, base::texts(placement, "Warnings"));
+  }
+  return candidates.empty() ? exitFailure : exitSuccess;
+}
+
+int heal(Context& context) {
+  const rapidjson::Document forecast =
+      context.client.post("/drover/heal?dry-run&node=" + escaped(context.value("node")));
+  auto to = [](const Json& each) { return textOf(each, "To").empty() ? "-" : textOf(each, "To"); };
+  printList(context, base::elements(forecast, "Containers"),
+            {{"NAME", field("Name")},
+             {"FROM", field("From")},
+             {"TO", to},
+             {"REASON", field("Reason"), 90}});
+  if (!context.has("dry-run"))
+    context.err << "Nothing was moved: failover starts by itself when a node is lost.\n";
+  return exitSuccess;
+}
+
+int rebalance(Context& context) {
+  rapidjson::Document result;
+  {
+    const Progress progress(context, "Moving containers");
+    result = context.client.post("/drover/rebalance");
+  }
+  printList(context, base::elements(result, "Moved"),
+            {{"NAME", field("Name")},
+             {"FROM", field("From")},
+             {"TO", field("To")},
+             {"REASON", field("Reason"), 90}});
+  for (const Json& each : base::elements(result, "Failed"))
+    context.err << printable("cannot move " + textOf(each, "Name") + ": " + textOf(each, "Reason"))
+                << "\n";
+  return base::elements(result, "Failed").empty() ? exitSuccess : exitFailure;
+}
+
+}  // namespace
+
+Commands placementCommands() {
+  return {{"explain",
+           "-- RUN-ARGUMENT...",
+           "Show where \"docker run\" would place a container, without creating it",
+           {formatOption},
+           explain},
+          {"heal", "", "Show where containers would go if their node failed",
+           listOptions({{"--dry-run", "", "Change nothing; this is always the case"},
+                        {"--node", "NODE", "Show only the containers of this node"}}),
+           heal},
+          {"rebalance", "", "Move containers labeled io.drover.rebalance=true to less loaded nodes",
+           listOptions(), rebalance}};
+}
+
+}  // namespace cli
