@@ -1,5 +1,4 @@
-# What is installed beside droverd, and the Debian package made of it (cpack -G DEB in a release
-# build). The scripts that the package runs are in contrib/packaging.
+# What is installed beside droverd, and the Debian package made of it (contrib/package). The scripts that the package runs are in contrib/packaging.
 
 set(DROVER_MAINTAINER "The drover authors <drover@drover.invalid>" CACHE STRING
     "who the Debian package says maintains it")
@@ -22,7 +21,22 @@ foreach(page droverd.8 droverd.yml.5)
 endforeach()
 install(FILES contrib/completion/droverd.bash RENAME droverd
         DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
+install(FILES contrib/completion/drover.bash RENAME drover
+        DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
 install(PROGRAMS contrib/drain DESTINATION ${CMAKE_INSTALL_DATADIR}/drover)
+install(PROGRAMS contrib/rancher-compose DESTINATION ${CMAKE_INSTALL_BINDIR})
+
+# install_link(DIRECTORY NAME): another name for droverd, under which it is the CLI.
+function(install_link directory name)
+  file(RELATIVE_PATH target /${directory} /${CMAKE_INSTALL_SBINDIR}/droverd)
+  file(CREATE_LINK ${target} ${GENERATED}/${name} SYMBOLIC)
+  install(FILES ${GENERATED}/${name} DESTINATION ${directory})
+endfunction()
+install_link(${CMAKE_INSTALL_BINDIR} drover)
+install_link(libexec/docker/cli-plugins docker-drover)
+
+install(FILES README.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/drover)
+install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/drover PATTERN "*.in" EXCLUDE)
 install(FILES contrib/systemd/droverd.service contrib/systemd/droverd.socket
               contrib/systemd/drover-drain.service
         DESTINATION lib/systemd/system)
@@ -43,15 +57,14 @@ set(CPACK_PACKAGE_NAME drover)
 set(CPACK_PACKAGE_VENDOR "The drover authors")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "Docker Engine API for one host or a cluster of hosts")
 set(CPACK_PACKAGE_DESCRIPTION
-"droverd runs on each host beside Docker Engine and serves the Docker Engine
-API to unchanged Docker clients (the docker command, Compose and others), on a
-unix socket and over TLS with client certificates. Hosts form a cluster with
-docker swarm init and join: any of them then answers for the containers,
-images, networks and volumes of all, without managers or a database. What it
-need not understand it passes through at the speed of the wire, and it stays
-up while the engine is away.")
+"droverd runs on each host beside Docker Engine and serves the Docker API, so
+that the hosts look like one Docker to the docker command, Compose and other
+clients. It adds placement, overlay networks, DNS, load balancing and failover,
+without dedicated managers or a database. The package includes the Docker CLI
+plugin 'docker drover', rancher-compose and the manual.")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
+set(CPACK_PACKAGE_CHECKSUM SHA256)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_VERSION ${PROJECT_VERSION})
 set(CPACK_DEBIAN_PACKAGE_RELEASE 1)
@@ -60,7 +73,7 @@ set(CPACK_DEBIAN_PACKAGE_SECTION admin)
 set(CPACK_DEBIAN_PACKAGE_PRIORITY optional)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "nftables, wireguard-tools")
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "docker.io | docker-ce, wireguard-go, haproxy, dehydrated, curl")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "docker.io | docker-ce, wireguard-go, haproxy, dehydrated, curl, python3-yaml")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 foreach(part postinst prerm postrm conffiles)
   list(APPEND CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA
