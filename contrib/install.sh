@@ -1,0 +1,355 @@
+#!/bin/sh
+# Installs drover on this Debian host, and creates or joins a cluster. It can be run again, and then
+# changes only what differs. All code is in functions, so that a truncated download does nothing.
+set -eu
+
+usage() {
+  cat <<'END'
+usage: sudo sh install.sh [OPTION]...
+
+--package FILE|URL      the package to install; required unless drover is installed
+--sha256 HEX            its checksum (default: the one in FILE.sha256 or URL.sha256)
+--version VERSION       download this version from $DROVER_RELEASE_URL instead
+--init                  create a cluster
+--join HOST[:PORT]      join the cluster of this node (repeatable)
+--token-file FILE       the file with the join token
+--advertise ADDRESS     the IP address or interface on which other nodes reach this one
+--label KEY=VALUE       a label for this node (repeatable)
+--set KEY=VALUE         a setting for /etc/drover/droverd.yml, in YAML (repeatable)
+--unlock-key-file FILE  the file with the unlock key, if the cluster uses autolock
+--no-docker             install neither Docker Engine nor Compose
+--dry-run               run the checks, and change nothing
+--uninstall             remove drover; Docker, the containers and /var/lib/drover stay
+END
+}
+
+say() { echo "$host: $*" >&2; }
+fail() { say "error: $*" && exit 1; }
+changed() { say "$*" && has_changed=1; }
+has() { command -v "$1" >/dev/null; }
+cluster() { docker -H "$socket" "$@"; }
+apt_get() { DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o DPkg::Lock::Timeout=300 "$@"; }
+version_of() { dpkg-query -Wf '${db:Status-Status} ${Version}' "$1" 2>/dev/null | sed -n 's/^installed //p'; }
+swarm_state() { cluster info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null || true; }
+
+# quietly ERROR COMMAND...: shows the command's output only if it fails.
+quietly() {
+  error=$1 && shift
+  "$@" >"$work/log" 2>&1 </dev/null || { tail -n 15 "$work/log" >&2 && fail "$error"; }
+}
+
+# retry SECONDS COMMAND...
+retry() {
+  deadline=$(($(date +%s) + $1)) && shift
+  until "$@"; do
+    [ "$(date +%s)" -lt "$deadline" ] || return 1
+    sleep 0.3
+  done
+}
+
+parse() {
+  while [ $# -gt 0 ]; do
+    option=${1%%=*} value=
+    case $option in
+      --init | --no-docker | --dry-run | --uninstall | --help | -h) ;;
+      "$1") [ $# -gt 1 ] && value=$2 && shift ;;
+      *) value=${1#*=} ;;
+    esac
+    shift
+    case $value in *"$nl"*) fail "the value of $option contains a line break" ;; esac
+    case $option in
+      --init) init=1 && continue ;;
+      --no-docker) no_docker=1 && continue ;;
+      --dry-run) dry_run=1 && continue ;;
+      --uninstall) uninstall=1 && continue ;;
+      --help | -h) usage && exit ;;
+      --package) package=$value ;;
+      --sha256) sha256=$value ;;
+      --version) version=$value ;;
+      --token-file) token_file=$value ;;
+      --unlock-key-file) unlock_file=$value ;;
+      --advertise) advertise=$value ;;
+      --join) case $value in *\]:* | [!\[]*:*) joins="$joins $value" ;; *) joins="$joins $value:2377" ;; esac ;;
+      --label) labels=$labels$value$nl ;;
+      --set) settings=$settings$value$nl ;;
+      *) fail "unknown option $option; see --help" ;;
+    esac
+    case $option:$value in
+      *:) [ -n "$value" ] || fail "$option needs a value" ;;
+      --advertise:*[!]A-Za-z0-9._:[-]* | --join:*[!]A-Za-z0-9._:[-]*) fail "$option: invalid address $value" ;;
+      --label:[!=]*=* | --set:[a-z]*=*) ;;
+      --label:* | --set:*) fail "$option must have the form KEY=VALUE" ;;
+    esac
+  done
+  [ -z "$init" ] || [ -z "$joins" ] || fail "use either --init or --join"
+  [ -z "$package" ] || [ -z "$version" ] || fail "use either --package or --version"
+}
+
+check_host() {
+  [ "$(id -u)" = 0 ] || fail "this script must run as root; use sudo"
+  has apt-get || fail "this host has no apt-get; drover has packages for Debian 12 and 13"
+  [ -d /run/systemd/system ] || fail "this host does not run systemd"
+  [ -z "$no_docker" ] || has docker || fail "Docker is not installed; install it, or omit --no-docker"
+  case $(docker -H unix:///var/run/docker.sock info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null) in
+    '' | inactive) ;;
+    *) fail "Docker Engine is in swarm mode, which drover replaces; run \"docker swarm leave\" first" ;;
+  esac
+}
+
+fetch_package() {
+  if [ -n "$version" ]; then
+    [ -n "$release_url" ] || fail "--version needs a download location in DROVER_RELEASE_URL; use --package"
+    package=$release_url/$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
+    package=$package/drover_$version-1_$(dpkg --print-architecture).deb
+  fi
+  case $package in
+    '') [ -n "$installed" ] || fail "drover is not installed; name its package with --package" ;;
+    http://* | https://*)
+      has curl || fail "curl is not installed; install it, or pass the package as a file"
+      quietly "cannot download the package" curl -fsSL -o "$deb" "$package"
+      [ -n "$sha256" ] || sha256=$(curl -fsSL "$package.sha256" | cut -d' ' -f1)
+      [ -n "$sha256" ] || fail "the package has no checksum; pass it with --sha256" ;;
+    *)
+      quietly "cannot read the package" cp -- "$package" "$deb"
+      [ -n "$sha256" ] || [ ! -e "$package.sha256" ] || sha256=$(cut -d' ' -f1 <"$package.sha256") ;;
+  esac
+}
+
+check_package() {
+  [ -z "$sha256" ] || [ "$(sha256sum <"$deb" | cut -d' ' -f1)" = "$sha256" ] ||
+    fail "the package does not match its SHA-256 checksum; download it again"
+  [ "$(dpkg-deb --contents "$deb" >/dev/null 2>&1 && dpkg-deb -f "$deb" Package)" = drover ] ||
+    fail "the package is damaged or is not drover's; build or download it again"
+  [ "$(dpkg-deb -f "$deb" Architecture)" = "$(dpkg --print-architecture)" ] ||
+    fail "the package is for $(dpkg-deb -f "$deb" Architecture), but this host is $(dpkg --print-architecture)"
+  wanted=$(dpkg-deb -f "$deb" Version)
+  if [ -n "$installed" ] && cmp -s "$deb" "$kept"; then return; fi
+  is_new=1
+  # Nodes work together only if they are at most one minor release apart.
+  echo "${installed:-$wanted} $wanted" | awk -F'[ .-]' '{ exit !($1 == $5 ? ($6 - $2) ^ 2 <= 1 : $5 == $1 + 1 && $6 == 0) }' ||
+    fail "version $wanted is more than one release away from $installed; install the releases between them first"
+  update_lists
+  quietly "the package does not fit this release of the distribution" apt_get --simulate --allow-downgrades install "$deb"
+}
+
+# shellcheck disable=SC2016  # for bash
+check_cluster() {
+  for each in $joins; do
+    address=${each%:*} && address=${address#\[}
+    if timeout 5 bash -c ': </dev/tcp/$0/$1' "${address%\]}" "${each##*:}" 2>/dev/null; then seed=$each && break; fi
+  done
+  [ -z "$joins" ] || [ -n "$seed" ] ||
+    fail "cannot connect to$joins; allow TCP 2377, UDP 7946 and UDP 7949 between all nodes"
+  case $(swarm_state) in
+    active)
+      [ -z "$seed" ] || ! has curl ||
+        curl -gks -m 10 "https://$seed/drover/v1/cluster" | grep -qF "$(cluster info --format '{{.Swarm.Cluster.ID}}')" ||
+        fail "this host is in another cluster; run \"docker swarm leave\" on it first"
+      return ;;
+    locked) return ;;
+  esac
+  [ -n "$init$joins" ] || return 0
+  ! grep -qsE '^ *[0-9]+: [0-9A-F]+:0949 [0:]+ 0A' /proc/net/tcp /proc/net/tcp6 ||
+    fail "another program listens on TCP port 2377; stop it"
+  [ -n "$joins" ] || return 0
+  [ -r "$token_file" ] || fail "--join needs a readable --token-file"
+  token=$(tr -d '[:space:]' <"$token_file")
+  printf '%s\n' "$token" | grep -qxE 'SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}' || fail "$token_file does not hold a join token"
+  # Only the token's hash is sent, so the node's certificate need not be verified for this.
+  id=$(printf %s "${token##*-}" | sha256sum | cut -d' ' -f1)
+  ! has curl || [ "$(curl -gks -m 10 -o "$work/log" -w '%{http_code}' "https://$seed/drover/v1/join-tokens/$id")" != 410 ] ||
+    fail "$(sed 's/^{"message":"//; s/"}$//; s/\\"/"/g' "$work/log")"
+}
+
+update_lists() {
+  [ -n "$has_lists" ] || quietly "cannot update the package lists" apt_get update
+  has_lists=1
+}
+
+install_docker() {
+  if ! has dockerd; then
+    changed "installing Docker Engine"
+    update_lists
+    set -- docker.io ca-certificates
+    ! apt-cache policy docker-cli | grep -q 'Candidate: [0-9]' || set -- "$@" docker-cli
+    [ ! -d /sys/kernel/security/apparmor ] || set -- "$@" apparmor
+    quietly "cannot install Docker Engine" apt_get install --no-install-recommends "$@"
+  fi
+  systemctl -q is-active docker || quietly "cannot start Docker Engine" systemctl enable --now docker
+  docker compose version >/dev/null 2>&1 || install_compose >"$work/log" 2>&1 ||
+    say "warning: cannot install Compose 2; drover works without it"
+}
+
+# Debian 12 has only Compose 1, so the program comes from Debian 13, with a package state of its own.
+install_compose() {
+  has_changed=1
+  apt_get update
+  if apt-cache policy docker-compose | grep -qE 'Candidate: [2-9]'; then
+    apt_get install --no-install-recommends docker-compose
+    return
+  fi
+  # shellcheck disable=SC2016  # for apt
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Origin: Debian' | grep -v security | head -n 1)
+  mkdir -p "$work/apt/lists/partial" && : >"$work/apt/status"
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >"$work/apt/list"
+  set -- -o Dir::Etc::SourceList="$work/apt/list" -o Dir::Etc::SourceParts=- -o Dir::State="$work/apt" \
+    -o Dir::State::Status="$work/apt/status" -o Dir::Cache="$work/apt" -o Acquire::Languages=none
+  (cd "$work/apt" && apt_get "$@" update && apt_get "$@" download docker-compose && dpkg -x ./*.deb .) &&
+    install -D "$work/apt/usr/libexec/docker/cli-plugins/docker-compose" /usr/local/lib/docker/cli-plugins/docker-compose
+}
+
+# droverd is suspended meanwhile, so that the database and its log are copied at one point in time.
+copy_state() {
+  rm -rf "$backup" && mkdir -m 700 "$backup"
+  pid=$(systemctl show -p MainPID --value droverd)
+  [ "$pid" = 0 ] || kill -STOP "$pid"
+  cp -p "$state"/drover.db* "$backup" && copied=1 || copied=
+  [ "$pid" = 0 ] || kill -CONT "$pid"
+  [ -n "$copied" ] || fail "cannot copy the state to $backup; free some space"
+}
+
+apt_install() { apt_get install --reinstall --allow-downgrades --no-install-recommends -o Dpkg::Options::=--force-confold "$@"; }
+state_format() { od -An -j60 -N4 -tx1 "$1/drover.db"; } # SQLite's user_version
+responds() { DOCKER_HOST=$socket drover api /drover/doctor?node=- 2>&1 | grep -q 'not found'; }
+
+install_package() {
+  changed "installing drover $wanted"
+  [ ! -e "$state/drover.db" ] || copy_state
+  set --
+  for each in haproxy dehydrated curl wireguard-go python3-yaml; do [ -n "$(version_of $each)" ] || set -- "$@" $each; done
+  [ $# = 0 ] || quietly "cannot install $*" apt_get install --no-install-recommends "$@"
+  # droverd runs its own HAProxy.
+  case " $* " in *" haproxy "*) systemctl -q disable --now haproxy 2>/dev/null ;; esac
+  if apt_install "$deb" >"$work/log" 2>&1 </dev/null && systemctl start droverd 2>/dev/null && retry 15 responds; then
+    install -D -m 644 "$deb" "$kept"
+    return
+  fi
+  { tail -n 5 "$work/log" && journalctl -q -u droverd -n 10 -o cat; } >&2
+  [ -e "${installed:+$kept}" ] || fail "droverd $wanted does not start"
+  [ "$(state_format "$state")" = "$(state_format "$backup")" ] ||
+    fail "droverd $wanted does not start, and has changed the state format; the earlier state is in $backup"
+  systemctl reset-failed droverd
+  quietly "droverd $wanted does not start, and $installed cannot be reinstalled" apt_install "$kept"
+  start_droverd
+  fail "droverd $wanted does not start; $installed was reinstalled"
+}
+
+write_settings() {
+  cp "$config" "$work/config"
+  printf %s "$settings" | while IFS= read -r each; do
+    KEY=${each%%=*} VALUE=${each#*=} awk '
+      /^[^ \t-]/ { skips = 0 }
+      index($0, ENVIRON["KEY"] ":") == 1 { skips = 1; if (!done++) print ENVIRON["KEY"] ": " ENVIRON["VALUE"] }
+      !skips
+      END { if (!done) print ENVIRON["KEY"] ": " ENVIRON["VALUE"] }' "$work/config" >"$work/next"
+    mv "$work/next" "$work/config"
+  done
+  ! cmp -s "$config" "$work/config" || return 0
+  quietly "the settings are invalid, and were not written" droverd --config "$work/config" --check-config
+  changed "writing $config"
+  cat "$work/config" >"$config"
+  systemctl restart droverd
+}
+
+start_droverd() {
+  systemctl -q is-active droverd || { changed "starting droverd" && systemctl start droverd; } || true
+  retry 15 cluster version >/dev/null 2>&1 || fail "droverd does not respond at $socket; see \"journalctl -u droverd\""
+  [ "$(swarm_state)" = locked ] || return 0
+  [ -r "$unlock_file" ] || fail "this node is locked; run \"docker swarm unlock\", or pass --unlock-key-file"
+  cluster swarm unlock <"$unlock_file" >/dev/null || fail "cannot unlock this node"
+}
+
+enter_cluster() {
+  [ "$(swarm_state)" != active ] || return 0
+  if [ -n "$init" ]; then
+    changed "creating the cluster"
+    quietly "cannot create the cluster; choose this node's address with --advertise" \
+      cluster swarm init ${advertise:+--advertise-addr "$advertise"}
+  elif [ -n "$joins" ]; then
+    changed "joining the cluster through $seed"
+    # `docker swarm join` would show the token in its arguments.
+    printf '{"ListenAddr":"0.0.0.0:2377","AdvertiseAddr":"%s","RemoteAddrs":["%s"],"JoinToken":"%s"}' \
+      "$advertise" "$seed" "$token" | DOCKER_HOST=$socket drover api /swarm/join -d @- >/dev/null ||
+      fail "cannot join the cluster"
+  fi
+}
+
+add_labels() {
+  before=$(cluster node inspect self --format '{{json .Spec.Labels}}') || fail "--label needs --init or --join"
+  node=$(cluster info --format '{{.Swarm.NodeID}}')
+  printf %s "$labels" | while IFS= read -r each; do
+    quietly "cannot add the label $each" cluster node update --label-add "$each" "$node"
+  done
+  [ "$before" = "$(cluster node inspect self --format '{{json .Spec.Labels}}')" ] || changed "added labels"
+}
+
+# create_context USER: a user who has chosen another context since keeps it.
+create_context() {
+  id -nG "$1" | grep -qwE 'root|docker' || { changed "adding $1 to the group docker" && usermod -aG docker "$1"; }
+  ! runuser -u "$1" -- docker context inspect drover >/dev/null 2>&1 || return 0
+  changed "creating the Docker context drover for $1"
+  quietly "cannot create the context" runuser -u "$1" -- docker context create drover --docker "host=$socket"
+  quietly "cannot select the context" runuser -u "$1" -- docker context use drover
+}
+
+# Findings about other nodes do not fail this one.
+is_healthy() {
+  DOCKER_HOST=$socket drover doctor >"$work/doctor" 2>&1 || true
+  grep -q '^STATUS' "$work/doctor" &&
+    ! grep -E '^(failure|warning +mesh) ' "$work/doctor" | grep -qwF -e "$name" -e all
+}
+
+verify() {
+  name=$(cluster node inspect self --format '{{.Description.Hostname}}' 2>/dev/null) || name=$host
+  retry 20 is_healthy && return
+  grep -v '^ok ' "$work/doctor" >&2
+  fail "the checks above fail; apply the remedies, and run this again"
+}
+
+remove() {
+  [ -n "$installed" ] || { say "drover is not installed" && return; }
+  [ "$(swarm_state)" != active ] ||
+    fail "this node is in a cluster; run \"docker drover node remove\" or \"docker swarm leave\" first"
+  [ -z "$dry_run" ] || return 0
+  changed "removing drover"
+  quietly "cannot remove the package" apt_get remove drover
+  rm -f "$kept"
+  for each in root ${SUDO_USER:-}; do runuser -u "$each" -- docker context rm -f drover >/dev/null 2>&1 || true; done
+}
+
+main() {
+  release_url=${DROVER_RELEASE_URL:-}
+  socket=unix:///run/drover/docker.sock config=/etc/drover/droverd.yml state=/var/lib/drover
+  backup=$state/before-upgrade kept=/var/cache/drover/installed.deb host=$(uname -n) nl='
+'
+  package='' sha256='' version='' init='' joins='' seed='' token_file='' unlock_file='' advertise='' labels=''
+  settings='' no_docker='' dry_run='' uninstall='' has_changed='' has_lists='' is_new=''
+  PATH=$PATH:/usr/sbin:/sbin
+  unset DOCKER_HOST DOCKER_CONTEXT DOCKER_CONFIG
+  parse "$@"
+  work=$(mktemp -d) && deb=$work/drover.deb
+  trap 'rm -rf "$work"' EXIT
+  trap 'exit 1' HUP INT TERM
+  check_host
+  installed=$(version_of drover)
+  if [ -n "$uninstall" ]; then
+    remove
+    return
+  fi
+  fetch_package
+  check_cluster
+  [ -z "$package" ] || check_package
+  if [ -n "$dry_run" ]; then say "all checks pass; nothing was changed" && return; fi
+
+  [ -n "$no_docker" ] || install_docker
+  [ -z "$is_new" ] || install_package
+  write_settings
+  start_droverd
+  enter_cluster
+  [ -z "$labels" ] || add_labels
+  for user in root ${SUDO_USER:-}; do create_context "$user"; done
+  verify
+  if [ -n "$has_changed" ]; then say "ready (changed)"; else say "ready (unchanged)"; fi
+}
+
+main "$@"
