@@ -150,7 +150,8 @@ drover_room(base USES flags
                  spdlog::spdlog)
 include(pause_image)
 drover_room(docker USES base WITH drover-pause-image)
-drover_room(cli USES docker)
+include(installer)
+drover_room(cli USES docker WITH drover-installer)
 drover_room(labels USES docker WITH PkgConfig::RE2)
 drover_room(cluster USES base wire WITH OpenSSL::SSL PkgConfig::SQLITE
             LAYERS . transport "membership state claims objects" ca agent)

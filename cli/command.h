@@ -60,6 +60,7 @@ struct Group {
 // Each file of commands provides one of these.
 Commands diagnosisCommands();
 Commands logCommands();
+Commands nodeCommands();
 Commands passthroughCommands();
 Commands placementCommands();
 Commands routingCommands();

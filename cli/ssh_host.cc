@@ -1,0 +1,122 @@
+#include "cli/ssh_host.h"
+
+#include <fcntl.h>
+
+#include <sstream>
+#include <system_error>
+
+#include "cli/errors.h"
+#include "cli/installer.h"
+#include "cli/table.h"
+
+namespace cli {
+namespace {
+
+constexpr int sshFailed = 255;  // ssh's own exit status
+// A login script may print text of its own, so results follow this word on the last line.
+constexpr std::string_view resultMark = "drover-result";
+
+std::istringstream resultOf(const std::string& output) {
+  const size_t mark = output.rfind(resultMark);
+  return std::istringstream(mark == output.npos ? "" : output.substr(mark + resultMark.size()));
+}
+
+}  // namespace
+
+SshHost::SshHost(std::string destination) : destination_(std::move(destination)) {
+  if (!isSshDestination(destination_))
+    throw UsageError("invalid host \"" + printable(destination_) +
+                     "\"; use [USER@]HOST or ssh://[USER@]HOST[:PORT]");
+  std::istringstream result = resultOf(
+      run("set -- $SSH_CONNECTION; echo " + std::string(resultMark) +
+              " $(id -u) $(sudo -n true >/dev/null 2>&1 && echo sudo || echo none) $(uname -n) $3",
+          MemoryFile().fd()));
+  std::string user, sudo;
+  result >> user >> sudo >> hostname_ >> address_;
+  if (user != "0" && sudo != "sudo")
+    throw std::runtime_error(
+        "cannot become root on " + destination_ +
+        ": sudo is missing or needs a password; connect as root, or allow sudo without a password");
+  if (user != "0") sudo_ = "sudo -n ";
+}
+
+SshHost::~SshHost() {
+  try {
+    const MemoryFile nothing;
+    const Process::Streams silent{nothing.fd(), nothing.fd(), nothing.fd()};
+    if (!directory_.empty()) Process(ssh(shellCommand({"rm", "-rf", directory_})), silent).wait();
+    Process({"ssh", "-S", control_.path() + "/ssh", "-O", "exit", "--", destination_}, silent)
+        .wait();
+  } catch (const std::exception&) {
+    // The shared connection ends by itself after a minute.
+  }
+}
+
+// The login shell may not be a POSIX shell, so it only starts one.
+Words SshHost::ssh(const std::string& script) const {
+  return {"ssh",
+          "-T",
+          "-S",
+          control_.path() + "/ssh",
+          "-o",
+          "ControlMaster=auto",
+          "-o",
+          "ControlPersist=60",
+          "-o",
+          "ConnectTimeout=10",
+          "-o",
+          "ServerAliveInterval=15",
+          "--",
+          destination_,
+          "sh -c " + shellQuoted(script)};
+}
+
+std::string SshHost::run(const std::string& script, int input) {
+  const MemoryFile out, err;
+  const int status = Process(ssh(script), {input, out.fd(), err.fd()}).wait();
+  if (status == 0) return out.text();
+  const std::string why = printable(err.text());
+  if (status != sshFailed)
+    throw std::runtime_error("a command failed on " + destination_ + ": " + why);
+  throw std::runtime_error("cannot connect to " + destination_ + ": " + why +
+                           "\nMake sure that \"ssh " + destination_ +
+                           "\" works, for example with \"ssh-copy-id\".");
+}
+
+std::string SshHost::store(const std::string& name, int content) {
+  std::string path = directory_ + "/" + name;
+  run("cat >" + shellQuoted(path), content);
+  return path;
+}
+
+void SshHost::upload(const Package& package) {
+  resultOf(run("echo " + std::string(resultMark) + " $(mktemp -d /tmp/drover-XXXXXX)",
+               MemoryFile().fd())) >>
+      directory_;
+  if (directory_.empty())
+    throw std::runtime_error("cannot create a directory in /tmp on " + destination_);
+  store("install.sh", MemoryFile(installerScript()).fd());
+  packageArguments_ = package.arguments;
+  if (package.path.empty()) return;
+  const base::Fd file(::open(package.path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file) throw std::system_error(errno, std::generic_category(), "cannot read " + package.path);
+  packageArguments_.insert(packageArguments_.end(), {"--package", store("drover.deb", file.get())});
+}
+
+void SshHost::install(Words arguments, const std::map<std::string, std::string>& secrets) {
+  for (const auto& [option, content] : secrets)
+    arguments.insert(arguments.end(), {option, store(option.substr(2), MemoryFile(content).fd())});
+  arguments.insert(arguments.begin(), packageArguments_.begin(), packageArguments_.end());
+  arguments.insert(arguments.begin(), {"sh", directory_ + "/install.sh"});
+  const MemoryFile nothing;
+  if (Process(ssh(sudo_ + shellCommand(arguments)), {nothing.fd(), STDERR_FILENO, STDERR_FILENO})
+          .wait() != 0)
+    throw std::runtime_error("the installer failed on " + destination_ +
+                             "; correct the cause, and run the command again");
+}
+
+std::string SshHost::runAsRoot(const Words& command) {
+  return run(sudo_ + shellCommand(command), MemoryFile().fd());
+}
+
+}  // namespace cli
