@@ -46,6 +46,7 @@ intended:
       - 'stdout: * -> (none)'
       - 'swarm[]* -> (none)'
       - 'node[NODE1]: "(created)" -> (none)'
+      - 'network[ingress]: "(created)" -> (none)'
   - reason: The error also says what is wrong with the token.
     commands: ["2: swarm join --token nonsense *"]
     differences:
