@@ -112,6 +112,12 @@ bool ObjectPublisher::settled() const {
   });
 }
 
+bool ObjectPublisher::settled(docker::ObjectKind kind) const {
+  return std::none_of(kept_.begin(), kept_.end(), [kind](const std::unique_ptr<Kept>& each) {
+    return each->source.kind == kind && (each->stale || each->reading);
+  });
+}
+
 void ObjectPublisher::changed(docker::ObjectKind kind) {
   for (const std::unique_ptr<Kept>& each : kept_) {
     if (each->source.kind != kind || !started_) continue;

@@ -45,6 +45,7 @@ class ObjectPublisher {
 
   // Whether all that we know to have changed is published.
   bool settled() const;
+  bool settled(docker::ObjectKind kind) const;
   // A list was read, and published if that could be done.
   base::Event& listRead() { return listRead_; }
 

@@ -166,6 +166,11 @@ base::Task<> Publisher::published(base::milliseconds limit) {
   while (!objectPublisher_.settled() && !isOver) co_await objectPublisher_.listRead().wait();
 }
 
+base::Task<> Publisher::imagesPublished() {
+  if (state_.isRetrying() || objectPublisher_.settled(docker::ObjectKind::image)) co_return;
+  co_await published(base::milliseconds(1'000));
+}
+
 base::Task<> Publisher::publish() {
   if (publishing_) {
     again_ = true;

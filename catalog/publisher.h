@@ -56,6 +56,8 @@ class Publisher {
 
   // The engine has loaded an image, and its event may not have arrived yet.
   void imagesChanged() { objectPublisher_.changed(docker::ObjectKind::image); }
+  // Waits up to a second until the changes of images that the engine has reported are published.
+  base::Task<> imagesPublished();
 
   // Waits until what the engine has done through us by now, or has told, is published; no longer
   // than `limit`. An engine that was away is asked whether it is back.

@@ -25,6 +25,7 @@ class CatchUp {
     // The same of ourselves: waits until what our engine has done is published.
     std::function<base::Task<>()> publish;
     base::Log& log;
+    std::function<base::Task<>()> publishImages;
   };
   explicit CatchUp(Parts parts) : parts_(std::move(parts)) {}
 
@@ -32,6 +33,8 @@ class CatchUp {
   // cluster::catchUpLimit at the latest.
   base::Task<> with(std::vector<cluster::Node> nodes);
   base::Task<> withAll();
+  // Waits until this node's records have the images that were just built, pulled or tagged here.
+  base::Task<> withOwnImages() { return parts_.publishImages(); }
 
  private:
   base::Task<> withOne(cluster::Node node);

@@ -94,6 +94,7 @@ base::Task<ContainerCreate::Created> ContainerCreate::create(CreateOrder order,
     co_return created;
   }
 
+  co_await catchUp_.withOwnImages();
   takeOwnOfUnit(order);
   if (policy.linkEnvironment) co_await tellOfLinks(order);
   freeOfLinks(order);

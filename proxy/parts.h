@@ -229,7 +229,8 @@ struct Parts {
         volumes(loop, nodeClient, agent, agent, agent, locator, objects, log),
         volumeMove(
             {nodeClient, agent, agent, agent, locator, index, objects, scheduler, volumes, log}),
-        catchUp({loop, agent, agent, [this] { return publisher.published(); }, log}),
+        catchUp({loop, agent, agent, [this] { return publisher.published(); }, log,
+                 [this] { return publisher.imagesPublished(); }}),
         placements(options.agent.stateDir + "/placements", index, log),
         localCreate(loop, engine, local, agent, agent, locator, scheduler, names, volumeMove,
                     networkParts, placements),

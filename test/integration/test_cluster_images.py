@@ -124,7 +124,7 @@ def test_a_repository_is_saved_with_the_tags_of_all_nodes(cluster, one, two, thi
     # Of a tag that has moved, what it means; be the former image here.
     assert saved_tags(third, "whole") == every
     for node in (one, third):
-        assert node.api.get("/images/whole:moved/json").json()["Id"] == new != old
+        wait_until(lambda: node.api.get("/images/whole:moved/json").json()["Id"] == new != old)
         assert layers(node, "whole:moved") == layers(two, "whole:moved")
     make_image(two, "whole:away")
     wait_until(lambda: one.api.get("/images/whole:away/json").status == 200)
@@ -329,6 +329,7 @@ def test_a_tag_is_one_however_its_name_is_written(cluster, one, two, third):
     assert run_printing(two, third, "spelt:1") == "old"
     old = layers(third, "spelt:1")
     new = build(two, "spelt:1", "new")
+    wait_until(lambda: third.api.get("/images/spelt:1/json").json()["Id"] == new)
     for name in names:
         answer = third.api.get(f"/images/{quote(name, safe='')}/json")
         assert (name, answer.json()["Id"]) == (name, new)
