@@ -1,0 +1,15 @@
+---
+# The package: a file on the control machine, or a URL. Empty keeps the installed version.
+drover_package: ""
+# Its SHA-256. A URL needs this, or a file URL.sha256.
+drover_sha256: ""
+# The host that creates the cluster, and through which the others join.
+drover_first_host: "{{ ansible_play_hosts_all[0] }}"
+# The IP address or interface on which the other nodes reach this one.
+drover_advertise: ""
+drover_labels: {}
+# Keys of /etc/drover/droverd.yml.
+drover_settings: {}
+drover_install_docker: true
+# The unlock key, if the cluster uses autolock.
+drover_unlock_key: ""
