@@ -85,7 +85,7 @@ Fd listenUnix(const std::string& path, SocketOwner owner) {
   fs::create_directories(fs::path(path).parent_path(), ignored);
   fs::file_status there = fs::symlink_status(path, ignored);
   if (fs::exists(there) && !fs::is_socket(there))
-    throw std::runtime_error(what + ": there is a file that is not a socket; move it away");
+    throw std::runtime_error(what + ": the file exists and is not a socket; move or remove it");
   Fd probe(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (!probe) fail(what);
   if (::connect(probe.get(), generic, sizeof address) == 0)

@@ -25,7 +25,7 @@ Task<std::string> readSome(Stream& stream) {
     std::span<char> buffer = stream.loop().scratch();
     std::optional<size_t> got = stream.tryRead(buffer);
     if (!got) continue;
-    if (*got == 0) throw StreamError("it ended before it had asked");
+    if (*got == 0) throw StreamError("connection closed before a request was received");
     co_return std::string(buffer.data(), *got);
   }
 }
@@ -83,7 +83,7 @@ Task<> AnswerServer::serve(Fd fd) {
   if (connections_.holders() > limits_.askers || own.held() > limits_.ofOne) co_return;
   Stream stream(loop_, std::move(fd));
   Timer timer(loop_);
-  timer.start(patience, [&stream] { stream.cancel("nothing was asked in time"); });
+  timer.start(patience, [&stream] { stream.cancel("timed out waiting for a request"); });
   MessageReader reader(MessageReader::Kind::request, {});
   std::string rest = co_await readHead(stream, reader);
   bool isTaken = true;
@@ -101,7 +101,7 @@ Task<> AnswerServer::serve(Fd fd) {
   out.append("\r\nConnection: close\r\nContent-Length: " + std::to_string(answer.body.size()) +
              "\r\n\r\n");
   if (!isHead) out.append(answer.body);
-  timer.start(patience, [&stream] { stream.cancel("the answer was not taken in time"); });
+  timer.start(patience, [&stream] { stream.cancel("timed out sending the response"); });
   co_await stream.write(out);
   co_await lingerClose(stream);
 }

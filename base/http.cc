@@ -261,7 +261,8 @@ size_t MessageReader::parseHead(std::string_view fresh) {
 
 void MessageReader::checkSize() const {
   if (head_.text_.size() > limits_.headBytes)
-    throw HttpError(431, "HTTP head larger than " + std::to_string(limits_.headBytes) + " bytes");
+    throw HttpError(431,
+                    "HTTP headers larger than " + std::to_string(limits_.headBytes) + " bytes");
 }
 
 // Checks what llhttp leaves to its user, and derives the framing.
@@ -349,7 +350,7 @@ size_t MessageReader::feedBody(std::string_view bytes) {
   }
   // Chunk extensions and trailers are bounded like heads are.
   overhead_ = parser.sawData ? 0 : overhead_ + bytes.size();
-  if (overhead_ > limits_.headBytes) throw HttpError(431, "chunk head or trailers too large");
+  if (overhead_ > limits_.headBytes) throw HttpError(431, "chunk header or trailers too large");
   return bytes.size();
 }
 

@@ -28,7 +28,7 @@ Task<> HttpConnection::readHead(bool toHead) {
       size_t used = reader.feedHead(rest);
       rest.erase(0, used);
     } catch (const HttpError& malformed) {
-      throw StreamError(std::string("its answer is not HTTP: ") + malformed.what());
+      throw StreamError(std::string("invalid HTTP response: ") + malformed.what());
     }
     if (reader.headDone()) co_return;
     co_await stream->readable();
@@ -36,7 +36,7 @@ Task<> HttpConnection::readHead(bool toHead) {
     std::optional<size_t> got = stream->tryRead(buffer);
     if (!got) continue;
     waitsSince.reset();
-    if (*got == 0) throw StreamError("it closed the connection without answering");
+    if (*got == 0) throw StreamError("connection closed without a response");
     rest.assign(buffer.data(), *got);
   }
 }
@@ -182,14 +182,14 @@ Task<HttpReply> HttpClient::callOn(HttpConnection& connection, std::string_view 
   for (;;) {
     size_t used = reader.feedBody(connection.rest);
     connection.rest.erase(0, used);
-    if (reply.body.size() > most) throw StreamError("its answer is too large");
+    if (reply.body.size() > most) throw StreamError("response too large");
     if (reader.bodyDone()) co_return reply;
     co_await stream.readable();
     std::span<char> buffer = loop_.scratch();
     std::optional<size_t> got = stream.tryRead(buffer);
     if (!got) continue;
     if (*got == 0 && !reader.endOfStream())
-      throw StreamError("it closed the connection in the middle of its answer");
+      throw StreamError("connection closed in the middle of the response");
     connection.rest.assign(buffer.data(), *got);
   }
 }
@@ -208,13 +208,13 @@ Task<HttpReply> HttpClient::call(HttpCall call) {
   Stream* stream = nullptr;
   deadline.start(call.timeout, [&stream, &late] {
     late = true;
-    if (stream) stream->cancel("no answer in time");
+    if (stream) stream->cancel("timed out waiting for a response");
   });
   for (bool fresh = !call.idempotent;; fresh = true) {
     std::unique_ptr<HttpConnection> connection;
     if (!call.idempotent) connection = co_await validatedIdle(call.isProbe);
     if (!connection) connection = co_await connect(fresh, call.isProbe);
-    if (late) throw StreamError("no answer in time");
+    if (late) throw StreamError("timed out waiting for a response");
     stream = connection->stream.get();
     try {
       HttpReply reply = co_await callOn(*connection, request, call.body, call.maxAnswer);

@@ -39,6 +39,7 @@ struct SettingKey {
   Form form = Form::path;
   std::string_view empty = {};  // what the empty value means, if it may be empty
   std::string_view alias = {};  // an earlier name that keeps working
+  std::string_view takes = {};  // describes a text value better than its form does
 };
 
 // Several such structs as one, in this order.

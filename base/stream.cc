@@ -58,7 +58,7 @@ Task<std::unique_ptr<Stream>> Stream::connectTo(Loop& loop, SocketAddress addres
   std::unique_ptr<Stream> stream = std::make_unique<Stream>(loop, std::move(fd));
   if (!connected) {
     Timer deadline(loop);
-    deadline.start(timeout, [&stream] { stream->cancel("no answer in time"); });
+    deadline.start(timeout, [&stream] { stream->cancel("timed out waiting for a response"); });
     co_await stream->writable();
     stream->checkCancelled();
     int failed = 0;
@@ -111,7 +111,7 @@ Task<> Stream::connectTls(const TlsContext& context, std::string expectedName,
                           milliseconds timeout) {
   tls_ = std::make_unique<TlsSession>(context, fd_.get(), std::move(expectedName));
   Timer deadline(loop_);
-  deadline.start(timeout, [this] { cancel("no answer in the TLS handshake"); });
+  deadline.start(timeout, [this] { cancel("TLS handshake timed out"); });
   co_await handshake();
 }
 
@@ -120,7 +120,8 @@ Task<> Stream::handshake() {
     checkCancelled();
     TlsSession::Result result = tls_->handshake();
     if (result.need == TlsSession::Need::done) co_return;
-    if (result.need == TlsSession::Need::closed) throw StreamError("closed in the TLS handshake");
+    if (result.need == TlsSession::Need::closed)
+      throw StreamError("connection closed during the TLS handshake");
     if (result.need == TlsSession::Need::read) {
       co_await poll_.readable();
     } else {
@@ -290,7 +291,8 @@ Stream::Watch::~Watch() {
 Task<> lingerClose(Stream& stream) {
   stream.shutdownWrite();
   Timer limit(stream.loop());
-  limit.start(milliseconds(1000), [&stream] { stream.cancel("lingered long enough"); });
+  limit.start(milliseconds(1000),
+              [&stream] { stream.cancel("timed out waiting for the peer to close"); });
   try {
     for (;;) {
       co_await stream.readable();

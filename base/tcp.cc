@@ -102,7 +102,7 @@ Task<std::vector<SocketAddress>> resolve(Loop& loop, std::string host, uint16_t 
   Timer timer(loop);
   timer.start(timeout, [&lookup] { lookup.ended.fire(); });
   co_await lookup.ended.wait();
-  if (!lookup.answered) throw StreamError(host + ": the name was not found in time");
+  if (!lookup.answered) throw StreamError(host + ": DNS lookup timed out");
   if (lookup.status) throw StreamError(host + ": " + uv_strerror(lookup.status));
   if (lookup.addresses.empty()) throw StreamError(host + ": has no address");
   co_return std::move(lookup.addresses);

@@ -36,7 +36,7 @@ std::string reason() {
   ERR_clear_error();
   int number = ERR_GET_REASON(code);
   if (ERR_GET_LIB(code) == ERR_LIB_SSL && number >= SSL_AD_REASON_OFFSET)
-    return std::string("the other side refused with \"") +
+    return std::string("the peer rejected the connection with \"") +
            SSL_alert_desc_string_long(number - SSL_AD_REASON_OFFSET) + "\"";
   const char* text = code ? ERR_reason_error_string(code) : nullptr;
   return text ? text : "unknown TLS error";
@@ -97,7 +97,7 @@ std::string partOf(const X509* certificate, int nid) {
 std::string timeText(const ASN1_TIME* time) {
   std::tm parts{};
   char text[64];
-  if (ASN1_TIME_to_tm(time, &parts) != 1) return "an unreadable time";
+  if (ASN1_TIME_to_tm(time, &parts) != 1) return "an invalid time";
   return {text, std::strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S UTC", &parts)};
 }
 
@@ -151,7 +151,7 @@ std::string TlsContext::Checks::whyRefused(X509_STORE_CTX* context,
     if (!verifyPinned(context)) {
       if (X509_STORE_CTX_get_error(context) != X509_V_OK) return whyNotVerified(context);
       X509_STORE_CTX_set_error(context, X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY);
-      return "the other side's certificate is not from the expected authority";
+      return "the peer's certificate is not signed by the expected CA";
     }
   } else if (X509_verify_cert(context) != 1) {
     return whyNotVerified(context);
@@ -162,8 +162,7 @@ std::string TlsContext::Checks::whyRefused(X509_STORE_CTX* context,
   if (int count = sk_X509_num(chain); count > 0)
     peer.authority = digestOf(sk_X509_value(chain, count - 1));
   if (!expectedName.empty() && peer.commonName != expectedName)
-    return "the other side is \"" + printable(peer.commonName) + "\" instead of \"" + expectedName +
-           "\"";
+    return "the peer is \"" + printable(peer.commonName) + "\" instead of \"" + expectedName + "\"";
   return refuse ? refuse(peer) : std::string();
 }
 
@@ -243,8 +242,8 @@ void TlsContext::use(const TlsOptions& options) {
 
 void TlsContext::trust(const std::string& authorities) {
   X509_STORE* store = SSL_CTX_get_cert_store(context_.get());
-  for (const Certificate& each : certificatesOf(authorities, "the authorities")) {
-    check(X509_STORE_add_cert(store, each.get()) == 1, "the authorities");
+  for (const Certificate& each : certificatesOf(authorities, "the CA certificates")) {
+    check(X509_STORE_add_cert(store, each.get()) == 1, "the CA certificates");
   }
 }
 
@@ -266,8 +265,8 @@ TlsContext TlsContext::forServer(const TlsFiles& files, const TlsOptions& also) 
   if (!files.ca.empty()) made.trustFile(files.ca);
   made.trust(also.authorities);
   if (files.ca.empty()) return made;
-  for (const Certificate& each : certificatesOf(also.authorities, "the authorities")) {
-    check(SSL_CTX_add_client_CA(made.get(), each.get()) == 1, "the authorities");
+  for (const Certificate& each : certificatesOf(also.authorities, "the CA certificates")) {
+    check(SSL_CTX_add_client_CA(made.get(), each.get()) == 1, "the CA certificates");
   }
   return made;
 }
@@ -393,14 +392,14 @@ std::string whyNotVerified(const x509_store_ctx_st* context) {
       return who + " expired at " + timeText(X509_get0_notAfter(fault));
     case X509_V_ERR_CERT_NOT_YET_VALID:
       return who + " is not valid before " + timeText(X509_get0_notBefore(fault)) +
-             "; do the clocks differ?";
+             "; check that the clocks are synchronized";
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:
-      return who + " is not signed by an authority that is trusted here";
+      return who + " is not signed by a trusted CA";
     default:
       return who + " is not accepted: " + X509_verify_cert_error_string(error);
   }

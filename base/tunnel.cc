@@ -21,12 +21,12 @@ class Upward {
       clientBroke = transfer.sourceFailed();
     }
     if (clientBroke || client_.peerGone()) {
-      upstream_.cancel("the client went away");
+      upstream_.cancel("the client disconnected");
     } else {
       // Its input has ended, or the upstream takes no more; the output still matters to it.
       upstream_.shutdownWrite();
       gone_.emplace(
-          client_, [] {}, [this] { upstream_.cancel("the client went away"); });
+          client_, [] {}, [this] { upstream_.cancel("the client disconnected"); });
     }
   }
 

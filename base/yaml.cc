@@ -218,7 +218,7 @@ class Reader {
   bool isNew(const std::string& key, int line, std::unordered_map<std::string, int>& lines) {
     auto [first, isNew] = lines.emplace(key, line);
     if (isNew) return true;
-    problem(line, "\"" + key + "\" is already given in line " + std::to_string(first->second));
+    problem(line, "\"" + key + "\" is already set in line " + std::to_string(first->second));
     return false;
   }
 

@@ -183,8 +183,8 @@ Test(http_client, a_fresh_connection_that_ends_is_a_fault) {
                  {hears(getA), says("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n1")},
                  {hears(getA), says("HTTP/1.1 2")},
                  {hears(getA), says("SSH-2.0\r\n")}});
-  const char* words[] = {"without answering", "middle of its answer", "without answering",
-                         "not HTTP"};
+  const char* words[] = {"without a response", "middle of the response", "without a response",
+                         "invalid HTTP response"};
   for (const char* each : words) {
     std::string why = caller.stage.faultOf(caller.client.call(callFor("/a")));
     cr_expect(holds(why, each), "%s: %s", each, why.c_str());
@@ -197,7 +197,7 @@ Test(http_client, a_broken_answer_is_not_asked_for_again) {
                   pauses()}});
   cr_expect_eq(caller.get("/a"), "200 1");
   std::string why = caller.stage.faultOf(caller.client.call(callFor("/a")));
-  cr_expect(holds(why, "without answering"), "%s", why.c_str());
+  cr_expect(holds(why, "without a response"), "%s", why.c_str());
   cr_expect_eq(caller.made, 1);
 }
 
@@ -225,7 +225,7 @@ Test(http_client, a_call_has_its_time) {
     HttpCall call = callFor("/a");
     call.timeout = milliseconds(30);
     std::string why = caller.stage.faultOf(caller.client.call(call));
-    cr_expect_eq(why, "no answer in time", "%s", why.c_str());
+    cr_expect_eq(why, "timed out waiting for a response", "%s", why.c_str());
   }
   caller.stage.finish();
 }
@@ -242,7 +242,7 @@ Test(http_client, asking_anew_takes_no_more_time) {
   base::Time began = caller.stage.loop.now();
   std::string why = caller.stage.faultOf(caller.client.call(call));
   milliseconds took = caller.stage.loop.now() - began;
-  cr_expect_eq(why, "no answer in time", "%s", why.c_str());
+  cr_expect_eq(why, "timed out waiting for a response", "%s", why.c_str());
   cr_expect_eq(caller.made, 2);
   cr_expect_lt(took.count(), 1'500, "%d ms", static_cast<int>(took.count()));
 }

@@ -402,8 +402,7 @@ Test(stream, a_host_that_cannot_be_connected_to_is_told_with_the_reason) {
   std::string noName(70, 'a');
   std::string why = fault(noName, closed, patience);
   cr_expect(why.starts_with(noName + ": "), "%s", why.c_str());
-  cr_expect_eq(fault("localhost", closed, milliseconds(0)),
-               "localhost: the name was not found in time");
+  cr_expect_eq(fault("localhost", closed, milliseconds(0)), "localhost: DNS lookup timed out");
 }
 
 Test(stream, a_host_that_does_not_answer_ends_the_wait) {
@@ -419,7 +418,7 @@ Test(stream, a_host_that_does_not_answer_ends_the_wait) {
       why = fault.what();
     }
   }
-  cr_expect_eq(why, "no answer in time");
+  cr_expect_eq(why, "timed out waiting for a response");
 }
 
 namespace {

@@ -70,7 +70,7 @@ Test(yaml, what_is_not_flat_is_named_with_file_and_line_and_the_rest_is_still_re
     const char *text, *wrong, *rest;
   };
   const Row rows[] = {
-      {"a: 1\nb: 2\na: 3\n", "f:3: \"a\" is already given in line 1", "a=1@1 b=2@2"},
+      {"a: 1\nb: 2\na: 3\n", "f:3: \"a\" is already set in line 1", "a=1@1 b=2@2"},
       {"a:\n  b: 1\nc: 2\n", "", "a=[b=1]@1 c=2@3"},
       {"a:\n  - [1, [2]]\n  - 3\nc: 2\n", "f:2: an item of \"a\" cannot be a list", "c=2@4"},
       {"a:\n  - {x: 1}\nc: 2\n", "f:2: an item of \"a\" cannot be a mapping", "c=2@3"},
