@@ -226,7 +226,7 @@ base::Task<> ContainerListCache::refresh() {
     co_await refreshOnce(std::move(need));
   } catch (const std::exception& wrong) {
     retryAt_ = loop_.now() + pauseAfterFailure;
-    log_.debug("container list not refreshed", {{"reason", wrong.what()}});
+    log_.debug("failed to refresh the container list", {{"reason", wrong.what()}});
   }
   refreshing_ = false;
   refreshed_.fire();

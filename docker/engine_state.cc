@@ -107,10 +107,11 @@ base::Task<> EngineState::askFacts() {
   head.method = "HEAD";
   fresh.pingHead = co_await engine_.call(std::move(head));
   if (fresh.version.status != 200 || fresh.ping.status != 200)
-    throw base::Unreachable("it does not answer GET /version and GET /_ping like a Docker Engine");
+    throw base::Unreachable(
+        "it does not respond to GET /version and GET /_ping like a Docker Engine");
   rapidjson::Document document;
   document.Parse(fresh.version.body.data(), fresh.version.body.size());
-  if (!document.IsObject()) throw base::Unreachable("its GET /version is not JSON");
+  if (!document.IsObject()) throw base::Unreachable("its response to GET /version is not JSON");
   fresh.apiVersion = text(document, "ApiVersion");
   fresh.minApiVersion = text(document, "MinAPIVersion");
   fresh.headers = commonHeaders(fresh.version.head);
@@ -124,7 +125,7 @@ base::Task<> EngineState::watchOnce() {
   std::string request = "GET " + std::string(eventsTarget) + " HTTP/1.1\r\nHost: docker\r\n\r\n";
   co_await events_->stream->write(request);
   co_await events_->readHead(false);
-  if (events_->reader.head().status() != 200) throw base::Unreachable("it refuses GET /events");
+  if (events_->reader.head().status() != 200) throw base::Unreachable("it rejected GET /events");
 
   text_.clear();
   events_->reader.collectInto(&text_);
@@ -196,7 +197,7 @@ base::Task<> EngineState::watchForSilence() {
     }
     if (!silent_) continue;
     if (!was) {
-      std::string why = "it has not answered since " + base::rfc3339Now();
+      std::string why = "it has not responded since " + base::rfc3339Now();
       engine_.fallSilent(why, longCall);
       lost_ = true;
       if (events_) events_->stream->cancel(why);

@@ -152,14 +152,14 @@ Test(engine, waits_no_longer_than_it_was_told_to) {
   for (const auto& each : engines) {
     Fixture fixture;
     fixture.docker.next(each.script);
-    cr_expect_eq(fixture.fault(soon), "no answer in time", "%s", each.about);
+    cr_expect_eq(fixture.fault(soon), "timed out waiting for a response", "%s", each.about);
     cr_expect_eq(fixture.engine.idle(), 0);
     fixture.finish();
   }
   Fixture fixture;  // nor does it ask a second time
   fixture.docker.next({hears(get), says(hi), hears(get), hearsEnd()});
   fixture.call();
-  cr_expect_eq(fixture.fault(soon), "no answer in time");
+  cr_expect_eq(fixture.fault(soon), "timed out waiting for a response");
   fixture.finish();
   cr_expect_eq(fixture.docker.connections(), 1);
 }
@@ -170,11 +170,11 @@ Test(engine, answers_that_are_broken_or_too_large_are_faults) {
     std::string said;
     std::string fault;
   } engines[] = {
-      {"nothing", "", "it closed the connection without answering"},
-      {"half a head", "HTTP/1.1 200", "it closed the connection without answering"},
+      {"nothing", "", "connection closed without a response"},
+      {"half a head", "HTTP/1.1 200", "connection closed without a response"},
       {"half a body", ok + "Content-Length: 5\r\n\r\nab",
-       "it closed the connection in the middle of its answer"},
-      {"nonsense", "nonsense\r\n\r\n", "its answer is not HTTP"},
+       "connection closed in the middle of the response"},
+      {"nonsense", "nonsense\r\n\r\n", "invalid HTTP response"},
       {"a malformed body", ok + "Transfer-Encoding: chunked\r\n\r\nxyz", "malformed chunked body"},
       {"too much", ok + "Content-Length: 3000\r\n\r\n" + pattern(3000), "too large"},
       {"too much in chunks",
