@@ -11,14 +11,15 @@ constexpr std::chrono::milliseconds shortestPause(1'000);
 
 uint64_t countIn(const Part& part, std::string_view text) {
   std::optional<uint64_t> count = parseCount(text);
-  if (!count || *count == 0) throw BadValue{part.at, shown(part.text) + " needs a number above 0"};
+  if (!count || *count == 0)
+    throw BadValue{part.at, shown(part.text) + " must be a number greater than 0"};
   return *count;
 }
 
 std::chrono::milliseconds pauseIn(const Part& part, std::string_view text) {
   std::optional<std::chrono::milliseconds> pause = parseDuration(text);
   if (!pause || *pause < shortestPause)
-    throw BadValue{part.at, shown(part.text) + " needs a duration of 1 s or more, as 30s"};
+    throw BadValue{part.at, shown(part.text) + " must be a duration of at least 1s, such as 30s"};
   return *pause;
 }
 
@@ -29,7 +30,7 @@ Autoscale parseAutoscale(std::string_view text) {
   for (const Part& part : parts(text)) {
     size_t equals = part.text.find('=');
     if (equals == part.text.npos)
-      throw BadValue{part.at, shown(part.text) + " is not name=value, as max=10"};
+      throw BadValue{part.at, shown(part.text) + " is not name=value, such as max=10"};
     std::string_view name = trimmed(part.text.substr(0, equals));
     std::string_view value = trimmed(part.text.substr(equals + 1));
     if (name == "min") {
@@ -49,8 +50,8 @@ Autoscale parseAutoscale(std::string_view text) {
                         {"min", "max", "cpu", "memory", "interval", "cooldown"});
     }
   }
-  if (asked.max < asked.min) throw BadValue{0, "needs max, and no more than that as min"};
-  if (!asked.cpu && !asked.memory) throw BadValue{0, "needs cpu or memory, in percent"};
+  if (asked.max < asked.min) throw BadValue{0, "max is required and must not be less than min"};
+  if (!asked.cpu && !asked.memory) throw BadValue{0, "cpu or memory is required, as a percentage"};
   return asked;
 }
 

@@ -104,7 +104,7 @@ void readSticky(Asked& asked, std::string_view value) {
   bool isName = !name.empty() && std::all_of(name.begin(), name.end(), [](char each) {
     return std::isalnum(static_cast<unsigned char>(each)) || each == '_' || each == '-';
   });
-  if (!isName) throw BadValue{0, shown(name) + " is not the name of a cookie"};
+  if (!isName) throw BadValue{0, shown(name) + " is not a valid cookie name"};
   asked.service.cookie.name = isOn ? "drover" : std::string(name);
 }
 
@@ -114,36 +114,41 @@ struct Option {
 };
 
 constexpr Option options[] = {
-    {"host", "Host names, with commas; `*.example.com` for any one label.", readHosts},
-    {"path", "What the path begins with, several with commas.", readPaths},
-    {"rule", "Instead of `host` and `path`, a rule as Traefik has them.", readRule},
-    {"port", "Of the container. Default: the lowest that it exposes, or 80.",
+    {"host", "Comma-separated host names. `*.example.com` matches any single DNS label.",
+     readHosts},
+    {"path", "Comma-separated path prefixes.", readPaths},
+    {"rule", "A rule in Traefik's syntax, instead of `host` and `path`.", readRule},
+    {"port", "The container's port. Default: the lowest exposed port, or 80.",
      [](Asked& asked, std::string_view value) {
        asked.service.port = static_cast<uint16_t>(countUpTo(value, 65'535));
      }},
-    {"scheme", "`http`, `https` or `h2c`, as the container speaks.",
+    {"scheme", "The container's protocol: `http`, `https` or `h2c`.",
      [](Asked& asked, std::string_view value) {
        asked.service.scheme = chosen<std::string>(
            value, "scheme", {{"http", "http"}, {"https", "https"}, {"h2c", "h2c"}});
      }},
     {"entry",
-     "Names of entries, or ports as `8080` and `8443/tls`. Default: the first entry of its kind.",
+     "Entrypoint names, or ports such as `8080` and `8443/tls`. Default: the first entrypoint of "
+     "the matching protocol.",
      [](Asked& asked, std::string_view value) { asked.router.entries = names(value); }},
     {"tls", "`true` for HTTPS; `redirect` also redirects HTTP there.", readTls},
-    {"priority", "Higher ones are matched first. Default: the length of the rule.",
+    {"priority",
+     "Routes with a higher priority are matched first. Default: the length of the rule.",
      [](Asked& asked, std::string_view value) {
        asked.router.priority = static_cast<int64_t>(countUpTo(value, 1'000'000));
      }},
-    {"weight", "From 0 to 256: its share beside the other containers.",
+    {"weight", "The container's share of requests relative to the other containers, from 0 to 256.",
      [](Asked& asked, std::string_view value) {
        asked.service.weight = countUpTo(value, maxWeight);
      }},
-    {"sticky", "`true`, or the name of a cookie: a client stays with its container, on every node.",
+    {"sticky",
+     "`true` or a cookie name: a client's requests go to the same container, through any node.",
      readSticky},
-    {"least", "`true`: to the container with the fewest connections, not in turn.",
+    {"least", "`true`: use the container with the fewest connections instead of round robin.",
      [](Asked& asked, std::string_view value) { asked.service.usesLeast = yesOrNo(value); }},
     {"prefer",
-     "`local`: a node uses its own containers if it has any. `only-local`: never others'.",
+     "`local`: a node prefers its own containers. `only-local`: a node uses only its own "
+     "containers.",
      [](Asked& asked, std::string_view value) {
        asked.service.locality = chosen<Locality>(value, "choice",
                                                  {{"local", Locality::preferLocal},
@@ -151,16 +156,17 @@ constexpr Option options[] = {
                                                   {"any", Locality::any}});
      }},
     {"url",
-     "A server outside of the cluster that gets the requests, as `https://example.com:8443`.",
+     "A server outside the cluster that receives the requests, such as `https://example.com:8443`.",
      [](Asked& asked, std::string_view value) {
        readServerUrl(trimmed(value), asked.service);
        asked.service.passesHost = false;
      }},
-    {"service", "Another service, or container, that gets the requests.",
+    {"service", "Another service or container that receives the requests.",
      [](Asked& asked, std::string_view value) { asked.service.target.name = trimmed(value); }},
-    {"certificate", "The name of the certificate to show, whichever hosts it is for.",
+    {"certificate", "The name of the certificate to serve, regardless of its host names.",
      [](Asked& asked, std::string_view value) { asked.router.certificate = trimmed(value); }},
-    {"proxy-protocol", "`1` or `2`: the container is told of the client by the PROXY protocol.",
+    {"proxy-protocol",
+     "`1` or `2`: the PROXY protocol version that passes the client's address to the container.",
      [](Asked& asked, std::string_view value) {
        asked.service.proxyProtocol = countUpTo(value, 2);
      }},
@@ -170,11 +176,11 @@ constexpr Option options[] = {
        if (!time) throw BadValue{0, shown(value) + " is not a duration, such as 30s"};
        asked.service.slowStart = *time;
      }},
-    {"strip", "`true`: `path` is taken off the request.",
+    {"strip", "`true`: remove the `path` prefix from the request.",
      [](Asked& asked, std::string_view value) { asked.strips = yesOrNo(value); }},
-    {"users", "Who may ask, as `htpasswd -nB NAME` writes them.", readUsers},
-    {"allow", "Addresses and subnets that may ask.", readAllowed},
-    {"rate", "Requests a second from one address.",
+    {"users", "Users for basic authentication, in the format of `htpasswd -nB NAME`.", readUsers},
+    {"allow", "Client addresses and subnets that are allowed.", readAllowed},
+    {"rate", "Maximum requests per second from one client address.",
      [](Asked& asked, std::string_view value) {
        std::string rate = std::to_string(countUpTo(value, 1'000'000));
        asked.middleware.steps.push_back({Step::Kind::rateLimit, {rate, "1000", rate}});
@@ -188,7 +194,7 @@ void readOption(Asked& asked, const std::string& label, std::string_view option,
     known.emplace_back(each.name);
     if (each.name != option) continue;
     try {
-      if (hasControls(value)) throw BadValue{0, "has control characters in it"};
+      if (hasControls(value)) throw BadValue{0, "contains control characters"};
       each.read(asked, value);
     } catch (const BadValue& bad) {
       throw Problem{label, characterAt(value, bad.at), bad.what, bad.nearest};
@@ -197,7 +203,7 @@ void readOption(Asked& asked, const std::string& label, std::string_view option,
   }
   std::string nearest = base::nearest(std::string(option), known);
   std::string begin = label.substr(0, label.size() - option.size());
-  throw Problem{label, 0, "there is no such label", nearest.empty() ? "" : begin + nearest};
+  throw Problem{label, 0, "unknown label", nearest.empty() ? "" : begin + nearest};
 }
 
 // One of the hosts and one of the paths, as far as there are any.
@@ -266,7 +272,7 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
     std::string_view rest = std::string_view(label->first).substr(ownPrefix.size());
     size_t dot = rest.find('.');
     if (dot == rest.npos || dot == 0)
-      throw Problem{label->first, 0, "is not written io.drover.lb.NAME.OPTION", ""};
+      throw Problem{label->first, 0, "must have the form io.drover.lb.NAME.OPTION", ""};
     readOption(byName[std::string(rest.substr(0, dot))], label->first, rest.substr(dot + 1),
                label->second);
   }

@@ -26,7 +26,7 @@ void dropRepeats(Policy& policy) {
 
 std::optional<Problem> beyondBounds(const Policy& policy) {
   auto tooMany = [](const char* member, const char* what, size_t most) {
-    return Problem{member, 0, "asks for more than " + std::to_string(most) + " " + what, ""};
+    return Problem{member, 0, "requests more than " + std::to_string(most) + " " + what, ""};
   };
   if (policy.networks.size() > maxNames)
     return tooMany("NetworkingConfig.EndpointsConfig", "networks", maxNames);

@@ -53,10 +53,9 @@ class Decoder {
   void compareHealthchecks(bool hasOwn) {
     const HealthCheck& check = result_.policy.health;
     if (check.kind != HealthCheck::Kind::none && hasOwn && !result_.problem)
-      result_.problem = Problem{"io.drover.health", 0,
-                                "the container has a healthcheck of its own (--health-cmd); "
-                                "leave out one of both",
-                                ""};
+      result_.problem = Problem{
+          "io.drover.health", 0,
+          "the container has its own health check (--health-cmd); use only one of the two", ""};
     if (check.kind == HealthCheck::Kind::none && check != HealthCheck())
       result_.warnings.emplace_back(
           "io.drover.health: has no effect without io.drover.health.http or io.drover.health.tcp");
@@ -67,8 +66,8 @@ class Decoder {
     bool isStrict = fence != result_.policy.labels.end() && fence->second == "strict";
     if (isStrict && !restartPolicy.empty() && restartPolicy != "no")
       result_.warnings.emplace_back(
-          "io.drover.fence: with a restart policy, a host that boots starts the container even if "
-          "it runs elsewhere by then; use --restart no");
+          "io.drover.fence: with a restart policy, a rebooted host starts the container even if it "
+          "has been rescheduled; use --restart no");
   }
 
   // Who goes by them reads them again, of the container's spec.
@@ -110,9 +109,9 @@ class Decoder {
     if (lower.starts_with(droverPrefix)) {
       if (result_.problem) return;
       bool isOfNodes = findKey(name, Where::nodeLabel) != nullptr;
-      std::string what = isOfNodes ? "is a label of nodes (docker node update --label-add), not of "
-                                     "containers"
-                                   : "there is no such label";
+      std::string what =
+          isOfNodes ? "is a node label (docker node update --label-add), not a container label"
+                    : "unknown label";
       std::string nearest =
           isOfNodes ? std::string() : nearestKey(lower, droverPrefix, Where::containerLabel);
       result_.problem = Problem{name, 0, what, nearest};

@@ -41,7 +41,7 @@ uint64_t amount(const Part& part, std::string_view text, double unit) {
 
 void tellUnlessTask(Reading& reading) {
   if (!reading.policy.labels.contains("com.docker.swarm.task.id"))
-    reading.warnings.emplace_back("counts for the containers of services alone");
+    reading.warnings.emplace_back("applies only to the containers of a service");
 }
 
 bool isPlainObject(std::string_view json) {
@@ -90,7 +90,7 @@ void readSpreadBy(Reading& reading) {
 void readMaxPerNode(Reading& reading) {
   std::optional<uint64_t> most = parseCount(reading.value);
   if (!most || *most == 0)
-    throw BadValue{0, shown(reading.value) + " is not a number of containers, 1 or more"};
+    throw BadValue{0, shown(reading.value) + " is not a number of containers of at least 1"};
   reading.policy.maxPerNode = *most;
 }
 
@@ -100,7 +100,7 @@ void readReserve(Reading& reading) {
     size_t equals = part.text.find('=');
     std::string_view name = trimmed(part.text.substr(0, equals));
     if (equals == part.text.npos || name.empty())
-      throw BadValue{part.at, shown(part.text) + " is not name=amount, as memory=512m"};
+      throw BadValue{part.at, shown(part.text) + " is not name=amount, such as memory=512m"};
     std::string_view text = trimmed(part.text.substr(equals + 1));
     if (name == "cpus") {
       reserve.nanoCpus = amount(part, text, 1e9);
@@ -111,7 +111,7 @@ void readReserve(Reading& reading) {
     } else if (std::optional<uint64_t> count = parseCount(text)) {
       reserve.generic[std::string(name)] = std::min(*count, Resources::all);
     } else {
-      throw unknownWord(part.at, name, "resource for an amount that is not a whole number",
+      throw unknownWord(part.at, name, "resource for a fractional amount",
                         {"cpus", "memory", "pids"});
     }
   }
@@ -155,7 +155,7 @@ void readReschedule(Reading& reading) {
 
 // Whoever goes by it reads it as it is.
 void readFence(Reading& reading) {
-  chosen<bool>(reading.value, "kind of fence", {{"strict", true}, {"off", false}});
+  chosen<bool>(reading.value, "fencing mode", {{"strict", true}, {"off", false}});
 }
 
 void readVolumes(Reading& reading) {
@@ -190,7 +190,7 @@ void readNamesUnhealthy(Reading& reading) {
 }
 
 void readAliasOf(Reading& reading) {
-  if (names(reading.value).empty()) reading.warnings.emplace_back("names no service");
+  if (names(reading.value).empty()) reading.warnings.emplace_back("must name a service");
 }
 
 void readExternal(Reading& reading) {
@@ -199,7 +199,9 @@ void readExternal(Reading& reading) {
     bool isOne = std::all_of(each.begin(), each.end(), [&](char one) {
       return std::isalnum(static_cast<unsigned char>(one)) || others.find(one) != others.npos;
     });
-    if (!isOne) reading.warnings.push_back("has " + shown(each) + ", no address and no name");
+    if (!isOne)
+      reading.warnings.push_back("contains " + shown(each) +
+                                 ", which is neither an address nor a host name");
   }
 }
 
@@ -221,13 +223,13 @@ void readPublishSource(Reading& reading) {
 
 void readPublishBalance(Reading& reading) {
   reading.policy.isChosenBySource =
-      chosen<bool>(reading.value, "way to choose", {{"source", true}, {"random", false}});
+      chosen<bool>(reading.value, "balancing method", {{"source", true}, {"random", false}});
 }
 
 // Whoever makes the container takes it as it is.
 void readHostConfig(Reading& reading) {
   if (!isPlainObject(reading.value))
-    throw BadValue{0, "is no JSON object, as {\"Privileged\":true}"};
+    throw BadValue{0, "is not a JSON object, such as {\"Privileged\":true}"};
   tellUnlessTask(reading);
 }
 
@@ -247,20 +249,20 @@ void readScale(Reading& reading) {
 
 void readCanary(Reading& reading) {
   if (!parseCount(reading.value))
-    throw BadValue{0, shown(reading.value) + " is no number of tasks"};
+    throw BadValue{0, shown(reading.value) + " is not a number of tasks"};
   tellUnlessTask(reading);
 }
 
 void readImageWatch(Reading& reading) {
   std::optional<std::chrono::milliseconds> every = parseDuration(reading.value);
   if (!every || *every < std::chrono::seconds(1))
-    throw BadValue{0, shown(reading.value) + " is no duration of 1 s or more, as 5m"};
+    throw BadValue{0, shown(reading.value) + " is not a duration of at least 1s, such as 5m"};
   tellUnlessTask(reading);
 }
 
 void readMetadata(Reading& reading) {
   if (!isPlainObject(reading.value))
-    reading.warnings.emplace_back("is not served, since it is no JSON object of usual depth");
+    reading.warnings.emplace_back("is ignored: it is not a JSON object, or is nested too deeply");
 }
 
 }  // namespace labels::drover

@@ -84,9 +84,9 @@ Rule takeTerm(Scanner& scanner, Use use) {
   if (!field) {
     Use other = use == Use::constraint ? Use::affinity : Use::constraint;
     if (findField(name, other)) {
-      throw BadValue{begin,
-                     shown(name) + (other == Use::affinity ? " is for io.drover.affinity"
-                                                           : " is for io.drover.constraint")};
+      throw BadValue{
+          begin, shown(name) + (other == Use::affinity ? " is only valid in io.drover.affinity"
+                                                       : " is only valid in io.drover.constraint")};
     }
     throw unknownWord(begin, name, use == Use::constraint ? "constraint field" : "affinity field",
                       namesLike(name, use));

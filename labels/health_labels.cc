@@ -31,13 +31,13 @@ uint16_t portOf(std::string_view text, size_t at = 0) {
 milliseconds within(milliseconds time, std::string_view text, milliseconds least) {
   if (time < least || time > longestTime)
     throw BadValue{
-        0, shown(text) + " is not a time from " + std::to_string(least.count()) + "ms to 24h"};
+        0, shown(text) + " is not a duration from " + std::to_string(least.count()) + "ms to 24h"};
   return time;
 }
 
 milliseconds durationOf(std::string_view text, milliseconds least) {
   std::optional<milliseconds> time = parseDuration(text);
-  if (!time) throw BadValue{0, shown(text) + " is not a duration, as 2s or 1m30s"};
+  if (!time) throw BadValue{0, shown(text) + " is not a duration, such as 2s or 1m30s"};
   return within(*time, text, least);
 }
 
@@ -56,7 +56,7 @@ bool isPlain(std::string_view text) {
 
 void takePath(HealthCheck& check, std::string_view path, size_t at) {
   if (!path.starts_with('/') || !isPlain(path))
-    throw BadValue{at, shown(path) + " is not the path of a URL"};
+    throw BadValue{at, shown(path) + " is not a URL path"};
   check.kind = HealthCheck::Kind::http;
   check.path = path;
 }
@@ -156,7 +156,7 @@ void readHealthHeader(Reading& reading) {
     bool isClean = std::all_of(part.text.begin(), part.text.end(),
                                [](char each) { return each >= ' ' && each != 127; });
     if (name.empty() || name.size() == part.text.size() || !isPlain(name) || !isClean)
-      throw BadValue{part.at, shown(part.text) + " is not a header, as \"X-Probe: yes\""};
+      throw BadValue{part.at, shown(part.text) + " is not a header, such as \"X-Probe: yes\""};
     headers.append(part.text).append("\r\n");
   }
 }
@@ -197,7 +197,7 @@ void readRequestLine(Reading& reading) {
   std::erase_if(words, [](const Part& part) { return part.text.empty(); });
   if (words.empty()) return;
   if (words.size() < 2)
-    throw BadValue{0, shown(reading.value) + " is not a request, as GET / HTTP/1.0"};
+    throw BadValue{0, shown(reading.value) + " is not a request line, such as GET / HTTP/1.0"};
   HealthCheck& check = reading.policy.health;
   if (check.kind == HealthCheck::Kind::none)
     throw BadValue{0, "io.rancher.health_check.port is missing"};

@@ -15,14 +15,15 @@ using enum Dialect;
 using enum Where;
 using Op = Rule::Op;
 
-constexpr std::string_view expression = "terms, separated by commas";
+constexpr std::string_view expression = "comma-separated terms";
 constexpr std::string_view yesNo = "`true`, `false`";
-constexpr std::string_view pairs = "`key=value`, several with commas";
-constexpr std::string_view containers = "names or ids, separated by commas";
-constexpr std::string_view selector = "`k=v`, `k!=v`, `k`, `k in (a, b)`, `k notin (a, b)`, commas";
+constexpr std::string_view pairs = "comma-separated `key=value` pairs";
+constexpr std::string_view containers = "comma-separated names or IDs";
+constexpr std::string_view selector =
+    "comma-separated `k=v`, `k!=v`, `k`, `k in (a, b)`, `k notin (a, b)`";
 constexpr std::string_view swarmOne = "`key==value`, `key!=value`";
 constexpr std::string_view swarmList = "JSON list of strings";
-constexpr std::string_view duration = "duration, as `2s`";
+constexpr std::string_view duration = "duration, such as `2s`";
 constexpr std::string_view probes = "number of probes";
 constexpr std::string_view inMilliseconds = "milliseconds";
 constexpr std::string_view rescheduling = "`off`, `on-node-failure`";
@@ -34,110 +35,109 @@ void readElsewhere(Reading&) {}
 
 constexpr Key keyTable[] = {
     {drover, containerLabel, "io.drover.constraint", expression,
-     "What the node must be: terms on the fields of nodes.", drover::readConstraint},
+     "Constraints on node fields that the node must satisfy.", drover::readConstraint},
     {drover, containerLabel, "io.drover.constraint.soft", expression,
-     "The same as a preference: nodes that meet most preferences come first.",
+     "Preferred constraints: nodes that satisfy the most preferences rank first.",
      drover::readSoftConstraint},
     {drover, containerLabel, "io.drover.affinity", expression,
-     "What the node must have or, with `!=`, `notin` or `absent`, must not have.",
+     "Containers, images, networks or volumes that the node must have or, with `!=`, `notin` or "
+     "`absent`, must not have.",
      drover::readAffinity},
-    {drover, containerLabel, "io.drover.affinity.soft", expression, "The same as a preference.",
+    {drover, containerLabel, "io.drover.affinity.soft", expression, "Preferred affinities.",
      drover::readSoftAffinity},
     {drover, containerLabel, "io.drover.network", "`cluster`, `host`",
-     "Whether it is on the cluster's default network if it asks for none, or on its host's bridge "
-     "(the default).",
+     "The network of a container that specifies none: the cluster's default network, or the host's "
+     "bridge (the default).",
      drover::readNetwork},
     {drover, containerLabel, "io.drover.names.unhealthy", "`all`, `none`",
-     "What a name means when no container of that name is healthy: all that run (the default), or "
-     "none.",
+     "What a name resolves to when none of its containers is healthy: all running containers (the "
+     "default), or none.",
      drover::readNamesUnhealthy},
-    {drover, containerLabel, "io.drover.alias-of", "services, separated by commas",
-     "What its names mean instead of itself: services of its project, or SERVICE.PROJECT. It need "
-     "not run.",
+    {drover, containerLabel, "io.drover.alias-of", "comma-separated services",
+     "Makes the container's names resolve to other services: those of its project, or "
+     "SERVICE.PROJECT. The container does not have to run.",
      drover::readAliasOf},
-    {drover, containerLabel, "io.drover.external", "addresses, or a name",
-     "The same for what runs outside of the cluster, as in `db.example.com`.",
+    {drover, containerLabel, "io.drover.external", "addresses, or a host name",
+     "Makes the container's names resolve to a host outside the cluster, such as `db.example.com`.",
      drover::readExternal},
     {drover, containerLabel, "io.drover.publish", "`mesh`, `host`",
-     "Whether its published ports answer on every node (the default), or on its own alone.",
+     "Whether ports are published on every node (the default), or only on the container's node.",
      drover::readPublish},
     {drover, containerLabel, "io.drover.publish.prefer", "`local`, `any`",
-     "Whether a node that runs one of its service answers by that alone, or by all in turn (the "
-     "default).",
+     "Whether a node that runs a container of the service uses only local containers, or balances "
+     "across all of them (the default).",
      drover::readPublishPrefer},
     {drover, containerLabel, "io.drover.publish.source", "`keep`, `any`",
-     "With `keep` it sees the addresses of its clients; then only nodes that run one of its "
-     "service "
-     "answer.",
+     "With `keep`, the container sees its clients' addresses, and only nodes that run a container "
+     "of the service accept connections.",
      drover::readPublishSource},
     {drover, containerLabel, "io.drover.publish.balance", "`random`, `source`",
-     "Which container of its service a new connection meets. With `source` a client, by its "
-     "address, meets the same one again at the same node, as long as none comes or goes.",
+     "How a container of the service is chosen for a new connection. With `source`, a client "
+     "address reaches the same container through the same node until containers are added or "
+     "removed.",
      drover::readPublishBalance},
     {drover, containerLabel, "io.drover.lb.", "`NAME.OPTION`",
-     "Labels that begin with `io.drover.lb.` have every node send it requests by HTTP, as "
-     "`io.drover.lb.shop.host=shop.example.com`; see [balancing](design/balancing.md).",
+     "Labels with the prefix `io.drover.lb.` make every node route HTTP requests to the container, "
+     "such as `io.drover.lb.shop.host=shop.example.com`; see [balancing](design/balancing.md).",
      readElsewhere},
-    {drover, containerLabel, "io.drover.clone-of", "name of a container",
-     "Set by `POST /containers/NAME/clone`: it has the routes of that container, and gets no "
-     "requests until it is given a weight.",
+    {drover, containerLabel, "io.drover.clone-of", "container name",
+     "Set by `docker drover container clone`. The clone has the routes of the original, and "
+     "receives no requests until it is given a weight.",
      readElsewhere},
     {drover, containerLabel, "io.drover.host-config", "JSON object",
-     "Of a service's containers: members of HostConfig that services have no words for, such as "
+     "For a service's containers: HostConfig fields that the service API lacks, such as "
      "`{\"Privileged\":true}`, `Devices`, `ShmSize`, `PidMode`.",
      drover::readHostConfig},
-    {drover, containerLabel, "io.drover.depends-on", "names, separated by commas",
-     "Of a service's containers: the services of its stack, or any others, that have to run, and "
-     "be "
-     "healthy, before its first task starts. Jobs have to be complete.",
+    {drover, containerLabel, "io.drover.depends-on", "comma-separated names",
+     "For a service's containers: services, in the same stack or not, that must be running and "
+     "healthy before the first task starts. Jobs must be complete.",
      drover::readDependsOn},
     {drover, containerLabel, "io.drover.autoscale", "`min=2, max=10, cpu=70`",
-     "Of a service's containers: between which numbers of tasks it chooses by itself, so that they "
-     "use this share of their CPU or `memory`, in percent, on average; see "
-     "[services](design/services.md).",
+     "For a service's containers: scales the service between `min` and `max` tasks to keep their "
+     "average `cpu` or `memory` use at this percentage; see [services](design/services.md).",
      drover::readAutoscale},
     {drover, containerLabel, "io.drover.task.sidekicks", "JSON object",
-     "Of a service's containers: create requests, by name, of further containers that each task "
-     "has; "
-     "see [services](design/services.md#ranchers-forms).",
+     "For a service's containers: create requests, by name, for additional containers in each "
+     "task; see [services](design/services.md#ranchers-forms).",
      drover::readHostConfig},
     {drover, containerLabel, "io.drover.scale", "number, 1 or more",
-     "So many like it run: the others are tasks of a service, of which it is the template.",
+     "Runs this many copies of the container. The additional copies are tasks of a service that "
+     "uses the container as its template.",
      drover::readScale},
     {drover, containerLabel, "io.drover.update.canary", "number of tasks",
-     "Of a service's containers: an update stops when so many are new and run well, until `docker "
-     "service update` is called again.",
+     "For a service's containers: an update pauses once this many tasks are updated and healthy, "
+     "until `docker service update` is run again.",
      drover::readCanary},
-    {drover, containerLabel, "io.drover.image.watch", "duration, 1 s or more",
-     "Of a service's containers: how often to look whether the registry has another image by that "
-     "name. If it has, the service is updated.",
+    {drover, containerLabel, "io.drover.image.watch", "duration, at least 1s",
+     "For a service's containers: how often to check the registry for a new image with the same "
+     "tag. If there is one, the service is updated.",
      drover::readImageWatch},
     {drover, containerLabel, "io.drover.metadata", "JSON object",
-     "What its service tells of itself to containers that ask `http://drover/`.",
-     drover::readMetadata},
-    {drover, containerLabel, "io.drover.node", "name or id", "The node it runs on.",
+     "Service metadata that containers can read at `http://drover/`.", drover::readMetadata},
+    {drover, containerLabel, "io.drover.node", "name or ID", "The node to run the container on.",
      drover::readNode},
-    {drover, containerLabel, "io.drover.whitelist", "names or ids, separated by commas",
-     "The nodes it may run on.", drover::readWhitelist},
+    {drover, containerLabel, "io.drover.whitelist", "comma-separated names or IDs",
+     "The nodes that may run the container.", drover::readWhitelist},
     {drover, containerLabel, "io.drover.strategy", "`spread`, `binpack`, `random`",
-     "Which of the possible nodes to use: the emptiest, the fullest, or any.",
+     "Which eligible node to use: the least loaded, the most loaded, or a random one.",
      drover::readStrategy},
-    {drover, containerLabel, "io.drover.spread-by", "key of a node label",
-     "Nodes with the same value fail together: the containers of a service are spread over the "
-     "values first, then over nodes.",
+    {drover, containerLabel, "io.drover.spread-by", "node label key",
+     "Nodes with the same value form a failure domain. The containers of a service are spread "
+     "across domains first, then across nodes.",
      drover::readSpreadBy},
     {drover, containerLabel, "io.drover.max-per-node", "number, 1 or more",
-     "How many containers of its service (of its image, if it is of no service) a node may have.",
+     "Maximum number of containers of the same service on one node (of the same image, for a "
+     "container without a service).",
      drover::readMaxPerNode},
     {drover, containerLabel, "io.drover.reserve", "`cpus=0.5, memory=512m, pids=100, gpu=1`",
-     "What to reserve for it instead of its limits (`--cpus`, `--memory-reservation` or "
+     "Resources to reserve instead of the container's limits (`--cpus`, `--memory-reservation` or "
      "`--memory`, `--pids-limit`, `--gpus`). Other names are resources that nodes declare with "
      "io.drover.resource.",
      drover::readReserve},
     {drover, containerLabel, "io.drover.bind", "`here`, `any`",
-     "Where directories of the host that it mounts are: on the node that is asked (the default, "
-     "unless the request names nodes, or asks for a label of theirs as Rancher and classic Swarm "
-     "do), or on every node.",
+     "Where the bind-mounted host directories exist: on the node that receives the request, or on "
+     "every node. The default is `here`, unless the request names nodes or selects them by a "
+     "Rancher or classic Swarm label.",
      drover::readBind},
     {drover, containerLabel, "io.drover.placement", "`together`, `spread`",
      "With `together`, a Compose container goes to its project's node. With `spread`, it is placed "
@@ -147,79 +147,88 @@ constexpr Key keyTable[] = {
      "What a mounted Docker socket shows: the whole cluster (the default), this node's containers "
      "and the cluster's services (the default for tasks and global containers), or the engine.",
      drover::readSocket},
-    {drover, containerLabel, "io.drover.sidekicks", "services, separated by commas",
-     "Services of its project whose containers of the same number run on its node.",
+    {drover, containerLabel, "io.drover.sidekicks", "comma-separated services",
+     "Services of the same project whose containers with the same number run on this container's "
+     "node.",
      drover::readSidekicks},
     {drover, containerLabel, "io.drover.global", yesNo,
      "Runs one on each eligible node, including nodes that join later.", drover::readGlobal},
     {drover, containerLabel, "io.drover.reschedule", rescheduling,
-     "Whether it is created again on another node when its node fails.", drover::readReschedule},
+     "Whether the container is rescheduled on another node when its node fails.",
+     drover::readReschedule},
     {drover, containerLabel, "io.drover.fence", "`strict`, `off`",
-     "With `strict` a node that is cut off from most others stops it after `fence_after`, and only "
-     "then it is created again elsewhere. So it never runs twice, as long as droverd runs on that "
-     "node and the container has no restart policy.",
+     "With `strict`, a node that is partitioned from the majority stops the container after "
+     "`fence_after`, and only then is it rescheduled. It never runs twice, provided that droverd "
+     "runs on that node and the container has no restart policy.",
      drover::readFence},
     {drover, containerLabel, "io.drover.volumes", "`keep`, `empty`",
-     "With `empty` it is created again elsewhere, with new, empty volumes, when its node fails or "
-     "is drained, or when it is recreated for bad health. The old volumes stay. For caches. "
-     "A service's task then also leaves the node of its volumes.",
+     "With `empty`, the container is rescheduled with new, empty volumes when its node fails or is "
+     "drained, or when it is recreated because it is unhealthy. The old volumes are kept. A "
+     "service's task may then also leave the node of its volumes. Intended for caches.",
      drover::readVolumes},
     {drover, containerLabel, "io.drover.rebalance", yesNo,
-     "Whether it may be moved when nodes are loaded unevenly; never with local volumes.",
+     "Whether the container may be moved when nodes are loaded unevenly. Containers with local "
+     "volumes are never moved.",
      drover::readRebalance},
-    {drover, containerLabel, "io.drover.health.http", "`PORT/PATH`, as `8080/healthz`",
-     "Nodes ask the container for this, and it is healthy if the answer says so.",
+    {drover, containerLabel, "io.drover.health.http", "`PORT/PATH`, such as `8080/healthz`",
+     "Nodes probe this HTTP endpoint. The container is healthy if the response has an expected "
+     "status.",
      drover::readHealthHttp},
     {drover, containerLabel, "io.drover.health.tcp", "port",
-     "The same for any server: it is healthy if it accepts connections.", drover::readHealthTcp},
+     "Nodes probe this TCP port. The container is healthy if it accepts connections.",
+     drover::readHealthTcp},
     {drover, containerLabel, "io.drover.health.interval", duration,
-     "How often it is asked; 2s unless given.", drover::readHealthInterval},
+     "Time between probes. Default: 2s.", drover::readHealthInterval},
     {drover, containerLabel, "io.drover.health.timeout", duration,
-     "How long an answer may take; 2s unless given.", drover::readHealthTimeout},
+     "Timeout of a probe. Default: 2s.", drover::readHealthTimeout},
     {drover, containerLabel, "io.drover.health.healthy-after", probes,
-     "How many in a row must pass until it is healthy; 1 unless given.", drover::readHealthyAfter},
+     "Consecutive successful probes needed to become healthy. Default: 1.",
+     drover::readHealthyAfter},
     {drover, containerLabel, "io.drover.health.unhealthy-after", probes,
-     "How many in a row must fail until it is unhealthy; 3 unless given.",
+     "Consecutive failed probes needed to become unhealthy. Default: 3.",
      drover::readUnhealthyAfter},
     {drover, containerLabel, "io.drover.health.start-period", duration,
-     "For so long after its start it is not unhealthy, unless it was healthy before; 60s unless "
-     "given.",
+     "Time after the start during which failed probes do not count, unless the container has "
+     "already been healthy. Default: 60s.",
      drover::readStartPeriod},
     {drover, containerLabel, "io.drover.health.observers", "number, 1 to 9",
-     "How many nodes ask it, its own among them; most of them have to agree. 3 unless given.",
+     "Number of nodes that probe the container, including its own. A majority of them must agree. "
+     "Default: 3.",
      drover::readObservers},
-    {drover, containerLabel, "io.drover.health.expect", "statuses, as `200, 300-399`",
-     "Which answers by HTTP are good; `200-399` unless given.", drover::readExpect},
+    {drover, containerLabel, "io.drover.health.expect", "statuses, such as `200, 300-399`",
+     "HTTP statuses that count as healthy. Default: `200-399`.", drover::readExpect},
     {drover, containerLabel, "io.drover.health.host", "host name",
-     "The header `Host` of the request.", drover::readHealthHost},
-    {drover, containerLabel, "io.drover.health.header", "`NAME: VALUE`, one a line",
-     "More headers of the request.", drover::readHealthHeader},
+     "The `Host` header of the probe.", drover::readHealthHost},
+    {drover, containerLabel, "io.drover.health.header", "`NAME: VALUE`, one per line",
+     "Additional headers of the probe.", drover::readHealthHeader},
     {drover, containerLabel, "io.drover.health.action", "`none`, `restart`, `recreate`",
-     "What to do when it is unhealthy, be it by these checks or by Docker's healthcheck; `none` "
-     "unless given.",
+     "Action when the container is unhealthy, according to these probes or to Docker's health "
+     "check. Default: `none`.",
      drover::readHealthAction},
     {drover, containerLabel, "io.drover.health.quorum", "number of containers",
-     "That is done only while so many of its service are healthy.", drover::readHealthQuorum},
+     "The action is taken only while at least this many containers of the service are healthy.",
+     drover::readHealthQuorum},
     {drover, containerLabel, "io.drover.drain-timeout", duration,
-     "For how long at most its clients may end their connections before it is stopped: 2s for "
-     "tasks of services and 10s for others, unless it is unhealthy. New ones go elsewhere "
-     "meanwhile.",
+     "Maximum time for open connections to finish before the container is stopped; new connections "
+     "go to other containers. Default: 2s for service tasks, 10s for other containers. Unhealthy "
+     "containers are not drained.",
      drover::readDrain},
     {drover, containerLabel, "io.drover.drain", duration, "Alias of `io.drover.drain-timeout`.",
      drover::readDrain},
     {drover, containerLabel, "io.drover.on.died", hookAction,
-     "Which of the `hooks` is told when this container has died, instead of those that ask for the "
-     "event. Any other text is handed on to them.",
+     "The hook (setting `hooks`) to notify when this container dies, instead of the hooks that "
+     "subscribe to the event. Any other value is passed on to those hooks.",
      readElsewhere},
     {drover, containerLabel, "io.drover.on.oom", hookAction,
-     "The same for when it ran out of memory.", readElsewhere},
+     "The hook to notify when the container runs out of memory.", readElsewhere},
     {drover, containerLabel, "io.drover.on.unhealthy", hookAction,
-     "The same for when it is unhealthy.", readElsewhere},
+     "The hook to notify when the container becomes unhealthy.", readElsewhere},
     {drover, containerLabel, "io.drover.on.healed", hookAction,
-     "The same for when it runs on another node, since its own is lost.", readElsewhere},
+     "The hook to notify when the container is rescheduled after the loss of its node.",
+     readElsewhere},
     {drover, containerLabel, "io.drover.link.env", yesNo,
-     "Whether its links (`--link db:store`) are told of in its environment, too, as on an engine's "
-     "default bridge: `STORE_PORT`, `STORE_PORT_5432_TCP_ADDR`, `STORE_ENV_...`.",
+     "Whether links (`--link db:store`) also set environment variables, as on an engine's default "
+     "bridge: `STORE_PORT`, `STORE_PORT_5432_TCP_ADDR`, `STORE_ENV_...`.",
      drover::readLinkEnvironment},
     {drover, containerLabel, "io.drover.lock", yesNo,
      "Rejects removal of the container, and excludes it from prune. Also valid on a service or a "
@@ -230,7 +239,8 @@ constexpr Key keyTable[] = {
      "Also valid on a service.",
      drover::readProtection},
     {drover, containerLabel, "io.drover.explain", yesNo,
-     "Whether `Warnings` in the answer name the chosen node and the reason.", drover::readExplain},
+     "Whether `Warnings` in the create response name the chosen node and the reason.",
+     drover::readExplain},
 
     {rancher, containerLabel, "io.rancher.scheduler.affinity:host_label", pairs,
      "The host must have all of these labels.", rancher::readHostLabels<Op::is, false>},
@@ -260,68 +270,70 @@ constexpr Key keyTable[] = {
      "These containers should be on the host.", rancher::readContainers<Op::is, true>},
     {rancher, containerLabel, "io.rancher.scheduler.affinity:container_soft_ne", containers,
      "None of these containers should be on the host.", rancher::readContainers<Op::isNot, true>},
-    {rancher, containerLabel, "io.rancher.scheduler.affinity:volumes", "volumes, with commas",
-     "It runs where these volumes are.", rancher::readVolumes},
-    {rancher, containerLabel, "io.rancher.scheduler.global", "`true`", "As io.drover.global.",
+    {rancher, containerLabel, "io.rancher.scheduler.affinity:volumes", "comma-separated volumes",
+     "Runs the container on the node that has these volumes.", rancher::readVolumes},
+    {rancher, containerLabel, "io.rancher.scheduler.global", "`true`", "Same as io.drover.global.",
      rancher::readGlobal},
-    {rancher, containerLabel, "io.rancher.sidekicks", "services, separated by commas",
-     "As io.drover.sidekicks.", rancher::readSidekicks},
+    {rancher, containerLabel, "io.rancher.sidekicks", "comma-separated services",
+     "Same as io.drover.sidekicks.", rancher::readSidekicks},
     {rancher, containerLabel, "io.rancher.service.selector.link", selector,
-     "Services whose labels match are linked to it.", rancher::readLinkSelector},
+     "Links the services with matching labels to this service.", rancher::readLinkSelector},
     {rancher, containerLabel, "io.rancher.service.selector.container", selector,
-     "Containers whose labels match belong to its service.", rancher::readContainerSelector},
+     "Adds the containers with matching labels to this service.", rancher::readContainerSelector},
     {rancher, containerLabel, "io.rancher.health_check.port", "port",
-     "As io.drover.health.tcp; with `request_line` as io.drover.health.http.",
+     "Same as io.drover.health.tcp; with `request_line`, same as io.drover.health.http.",
      rancher::readHealthPort},
     {rancher, containerLabel, "io.rancher.health_check.request_line", "`GET /healthz HTTP/1.0`",
-     "What is asked for by HTTP.", rancher::readRequestLine},
+     "The HTTP request line of the probe.", rancher::readRequestLine},
     {rancher, containerLabel, "io.rancher.health_check.interval", inMilliseconds,
-     "As io.drover.health.interval.", rancher::readHealthInterval},
+     "Same as io.drover.health.interval.", rancher::readHealthInterval},
     {rancher, containerLabel, "io.rancher.health_check.response_timeout", inMilliseconds,
-     "As io.drover.health.timeout.", rancher::readResponseTimeout},
+     "Same as io.drover.health.timeout.", rancher::readResponseTimeout},
     {rancher, containerLabel, "io.rancher.health_check.healthy_threshold", probes,
-     "As io.drover.health.healthy-after; 2 unless given.", rancher::readHealthyThreshold},
+     "Same as io.drover.health.healthy-after. Default: 2.", rancher::readHealthyThreshold},
     {rancher, containerLabel, "io.rancher.health_check.unhealthy_threshold", probes,
-     "As io.drover.health.unhealthy-after.", rancher::readUnhealthyThreshold},
+     "Same as io.drover.health.unhealthy-after.", rancher::readUnhealthyThreshold},
     {rancher, containerLabel, "io.rancher.health_check.initializing_timeout", inMilliseconds,
-     "As io.drover.health.start-period.", rancher::readInitializingTimeout},
+     "Same as io.drover.health.start-period.", rancher::readInitializingTimeout},
     {rancher, containerLabel, "io.rancher.health_check.reinitializing_timeout", inMilliseconds,
-     "The same; the longer of both counts.", rancher::readReinitializingTimeout},
+     "Same as io.drover.health.start-period. If both timeouts are set, the longer one applies.",
+     rancher::readReinitializingTimeout},
     {rancher, containerLabel, "io.rancher.health_check.strategy",
      "`none`, `recreate`, `recreateOnQuorum`",
-     "As io.drover.health.action; `recreate` unless given.", rancher::readHealthStrategy},
+     "Same as io.drover.health.action. Default: `recreate`.", rancher::readHealthStrategy},
     {rancher, containerLabel, "io.rancher.health_check.quorum", "number of containers",
-     "As io.drover.health.quorum.", rancher::readHealthQuorum},
+     "Same as io.drover.health.quorum.", rancher::readHealthQuorum},
     {rancher, containerLabel, "io.rancher.container.pull_image", "`always`",
      "The image is pulled before each create.", rancher::readPullImage},
-    {rancher, containerLabel, "io.rancher.container.system", "`true`", "As io.drover.system.",
+    {rancher, containerLabel, "io.rancher.container.system", "`true`", "Same as io.drover.system.",
      readElsewhere},
     {rancher, containerLabel, "io.rancher.container.start_once", "`true`",
-     "It is not restarted after it exits with status 0.", rancher::readStartOnce},
+     "The container is not restarted after it exits with status 0.", rancher::readStartOnce},
     {rancher, containerLabel, "io.rancher.container.hostname_override", "`container_name`",
-     "Its host name is its container name.", rancher::readHostname},
+     "Uses the container's name as its host name.", rancher::readHostname},
     {rancher, containerLabel, "io.rancher.container.network", "`true`",
-     "As io.drover.network=cluster.", rancher::readNetwork},
-    {rancher, containerLabel, "io.rancher.container.requested_ip", "addresses, with commas",
-     "The first of these addresses that is free.", rancher::readRequestedIp},
+     "Same as io.drover.network=cluster.", rancher::readNetwork},
+    {rancher, containerLabel, "io.rancher.container.requested_ip", "comma-separated addresses",
+     "Assigns the first of these addresses that is free.", rancher::readRequestedIp},
     {rancher, containerLabel, "io.rancher.container.dns", "`true`, `false`",
-     "Whether it resolves names of the cluster, also on the host's network.", rancher::readDns},
+     "Whether the container uses the cluster's DNS, even on the host network.", rancher::readDns},
     {rancher, containerLabel, "io.rancher.container.dns.priority", "`service_last`, `none`",
-     "Where the cluster's search domains go: after the host's, or nowhere.",
+     "Puts the cluster's search domains after the host's, or omits them.",
      rancher::readDnsPriority},
     {rancher, containerLabel, "io.rancher.container.volume_cleanup_strategy",
      "`none`, `unnamed`, `all`",
-     "Which of its volumes are removed with it, if no other container mounts them.",
+     "Which volumes are removed with the container, if no other container mounts them.",
      rancher::readVolumeCleanup},
 
     {swarm, containerLabel, "com.docker.swarm.constraints", swarmList,
-     "Constraints, as `[\"region==eu\"]`.", swarm::readConstraints},
+     "Constraints, such as `[\"region==eu\"]`.", swarm::readConstraints},
     {swarm, containerLabel, "com.docker.swarm.affinities", swarmList,
-     "Affinities, as `[\"container!=web*\"]`.", swarm::readAffinities},
+     "Affinities, such as `[\"container!=web*\"]`.", swarm::readAffinities},
     {swarm, containerLabel, "com.docker.swarm.reschedule-policies", swarmList,
-     "As io.drover.reschedule, as `[\"on-node-failure\"]`.", swarm::readReschedules},
+     "Same as io.drover.reschedule, written as `[\"on-node-failure\"]`.", swarm::readReschedules},
     {swarm, containerLabel, "com.docker.swarm.whitelists", swarmList,
-     "Nodes it may run on, as `[\"node==db-1|db-2\"]`.", swarm::readWhitelists},
+     "The nodes that may run the container, such as `[\"node==db-1|db-2\"]`.",
+     swarm::readWhitelists},
     {swarm, environment, "constraint:", swarmOne,
      "A constraint. Keys: `node`, `storagedriver`, `kernelversion`, `operatingsystem`, `ostype`, "
      "or a label of the node or its engine. `~` before the value makes it a preference; `/re/` and "
@@ -331,37 +343,38 @@ constexpr Key keyTable[] = {
      "An affinity. Keys: `container`, `image`, or a label of containers (also as Rancher's "
      "`container_label:key`).",
      swarm::readAffinity},
-    {swarm, environment, "reschedule:", rescheduling, "As io.drover.reschedule.",
+    {swarm, environment, "reschedule:", rescheduling, "Same as io.drover.reschedule.",
      swarm::readReschedule},
-    {swarm, environment, "whitelist:", "`node==a\\|b`", "Nodes it may run on.",
+    {swarm, environment, "whitelist:", "`node==a\\|b`", "The nodes that may run the container.",
      swarm::readWhitelist},
 
     {drover, nodeLabel, "io.drover.zone", "text", "The node's failure domain, `node.zone`.",
      nullptr, node::readZone},
-    {drover, nodeLabel, "io.drover.slots", "number", "How many containers the node may have.",
+    {drover, nodeLabel, "io.drover.slots", "number", "Maximum number of containers on the node.",
      nullptr, node::readSlots},
-    {drover, nodeLabel, "io.drover.overcommit", "number, as `0.2`",
-     "The share by which more CPU, memory and pids may be reserved than the node has; negative to "
-     "keep some back.",
+    {drover, nodeLabel, "io.drover.overcommit", "number, such as `0.2`",
+     "The fraction by which reservations of CPU, memory and PIDs may exceed the node's capacity. A "
+     "negative value holds capacity back.",
      nullptr, node::readOvercommit},
     {drover, nodeLabel, "io.drover.resource.", "number",
-     "How many of this resource the node has: `io.drover.resource.gpu=4`.", nullptr,
+     "The amount of this resource that the node has: `io.drover.resource.gpu=4`.", nullptr,
      node::readResource},
-    {drover, nodeLabel, "io.drover.require-any", "`key` or `key=value`, with commas",
-     "Only containers with at least one of these labels may run here.", nullptr,
+    {drover, nodeLabel, "io.drover.require-any", "comma-separated `key` or `key=value`",
+     "Only containers with at least one of these labels may run on the node.", nullptr,
      node::readRequireAny},
-    {drover, nodeLabel, "io.drover.publish-ips", "addresses, with commas",
-     "Ports are published on one of these, all ports of a container on the same.", nullptr,
-     node::readIps},
-    {rancher, nodeLabel, "io.rancher.host.zone", "text", "As io.drover.zone.", nullptr,
+    {drover, nodeLabel, "io.drover.publish-ips", "comma-separated addresses",
+     "Ports are published on one of these addresses. All ports of a container use the same "
+     "address.",
+     nullptr, node::readIps},
+    {rancher, nodeLabel, "io.rancher.host.zone", "text", "Same as io.drover.zone.", nullptr,
      node::readZone},
-    {rancher, nodeLabel, "io.rancher.scheduler.require_any", "`key` or `key=value`, with commas",
-     "As io.drover.require-any.", nullptr, node::readRequireAny},
-    {rancher, nodeLabel, "io.rancher.scheduler.ips", "addresses, with commas",
-     "As io.drover.publish-ips.", nullptr, node::readIps},
-    {swarm, nodeLabel, "zone", "text", "As io.drover.zone.", nullptr, node::readZone},
+    {rancher, nodeLabel, "io.rancher.scheduler.require_any", "comma-separated `key` or `key=value`",
+     "Same as io.drover.require-any.", nullptr, node::readRequireAny},
+    {rancher, nodeLabel, "io.rancher.scheduler.ips", "comma-separated addresses",
+     "Same as io.drover.publish-ips.", nullptr, node::readIps},
+    {swarm, nodeLabel, "zone", "text", "Same as io.drover.zone.", nullptr, node::readZone},
     {swarm, nodeLabel, "containerslots", "number",
-     "As io.drover.slots; a label of the engine. A value that is not a number has no effect.",
+     "Same as io.drover.slots, as an engine label. A value that is not a number has no effect.",
      nullptr, node::readSlots},
 };
 

@@ -32,7 +32,7 @@ std::string textOf(LabelGroup& group, const std::string& option) {
 
 bool isYes(const LabelGroup& group, const std::string& option, const std::string& value) {
   std::optional<bool> known = parseBoolean(value);
-  if (!known) refuse(group, option, BadValue{0, shown(value) + " is neither true nor false"});
+  if (!known) refuse(group, option, BadValue{0, shown(value) + " is not true or false"});
   return *known;
 }
 
@@ -54,7 +54,7 @@ std::optional<int64_t> numberOf(LabelGroup& group, const std::string& option) {
 
 uint64_t countOf(LabelGroup& group, const std::string& option, uint64_t otherwise) {
   std::optional<int64_t> number = numberOf(group, option);
-  if (number && *number < 0) refuse(group, option, BadValue{0, "is less than 0"});
+  if (number && *number < 0) refuse(group, option, BadValue{0, "must not be negative"});
   return number ? static_cast<uint64_t>(*number) : otherwise;
 }
 
@@ -64,7 +64,7 @@ milliseconds timeOf(LabelGroup& group, const std::string& option, milliseconds o
   if (std::optional<uint64_t> seconds = parseCount(*value); seconds && *seconds < 1'000'000)
     return milliseconds(*seconds * 1'000);
   std::optional<milliseconds> time = parseDuration(*value);
-  if (!time) refuse(group, option, BadValue{0, shown(*value) + " is not a duration, as 10s"});
+  if (!time) refuse(group, option, BadValue{0, shown(*value) + " is not a duration, such as 10s"});
   return *time;
 }
 
@@ -79,8 +79,8 @@ std::vector<std::string> listOf(LabelGroup& group, const std::string& option) {
 
 void refuseControls(const LabelGroup& group) {
   for (const auto& [option, value] : group.options) {
-    if (hasControls(value)) refuse(group, option, BadValue{0, "has control characters in it"});
-    if (hasControls(option)) throw Problem{group.label, 0, "has control characters in it", ""};
+    if (hasControls(value)) refuse(group, option, BadValue{0, "contains control characters"});
+    if (hasControls(option)) throw Problem{group.label, 0, "contains control characters", ""};
   }
 }
 

@@ -53,9 +53,8 @@ std::optional<Problem> problemOfNodeLabel(const std::string& name, const std::st
   }
   if (!lowered(name).starts_with(ours)) return std::nullopt;
   if (findKey(name, Where::containerLabel))
-    return Problem{name, 0, "is a label of containers, not of nodes", ""};
-  return Problem{name, 0, "there is no such label of nodes",
-                 nearestKey(lowered(name), ours, Where::nodeLabel)};
+    return Problem{name, 0, "is a container label, not a node label", ""};
+  return Problem{name, 0, "unknown node label", nearestKey(lowered(name), ours, Where::nodeLabel)};
 }
 
 }  // namespace labels

@@ -58,13 +58,15 @@ Pattern Pattern::literal(std::string_view text, Case letters) {
 Pattern Pattern::glob(std::string_view text, size_t at, Case letters) {
   bool isGlob = text.find_first_of("*?") != text.npos;
   if (isGlob && text.size() > maxGlob)
-    throw BadValue{at, "a pattern with * or ? may have " + std::to_string(maxGlob) + " bytes"};
+    throw BadValue{at,
+                   "a pattern with * or ? may have at most " + std::to_string(maxGlob) + " bytes"};
   return {isGlob ? Kind::glob : Kind::literal, text, letters};
 }
 
 Pattern Pattern::regex(std::string_view text, size_t at, Case letters) {
   if (text.size() > maxRegex)
-    throw BadValue{at, "a regular expression may have " + std::to_string(maxRegex) + " bytes"};
+    throw BadValue{at,
+                   "a regular expression may have at most " + std::to_string(maxRegex) + " bytes"};
   RE2::Options options(RE2::Quiet);
   options.set_max_mem(maxMemory);
   options.set_case_sensitive(letters == Case::matters);

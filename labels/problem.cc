@@ -17,7 +17,7 @@ BadValue unknownWord(size_t at, std::string_view word, std::string_view kind,
                      const std::vector<std::string>& known) {
   BadValue bad{at, shown(word) + " is not a valid " + std::string(kind),
                base::nearest(word, known)};
-  if (bad.nearest.empty()) bad.what += "; write " + alternatives(known);
+  if (bad.nearest.empty()) bad.what += "; use " + alternatives(known);
   return bad;
 }
 

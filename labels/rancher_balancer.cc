@@ -114,8 +114,9 @@ class BalancerReader {
     for (const char* each :
          {"io.rancher.lb_service.cert_dir", "io.rancher.lb_service.default_cert_dir"}) {
       if (labels_.contains(each))
-        routes_.warnings.push_back(std::string(each) +
-                                   ": has no effect; see the setting balance_certificates");
+        routes_.warnings.push_back(
+            std::string(each) +
+            ": has no effect; use \"docker drover cert add\" or the setting balance_certificates");
     }
     if (published_.empty())
       routes_.warnings.emplace_back(
@@ -124,8 +125,8 @@ class BalancerReader {
   }
 
   void addRule(PortRule rule) {
-    if (rules_.size() == maxPortRules) throw BadValue{0, "comes to more than 1000 rules"};
-    if (hasControls(rule.host + rule.path)) throw BadValue{0, "has control characters in it"};
+    if (rules_.size() == maxPortRules) throw BadValue{0, "expands to more than 1000 rules"};
+    if (hasControls(rule.host + rule.path)) throw BadValue{0, "contains control characters"};
     rules_.push_back(std::move(rule));
   }
 
@@ -153,11 +154,11 @@ class BalancerReader {
       shared_.cookie.name = base::text(*sticky, "cookie");
       shared_.cookie.domain = base::text(*sticky, "domain");
       if (hasControls(shared_.cookie.name + shared_.cookie.domain))
-        throw BadValue{0, "has control characters in it"};
+        throw BadValue{0, "contains control characters"};
     }
     // Such lines may guard access.
     if (base::member(config, "config"))
-      throw BadValue{0, "config: lines for HAProxy are not supported"};
+      throw BadValue{0, "config: custom HAProxy configuration is not supported"};
   }
 
   // Every link at every port, unless a label says [HOST][:PORT][/PATH][=PORT] for it.
@@ -172,7 +173,7 @@ class BalancerReader {
       for (const std::string& each : asked) {
         std::string host, only, path, to;
         if (!RE2::FullMatch(parseCount(each) ? "=" + each : each, form, &host, &only, &path, &to))
-          throw BadValue{0, shown(each) + " is not written HOST:PORT/PATH=PORT"};
+          throw BadValue{0, shown(each) + " does not have the form HOST:PORT/PATH=PORT"};
         for (const auto& [source, target] : published_) {
           if (only.empty() || portNumber(only) == source)
             addRule({source, to.empty() ? target : portNumber(to), "", host, path, link, ""});

@@ -78,7 +78,7 @@ bool is(const Reading& reading, std::string_view word) {
 
 // For what Rancher passed over.
 void noEffect(Reading& reading, const std::string& known) {
-  reading.warnings.push_back(shown(reading.value) + " has no effect; " + known + " has");
+  reading.warnings.push_back(shown(reading.value) + " has no effect; use " + known);
 }
 
 bool isAddress(const std::string& text) {

@@ -16,18 +16,18 @@ struct Section {
 };
 
 constexpr Section sections[] = {
-    {"Labels of containers", Dialect::drover, Where::containerLabel},
-    {"Labels of nodes", Dialect::drover, Where::nodeLabel},
-    {"Rancher's labels of containers", Dialect::rancher, Where::containerLabel},
-    {"Rancher's labels of hosts", Dialect::rancher, Where::nodeLabel},
-    {"Classic Swarm's expressions in the environment", Dialect::swarm, Where::environment},
-    {"Classic Swarm's labels of containers", Dialect::swarm, Where::containerLabel},
-    {"Labels of nodes and engines that others use", Dialect::swarm, Where::nodeLabel},
+    {"Container labels", Dialect::drover, Where::containerLabel},
+    {"Node labels", Dialect::drover, Where::nodeLabel},
+    {"Rancher container labels", Dialect::rancher, Where::containerLabel},
+    {"Rancher host labels", Dialect::rancher, Where::nodeLabel},
+    {"Classic Swarm expressions in the environment", Dialect::swarm, Where::environment},
+    {"Classic Swarm container labels", Dialect::swarm, Where::containerLabel},
+    {"Node and engine labels of other tools", Dialect::swarm, Where::nodeLabel},
 };
 
 // Those of other balancers, which are read as groups (routes.h).
 constexpr std::pair<const char*, const char*> routeKeys[] = {
-    {"traefik.enable", "`false`: its other labels of Traefik do not count."},
+    {"traefik.enable", "`false`: ignore the container's other Traefik labels."},
     {"traefik.http.routers.<name>.*",
      "`rule`, `entrypoints`, `priority`, `service`, `middlewares`, `tls`, `tls.certresolver`, "
      "`tls.domains[n].{main,sans}`"},
@@ -49,12 +49,13 @@ constexpr std::pair<const char*, const char*> routeKeys[] = {
      "In the environment, as for nginx-proxy; with `VIRTUAL_PORT`, `VIRTUAL_PATH`, `VIRTUAL_DEST`, "
      "`VIRTUAL_PROTO`, `VIRTUAL_HOST_MULTIPORTS`, `CERT_NAME`, `HTTPS_METHOD`, `NETWORK_ACCESS`."},
     {"io.rancher.loadbalancer.target.<service>",
-     "Of Rancher's balancers: `HOST:PORT/PATH=PORT`, each part optional, several with commas."},
-    {"io.rancher.loadbalancer.ssl.ports", "Its ports that take HTTPS."},
+     "For Rancher load balancers: comma-separated `HOST:PORT/PATH=PORT`; each part is optional."},
+    {"io.rancher.loadbalancer.ssl.ports", "The load balancer's HTTPS ports."},
     {"io.rancher.loadbalancer.proxy-protocol.ports",
-     "Its ports at which those of `balance_trust` use the PROXY protocol."},
+     "The load balancer's ports on which `lb_trusted_proxies` use the PROXY protocol."},
     {"io.rancher.lb_service.target", "`any`, `prefer-local` or `only-local`."},
-    {"io.rancher.lb_config", "Its `lb_config` as JSON: `port_rules`, `stickiness_policy`."},
+    {"io.rancher.lb_config",
+     "The load balancer's `lb_config` as JSON: `port_rules`, `stickiness_policy`."},
 };
 
 // Labels of objects other than containers and nodes. Their readers are beside those objects.
@@ -118,8 +119,7 @@ std::string reference() {
     text += std::string("| `") + key + "` | " + help + " |\n";
   text += "\n";
   for (Use use : {Use::constraint, Use::affinity}) {
-    text +=
-        use == Use::constraint ? "### What constraints look at\n" : "### What affinities look at\n";
+    text += use == Use::constraint ? "### Constraint fields\n" : "### Affinity fields\n";
     text += "\n| Field | Also | Meaning |\n|---|---|---|\n";
     for (const Field& field : fields()) {
       if (field.use == use) text += fieldRow(field);

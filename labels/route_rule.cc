@@ -35,11 +35,11 @@ struct Argument {
 };
 
 [[noreturn]] void tooLong(size_t at) {
-  throw BadValue{at, "comes to too many conditions; write it as several routers"};
+  throw BadValue{at, "expands to too many conditions; split it into several routers"};
 }
 
 void refuseControls(std::string_view text, size_t at) {
-  if (hasControls(text)) throw BadValue{at, "has control characters in it"};
+  if (hasControls(text)) throw BadValue{at, "contains control characters"};
 }
 
 Matcher regexMatcher(Kind kind, std::string expression, size_t at) {
@@ -73,7 +73,7 @@ std::string fromPlaceholders(std::string_view text, std::string_view otherwise, 
       if (text[end] == '{') depth++;
       if (text[end] == '}' && --depth == 0) break;
     }
-    if (end == text.size()) throw BadValue{at, "has a { without its }"};
+    if (end == text.size()) throw BadValue{at, "has an unclosed {"};
     std::string_view inner = text.substr(1, end - 1);
     size_t colon = inner.find(':');
     std::string_view part = colon == inner.npos ? otherwise : inner.substr(colon + 1);
@@ -112,7 +112,7 @@ Matcher keyed(Kind kind, const Argument& key, std::string value, bool isRegex, s
     return std::isalnum(static_cast<unsigned char>(each)) || each == '-' || each == '_' ||
            each == '.';
   });
-  if (!isPlain) throw BadValue{key.at, shown(key.text) + " is not a name"};
+  if (!isPlain) throw BadValue{key.at, shown(key.text) + " is not a valid name"};
   Matcher matcher = isRegex ? regexMatcher(kind, std::move(value), at) : Matcher{kind, value};
   refuseControls(matcher.value, at);
   matcher.key = key.text;
@@ -126,7 +126,7 @@ class RuleReader {
   Node read() {
     Node node = readAny(0);
     skipBlanks();
-    if (at_ != text_.size()) throw BadValue{at_, "there is something left after the rule"};
+    if (at_ != text_.size()) throw BadValue{at_, "unexpected text after the rule"};
     return node;
   }
 
@@ -152,7 +152,7 @@ class RuleReader {
   Node readAny(int depth) { return joined(Node::Join::any, "||", depth); }
 
   Node readOne(int depth) {
-    if (depth > maxDepth) throw BadValue{at_, "has too many brackets within each other"};
+    if (depth > maxDepth) throw BadValue{at_, "has too many nested parentheses"};
     if (take("!")) {
       Node node = readOne(depth + 1);
       node.isNot = !node.isNot;
@@ -190,14 +190,14 @@ class RuleReader {
     skipBlanks();
     char quote = at_ < text_.size() ? text_[at_] : ' ';
     if (quote != '`' && quote != '"')
-      throw BadValue{at_, "a text in backticks or double quotes is missing"};
+      throw BadValue{at_, "expected a string in backticks or double quotes"};
     Argument argument{{}, ++at_};
     for (; at_ < text_.size() && text_[at_] != quote; at_++) {
       if (quote == '"' && text_[at_] == '\\' && at_ + 1 < text_.size()) at_++;
       argument.text += text_[at_];
     }
-    if (at_++ >= text_.size()) throw BadValue{argument.at, "the text has no end"};
-    if (argument.text.empty()) throw BadValue{argument.at, "the text is empty"};
+    if (at_++ >= text_.size()) throw BadValue{argument.at, "unterminated string"};
+    if (argument.text.empty()) throw BadValue{argument.at, "the string is empty"};
     return argument;
   }
 
@@ -353,7 +353,7 @@ Matcher hostMatcher(std::string_view host, size_t at, bool isDeep) {
   bool isAtEdge = (star == 0 && (name.size() == 1 || name[1] == '.')) ||
                   (star + 1 == name.size() && name[star - 1] == '.');
   if (!isAtEdge || name.find('*', star + 1) != name.npos)
-    throw BadValue{at, shown(host) + " has a * in a place where it has no meaning"};
+    throw BadValue{at, shown(host) + " has a * in an unsupported position"};
   std::string label = isDeep || name.size() == 1 ? ".+" : "[^.]+";
   std::string expression = "^" + quotedForRegex(name.substr(0, star)) + label +
                            quotedForRegex(name.substr(star + 1)) + "$";

@@ -24,7 +24,8 @@ bool RouteTarget::means(const std::vector<std::string>& names,
 }
 
 void readServerUrl(std::string_view url, RoutedService& service) {
-  const BadValue bad{0, shown(url) + " is not a URL without a path, as https://example.com:8443"};
+  const BadValue bad{0,
+                     shown(url) + " is not a URL without a path, such as https://example.com:8443"};
   size_t begin = url.find("://");
   if (begin == url.npos) throw bad;
   service.scheme = url.substr(0, begin);

@@ -50,7 +50,7 @@ Expression split(std::string_view text, Budget& budget) {
   if (result.value.empty()) throw BadValue{result.at, "a value is missing"};
   // Nothing has one in its name: it was meant for a shell that has not seen it.
   if (size_t quote = text.find_first_of("\"'"); quote != text.npos)
-    throw BadValue{quote, "a quote would be part of it; leave quotes out"};
+    throw BadValue{quote, "the quotes would become part of the value; remove them"};
   return result;
 }
 
@@ -85,8 +85,8 @@ bool isFullId(std::string_view text) {
 void eachOf(Reading& reading, void (*read)(Reading& reading)) {
   base::GoReading understood = base::readAsGo(reading.value, base::go::texts);
   if (!understood.fault.empty() || !understood.after.empty()) {
-    reading.warnings.push_back("has no effect, since it is not JSON (" +
-                               (understood.fault.empty() ? "text after it" : understood.fault) +
+    reading.warnings.push_back("has no effect because it is not valid JSON (" +
+                               (understood.fault.empty() ? "trailing text" : understood.fault) +
                                ")");
     return;
   }
@@ -127,7 +127,7 @@ void readAffinity(Reading& reading) {
   bool isThing = key == field::container || key == field::image;
   if (key.starts_with(ofRancher)) expression.key.remove_prefix(ofRancher.size());
   if (expression.key.empty() || expression.key.find(':') != expression.key.npos)
-    throw BadValue{0, "a label's key is missing, or has a colon in it"};
+    throw BadValue{0, "a label's key is missing or contains a colon"};
   bool replaces = key == field::container && expression.op == Rule::Op::is &&
                   isFullId(expression.value) && reading.policy.replaces.empty();
   if (replaces) reading.policy.replaces = expression.value;
@@ -141,7 +141,7 @@ void readWhitelist(Reading& reading) {
   if (lowered(expression.key) != field::node)
     throw unknownWord(0, expression.key, "whitelist key", {"node"});
   if (expression.op != Rule::Op::is)
-    throw BadValue{expression.key.size(), "a whitelist takes == only", "=="};
+    throw BadValue{expression.key.size(), "a whitelist supports only ==", "=="};
   Rule rule{.field = std::string(field::node)};
   for (const Part& part : parts(expression.value, '|'))
     rule.values.push_back(patternOf(part.text, expression.at + part.at, reading.budget));

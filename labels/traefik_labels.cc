@@ -101,9 +101,7 @@ std::string serviceOf(LabelGroup& group, const std::string& only) {
   if (service.empty()) service = only;
   if (service.empty())
     refuse(group, "service",
-           BadValue{0,
-                    "is missing: the container has several services, of which one is to be "
-                    "named"});
+           BadValue{0, "is required because the container defines several services"});
   return service;
 }
 
@@ -140,9 +138,9 @@ Router readRouter(LabelGroup group, const std::string& only, const RouteSource& 
   router.isTls = flagOf(group, "tls") || router.isPassedThrough;
   if (take(group, "tls.certresolver")) {
     router.isTls = true;
-    routes.warnings.push_back(labelOf(group, "tls.certresolver") +
-                              ": has no effect; certificates are ordered from the server of the "
-                              "setting acme_server");
+    routes.warnings.push_back(
+        labelOf(group, "tls.certresolver") +
+        ": has no effect; certificates are requested from the server in the setting acme_server");
   }
   std::vector<std::string> listed;  // as tls.domains[0].main and tls.domains[0].sans
   for (const auto& [option, value] : group.options) {
@@ -183,7 +181,7 @@ void readCookie(LabelGroup& group, RoutedService& service) {
   cookie.sameSite = lowered(textOf(group, of + "samesite"));
   static const std::set<std::string> known = {"", "none", "lax", "strict"};
   if (!known.contains(cookie.sameSite))
-    refuse(group, of + "samesite", BadValue{0, "is none, lax or strict"});
+    refuse(group, of + "samesite", BadValue{0, "must be none, lax or strict"});
 }
 
 ServerCheck readCheck(LabelGroup& group) {
@@ -232,7 +230,7 @@ RoutedService readService(LabelGroup group, const std::string& protocol, Routes&
   if (service.scheme.empty()) service.scheme = "http";
   static const std::set<std::string> schemes = {"http", "https", "h2c", "tcp"};
   if (!schemes.contains(service.scheme))
-    refuse(group, "loadbalancer.server.scheme", BadValue{0, "is http, https or h2c"});
+    refuse(group, "loadbalancer.server.scheme", BadValue{0, "must be http, https or h2c"});
   service.weight = weightOf(group, "loadbalancer.server.weight", maxWeight);
   service.passesHost = flagOf(group, "loadbalancer.passhostheader", true);
   try {
@@ -353,7 +351,7 @@ void readTraefikLabels(const RouteSource& source, Routes& routes) {
     routes = std::move(read);
   } catch (const Problem& problem) {
     // The user's own Traefik 1 may understand the labels, so they are no reason to reject a create.
-    routes.warnings.push_back("the labels of Traefik 1 are not served: " + problem.message());
+    routes.warnings.push_back("Traefik 1 labels are ignored: " + problem.message());
   }
 }
 

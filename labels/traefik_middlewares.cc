@@ -81,7 +81,7 @@ void readBasicAuth(LabelGroup& group, Middleware& middleware) {
     step.words.push_back(user);
   }
   if (take(group, "basicauth.usersfile"))
-    step = {Step::Kind::refuse, {labelOf(group, "basicauth.usersfile") + " is not read"}};
+    step = {Step::Kind::refuse, {labelOf(group, "basicauth.usersfile") + " is not supported"}};
   middleware.steps.push_back(std::move(step));
 }
 
@@ -98,7 +98,7 @@ void readAllowed(LabelGroup& group, const std::string& kind, Middleware& middlew
   bool asksMore = std::any_of(group.options.begin(), group.options.end(),
                               [&](const auto& each) { return each.first.starts_with(kind); });
   if (asksMore)
-    step = {Step::Kind::refuse, {group.label + "." + kind + " asks for more than sourcerange"}};
+    step = {Step::Kind::refuse, {group.label + "." + kind + " supports only sourcerange"}};
   middleware.steps.push_back(std::move(step));
 }
 
@@ -124,7 +124,7 @@ void readForwardAuth(LabelGroup& group, Middleware& middleware) {
                 *number - 1 < UINT16_MAX && address.find(' ') == address.npos;
   if (!isRead)
     refuse(group, of + "address",
-           BadValue{0, shown(address) + " is no address, as http://auth:9091/verify"});
+           BadValue{0, shown(address) + " is not a URL, such as http://auth:9091/verify"});
   if (!path.starts_with('/')) path.insert(0, 1, '/');
   std::string told = listed(listOf(group, of + "authrequestheaders")),
               kept = listed(listOf(group, of + "authresponseheaders"));
@@ -164,13 +164,13 @@ void tellOfRest(const LabelGroup& group, Routes& routes) {
 std::string whyNotChecked(std::string_view user) {
   size_t colon = user.find(':');
   if (colon == user.npos || colon == 0 || user.find_first_of(" \t") != user.npos)
-    return "has a user that is not written NAME:HASH";
+    return "has a user that does not have the form NAME:HASH";
   std::string_view hash = user.substr(colon + 1);
   for (std::string_view known : {"$2y$", "$2a$", "$2b$", "$5$", "$6$", "$1$"}) {
     if (hash.starts_with(known)) return {};
   }
   return "has a hash for " + std::string(user.substr(0, colon)) +
-         " that HAProxy cannot check; make it with \"htpasswd -nB NAME\"";
+         " that HAProxy cannot verify; generate it with \"htpasswd -nB NAME\"";
 }
 
 Middleware readMiddleware(LabelGroup group, Routes& routes) {

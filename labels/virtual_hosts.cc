@@ -52,7 +52,7 @@ std::vector<VirtualPath> pathsInYaml(const std::string& yaml, const RouteSource&
   std::vector<VirtualPath> paths;
   std::optional<base::YamlNode> tree = base::parseYamlTree(yaml);
   if (!tree || tree->kind != base::YamlNode::Kind::map) {
-    routes.warnings.emplace_back("VIRTUAL_HOST_MULTIPORTS: is no YAML map from hosts to paths");
+    routes.warnings.emplace_back("VIRTUAL_HOST_MULTIPORTS: is not a YAML map from hosts to paths");
     return paths;
   }
   for (const base::YamlNode& host : tree->items) {
@@ -88,7 +88,7 @@ std::vector<VirtualPath> pathsIn(const Variables& given, const RouteSource& sour
 Matcher virtualHost(const std::string& host) {
   if (!host.starts_with('~')) return hostMatcher(host, 0, true);
   std::string expression = host.substr(1);
-  if (hasControls(expression)) throw BadValue{0, "has control characters in it"};
+  if (hasControls(expression)) throw BadValue{0, "contains control characters"};
   Pattern::regex(expression, 0);
   return {Matcher::Kind::host, std::move(expression), {}, true};
 }
@@ -104,7 +104,7 @@ void readVirtualHosts(const RouteSource& source, Routes& routes) {
   if (!given("SSL_POLICY").empty()) routes.warnings.emplace_back("SSL_POLICY: has no effect");
   if (scheme == "uwsgi" || scheme == "fastcgi")
     routes.warnings.push_back("VIRTUAL_PROTO: " + scheme +
-                              " is not supported; requests are sent by HTTP");
+                              " is not supported; requests are sent over HTTP");
   for (const VirtualPath& each : pathsIn(given, source, routes)) {
     const std::string& path = each.path;
     Router router;
@@ -115,7 +115,7 @@ void readVirtualHosts(const RouteSource& source, Routes& routes) {
     Matcher matcher;
     try {
       if (hasControls(path) || hasControls(each.destination))
-        throw BadValue{0, "a path has control characters in it"};
+        throw BadValue{0, "a path contains control characters"};
       matcher = virtualHost(each.host);
       Condition both = parseRouteRule("PathPrefix(`" + path + "`)").front();
       both.insert(both.begin(), matcher);

@@ -101,13 +101,13 @@ Test(expression, a_mistake_is_told_with_its_place_and_what_was_meant) {
       {"node.kernel > new", "14: \"new\" is not a version, such as 5.10"},
       {"node.memory > 16 apples",
        "14: \"16 apples\" is not a number or a size, such as 4 or 16GiB"},
-      {"container == web", "0: \"container\" is for io.drover.affinity"},
+      {"container == web", "0: \"container\" is only valid in io.drover.affinity"},
   };
   for (const auto& [text, expected] : cases) {
     cr_expect_eq(understood(text), expected, "%s: %s", text, understood(text).c_str());
   }
   cr_expect_eq(understood("node.os == a", Use::affinity),
-               "0: \"node.os\" is for io.drover.constraint");
+               "0: \"node.os\" is only valid in io.drover.constraint");
 }
 
 Test(expression, what_one_container_can_ask_is_bounded) {

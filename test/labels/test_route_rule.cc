@@ -77,23 +77,24 @@ Test(route_rule, what_is_wrong_is_said_with_its_place) {
   expect("", "at 0: a matcher is missing, such as Host(`a.example`)");
   expect("Host(`a`) &&", "at 12: a matcher is missing, such as Host(`a.example`)");
   expect("Host(`a`", "at 8: a ) is missing");
-  expect("Host('a')", "at 5: a text in backticks or double quotes is missing");
-  expect("Host(`a", "at 6: the text has no end");
-  expect("Host(``)", "at 6: the text is empty");
-  expect("Host(`a`) x", "at 10: there is something left after the rule");
+  expect("Host('a')", "at 5: expected a string in backticks or double quotes");
+  expect("Host(`a", "at 6: unterminated string");
+  expect("Host(``)", "at 6: the string is empty");
+  expect("Host(`a`) x", "at 10: unexpected text after the rule");
   expect("Path(`x`)", "at 6: \"x\" does not begin with /");
   expect("ClientIP(`10.0.0.0/33`)", "at 10: \"10.0.0.0/33\" is neither an address nor a subnet");
   expect("Host(`a b`)", "at 6: \"a b\" is not a host name");
-  expect("Host(`a.*.b`)", "at 6: \"a.*.b\" has a * in a place where it has no meaning");
-  expect("Header(`a(`, `b`)", "at 8: \"a(\" is not a name");
-  expect("Path(`/a\n`)", "at 6: has control characters in it");
+  expect("Host(`a.*.b`)", "at 6: \"a.*.b\" has a * in an unsupported position");
+  expect("Header(`a(`, `b`)", "at 8: \"a(\" is not a valid name");
+  expect("Path(`/a\n`)", "at 6: contains control characters");
   cr_expect(meaning("Hots(`a`)").find("Hots") != std::string::npos);
   cr_expect(meaning("PathRegexp(`(`)").starts_with("at 12"));
 }
 
 Test(route_rule, has_limits) {
   std::string deep(40, '('), many = "Host(`a`)";
-  cr_expect(meaning((deep + "Host(`a`)").c_str()).find("too many brackets") != std::string::npos);
+  cr_expect(meaning((deep + "Host(`a`)").c_str()).find("too many nested parentheses") !=
+            std::string::npos);
   for (int i = 0; i < 70; i++) many += "||Host(`a`)";
   cr_expect(meaning(many.c_str()).find("too many conditions") != std::string::npos);
   std::string product = "(Host(`a`)||Host(`b`))";

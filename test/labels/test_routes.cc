@@ -112,7 +112,7 @@ Test(routes, what_has_no_effect_is_said) {
 Test(routes, what_cannot_be_read_is_refused) {
   cr_expect_eq(problemOf({{"traefik.http.routers.a.rule", "Host(`a`"}}),
                "traefik.http.routers.a.rule: at 9: a ) is missing");
-  cr_expect(has(problemOf({{"traefik.enable", "maybe"}}), "neither true nor false"));
+  cr_expect(has(problemOf({{"traefik.enable", "maybe"}}), "not true or false"));
   cr_expect(has(problemOf({{"traefik.http.services.a.loadbalancer.server.port", "99999"}}),
                 "not a port"));
   cr_expect(has(problemOf({{"traefik.http.routers.a.rule", "Host(`a`)"},
