@@ -25,8 +25,8 @@ WireFit fitOf(const rapidjson::Value& json) {
 
 // For refusals: what the other one says, beside what we have.
 std::string versionsOf(const rapidjson::Value& json) {
-  return "version " + std::to_string(base::number(json, "wireVersion")) +
-         " of the wire format there, " + std::to_string(wireVersion) + " here";
+  return "wire format version " + std::to_string(base::number(json, "wireVersion")) +
+         " on the remote node, " + std::to_string(wireVersion) + " on this node";
 }
 
 std::optional<Endpoint> memberEndpoint(const rapidjson::Value& json, const char* port) {
@@ -61,15 +61,16 @@ std::string encodeCluster(const std::string& id) {
 std::string decodeCluster(std::string_view json, const std::string& remote) {
   rapidjson::Document document = base::parseJson(json);
   std::string id(base::text(document, "id"));
-  if (!NodeId::parse(id)) throw AgentError(503, remote + " does not answer as a droverd does");
+  if (!NodeId::parse(id))
+    throw AgentError(503, remote + " did not respond like droverd; check the address and port");
   std::string versions = versionsOf(document);
   switch (fitOf(document)) {
     case WireFit::tooNew:
-      throw AgentError(400, remote + " has a droverd that is too new for the one here (" +
-                                versions + "); install the same release here");
+      throw AgentError(400, remote + " runs a newer, incompatible droverd (" + versions +
+                                "); install the same release on this node");
     case WireFit::tooOld:
-      throw AgentError(400, remote + " has a droverd that is too old for the one here (" +
-                                versions + "); update the cluster's nodes first");
+      throw AgentError(400, remote + " runs an older, incompatible droverd (" + versions +
+                                "); upgrade the cluster's nodes first");
     case WireFit::good:
       break;
   }
@@ -133,17 +134,18 @@ Member joinerOf(std::string_view request, const ClusterConfig& config,
                  (presented.equals(config.workerSecret) || presented.equals(config.managerSecret));
   if (!invited && !hasLimitedToken)
     throw AgentError(403,
-                     "this join token is not valid here, or no longer; get the present one "
-                     "with \"docker swarm join-token worker\" on a node of the cluster");
+                     "the join token is invalid or no longer valid; get the current one with "
+                     "\"docker swarm join-token worker\" on a node of the cluster");
   std::optional<Member> joiner = takeMember(json);
-  if (!joiner) throw AgentError(400, "cannot parse the request to join");
+  if (!joiner) throw AgentError(400, "cannot parse the join request");
   switch (fitOf(json)) {
     case WireFit::tooOld:
-      throw AgentError(400, "this cluster's droverd is too new for the one that wants to join (" +
-                                versionsOf(json) + "); install the same release there");
+      throw AgentError(400, "the cluster's droverd is too new for the joining node (" +
+                                versionsOf(json) +
+                                "); install the same release on the joining node");
     case WireFit::tooNew:
-      throw AgentError(400, "this cluster's droverd is too old for the one that wants to join (" +
-                                versionsOf(json) + "); update the cluster's nodes first");
+      throw AgentError(400, "the cluster's droverd is too old for the joining node (" +
+                                versionsOf(json) + "); upgrade the cluster's nodes first");
     case WireFit::good:
       break;
   }

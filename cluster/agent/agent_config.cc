@@ -79,8 +79,9 @@ void Agent::adopt(const ClusterConfig& config) {
   Running& run = *running_;
   if (config.id != run.config.id || !run.config.olderThan(config)) return;
   if (config.serial > serialsBy(instantNow()))
-    return log_.warn("cluster configuration refused",
-                     {{"serial", config.serial}, {"reason", "it is ahead of this node's clock"}});
+    return log_.warn(
+        "cluster configuration rejected",
+        {{"serial", config.serial}, {"reason", "its timestamp is ahead of this node's clock"}});
   try {
     run.trust->update(config, run.trust->certificate(), run.trust->key().copy(),
                       run.addresses.advertise, options_.name, wallNow());

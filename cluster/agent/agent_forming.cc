@@ -44,7 +44,8 @@ void Agent::begin(AgentListener& listener) {
 // identity must not get another one because it cannot be read.
 void Agent::comeBackLater(const std::string& why) {
   if (why != waitsForStore_)
-    log_.error("this host is served alone until its state can be used", {{"reason", why}});
+    log_.error("running as a standalone host until the cluster state is available",
+               {{"reason", why}});
   waitsForStore_ = why;
   comeBackTimer_.start(comeBackEvery, [this] { comeBackNow(); });
 }
@@ -68,7 +69,9 @@ void Agent::comeBackNow() {
 void Agent::refuseWhileWaiting() const {
   if (isLocked_) throw AgentError(503, waitsForStore_);
   if (!waitsForStore_.empty())
-    throw AgentError(503, waitsForStore_ + "; until it can be written this host is in no swarm");
+    throw AgentError(
+        503, waitsForStore_ +
+                 "; this host is not part of a swarm until the state directory is writable");
 }
 
 void Agent::unlock(std::string_view key) {
@@ -147,9 +150,9 @@ void Agent::enter(ClusterConfig config, const std::string& certificate, Secret k
     nodesRevision_++;
     throw;
   }
-  log_.info("in the cluster", {{"cluster", run.config.id},
-                               {"node", run.self.text()},
-                               {"address", addresses.advertise.text()}});
+  log_.info("node is a cluster member", {{"cluster", run.config.id},
+                                         {"node", run.self.text()},
+                                         {"address", addresses.advertise.text()}});
   keepFresh();
   run.runDeferred();
 }
@@ -184,7 +187,7 @@ NodeId Agent::init(NodeAddresses addresses, ClusterOptions options,
     throw AgentError(503,
                      "This node is already part of a swarm. Use \"docker swarm leave\" to "
                      "leave this swarm and join another one.");
-  if (busy_) throw AgentError(503, "This node is joining a swarm already.");
+  if (busy_) throw AgentError(503, "This node is already joining a swarm.");
   NodeId self = drawNodeId();
   ClusterConfig config;
   config.id = drawNodeId().text();
@@ -224,7 +227,7 @@ base::Task<> Agent::join(NodeAddresses addresses, std::vector<std::string> remot
     throw AgentError(503,
                      "This node is already part of a swarm. Use \"docker swarm leave\" to "
                      "leave this swarm and join another one.");
-  if (busy_) throw AgentError(503, "This node is joining a swarm already.");
+  if (busy_) throw AgentError(503, "This node is already joining a swarm.");
   ParsedToken parsed = parseJoinToken(token);
   if (!parsed.token) throw AgentError(400, "invalid join token: " + parsed.why);
   if (remotes.empty()) throw AgentError(400, "at least one RemoteAddr is required to join");
@@ -286,7 +289,7 @@ base::Task<> Agent::leave() {
     co_return;
   }
   Running& run = running();
-  if (busy_) throw AgentError(503, "This node is leaving the swarm already.");
+  if (busy_) throw AgentError(503, "This node is already leaving the swarm.");
   busy_ = true;
   co_await stopCounting();
   run.membership.leave(run.now());

@@ -5,14 +5,14 @@
 namespace cluster {
 
 void addMetrics(const Agent& agent, base::MetricRegistry& metrics) {
-  metrics.gauge("drover_state_saved", "1 while the state directory can be written, else 0.",
+  metrics.gauge("drover_state_saved", "1 if the state directory is writable, otherwise 0.",
                 [&agent] { return agent.saved() ? 1 : 0; });
   metrics.gauge("drover_rotation_waiting",
-                "1 while a CA rotation has been waiting for a node for long, else 0.",
+                "1 if a CA rotation is stalled waiting for a node, otherwise 0.",
                 [&agent] { return agent.rotationWaits().empty() ? 0 : 1; });
   auto questions = [&](const char* answer, uint64_t Questions::Counts::*count) {
     metrics.counter("drover_list_revalidations_total",
-                    "Nodes asked by datagram whether their list is still the same, by answer.",
+                    "Revalidations of other nodes' cached lists, by result.",
                     [&agent, count] { return static_cast<double>(agent.freshnessCounts().*count); },
                     {{"answer", answer}});
   };

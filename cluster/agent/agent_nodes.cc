@@ -113,7 +113,7 @@ base::Task<> Agent::updateNode(NodeId id, std::string availability,
   const Member* member = run.membership.find(id);
   if (!peer) throw AgentError(404, "node " + std::string(id.text()) + " not found");
   if (member->status == Status::failed || member->status == Status::left)
-    throw AgentError(503, "node " + member->name + " is down; it cannot be updated now");
+    throw AgentError(503, "node " + member->name + " is down and cannot be updated");
   base::HttpCall call;
   call.method = "POST";
   call.target = "/drover/v1/node";
@@ -134,7 +134,7 @@ base::Task<> Agent::updateNode(NodeId id, std::string availability,
 void Agent::takeNodeUpdate(const std::string& request) {
   Running& run = running();
   rapidjson::Document json = base::parseJson(request);
-  if (!json.IsObject()) throw AgentError(400, "a node's update must be a JSON object");
+  if (!json.IsObject()) throw AgentError(400, "a node update must be a JSON object");
   std::optional<NodeRecord> asked = decodeNode(request);
   Store::Change change;
   change.availability = asked->availability;
@@ -157,8 +157,8 @@ void Agent::removeNode(const NodeId& id, bool force) {
   if (!member) throw AgentError(404, "node " + text + " not found");
   if (id == run.self)
     throw AgentError(400, "node " + text +
-                              " is this one; use \"docker swarm leave\" on it, or remove it by way "
-                              "of another node");
+                              " is the current node; run \"docker swarm leave\" on it, or remove "
+                              "it from another node");
   bool down = member->status == Status::failed || member->status == Status::left;
   if (!down && !force)
     throw AgentError(400, "rpc error: code = FailedPrecondition desc = node " + text +

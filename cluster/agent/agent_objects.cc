@@ -78,7 +78,7 @@ bool Agent::Running::keep(const Slots& slots) {
     agent.store_.saveObjects(kept);
     return true;
   } catch (const StoreError& failed) {
-    agent.log_.debug("objects not saved", {{"reason", failed.what()}});
+    agent.log_.debug("failed to save cluster objects", {{"reason", failed.what()}});
     return false;
   }
 }

@@ -12,7 +12,7 @@ Database::Database(std::string path) : path_(std::move(path)) {
 }
 
 std::string Database::damaged() const {
-  return path_ + " is damaged; move it away and let this node join again";
+  return path_ + " is damaged; move it away and join this node to the cluster again";
 }
 
 void Database::check(int result) {
@@ -21,7 +21,7 @@ void Database::check(int result) {
       return;
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
-      throw StoreError(path_ + " is in use by another process; is droverd running already?");
+      throw StoreError(path_ + " is in use by another process; is droverd already running?");
     case SQLITE_NOTADB:
       throw StoreError(path_ + " is not a database; move it away");
     case SQLITE_CORRUPT:

@@ -67,7 +67,9 @@ base::Task<Joined> askToJoin(base::Loop& loop, JoinAttempt attempt) {
   if (reply.status != 200) throw AgentError(reply.status, refusalOf(reply));
 
   std::optional<Admission> admission = decodeAdmission(reply.body, id);
-  if (!admission) throw AgentError(503, attempt.remote + " does not answer as a droverd does");
+  if (!admission)
+    throw AgentError(503,
+                     attempt.remote + " did not respond like droverd; check the address and port");
   joined.admission = std::move(*admission);
   co_return joined;
 }

@@ -107,10 +107,10 @@ PeerNetwork::Hooks Agent::Running::hooks() {
         tellClone(sender, fresh, old.at);
       },
       [this](const Endpoint& from, std::string why) {
-        agent.log_.warn("datagram refused", {{"from", from.text()}, {"reason", why}});
+        agent.log_.warn("datagram rejected", {{"from", from.text()}, {"reason", why}});
       },
       [this](const NodeId& to, std::string why) {
-        agent.log_.debug("messages not delivered", {{"node", to.text()}, {"reason", why}});
+        agent.log_.debug("failed to deliver messages", {{"node", to.text()}, {"reason", why}});
         bool isRefused = false;
         if (auto link = links.find(to); link != links.end()) {
           link->second.ageFault->note(now(), why);
@@ -160,8 +160,8 @@ void Agent::Running::tellClone(const NodeId& id, const PeerNetwork::Copy& to,
 void Agent::Running::isCloned(const std::string& other) {
   std::string why = "another host uses this node's ID " + std::string(self.text()) + ", from " +
                     other +
-                    "; one of the two is a copy of the other's state directory: make it leave "
-                    "(docker swarm leave --force) and join again";
+                    "; one of the two has a copy of the other's state directory: run \"docker "
+                    "swarm leave --force\" on it and join again";
   agent.trouble(NodeConditions::Cause::clone, std::move(why), now() + toldAgainWithin);
 }
 
@@ -248,8 +248,8 @@ std::shared_ptr<base::HttpClient> Agent::Running::clientFor(const NodeId& id) {
 
 void Agent::Running::AgeFault::note(Time now, const std::string& reason) {
   constexpr std::string_view signs[] = {
-      "do the clocks differ?", "expired at",  // base/tls.cc about the other's
-      "certificate expired",                  // the alert about ours, in OpenSSL's words
+      "check that the clocks are synchronized", "expired at",  // base/tls.cc about the other's
+      "certificate expired",  // the alert about ours, in OpenSSL's words
   };
   for (std::string_view sign : signs) {
     if (reason.find(sign) == std::string::npos) continue;
@@ -273,8 +273,8 @@ void Agent::Running::compareClocks() {
   }
   if (why.empty()) return agent.mended(NodeConditions::Cause::clock);
   agent.trouble(NodeConditions::Cause::clock,
-                "this node and the others refuse each other's certificates as expired or not yet "
-                "valid; correct the clock, here or there, and certificates are renewed: " +
+                "this node and its peers reject each other's certificates as expired or not yet "
+                "valid; synchronize the clocks, and the certificates are renewed automatically: " +
                     why);
 }
 
@@ -326,7 +326,7 @@ void Agent::Running::cloneSeen(const Member& clone) {
   isCloned(clone.gossip.text());
 }
 void Agent::Running::refused(const NodeId& sender, const std::string& why) {
-  agent.log_.warn("member refused", {{"node", sender.text()}, {"reason", why}});
+  agent.log_.warn("member rejected", {{"node", sender.text()}, {"reason", why}});
 }
 
 void Agent::Running::membersChanged() {
@@ -397,7 +397,7 @@ void Agent::Running::recordErased(const NodeId& owner, const std::string& key) {
   });
 }
 void Agent::Running::recordsRefused(const NodeId& owner, const std::string& why) {
-  agent.log_.warn("records refused", {{"node", owner.text()}, {"reason", why}});
+  agent.log_.warn("records rejected", {{"node", owner.text()}, {"reason", why}});
   if (owner != self) return;
   deferred.push_back([this] {
     agent.saving_.reserveAbove(state.ownVersion());

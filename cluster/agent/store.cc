@@ -75,7 +75,7 @@ void makeFile(const std::string& path) {
   base::Fd made(::open(path.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600));
   // One that is there is not opened, since closing it would drop the locks of our own process.
   bool good = made || (errno == EEXIST && ::chmod(path.c_str(), 0600) == 0);
-  if (!good) throwFor(errno, "cannot make " + path);
+  if (!good) throwFor(errno, "cannot create " + path);
 }
 
 // Made if it is not there.
@@ -177,7 +177,7 @@ class Store::Impl {
     uint64_t start = std::max<uint64_t>(static_cast<uint64_t>(next("record_version")), 1);
     constexpr uint64_t most = std::numeric_limits<int64_t>::max();
     if (start > most || block > most - start)
-      throw StoreError(database_.path() + ": there are no numbers left to reserve");
+      throw StoreError(database_.path() + ": the counter is exhausted");
     putNext("record_version", static_cast<int64_t>(start + block));
     transaction.commit();
     return start;
@@ -185,7 +185,7 @@ class Store::Impl {
 
   void reserveAbove(uint64_t used) {
     if (used >= std::numeric_limits<int64_t>::max())
-      throw StoreError(database_.path() + ": there are no numbers left to reserve");
+      throw StoreError(database_.path() + ": the counter is exhausted");
     Transaction transaction(database_);
     int64_t wanted = static_cast<int64_t>(used) + 1;
     if (next("record_version") >= wanted) return;
@@ -229,7 +229,7 @@ class Store::Impl {
           database_.path() + " was written by a newer drover: it has version " +
           std::to_string(version) + " of the state format, and this drover reads up to version " +
           std::to_string(schemaVersion) +
-          "; install that release again, or move the file away and join this node anew");
+          "; reinstall the newer release, or move the file away and join this node again");
   }
 
   // Those that a database of version `from` lacks; 0: all of them.
@@ -355,7 +355,7 @@ class Store::Impl {
 
   NodeId id(std::string_view text) const {
     std::optional<NodeId> parsed = NodeId::parse(text);
-    if (!parsed) throw StoreError(database_.damaged() + ": it has an invalid node id");
+    if (!parsed) throw StoreError(database_.damaged() + ": it has an invalid node ID");
     return *parsed;
   }
   NodeId idOr(const std::string& text, const NodeId& otherwise) const {

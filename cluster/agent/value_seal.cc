@@ -24,7 +24,7 @@ unsigned char* asBytes(std::string& text, size_t from) {
 }
 
 void mustSeal(bool isGood) {
-  if (!isGood) throw std::runtime_error("values cannot be sealed: AES-256-GCM fails");
+  if (!isGood) throw std::runtime_error("cannot encrypt values: AES-256-GCM failed");
 }
 
 }  // namespace

@@ -110,7 +110,7 @@ Secret writePem(EVP_PKEY* key) {
 
 Key generateKey() {
   Key key(EVP_EC_gen(curve));
-  need(key != nullptr, "cannot make a key");
+  need(key != nullptr, "cannot generate a key");
   return key;
 }
 
@@ -147,7 +147,7 @@ Certificate begin(WallTime from, WallTime until) {
            BN_to_ASN1_INTEGER(serial.get(), X509_get_serialNumber(made.get())) &&
            ASN1_TIME_set(X509_getm_notBefore(made.get()), seconds(from)) &&
            ASN1_TIME_set(X509_getm_notAfter(made.get()), seconds(until)),
-       "cannot make a certificate");
+       "cannot create a certificate");
   return made;
 }
 
@@ -170,12 +170,11 @@ struct Issuer {
   Key key;
 
   explicit Issuer(const Credentials& from)
-      : certificate(readCertificate(from.certificate, "the authority's certificate")),
+      : certificate(readCertificate(from.certificate, "the CA certificate")),
         key(readKey(from.key)) {
     if (X509_check_private_key(certificate.get(), key.get()) != 1)
-      fail("the authority's key does not belong to its certificate");
-    if (X509_check_ca(certificate.get()) != 1)
-      fail("the authority's certificate is not a CA certificate");
+      fail("the CA key does not match its certificate");
+    if (X509_check_ca(certificate.get()) != 1) fail("the root certificate is not a CA certificate");
   }
 
   WallTime end() const { return timeOf(X509_get0_notAfter(certificate.get())); }
@@ -202,12 +201,12 @@ Certificate issue(const Leaf& leaf, EVP_PKEY* key, const Issuer& issuer, WallTim
                   std::chrono::seconds life) {
   if (life <= std::chrono::seconds(0))
     throw CertificateError("a certificate needs a validity period");
-  if (issuer.end() <= now) throw CertificateError("the authority's certificate has expired");
+  if (issuer.end() <= now) throw CertificateError("the CA certificate has expired");
   Certificate made = begin(now - backdated, std::min(now + life, issuer.end()));
   addSubject(X509_get_subject_name(made.get()), leaf.common, leaf.unit, leaf.cluster);
   need(
       X509_set_issuer_name(made.get(), issuer.name()) == 1 && X509_set_pubkey(made.get(), key) == 1,
-      "cannot make a certificate");
+      "cannot create a certificate");
   X509* authority = issuer.certificate.get();
   extend(made.get(), authority, NID_basic_constraints, "critical,CA:FALSE");
   extend(made.get(), authority, NID_key_usage, "critical,digitalSignature");
@@ -261,7 +260,7 @@ NodeId nodeOf(const Request& request, const std::string& cluster) {
   need(carrier && X509_set_subject_name(carrier.get(), subject) == 1, "cannot read a subject");
   base::TlsPeer wanted = base::tlsPeerOf(carrier.get());
   std::string wrong = whyNotOfCluster(wanted, Role::node, cluster);
-  if (wrong.empty() && X509_NAME_entry_count(subject) != 3) wrong = "it has other parts, too";
+  if (wrong.empty() && X509_NAME_entry_count(subject) != 3) wrong = "it has unexpected attributes";
   if (!wrong.empty())
     throw CertificateError("the certificate request's subject is wrong: " + wrong);
   return *NodeId::parse(wanted.commonName);
@@ -275,7 +274,7 @@ Credentials makeAuthority(WallTime now) {
   X509_NAME* name = X509_get_subject_name(made.get());
   addToName(name, NID_commonName, authorityName);
   need(X509_set_issuer_name(made.get(), name) == 1 && X509_set_pubkey(made.get(), key.get()) == 1,
-       "cannot make an authority");
+       "cannot create a CA");
   makeAuthorityOf(made.get(), made.get(), "1");  // room for a cross-signed one
   sign(made.get(), key.get());
   return {writePem(made.get()), writePem(key.get())};
@@ -284,22 +283,21 @@ Credentials makeAuthority(WallTime now) {
 std::string crossSign(const std::string& newAuthority, const Credentials& oldAuthority,
                       WallTime now) {
   Issuer issuer(oldAuthority);
-  Certificate own = readCertificate(newAuthority, "the new authority's certificate");
-  if (X509_check_ca(own.get()) != 1)
-    fail("the new authority's certificate is not a CA certificate");
+  Certificate own = readCertificate(newAuthority, "the new CA certificate");
+  if (X509_check_ca(own.get()) != 1) fail("the new root certificate is not a CA certificate");
   WallTime until = std::min(timeOf(X509_get0_notAfter(own.get())), issuer.end());
   Certificate made = begin(now - backdated, until);
   need(X509_set_subject_name(made.get(), X509_get_subject_name(own.get())) == 1 &&
            X509_set_issuer_name(made.get(), issuer.name()) == 1 &&
            X509_set_pubkey(made.get(), X509_get0_pubkey(own.get())) == 1,
-       "cannot sign an authority");
+       "cannot sign a CA certificate");
   makeAuthorityOf(made.get(), issuer.certificate.get(), "0");
   sign(made.get(), issuer.key.get());
   return writePem(made.get());
 }
 
 base::CertificateDigest digestOf(const std::string& certificate) {
-  Certificate read = readCertificate(certificate, "the authority's certificate");
+  Certificate read = readCertificate(certificate, "the CA certificate");
   base::CertificateDigest digest;
   unsigned size = 0;
   need(X509_digest(read.get(), EVP_sha256(), digest.data(), &size) == 1 && size == digest.size(),
@@ -308,7 +306,7 @@ base::CertificateDigest digestOf(const std::string& certificate) {
 }
 
 IssuerInfo issuerInfo(const std::string& certificate) {
-  Certificate read = readCertificate(certificate, "the authority's certificate");
+  Certificate read = readCertificate(certificate, "the CA certificate");
   auto der = [](auto encode, auto* value) {
     unsigned char* bytes = nullptr;
     int size = encode(value, &bytes);
@@ -330,12 +328,12 @@ std::string makeRequest(const Secret& key, const NodeId& node, const std::string
   Request made(X509_REQ_new());
   need(made && X509_REQ_set_version(made.get(), X509_REQ_VERSION_1) == 1 &&
            X509_REQ_set_pubkey(made.get(), read.get()) == 1,
-       "cannot make a certificate request");
+       "cannot create a certificate request");
   addSubject(X509_REQ_get_subject_name(made.get()), node.text(), nodeUnit, cluster);
   Bio bio(BIO_new(BIO_s_mem()));
   need(bio && X509_REQ_sign(made.get(), read.get(), EVP_sha256()) > 0 &&
            PEM_write_bio_X509_REQ(bio.get(), made.get()) == 1,
-       "cannot make a certificate request");
+       "cannot create a certificate request");
   return std::string(written(bio));
 }
 
@@ -352,7 +350,7 @@ std::string signRequest(const std::string& request, const Credentials& authority
                            " instead of " + std::string(terms.node.text()));
   std::string names = "DNS:" + std::string(node.text());
   for (const std::string& each : terms.hostnames) {
-    if (!isHostname(each)) throw CertificateError("a certificate cannot be for such a host name");
+    if (!isHostname(each)) throw CertificateError("invalid host name for a certificate");
     names += ",DNS:" + each;
   }
   for (const Endpoint& each : terms.addresses) names += ",IP:" + each.host();
@@ -365,7 +363,7 @@ std::string signRequest(const std::string& request, const Credentials& authority
 Credentials makeClient(const std::string& name, const std::string& cluster,
                        const Credentials& authority, WallTime now, std::chrono::seconds life) {
   if (!isPrintable(name))
-    throw CertificateError("a client's name has 1 to 64 printable characters of ASCII");
+    throw CertificateError("a client name must have 1 to 64 printable ASCII characters");
   Issuer issuer(authority);
   Key key = generateKey();
   Leaf leaf{name, clientUnit, cluster, "clientAuth", {}};
@@ -400,7 +398,7 @@ VerifiedCertificate verifyCertificate(const std::string& certificate,
                                       const std::string& authorities, WallTime now) {
   std::unique_ptr<X509_STORE, With<X509_STORE_free>> store(X509_STORE_new());
   need(store != nullptr, "cannot verify");
-  for (const Certificate& each : readBundle(authorities, "the bundle of authorities")) {
+  for (const Certificate& each : readBundle(authorities, "the CA bundle")) {
     need(X509_STORE_add_cert(store.get(), each.get()) == 1, "cannot verify");
   }
   std::vector<Certificate> chain;
@@ -457,7 +455,7 @@ std::string whyNotOfCluster(const base::TlsPeer& peer, Role role, const std::str
 
 std::vector<std::string> certificatesIn(const std::string& bundle) {
   std::vector<std::string> found;
-  for (const Certificate& each : readBundle(bundle, "the bundle of authorities")) {
+  for (const Certificate& each : readBundle(bundle, "the CA bundle")) {
     found.push_back(writePem(each.get()));
   }
   return found;

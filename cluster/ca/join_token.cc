@@ -63,13 +63,13 @@ std::string textOf(const JoinToken& token) {
 ParsedToken parseJoinToken(std::string_view text) {
   if (!text.starts_with(family)) return wrong("it does not begin with SWMTKN-");
   text.remove_prefix(family.size());
-  if (!text.starts_with(version)) return wrong("only version 1 (SWMTKN-1-...) is known");
+  if (!text.starts_with(version)) return wrong("only version 1 (SWMTKN-1-...) is supported");
   text.remove_prefix(version.size());
   if (text.size() != digestDigits + 1 + secretDigits || text[digestDigits] != '-')
     return wrong("it should be SWMTKN-1-, 50 digits, a dash and 25 digits; is it complete?");
   JoinToken token;
   if (!fromBase36(text.substr(0, digestDigits), token.authority))
-    return wrong("its first part is not the digest of an authority");
+    return wrong("its first part is not a CA digest");
   std::string_view secret = text.substr(digestDigits + 1);
   SecretNumber number;
   if (!fromBase36(secret, number)) return wrong("its second part is not a secret");

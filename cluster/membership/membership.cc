@@ -142,17 +142,17 @@ bool Membership::Impl::isReadable(Time now, const NodeId& sender, const wire::Me
   WireFit fit = wireFit(message.version(), message.oldest_reader());
   if (fit == WireFit::tooNew) {
     refuse(now, sender,
-           "it speaks version " + std::to_string(message.version()) +
-               " of the wire format, which takes version " +
+           "the peer uses version " + std::to_string(message.version()) +
+               " of the wire format, which requires version " +
                std::to_string(message.oldest_reader()) + " to read; this node has version " +
-               std::to_string(wireVersion) + ": update it");
+               std::to_string(wireVersion) + ": upgrade this node");
     return false;
   }
   if (fit == WireFit::tooOld) {
     refuse(now, sender,
-           "it speaks version " + std::to_string(message.version()) +
-               " of the wire format and cannot read ours, which takes version " +
-               std::to_string(wireOldestReader) + ": update it");
+           "the peer uses version " + std::to_string(message.version()) +
+               " of the wire format and cannot read this node's, which requires version " +
+               std::to_string(wireOldestReader) + ": upgrade the peer");
     return false;
   }
   return true;

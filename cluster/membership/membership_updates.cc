@@ -183,9 +183,9 @@ MemberRow* Membership::Impl::learn(Time now, const MemberUpdate& update, Status 
   const MemberDetails& details = *update.details;
   if (details.wireVersion < wireOldestReader) {
     refuse(now, update.id,
-           "it reads version " + std::to_string(details.wireVersion) +
-               " of the wire format and cannot read ours, which takes version " +
-               std::to_string(wireOldestReader) + ": update it");
+           "the peer reads version " + std::to_string(details.wireVersion) +
+               " of the wire format and cannot read this node's, which requires version " +
+               std::to_string(wireOldestReader) + ": upgrade the peer");
     return nullptr;
   }
   Time kept = status == Status::left ? options_.forgetLeftAfter : options_.forgetFailedAfter;

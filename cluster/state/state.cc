@@ -77,7 +77,7 @@ OwnerRecords::Fit State::Impl::take(Time now, const NodeId& owner, const wire::O
   using Fit = OwnerRecords::Fit;
   if (owner == self_) {
     if (delta.version() > own().version())
-      defend(now, delta.version(), "records that we do not know are known as ours");
+      defend(now, delta.version(), "a peer holds unknown records attributed to this node");
     return Fit::known;
   }
   OwnerRow* row = owners_.find(owner);

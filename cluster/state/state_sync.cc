@@ -119,8 +119,8 @@ void State::Impl::compare(Time now, const Told& theirs) {
                    records.hash() != 0 && version->hash() != records.hash();
     if (&row == &own_) {
       if (version->version() > records.version())
-        defend(now, version->version(), "versions that we did not use are known as ours");
-      if (differs) defend(now, records.version(), "other records of ours are known as our own");
+        defend(now, version->version(), "a peer holds unknown versions attributed to this node");
+      if (differs) defend(now, records.version(), "a peer holds different records for this node");
     } else if (differs && records.hash() < version->hash()) {
       restart(now, row);
     }

@@ -39,7 +39,7 @@ const uint8_t* bytes(std::string_view text) {
 }
 
 void mustWork(bool good) {
-  if (!good) throw std::runtime_error("AES-256-GCM fails");
+  if (!good) throw std::runtime_error("AES-256-GCM failed");
 }
 
 void putNumber(uint8_t* at, uint64_t number) {
@@ -60,7 +60,7 @@ struct GossipKey {
   GossipKey(const EVP_CIPHER* cipher, const Secret& secret)
       : seal(EVP_CIPHER_CTX_new()), open(EVP_CIPHER_CTX_new()) {
     if (secret.reveal().size() != PacketSeal::keySize)
-      throw std::invalid_argument("a gossip key has " + std::to_string(PacketSeal::keySize) +
+      throw std::invalid_argument("a gossip key must have " + std::to_string(PacketSeal::keySize) +
                                   " bytes");
     std::array<uint8_t, SHA256_DIGEST_LENGTH> digest;
     const uint8_t* key = bytes(secret.reveal());
@@ -168,7 +168,7 @@ class PacketSeal::Impl {
     for (const Secret& each : secrets) {
       GossipKey key(cipher_.get(), each);
       for (const GossipKey& other : keys) {
-        if (other.id == key.id) throw std::invalid_argument("two gossip keys have the same id");
+        if (other.id == key.id) throw std::invalid_argument("two gossip keys have the same ID");
       }
       keys.push_back(std::move(key));
     }

@@ -169,9 +169,9 @@ void PeerNetwork::receive(std::string_view packet, const Endpoint& from) {
   if (opened.verdict != OpenedPacket::Verdict::good) {
     why = textOf(opened.verdict);
     if (opened.verdict == OpenedPacket::Verdict::wrongVersion)
-      why = "it is no packet of version " + std::to_string(PacketSeal::version) +
+      why = "not a packet of version " + std::to_string(PacketSeal::version) +
             " (the first byte is " + std::to_string(static_cast<uint8_t>(packet.front())) +
-            "): it is not droverd's, or one of both needs an update";
+            "): the sender is not droverd, or one of the nodes needs an upgrade";
   } else if (!message.ParseFromString(opened.content)) {
     why = "its content cannot be parsed";
   } else if (message.sender() != opened.sender.text()) {
@@ -253,11 +253,11 @@ base::Task<> PeerNetwork::sendAll(NodeId to) {
     found->second.waiting.Clear();
     found->second.bytes = 0;
     std::shared_ptr<base::HttpClient> peer = clientFor_(to);
-    std::string why = peer ? "" : "it is not known here";
+    std::string why = peer ? "" : "it is not a known node";
     if (peer) {
       try {
         base::HttpReply reply = co_await peer->call(std::move(call));
-        if (reply.status != 204) why = "it answers with status " + std::to_string(reply.status);
+        if (reply.status != 204) why = "it responded with status " + std::to_string(reply.status);
       } catch (const std::exception& failed) {
         why = failed.what();
       }

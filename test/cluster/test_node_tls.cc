@@ -152,8 +152,8 @@ Test(node_tls, another_node_than_expected_is_refused) {
   Credentials authority = makeAuthority(wallNow());
   Side server = serverOf(authority), client = clientOf(authority);
   Outcome outcome = meet(server, client, "somebody else");
-  expectText(outcome.client, "the other side is \"sssssssssssssssssssssssss\" instead of");
-  expectText(outcome.server, "the other side refused with \"bad certificate\"");
+  expectText(outcome.client, "the peer is \"sssssssssssssssssssssssss\" instead of");
+  expectText(outcome.server, "the peer rejected the connection with \"bad certificate\"");
 }
 
 Test(node_tls, nodes_speak_tls_1_3_only_and_clients_may_speak_1_2) {
@@ -163,7 +163,7 @@ Test(node_tls, nodes_speak_tls_1_3_only_and_clients_may_speak_1_2) {
   client.newestVersion = TLS1_2_VERSION;
   Outcome outcome = meet(server, client);
   expectText(outcome.server, "unsupported protocol");
-  expectText(outcome.client, "the other side refused with \"protocol version\"");
+  expectText(outcome.client, "the peer rejected the connection with \"protocol version\"");
   server.options.onlyTls13 = false;
   expectMet(meet(server, client), "TLS 1.2");
 }
@@ -176,10 +176,10 @@ Test(node_tls, an_expired_certificate_is_refused_by_either_side) {
   Side oldServer = side(TlsOptions::Role::server, authority, node('s'), old);
   Outcome outcome = meet(server, oldClient);
   expectText(outcome.server, "the certificate of \"ccccccccccccccccccccccccc\" expired at 20");
-  expectText(outcome.client, "the other side refused with \"certificate expired\"");
+  expectText(outcome.client, "the peer rejected the connection with \"certificate expired\"");
   outcome = meet(oldServer, client);
   expectText(outcome.client, "the certificate of \"sssssssssssssssssssssssss\" expired at 20");
-  expectText(outcome.server, "the other side refused with \"certificate expired\"");
+  expectText(outcome.server, "the peer rejected the connection with \"certificate expired\"");
 }
 
 Test(node_tls, a_certificate_from_the_future_is_refused) {
@@ -187,7 +187,7 @@ Test(node_tls, a_certificate_from_the_future_is_refused) {
   Side server = serverOf(authority);
   WallTime future = wallNow() + backdated + std::chrono::hours(1);
   Side client = side(TlsOptions::Role::client, authority, node('c'), future);
-  expectText(meet(server, client).server, "do the clocks differ?");
+  expectText(meet(server, client).server, "check that the clocks are synchronized");
 }
 
 Test(node_tls, another_authority_is_refused) {
@@ -195,10 +195,10 @@ Test(node_tls, another_authority_is_refused) {
   Side server = serverOf(authority), client = clientOf(other);
   client.options.authorities = authority.certificate;
   Outcome outcome = meet(server, client);
-  expectText(outcome.server, "is not signed by an authority that is trusted here");
-  expectText(outcome.client, "the other side refused with \"unknown CA\"");
+  expectText(outcome.server, "is not signed by a trusted CA");
+  expectText(outcome.client, "the peer rejected the connection with \"unknown CA\"");
   Side stranger = clientOf(other);
-  expectText(meet(server, stranger).client, "is not signed by an authority that is trusted here");
+  expectText(meet(server, stranger).client, "is not signed by a trusted CA");
 }
 
 Test(node_tls, a_removed_node_is_refused_at_once) {
@@ -214,7 +214,7 @@ Test(node_tls, a_removed_node_is_refused_at_once) {
   removed.insert(node('c'));
   Outcome outcome = meet(server, client);
   cr_expect_eq(outcome.server, "TLS handshake: the node was removed");
-  expectText(outcome.client, "the other side refused with \"bad certificate\"");
+  expectText(outcome.client, "the peer rejected the connection with \"bad certificate\"");
 }
 
 Test(node_tls, what_is_no_certificate_of_a_node_of_ours_is_refused) {
@@ -254,7 +254,7 @@ Test(node_tls, a_client_without_a_certificate_is_let_in_only_where_that_is_allow
   // Whoever shows one is still judged by it.
   Side stranger = clientOf(makeAuthority(wallNow()));
   stranger.options.authorities = authority.certificate;
-  expectText(meet(server, stranger).server, "is not signed by an authority");
+  expectText(meet(server, stranger).server, "is not signed by a trusted CA");
 }
 
 Test(node_tls, a_joiner_trusts_only_the_authority_it_pinned) {
@@ -271,19 +271,19 @@ Test(node_tls, a_joiner_trusts_only_the_authority_it_pinned) {
 
   joiner.options.pinned = digestOf(other.certificate);
   expectText(meet(server, joiner).client,
-             "the other side's certificate is not from the expected authority");
+             "the peer's certificate is not signed by the expected CA");
 
   // An impostor may send along the authority, but has no certificate of it.
   Side impostor = serverOf(other);
   impostor.options.clientMayBeUnknown = true;
   impostor.options.certificate += authority.certificate;
   joiner.options.pinned = digestOf(authority.certificate);
-  expectText(meet(impostor, joiner).client, "is not signed by an authority that is trusted here");
+  expectText(meet(impostor, joiner).client, "is not signed by a trusted CA");
 
   // Nor can a node be an authority, whatever is pinned.
   joiner.options.pinned = digestOf(server.options.certificate);
   expectText(meet(server, joiner).client,
-             "the other side's certificate is not from the expected authority");
+             "the peer's certificate is not signed by the expected CA");
 }
 
 Test(node_tls, a_rotation_of_the_authority_refuses_nobody) {
@@ -317,7 +317,7 @@ Test(node_tls, a_rotation_of_the_authority_refuses_nobody) {
     expectMet(meet(servers[2], joiner), pinned == &old ? "the old one pinned" : "the new one");
   }
   Side end = clientOf(fresh);
-  expectText(meet(servers[0], end).client, "is not signed by an authority");
+  expectText(meet(servers[0], end).client, "is not signed by a trusted CA");
 }
 
 Test(node_tls, texts_that_cannot_be_used_are_told) {
@@ -332,8 +332,8 @@ Test(node_tls, texts_that_cannot_be_used_are_told) {
       {"our certificate: ", "", authority.certificate, good.key},
       {"our private key: ", good.options.certificate, authority.certificate, other.key},
       {"our private key: ", good.options.certificate, authority.certificate, Secret("garbage")},
-      {"the authorities: ", good.options.certificate, "", good.key},
-      {"the authorities: ", good.options.certificate, "garbage", good.key},
+      {"the CA certificates: ", good.options.certificate, "", good.key},
+      {"the CA certificates: ", good.options.certificate, "garbage", good.key},
   };
   for (const auto& each : cases) {
     TlsOptions options;
@@ -357,5 +357,5 @@ Test(node_tls, a_silent_server_ends_the_wait) {
   Side client = clientOf(makeAuthority(wallNow()));
   TlsContext context = client.context();
   cr_expect_eq(stage.faultOf(stream->connectTls(context, {}, milliseconds(20))),
-               "no answer in the TLS handshake");
+               "TLS handshake timed out");
 }

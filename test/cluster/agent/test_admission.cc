@@ -121,15 +121,15 @@ Test(admission, who_would_not_be_understood_is_told_which_side_to_update) {
   cr_expect_eq(refusal(good), "");
   std::string why = refusal(without(good, "\"wireVersion\":1", "\"wireVersion\":0"));
   cr_expect_eq(why,
-               "this cluster's droverd is too new for the one that wants to join (version 0 of the "
-               "wire format there, 1 here); install the same release there",
+               "the cluster's droverd is too new for the joining node (wire format version 0 on "
+               "the remote node, 1 on this node); install the same release on the joining node",
                "%s", why.c_str());
   std::string newer = without(good, "\"wireVersion\":1", "\"wireVersion\":3");
   cr_expect_eq(refusal(newer), "", "what it writes can be read");
   why = refusal(without(newer, "\"oldestReader\":1", "\"oldestReader\":2"));
   cr_expect_eq(why,
-               "this cluster's droverd is too old for the one that wants to join (version 3 of the "
-               "wire format there, 1 here); update the cluster's nodes first",
+               "the cluster's droverd is too old for the joining node (wire format version 3 on "
+               "the remote node, 1 on this node); upgrade the cluster's nodes first",
                "%s", why.c_str());
 }
 
@@ -148,19 +148,18 @@ Test(admission, who_joins_sees_first_whether_it_would_be_understood) {
   };
   cr_expect_eq(decoded(of(",\"wireVersion\":2,\"oldestReader\":1")), id);
   std::string why = decoded(of(",\"wireVersion\":2,\"oldestReader\":2"));
-  cr_expect_eq(
-      why,
-      "10.0.0.1:2377 has a droverd that is too new for the one here (version 2 of the wire "
-      "format there, 1 here); install the same release here",
-      "%s", why.c_str());
+  cr_expect_eq(why,
+               "10.0.0.1:2377 runs a newer, incompatible droverd (wire format version 2 on the "
+               "remote node, 1 on this node); install the same release on this node",
+               "%s", why.c_str());
   why = decoded(of(""));
-  cr_expect_eq(
-      why,
-      "10.0.0.1:2377 has a droverd that is too old for the one here (version 0 of the wire "
-      "format there, 1 here); update the cluster's nodes first",
-      "%s", why.c_str());
+  cr_expect_eq(why,
+               "10.0.0.1:2377 runs an older, incompatible droverd (wire format version 0 on the "
+               "remote node, 1 on this node); upgrade the cluster's nodes first",
+               "%s", why.c_str());
   for (const char* wrong : {"", "[]", "{\"id\":\"x\",\"wireVersion\":1}"})
-    cr_expect_eq(decoded(wrong), "10.0.0.1:2377 does not answer as a droverd does");
+    cr_expect_eq(decoded(wrong),
+                 "10.0.0.1:2377 did not respond like droverd; check the address and port");
 }
 
 Test(admission, what_the_joiner_gets_goes_there_and_back) {

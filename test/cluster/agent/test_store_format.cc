@@ -141,7 +141,7 @@ Test(store_format, one_of_a_newer_version_is_refused_and_left_as_it_is) {
   }
   for (const std::string& part :
        {then.file, std::string("version 4"), std::string("version 3"),
-        std::string("install that release again"), std::string("move the file away and join")})
+        std::string("reinstall the newer release"), std::string("move the file away and join")})
     cr_expect(why.find(part) != std::string::npos, "\"%s\" is not in \"%s\"", part.c_str(),
               why.c_str());
   cr_expect_eq(ask(then.file, "SELECT count(*) FROM news"), "0\n");

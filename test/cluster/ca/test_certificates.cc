@@ -147,11 +147,12 @@ Test(certificates, one_is_refused_with_the_reason) {
   std::string good = nodeCertificate(authority, key);
   const std::string& ca = authority.certificate;
   expectDenied(verifyCertificate(good, ca, issuedAt + 90 * 24h + 1s), "expired at 2027-04-");
-  expectDenied(verifyCertificate(good, ca, issuedAt - 24h - 1s), "do the clocks differ?");
+  expectDenied(verifyCertificate(good, ca, issuedAt - 24h - 1s),
+               "check that the clocks are synchronized");
   cr_expect(verifyCertificate(good, ca, issuedAt - 23h).identity.has_value(),
             "a clock that is behind");
   expectDenied(verifyCertificate(good, stranger.certificate, issuedAt),
-               "not signed by an authority that is trusted here");
+               "not signed by a trusted CA");
   expectDenied(verifyCertificate(ca, ca, issuedAt), "unsuitable certificate purpose");
   expectDenied(verifyCertificate("", ca, issuedAt), "is not PEM");
   expectDenied(verifyCertificate("garbage", ca, issuedAt), "is not PEM");
@@ -194,7 +195,10 @@ Test(certificates, requests_that_are_wrong_are_refused) {
       {{{o, ourCluster}, {ou, "drover-node"}}, key, key, "not a node's certificate"},
       {{{ou, "drover-node"}, {cn, id}}, key, key, "not a node's certificate"},
       {{{o, "other"}, {ou, "drover-node"}, {cn, id}}, key, key, "another cluster"},
-      {{{o, ourCluster}, {ou, "drover-node"}, {cn, id}, {cn, id}}, key, key, "other parts"},
+      {{{o, ourCluster}, {ou, "drover-node"}, {cn, id}, {cn, id}},
+       key,
+       key,
+       "unexpected attributes"},
       {{}, key, key, "not a node's certificate"},
   };
   for (const auto& each : cases) {
@@ -221,16 +225,16 @@ Test(certificates, terms_that_cannot_be_kept_are_refused) {
               [&] { with({.node = ourNode, .cluster = "else", .now = issuedAt}); });
   expectError("validity period",
               [&] { with({.node = ourNode, .cluster = ourCluster, .now = issuedAt, .life = 0s}); });
-  expectError("authority's certificate has expired", [&] {
+  expectError("CA certificate has expired", [&] {
     with({.node = ourNode, .cluster = ourCluster, .now = issuedAt + authorityLife});
   });
   for (std::string name : {"", "a,IP:1.2.3.4", "a b", "*.org"}) {
-    expectError("such a host name", [&] {
+    expectError("invalid host name", [&] {
       with({.node = ourNode, .cluster = ourCluster, .hostnames = {name}, .now = issuedAt});
     });
   }
   Credentials mixed{authority.certificate, other.key.copy()};
-  expectError("does not belong", [&] {
+  expectError("does not match", [&] {
     signRequest(request, mixed, {.node = ourNode, .cluster = ourCluster, .now = issuedAt});
   });
 }

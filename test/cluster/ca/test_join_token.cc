@@ -78,8 +78,8 @@ Test(join_token, what_is_none_is_refused_with_the_reason) {
       {good + "0", "is it complete?"},
       {good + "\n", "is it complete?"},
       {good.substr(0, 59) + "_" + good.substr(60), "is it complete?"},
-      {upper, "is not the digest"},
-      {tooGreat, "is not the digest"},
+      {upper, "is not a CA digest"},
+      {tooGreat, "is not a CA digest"},
       {secretTooGreat, "is not a secret"},
       {good.substr(0, 84) + std::string(1, '\0'), "is not a secret"},
   };

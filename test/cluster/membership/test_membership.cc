@@ -430,8 +430,8 @@ Test(membership, a_version_that_cannot_be_read_is_refused_as_a_whole_and_told_on
   cr_expect_null(stage.membership.find(idOf(9)));
   cr_assert_eq(stage.told.size(), 1);
   cr_expect_eq(stage.told[0],
-               "refused it speaks version 8 of the wire format, which takes version 7 to read; "
-               "this node has version 1: update it");
+               "refused the peer uses version 8 of the wire format, which requires version 7 to "
+               "read; this node has version 1: upgrade this node");
   message = cluster::envelope(idOf(8));
   message.set_version(0);
   cr_expect_not(stage.hear(8, message));
