@@ -40,7 +40,7 @@ std::string isDown(const cluster::Node& node, const std::string& what) {
 // Of one that could not be asked. `has`: it has it by its records.
 std::string doesNotAnswer(const NodeReply& reply, bool has, const std::string& what) {
   return "node " + reply.node.name + ", which " + (has ? "has " : "may have ") + what +
-         ", does not answer: " + reply.why();
+         ", is not responding: " + reply.why();
 }
 
 Located refusal(std::string why) {
@@ -351,7 +351,7 @@ std::optional<std::string> Locator::faultOfTags(const std::string& repository,
     }
     if (!away || reached) continue;
     return "image " + name + " is on node " + away->name + " (" + away->address +
-           ") only, which does not answer; to go on without it, name each tag that you want";
+           ") only, which is not responding; to continue without that node, specify each tag";
   }
   return std::nullopt;
 }
@@ -362,9 +362,8 @@ std::optional<std::string> Locator::faultOfMeaning(const std::string& name) cons
   for (const cluster::Node& each : nodes_.nodes()) {
     if (!having.contains(each.id)) continue;
     return "image " + name + " is on node " + each.name + " (" + each.address +
-           ") only, which does not answer; other nodes have an earlier image of this name. To go "
-           "on "
-           "without that node, pull, build or tag it again";
+           ") only, which is not responding; other nodes have an older image with this name. To "
+           "continue without that node, pull, build or tag the image again";
   }
   return std::nullopt;
 }

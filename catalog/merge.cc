@@ -10,7 +10,7 @@ namespace {
 std::string_view trimmedBody(const NodeAnswer& answer) {
   std::string_view body = answer.body;
   body = body.substr(0, body.find_last_not_of(" \t\r\n") + 1);
-  if (body.empty()) throw MergeError(answer.nodeName, "its answer is empty");
+  if (body.empty()) throw MergeError(answer.nodeName, "its response is empty");
   return body;
 }
 
@@ -31,7 +31,7 @@ docker::JsonObject objectOf(const NodeAnswer& answer, std::string_view json,
 }
 
 std::vector<std::string_view> listOf(const NodeAnswer& answer) {
-  return elementsOf(answer, trimmedBody(answer), "its answer");
+  return elementsOf(answer, trimmedBody(answer), "its response");
 }
 
 std::vector<std::string_view> elementsOf(const NodeAnswer& answer, std::string_view json,
@@ -84,7 +84,7 @@ std::string unitedWarnings(std::span<const NodeAnswer> answers,
   for (size_t i = 0; i < answers.size(); i++) {
     for (std::string_view text : elementsOf(answers[i], warnings[i], "its Warnings")) {
       if (!docker::insideQuotes(text))
-        throw MergeError(answers[i].nodeName, "its Warnings are not texts");
+        throw MergeError(answers[i].nodeName, "its Warnings are not strings");
       auto same = [&](const Warning& warning) { return warning.text == text; };
       auto at = std::find_if(found.begin(), found.end(), same);
       if (at == found.end()) at = found.insert(found.end(), {text, {}});

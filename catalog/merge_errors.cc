@@ -53,7 +53,7 @@ Chosen failure(Outcomes outcomes, const NodeOutcome& outcome) {
 }
 
 Chosen nobody() {
-  return {503, "{\"message\":\"no node could be asked\"}\n", false, 0};
+  return {503, "{\"message\":\"no node is reachable\"}\n", false, 0};
 }
 
 }  // namespace

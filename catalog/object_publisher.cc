@@ -150,7 +150,7 @@ base::Task<> ObjectPublisher::read(Kept& kept) {
   try {
     done = co_await publish(kept);
   } catch (const std::exception& failed) {
-    log_.debug("engine's lists not published, retrying",
+    log_.debug("failed to publish the engine's lists, retrying",
                {{"list", kept.source.target}, {"reason", failed.what()}});
   }
   kept.reading = false;

@@ -186,7 +186,7 @@ base::Task<> Publisher::publish() {
       if (loop_.now() >= factsAt_) co_await publishFacts();
     } catch (const std::exception& failed) {
       base::Level level = base::isForeseen(failed) ? base::Level::debug : base::Level::error;
-      log_.line(level, "records not published, retrying", {{"reason", failed.what()}});
+      log_.line(level, "failed to publish records, retrying", {{"reason", failed.what()}});
     }
     done_ = rounds_;
     published_.fire();
@@ -200,7 +200,7 @@ base::Task<> Publisher::publish() {
 base::Task<> Publisher::publishContainers() {
   std::optional<std::vector<docker::ContainerTable::Plain>> entries = co_await lists_.entries();
   if (!nodes_.clustered()) co_return;
-  ownNode_.setEngineError(entries ? "" : "its Docker Engine does not answer");
+  ownNode_.setEngineError(entries ? "" : "its Docker Engine is not responding");
   if (!entries) {
     settledAt_ = loop_.now() + settled;  // so it is asked again soon
     co_return;

@@ -150,7 +150,7 @@ void RecordFeed::on(const RecordKind<Value>& kind, RecordListener<Value> listene
   bool isSame = channel && channel->prefix == kind.prefix && channel->decode == kind.decode;
   if (!isSame)
     throw std::logic_error("records " + std::string(kind.prefix) + " and " + known->prefix +
-                           " are not told apart");
+                           " have overlapping prefixes");
   channel->listeners.push_back(std::move(listener));
 }
 

@@ -227,8 +227,9 @@ Test(locator, a_holder_that_is_merely_doubted_does_not_matter_once_another_one_i
   cr_expect(holders.up.empty());
   cr_assert(holders.down.has_value());
   cr_expect_eq(holders.down->name, "node-b");
-  cr_expect(holders.fault.starts_with("node node-b, which may have network back, does not answer"),
-            "%s", holders.fault.c_str());
+  cr_expect(
+      holders.fault.starts_with("node node-b, which may have network back, is not responding"),
+      "%s", holders.fault.c_str());
   world.third.known["/networks/back"] = "{}";
   holders = world.stage.run(world.locator.holders(Kind::network, "back"));
   cr_expect_not(holders.down.has_value());
@@ -256,7 +257,8 @@ Test(locator, an_image_that_a_silent_node_may_have_is_told) {
   cr_expect_eq(world.stage.run(world.locator.findImages("app")).fault, "");
   world.recordObject(node('b'), "image/sha256:aa", R"({"RepoTags":["app:latest"]})");
   std::string fault = world.stage.run(world.locator.findImages("app")).fault;
-  cr_expect(fault.starts_with("node node-b, which has app, does not answer"), "%s", fault.c_str());
+  cr_expect(fault.starts_with("node node-b, which has app, is not responding"), "%s",
+            fault.c_str());
   world.at('b').up = false;
   fault = world.stage.run(world.locator.findImages("app")).fault;
   cr_expect_eq(fault, "node node-b (10.0.0.1), which has app, is down");
@@ -276,6 +278,6 @@ Test(locator, a_former_image_of_a_tag_is_not_the_one_that_is_meant) {
   // The tag goes on meaning what only a node that does not answer has.
   world.third.silent = true;
   std::string why = world.why(Kind::image, "app");
-  cr_expect(why.starts_with("image app is on node node-c (10.0.0.1) only, which does not answer"),
+  cr_expect(why.starts_with("image app is on node node-c (10.0.0.1) only, which is not responding"),
             "%s", why.c_str());
 }

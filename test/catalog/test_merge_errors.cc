@@ -57,7 +57,7 @@ Test(merge_errors, a_lookup_finds_whoever_has_it) {
       {{away, paused}, "503 node away: connection refused"},
       {{paused, paused}, "503 paused"},
       {{ambiguous, ambiguous}, "400 two"},
-      {{}, "503 no node could be asked"},
+      {{}, "503 no node is reachable"},
   };
   for (const auto& each : cases) {
     std::string words = told(chooseLookup(each.outcomes), each.outcomes);
@@ -77,7 +77,7 @@ Test(merge_errors, a_change_fails_if_it_fails_anywhere) {
       {{lacks, lacksToo}, "404 lacks"},
       {{lacks, unchanged}, "304 same"},
       {{unchanged, has}, "200 has"},
-      {{}, "503 no node could be asked"},
+      {{}, "503 no node is reachable"},
   };
   for (const auto& each : cases) {
     std::string words = told(chooseChange(each.outcomes), each.outcomes);
@@ -97,7 +97,7 @@ Test(merge_errors, a_list_shows_what_there_is) {
       {{refusal, same}, "400 n1"},
       {{away, refusal}, "400 node n1: Invalid filter 'x'"},
       {{away, away}, "503 node away: connection refused"},
-      {{}, "503 no node could be asked"},
+      {{}, "503 no node is reachable"},
   };
   for (const auto& each : cases) {
     std::string words = told(chooseList(each.outcomes), each.outcomes);

@@ -190,7 +190,7 @@ Test(node_client, takes_no_answer_that_is_too_large) {
   fixture.answersAlways(200, std::string(catalog::maxAnswer + 1, ' '));
   NodeReply reply = fixture.inspect();
   cr_expect_eq(reply.status, 0);
-  cr_expect_eq(reply.why(), "its answer is too large");
+  cr_expect_eq(reply.why(), "response too large");
 }
 
 // An idle connection may be closed just as it is taken.
