@@ -44,7 +44,7 @@ uint64_t share(uint64_t wanted, uint64_t reserved, uint64_t has) {
 
 std::string Shortage::message() const {
   if (has == 0) return "has no " + resource + " (node label io.drover.resource." + resource + ")";
-  return resource + ": " + inWords(resource, wanted) + " asked for, " + inWords(resource, free) +
+  return resource + ": " + inWords(resource, wanted) + " requested, " + inWords(resource, free) +
          " of " + inWords(resource, has) + " free";
 }
 

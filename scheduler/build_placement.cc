@@ -60,8 +60,8 @@ catalog::Located nodeForBuild(std::string_view query, Scheduler& placements,
   if (!located.node) return refused(409, placement.why);
   if (located.node->self || docker::parseQuery(query).value("version") != buildKit) return located;
   return refused(400, "this build must run on node " + located.node->name +
-                          ", but BuildKit builds on the node that is asked; set DOCKER_BUILDKIT=0, "
-                          "or ask that node");
+                          ", but BuildKit builds on the node that receives the request; set "
+                          "DOCKER_BUILDKIT=0, or connect to that node");
 }
 
 }  // namespace scheduler

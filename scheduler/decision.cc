@@ -127,7 +127,8 @@ void Decision::addSidekicks() {
     std::vector<uint32_t> counts(world.slots());
     for (const Container* each : restOfUnit(*replaced, world))
       counts[world.node(each->node)->slot] += each->node != replaced->node && !isAway(world, each);
-    if (hasAny(counts)) dependencies.push_back({"the rest of its unit", std::move(counts)});
+    if (hasAny(counts))
+      dependencies.push_back({"the containers that must run with it", std::move(counts)});
     return;
   }
   const labels::Identity& identity = policy.identity;
@@ -158,9 +159,9 @@ void Decision::addVolumes() {
   bool holds =
       replaced && !std::all_of(replaced->volumes.begin(), replaced->volumes.end(), isShared);
   if (holds && !isGivenUp) {
-    volumes.push_back({"what is in the volumes of container " + labels::shown(replaced->name) +
-                           ", which it replaces,",
-                       only(world, *replaced)});
+    volumes.push_back(
+        {"the volume data of container " + labels::shown(replaced->name) + ", which it replaces,",
+         only(world, *replaced)});
   }
 }
 
@@ -180,7 +181,7 @@ void Decision::addPlugins() {
     std::string field = std::string(labels::field::plugin) + plugin.kind;
     const ValueIndex* known = world.values(field);
     if (!known) continue;
-    Pin pin{"plugin " + labels::shown(plugin.name) + " of kind " + plugin.kind, {}};
+    Pin pin{"plugin " + labels::shown(plugin.name) + " of type " + plugin.kind, {}};
     pin.counts.assign(world.slots(), 1);
     known->eachValue([&](const std::string&, std::span<const ValueIndex::Count> nodes) {
       for (const ValueIndex::Count& each : nodes) pin.counts[each.node] = 0;

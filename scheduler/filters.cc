@@ -31,7 +31,7 @@ bool isNodeAskedFor(const Decision& decision, const NodeInfo& node, std::string*
   const std::string& only = decision.options.onlyNode;
   const std::string& asked = only.empty() ? decision.policy.node : only;
   if (asked.empty() || asked == node.facts.name || asked == node.facts.id) return true;
-  return why && no(why, "io.drover.node asks for " + labels::shown(asked));
+  return why && no(why, "io.drover.node requires " + labels::shown(asked));
 }
 
 bool isWhitelisted(const Decision& decision, const NodeInfo& node, std::string* why) {
@@ -58,7 +58,7 @@ bool meetsConstraints(const Decision& decision, const NodeInfo& node, std::strin
   for (const Tally& tally : decision.constraints) {
     if (tally.holds(node.slot)) continue;
     return why && no(why, labels::describe(*tally.rule) +
-                              " does not hold: " + valuesIn(node, *tally.rule));
+                              " is not satisfied: " + valuesIn(node, *tally.rule));
   }
   return true;
 }
@@ -73,7 +73,7 @@ bool isLabelledFor(const Decision& decision, const NodeInfo& node, std::string* 
     if (equals == each.npos || found->second == std::string_view(each).substr(equals + 1))
       return true;
   }
-  return why && no(why, "takes only containers with the label " + labels::alternatives(wanted));
+  return why && no(why, "accepts only containers with the label " + labels::alternatives(wanted));
 }
 
 bool isOfPlatform(const Decision& decision, const NodeInfo& node) {
@@ -90,7 +90,7 @@ bool runsPlatform(const Decision& decision, const NodeInfo& node, std::string* w
   const std::string& asked = decision.policy.platform;
   if (!asked.empty()) {
     if (decision.options.leaveToEngine || isOfPlatform(decision, node)) return true;
-    return why && no(why, "is " + node.platform + "; --platform asks for " + asked);
+    return why && no(why, "is " + node.platform + "; --platform requires " + asked);
   }
   const std::vector<std::string>& offered = decision.options.imagePlatforms;
   bool canRun = offered.empty() || decision.hasImage[node.slot] > 0 ||
@@ -103,7 +103,7 @@ bool runsPlatform(const Decision& decision, const NodeInfo& node, std::string* w
 
 bool isAtAll(const std::vector<Pin>& pins, const NodeInfo& node, std::string* why) {
   for (const Pin& pin : pins) {
-    if (pin.counts[node.slot] == 0) return why && no(why, pin.what + " is not here");
+    if (pin.counts[node.slot] == 0) return why && no(why, pin.what + " is not on this node");
   }
   return true;
 }
@@ -133,17 +133,18 @@ bool hasBinds(const Decision& decision, const NodeInfo& node, std::string* why) 
   labels::Bind bind =
       policy.bind.value_or(labels::namesNodes(policy) ? labels::Bind::any : labels::Bind::here);
   if (bind == labels::Bind::any || node.facts.id == decision.options.here) return true;
-  return why && no(why, "the bind mount of " + labels::shown(policy.binds.front()) +
-                            " is on the node that was asked, or on the one where it was before; "
-                            "set io.drover.bind=any if all nodes have it");
+  return why &&
+         no(why, "the bind mount of " + labels::shown(policy.binds.front()) +
+                     " is on the node that received the request, or on the container's previous "
+                     "node; set io.drover.bind=any if the path exists on all nodes");
 }
 
 bool meetsAffinities(const Decision& decision, const NodeInfo& node, std::string* why) {
   if (decision.policy.global) return true;  // its nodes are chosen by themselves alone
   for (const Tally& tally : decision.affinities) {
     if (tally.holds(node.slot)) continue;
-    return why && no(why, labels::describe(*tally.rule) + " does not hold: " +
-                              std::to_string(tally.counts[node.slot]) + " here");
+    return why && no(why, labels::describe(*tally.rule) + " is not satisfied: " +
+                              std::to_string(tally.counts[node.slot]) + " on this node");
   }
   return true;
 }
@@ -196,7 +197,7 @@ std::string unmetText(const Decision& decision, const NodeInfo& node,
   const auto [port, holder] = *lowest;
   return labels::describe(wish.all ? labels::PortRequest{port, port, wish.protocol, wish.ip}
                                    : wish) +
-         " is taken by container " + labels::shown(holder);
+         " is in use by container " + labels::shown(holder);
 }
 
 bool hasPorts(const Decision& decision, const NodeInfo& node, std::string* why) {

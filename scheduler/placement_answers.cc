@@ -10,8 +10,8 @@
 namespace scheduler {
 
 std::string whyNotEverywhere(const std::string& alone) {
-  return "this global container uses one that is neither global nor a sidekick of it (" + alone +
-         "), so it is on that one's node only";
+  return "this global container depends on a container that is neither global nor its sidekick (" +
+         alone + "), so it runs only on that container's node";
 }
 
 std::string whyNotPublished(const labels::Policy& policy) {

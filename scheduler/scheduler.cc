@@ -311,7 +311,7 @@ std::string Scheduler::otherBinds(const labels::Policy& policy, const std::strin
                           : "";
   }
   return "container " + name + " was on node " + removed->nodeName +
-         " before; the directories of the host that it mounts are now those of node " +
+         " before; its bind mounts now refer to the directories of node " +
          (now ? now->facts.name : node);
 }
 

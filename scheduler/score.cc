@@ -87,8 +87,9 @@ std::string reasonFor(const Decision& decision, const NodeInfo& node) {
   Fullness full = fullnessOf(decision, node);
   std::string text(names[static_cast<size_t>(strategyOf(decision))]);
   text += ": " + std::to_string(full.reserved / 10) + "." + std::to_string(full.reserved % 10) +
-          " % reserved with it, load " + std::to_string(std::lround(node.facts.load * 100)) +
-          " %, " + std::to_string(full.containers) + " containers";
+          " % reserved including this container, load " +
+          std::to_string(std::lround(node.facts.load * 100)) + " %, " +
+          std::to_string(full.containers) + " containers";
   if (uint32_t same = decision.ofGroup[node.slot])
     text += ", " + std::to_string(same) + " of " + decision.group;
   if (!decision.ofDomain.empty())

@@ -134,12 +134,12 @@ Test(drover_labels, reservations_take_the_place_of_limits) {
 
 Test(drover_labels, a_misspelt_key_is_refused_with_the_nearest_one) {
   cr_expect_eq(problemOf("io.drover.constrain", "x"),
-               "io.drover.constrain: there is no such label; did you mean io.drover.constraint?");
+               "io.drover.constrain: unknown label; did you mean io.drover.constraint?");
   cr_expect_eq(problemOf("io.drover.Node", "x"),
-               "io.drover.Node: there is no such label; did you mean io.drover.node?");
+               "io.drover.Node: unknown label; did you mean io.drover.node?");
   cr_expect_eq(problemOf("io.drover.quite-something-else", "x"),
-               "io.drover.quite-something-else: there is no such label");
-  cr_expect_neq(problemOf("io.drover.slots", "3").find("is a label of nodes"), std::string::npos);
+               "io.drover.quite-something-else: unknown label");
+  cr_expect_neq(problemOf("io.drover.slots", "3").find("is a node label"), std::string::npos);
   cr_expect_eq(problemOf("io.droverx", "x"), "");
 }
 
@@ -150,13 +150,12 @@ Test(drover_labels, a_value_that_cannot_be_read_is_refused_with_its_place) {
     const char* message;
   } cases[] = {
       {"strategy", "spred", "at 1: \"spred\" is not a valid strategy; did you mean spread?"},
-      {"strategy", "x", "at 1: \"x\" is not a valid strategy; write spread, binpack or random"},
-      {"global", "maybe", "at 1: \"maybe\" is not a valid boolean; write true or false"},
-      {"max-per-node", "0", "at 1: \"0\" is not a number of containers, 1 or more"},
-      {"reserve", "memory", "at 1: \"memory\" is not name=amount, as memory=512m"},
+      {"strategy", "x", "at 1: \"x\" is not a valid strategy; use spread, binpack or random"},
+      {"global", "maybe", "at 1: \"maybe\" is not a valid boolean; use true or false"},
+      {"max-per-node", "0", "at 1: \"0\" is not a number of containers of at least 1"},
+      {"reserve", "memory", "at 1: \"memory\" is not name=amount, such as memory=512m"},
       {"reserve", "cpus=1, memry=1g",
-       "at 9: \"memry\" is not a valid resource for an amount that is not a whole number; did you "
-       "mean memory?"},
+       "at 9: \"memry\" is not a valid resource for a fractional amount; did you mean memory?"},
       {"reserve", "cpus=many", "at 6: \"many\" is not an amount"},
       {"constraint", "node.os == linux, node.kernal > 5",
        "at 19: \"node.kernal\" is not a valid constraint field; did you mean node.kernel?"},
@@ -190,4 +189,9 @@ Test(drover_labels, empty_values_ask_for_nothing) {
     policy.labels.clear();
     cr_expect(policy == small::asking({}), "%s", key);
   }
+}
+
+Test(drover_labels, the_drain_timeout_is_read_under_either_name) {
+  for (const char* key : {"io.drover.drain-timeout", "io.drover.drain"})
+    cr_expect(asking({{key, "3s"}}).drain == std::chrono::seconds(3), "%s", key);
 }

@@ -50,24 +50,24 @@ Test(filters, each_says_what_to_change) {
        "availability: is drained; docker node update --availability active a"},
       {with(broken), asking({}), "health: its engine does not answer"},
       {with(small::node("a")), asking({{"io.drover.node", "b"}}),
-       "node: io.drover.node asks for \"b\""},
+       "node: io.drover.node requires \"b\""},
       {with(small::node("a")), asking({{"io.drover.whitelist", "b, c"}}),
        "whitelist: the whitelist is node in (b, c)"},
       {with(small::node("a", {{"zone", "x"}})), asking({{"io.drover.constraint", "node.zone==y"}}),
-       "constraint: node.zone == y does not hold: it is \"x\""},
+       "constraint: node.zone == y is not satisfied: it is \"x\""},
       {with(small::node("a")), asking({{"io.drover.constraint", "node.label.disk == ssd"}}),
-       "constraint: node.label.disk == ssd does not hold: it is not set"},
+       "constraint: node.label.disk == ssd is not satisfied: it is not set"},
       {with(wants), asking({}),
-       "require-any: takes only containers with the label gpu or role=batch"},
+       "require-any: accepts only containers with the label gpu or role=batch"},
       {with(plugged), asking({}, R"("HostConfig":{"VolumeDriver":"rexray"})"),
-       "plugin: plugin \"rexray\" of kind Volume is not here"},
+       "plugin: plugin \"rexray\" of type Volume is not on this node"},
       {with(slots), asking({}), "slots: has 0 containers and 0 slots"},
       {with(small::node("a")), asking({{"io.drover.affinity", "container == web"}}),
-       "affinity: container == web does not hold: 0 here"},
+       "affinity: container == web is not satisfied: 0 on this node"},
       {with(small::node("a")), asking({}, R"("HostConfig":{"Memory":17179869184})"),
-       "reservation: memory: 16 GiB asked for, 8.4 GiB of 8 GiB free"},
+       "reservation: memory: 16 GiB requested, 8.4 GiB of 8 GiB free"},
       {with(small::node("a")), asking({}, R"("HostConfig":{"NanoCpus":4100000000})"),
-       "reservation: cpus: 4.1 asked for, 4 of 4 free"},
+       "reservation: cpus: 4.1 requested, 4 of 4 free"},
       {with(small::node("a")), asking({{"io.drover.reserve", "gpu=1"}}),
        "reservation: has no gpu (node label io.drover.resource.gpu)"},
   };
@@ -77,7 +77,7 @@ Test(filters, each_says_what_to_change) {
   }
   labels::Policy forArm = labels::decode("{}", {.platform = "linux/arm64"}).policy;
   cr_expect_eq(verdict(with(small::node("a")), forArm, "a"),
-               "platform: is linux/amd64; --platform asks for linux/arm64");
+               "platform: is linux/amd64; --platform requires linux/arm64");
   cr_expect_eq(verdict(with(arm), forArm, "a"), "");
   cr_expect_eq(
       verdict(with(arm), asking({}), "a", {.imagePlatforms = {"linux/amd64", "linux/386"}}),
@@ -197,10 +197,10 @@ Test(filters, reservations_add_up_and_overcommit_stretches_them) {
   cr_expect_neq(verdict(world, asking({}, R"("HostConfig":{"Memory":4294967297})"), "a"), "");
   cr_expect_eq(verdict(world, asking({{"io.drover.reserve", "gpu=1"}}), "a"), "");
   cr_expect_eq(verdict(world, asking({{"io.drover.reserve", "gpu=2"}}), "a"),
-               "reservation: gpu: 2 asked for, 1 of 2 free");
+               "reservation: gpu: 2 requested, 1 of 2 free");
   // All there are only where nobody has one.
   labels::Policy all = asking({}, R"("HostConfig":{"DeviceRequests":[{"Count":-1}]})");
-  cr_expect_eq(verdict(world, all, "a"), "reservation: gpu: all asked for, 1 of 2 free");
+  cr_expect_eq(verdict(world, all, "a"), "reservation: gpu: all requested, 1 of 2 free");
   world.eraseContainer(busy.id);
   cr_expect_eq(verdict(world, all, "a"), "");
 }

@@ -160,8 +160,9 @@ Test(place, candidates_come_in_order_with_reasons) {
     cr_expect(placement.candidates[i - 1].score <= placement.candidates[i].score);
   cr_expect(placement.rejected.empty());
   cr_expect_eq(placement.why, "");
-  cr_expect_eq(placement.candidates[0].reason,
-               "spread: 0.0 % reserved with it, load 0 %, 0 containers, lacks the image");
+  cr_expect_eq(
+      placement.candidates[0].reason,
+      "spread: 0.0 % reserved including this container, load 0 %, 0 containers, lacks the image");
   cr_expect_eq(scheduler::place(asking({}), world, {.maxCandidates = 0}).candidates.size(), 20u);
 }
 
@@ -176,9 +177,9 @@ Test(place, where_nothing_fits_each_node_has_a_line) {
   cr_expect_eq(placement.rejected.size(), 3u);
   cr_expect_eq(placement.why,
                "no node can run this container (availability: 1, constraint: 2 of 3 nodes)\n"
-               "a: constraint: node.zone == z does not hold: it is \"x\"\n"
+               "a: constraint: node.zone == z is not satisfied: it is \"x\"\n"
                "b: availability: is drained; docker node update --availability active b\n"
-               "c: constraint: node.zone == z does not hold: it is \"y\"",
+               "c: constraint: node.zone == z is not satisfied: it is \"y\"",
                "%s", placement.why.c_str());
   cr_expect_eq(scheduler::place(asking({}), World(), {}).why,
                "no node can run this container: the cluster has no nodes");

@@ -206,7 +206,7 @@ Test(swarm_labels, two_nodes_take_a_port_once_each) {
     }
     scheduler::Placement third = scheduler::place(policy, here, {});
     cr_expect(third.candidates.empty());
-    cr_expect_neq(third.why.find("port 8080/tcp is taken by container \"c"), std::string::npos);
+    cr_expect_neq(third.why.find("port 8080/tcp is in use by container \"c"), std::string::npos);
   }
 }
 
