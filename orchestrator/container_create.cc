@@ -168,8 +168,8 @@ void ContainerCreate::keepFixedAddress(const CreateOrder& order, scheduler::Plac
   std::erase_if(placement.candidates,
                 [&](const scheduler::Candidate& each) { return each.id != node->id.text(); });
   if (placement.candidates.empty())
-    placement.why = "the container that this one replaces holds its fixed address on node " +
-                    node->name + ", where this one cannot run; remove that container first";
+    placement.why = "the container being replaced holds the static IP address on node " +
+                    node->name + ", where the new one cannot run; remove the old container first";
 }
 
 // On the first candidate that does not refuse; the reply is its engine's. False, and why, if all

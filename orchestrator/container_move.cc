@@ -100,7 +100,8 @@ base::Task<base::Result<Unit>> ContainerMove::attempt(Unit unit, cluster::Node f
     // What is not undone now is left to settle().
     base::Status back = co_await goBack(members);
     if (back.ok()) co_return done;
-    co_return base::Status::failed(done.why() + "; the move is not undone yet: " + back.why());
+    co_return base::Status::failed(done.why() +
+                                   "; the move has not been rolled back yet: " + back.why());
   }
   Unit successors;
   for (const Member& each : members) {
@@ -132,7 +133,7 @@ base::Task<base::Result<ContainerMove::Member>> ContainerMove::makeSuccessor(
   const catalog::ContainerIndex::Entry* entry = parts_.index.find(pair.old).entry;
   const cluster::Record* spec = parts_.records.find(pair.from.id, catalog::specRecordOf(pair.old));
   if (!entry || entry->second.names.empty() || !spec)
-    co_return base::Status::failed("its spec is not known");
+    co_return base::Status::failed("its spec is not available");
   pair.name = entry->second.names.front();
   Member member = memberOf(std::move(pair));
 
@@ -212,7 +213,8 @@ base::Task<base::Status> ContainerMove::areAsTheyWere(const Members& members) {
         parts_.records.find(each.from.id, catalog::specRecordOf(each.old));
     bool isSame =
         now.status == 200 && conditionIn(now.body).running && spec && spec->version == each.version;
-    if (!isSame) co_return base::Status::failed("it was changed while its successor was started");
+    if (!isSame)
+      co_return base::Status::failed("it was modified while its replacement was starting");
   }
   co_return base::Status();
 }
@@ -281,14 +283,14 @@ base::Task<base::Status> ContainerMove::awaitHealth(cluster::Node node, std::str
     if (entry && condition.health.empty()) condition.health = entry->second.health;
     base::Time now = parts_.loop.now();
     if (condition.health == "unhealthy")
-      co_return base::Status::failed("its successor on node " + node.name + " is not healthy");
+      co_return base::Status::failed("its replacement on node " + node.name + " is not healthy");
     if (!condition.running || condition.restarted)
-      co_return base::Status::failed("its successor on node " + node.name +
-                                     " does not keep running");
+      co_return base::Status::failed("its replacement on node " + node.name +
+                                     " exited or restarted");
     if (condition.health == "healthy") co_return base::Status();
     if (condition.health.empty() && now >= started + steadyFor) co_return base::Status();
     if (now >= started + healthyWithin)
-      co_return base::Status::failed("its successor on node " + node.name +
+      co_return base::Status::failed("its replacement on node " + node.name +
                                      " did not become healthy in time");
     co_await base::sleepFor(parts_.loop, pollEvery);
   }
@@ -339,7 +341,8 @@ base::Task<> ContainerMove::takeName(std::string request) {
   std::string gone(base::text(json, "gone"));
   std::optional<cluster::NodeId> node = cluster::NodeId::parse(base::text(json, "node"));
   if (container.empty() || name.empty() || gone.empty() || !node)
-    throw cluster::AgentError(400, "a container, a name and whose it was are needed");
+    throw cluster::AgentError(
+        400, "the container, its name, and the previous container and node are required");
   // Else it would be the younger one of two that have the name, and give way.
   parts_.index.remove(*node, gone);
   base::Status renamed = co_await parts_.renames.renameLocal(container, name, gone);

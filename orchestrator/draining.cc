@@ -121,7 +121,7 @@ bool Draining::mayLeave(const Entry& container) const {
 }
 
 std::string Draining::whyItStays(const Entry& container) const {
-  if (!mayLeave(container)) return "its labels do not let it leave";
+  if (!mayLeave(container)) return "its labels do not allow moving it";
   return parts_.relocation.policyOf(container, true).why();
 }
 
@@ -129,7 +129,7 @@ std::string Draining::whyAllStay(const Unit& unit) const {
   for (const std::string& each : unit) {
     const Entry& container = *parts_.index.find(each).entry;
     std::string why = whyItStays(container);
-    if (!why.empty()) return "it belongs with container " + calledName(container) + ": " + why;
+    if (!why.empty()) return "it must run with container " + calledName(container) + ": " + why;
   }
   return {};
 }

@@ -71,7 +71,7 @@ base::Task<> Fencing::stop(std::string id) {
       co_await parts_.nodeClient.change(here, std::move(call), docker::Effect::container, id);
   stopping_.erase(id);
   if (reply.done && stopped_.insert(id).second)
-    parts_.log.warn("container stopped, since this node is cut off from most others",
+    parts_.log.warn("fenced container stopped: this node is partitioned from the majority",
                     {{"container", id}});
 }
 
@@ -88,7 +88,7 @@ base::Task<> Fencing::startAgain() {
     if (isHealed) continue;
     catalog::NodeReply started = co_await parts_.nodeClient.start(here, id);
     if (started.done)
-      parts_.log.info("container started again, since this node reaches the others",
+      parts_.log.info("fenced container restarted: this node has rejoined the majority",
                       {{"container", id}});
   }
 }

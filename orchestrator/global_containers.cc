@@ -42,7 +42,7 @@ std::string_view wordFor(What what) {
     case What::rename:
       return "renamed";
     case What::succeed:
-      return "in the place of the original, whose node is gone";
+      return "promoted to original after the loss of the original's node";
     case What::handOver:
       return "handed over to the new original";
     default:
@@ -306,7 +306,7 @@ base::Task<base::Status> GlobalContainers::make(GlobalStep step, GlobalMember or
   if (!spec || !useOwn(*spec)) co_return base::Status::failed(notToldYet);
   std::optional<labels::Policy> policy = policyIn(*spec);
   if (!policy || !spec->hasHostConfig())
-    co_return base::Status::failed("its spec cannot be understood");
+    co_return base::Status::failed("its spec cannot be parsed");
   catalog::makeCopy(*spec, mark);
   std::string name = std::move(step.name);
   // Each has volumes and sidekicks of its own of these names.
@@ -389,13 +389,13 @@ base::Task<base::Status> GlobalContainers::succeed(GlobalMember copy, std::strin
   if (*here) co_return base::Status::failed(notToldYet);
   const cluster::Record* record =
       parts_.records.find(parts_.nodes.self(), catalog::specRecordOf(copy.id));
-  if (!record) co_return base::Status::failed("its spec is not known");
+  if (!record) co_return base::Status::failed("its spec is not available");
   docker::CreateRequest spec(record->value);
   bool isWhole = spec.isObject() && useOwn(spec);
   catalog::makeOriginal(spec, copy.mark);
   std::optional<labels::Policy> policy;
   if (isWhole) policy = policyIn(spec);
-  if (!policy) co_return base::Status::failed("its spec is not known");
+  if (!policy) co_return base::Status::failed("its spec is not available");
   policy->replaces = copy.id;
   base::Status created = co_await create(std::move(*policy), std::move(spec), std::move(name));
   co_return created;
@@ -404,7 +404,7 @@ base::Task<base::Status> GlobalContainers::succeed(GlobalMember copy, std::strin
 base::Task<base::Status> GlobalContainers::create(labels::Policy policy,
                                                   docker::CreateRequest request, std::string name) {
   std::optional<cluster::Node> self = parts_.locator.node(parts_.nodes.self());
-  if (!self) co_return base::Status::failed("this node is in no cluster");
+  if (!self) co_return base::Status::failed("this node is not part of a cluster");
   base::Result<std::string> made = co_await parts_.creation.createInternal(
       std::move(policy), std::move(request), std::move(name), std::move(*self),
       "a global container runs on every eligible node");

@@ -52,9 +52,9 @@ bool asksToBeHealed(const catalog::LabelList& labels, bool otherwise) {
 }
 
 std::string tiedToHost(const docker::CreateRequest& spec, bool localVolumes) {
-  if (localVolumes) return "it has a volume on that node";
-  if (!spec.directories().empty()) return "it mounts a directory of that node";
-  if (spec.removesItself()) return "it was to be removed when it ends";
+  if (localVolumes) return "it has a local volume on that node";
+  if (!spec.directories().empty()) return "it has a bind mount on that node";
+  if (spec.removesItself()) return "it is removed when it exits (--rm)";
   return {};
 }
 

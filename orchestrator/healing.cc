@@ -203,7 +203,7 @@ base::Task<> Healing::carryOut(std::string container,
   Trouble& trouble = troubles_[container];
   bool isNew = trouble.why != done.why();
   if (!isNew && !trouble.isTold)
-    parts_.log.warn("container of a lost node is not elsewhere yet",
+    parts_.log.warn("cannot reschedule a container of a lost node yet",
                     {{"container", container}, {"reason", done.why()}});
   // It may quote the container's spec, so it is as confidential.
   if (!isNew && parts_.index.find(container).entry)
@@ -225,8 +225,8 @@ base::Task<base::Status> Healing::heal(std::string container, cluster::Node from
   std::string holder(parts_.nodes.self().text());
   cluster::ClaimResult granted = co_await parts_.claims.claim(claim, holder);
   if (granted.verdict == Verdict::held)
-    co_return base::Status::failed("node " + granted.holder + " sees to it");
-  if (granted.verdict != Verdict::granted) co_return base::Status::failed("too few nodes answer");
+    co_return base::Status::failed("node " + granted.holder + " is already rescheduling it");
+  if (granted.verdict != Verdict::granted) co_return base::Status::failed("no quorum");
   HeldClaim held(parts_.loop, parts_.nodes, parts_.claims, parts_.log);
   held.granted(claim, holder);
   // By whoever had the claim before.
@@ -236,12 +236,12 @@ base::Task<base::Status> Healing::heal(std::string container, cluster::Node from
   if (!made.ok()) co_return made.status();
   Healed healed = std::move(made.value());
   std::optional<cluster::Node> to = parts_.locator.node(healed.to);
-  if (!to) co_return base::Status::failed("the node it was made on has left");
+  if (!to) co_return base::Status::failed("the node it was created on has left the cluster");
   // Should that node and ours be lost now, others have to know what there was.
   const std::string record = catalog::specRecordOf(healed.successor);
   std::function<bool()> isKnown = [&] { return parts_.records.find(healed.to, record) != nullptr; };
   bool cameInTime = co_await parts_.causality.untilRecords(std::move(isKnown), toldWithin);
-  if (!cameInTime) co_return base::Status::failed("its node does not tell of it");
+  if (!cameInTime) co_return base::Status::failed("its node has not reported it");
   co_await parts_.spread.untilAllKnowRecords();
   parts_.successors.inheritRestarts(container, healed.successor);
 
@@ -256,13 +256,13 @@ base::Task<base::Status> Healing::heal(std::string container, cluster::Node from
     const std::vector<std::string> left = leftBehind(from.id);
     if (std::find(left.begin(), left.end(), container) == left.end()) co_return base::Status();
   }
-  if (granted.verdict != Verdict::granted) co_return base::Status::failed("too few nodes answer");
+  if (granted.verdict != Verdict::granted) co_return base::Status::failed("no quorum");
   if (!kept.ok()) co_return kept;
   cluster::EditResult known =
       co_await parts_.objects.createObject(objectOf(container), encode(healed), false);
   if (known.verdict != cluster::EditResult::Verdict::done)
-    co_return base::Status::failed("the other nodes could not be told of it");
-  parts_.log.info("container made again, since its node is lost",
+    co_return base::Status::failed("the other nodes could not be notified");
+  parts_.log.info("container rescheduled after the loss of its node",
                   {{"container", container},
                    {"name", healed.name},
                    {"from", from.name},
@@ -312,7 +312,7 @@ base::Task<base::Result<Healed>> Healing::makeAgain(std::string container, clust
   const catalog::ContainerIndex::Entry* entry = parts_.index.find(container).entry;
   const cluster::Record* spec = parts_.records.find(from.id, catalog::specRecordOf(container));
   std::optional<Place> place = entry ? placeOf(*entry) : std::nullopt;
-  if (!place || !spec) co_return base::Status::failed("its spec is not known");
+  if (!place || !spec) co_return base::Status::failed("its spec is not available");
   Healed healed;
   healed.name = std::move(place->name);
   healed.holder = std::move(place->holder);
@@ -427,13 +427,14 @@ base::Task<base::Status> Healing::removeOwn(Known known) {
   if (!removed.done) co_return removed.outcome();
   stopped_.erase(known.id);
   if (removed.status != 404)
-    parts_.log.info("container removed, since another one took its place while this host was away",
+    parts_.log.info("container removed: it was rescheduled while this node was down",
                     {{"container", known.id},
                      {"name", known.healed.name},
                      {"successor", known.healed.successor}});
   // By the object the healer knows that they have to follow.
   if (!rules_.leftBehind(known.healed.from, {{known.id, known.healed}}).empty())
-    co_return base::Status::failed("the rest of its unit has not followed it");
+    co_return base::Status::failed(
+        "the containers that must run with it have not been rescheduled yet");
   base::Status forgotten = co_await forget(std::move(known.id), known.version);
   co_return forgotten;
 }
@@ -441,7 +442,7 @@ base::Task<base::Status> Healing::removeOwn(Known known) {
 base::Task<base::Status> Healing::forget(std::string container, uint64_t version) {
   cluster::EditResult erased = co_await parts_.objects.eraseObject(objectOf(container), version);
   if (erased.verdict == cluster::EditResult::Verdict::unreachable)
-    co_return base::Status::failed("too few nodes answer");
+    co_return base::Status::failed("no quorum");
   co_return base::Status();
 }
 

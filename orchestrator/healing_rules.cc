@@ -44,7 +44,7 @@ std::string HealingRules::tied(const std::string& container, const cluster::Node
     const catalog::ContainerIndex::Entry* entry = parts_.index.find(each->id).entry;
     if (!entry || entry->second.owner != node) continue;
     if (!asks(*entry) || !tiedItself(each->id, node).empty())
-      return "it belongs with container " + each->name + ", which stays";
+      return "it must run with container " + each->name + ", which is not rescheduled";
   }
   return {};
 }
@@ -53,7 +53,7 @@ std::string HealingRules::tiedItself(const std::string& container,
                                      const cluster::NodeId& node) const {
   const cluster::Record* spec = parts_.records.find(node, catalog::specRecordOf(container));
   const scheduler::Container* placed = parts_.scheduler.container(container);
-  if (!spec) return "its spec is not known";
+  if (!spec) return "its spec is not available";
   docker::CreateRequest request(spec->value);
   bool keepsVolumes = placed && !parts_.scheduler.areShared(placed->volumes) &&
                       !labels::decode(request).policy.losesVolumes;
@@ -114,7 +114,8 @@ std::string HealingRules::placeFor(const catalog::ContainerIndex::Entry& contain
                                    std::map<std::string, std::string>& places,
                                    std::string& why) const {
   const cluster::NodeId& home = container.second.owner;
-  why = asks(container) ? tied(container.first, home) : "it does not ask for it";
+  why = asks(container) ? tied(container.first, home)
+                        : "rescheduling is not enabled for it (label io.drover.reschedule)";
   if (!why.empty()) return {};
   const cluster::Record* spec = parts_.records.find(home, catalog::specRecordOf(container.first));
   docker::CreateRequest request(spec->value);
@@ -128,7 +129,7 @@ std::string HealingRules::placeFor(const catalog::ContainerIndex::Entry& contain
       place->second = placeFor(*used, places, unsaid);
     }
     if (place == places.end()) continue;
-    if (place->second.empty()) why = "it uses container " + each + ", which stays";
+    if (place->second.empty()) why = "it uses container " + each + ", which is not rescheduled";
     return place->second;
   }
   for (const scheduler::Container* each : parts_.scheduler.restOfUnit(container.first)) {

@@ -19,16 +19,14 @@ struct HealingSettings {
     visit(
         base::SettingKey{
             .name = "reschedule",
-            .help = "Whether containers are created again on another node when their node fails, "
-                    "unless their label io.drover.reschedule says otherwise. Must be the same on "
-                    "every node."},
+            .help = "Whether containers are rescheduled on another node when their node fails. The "
+                    "label io.drover.reschedule overrides it. Must be the same on every node."},
         &HealingSettings::reschedule);
     visit(
         base::SettingKey{
             .name = "fence_after",
-            .help = "For how long a node may be cut off from most others before it stops its "
-                    "containers with the label io.drover.fence=strict. Must be the same on every "
-                    "node.",
+            .help = "How long a node may be partitioned from the majority before it stops its "
+                    "containers labeled io.drover.fence=strict. Must be the same on every node.",
             .min = 1'000,
             .max = 3'600'000},
         &HealingSettings::fenceAfter);

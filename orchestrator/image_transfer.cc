@@ -24,13 +24,13 @@ base::Task<std::string> restOf(base::HttpConnection& connection) {
     size_t used = connection.reader.feedBody(connection.rest);
     connection.rest.erase(0, used);
     if (connection.reader.bodyDone()) co_return body;
-    if (body.size() > maxAnswer) throw base::StreamError("its answer is too large");
+    if (body.size() > maxAnswer) throw base::StreamError("response too large");
     co_await connection.stream->readable();
     std::span<char> buffer = connection.stream->loop().scratch();
     std::optional<size_t> got = connection.stream->tryRead(buffer);
     if (!got) continue;
     if (*got == 0 && !connection.reader.endOfStream())
-      throw base::StreamError("it closed the connection in the middle of its answer");
+      throw base::StreamError("connection closed in the middle of the response");
     connection.rest.assign(buffer.data(), *got);
   }
 }
@@ -49,7 +49,7 @@ ImageTransfer::ImageTransfer(base::Loop& loop, docker::Engine& engine, const clu
       log_(log),
       publishImages_(std::move(publishImages)),
       catchUpWith_(std::move(catchUpWith)),
-      tasks_(base::tellFaults(log, "images between nodes")) {}
+      tasks_(base::tellFaults(log, "image transfers")) {}
 
 bool ImageTransfer::takeFetched(const std::string& name, const std::string& image) {
   auto fetched = fetched_.find(name);
@@ -67,7 +67,7 @@ base::Task<> ImageTransfer::fetch(std::string request) {
     if (each.id.text() == fromId && each.http) from = std::move(each);
   }
   if (image.empty() || !from)
-    throw cluster::AgentError(400, "an image and another node to fetch it from are needed");
+    throw cluster::AgentError(400, "an image and a source node other than this one are required");
   std::shared_ptr<Transfer> transfer = running_[image];
   if (!transfer) {
     transfer = running_[image] = std::make_shared<Transfer>();
@@ -94,7 +94,7 @@ base::Task<> ImageTransfer::run(std::string image, cluster::Node from,
     log_.info("image fetched", {{"image", image}, {"from", from.name}});
   } catch (const std::exception& failed) {
     transfer->fault = "image " + image + " from node " + from.name + ": " + failed.what();
-    log_.warn("image not fetched", {{"image", image}, {"reason", transfer->fault}});
+    log_.warn("failed to fetch image", {{"image", image}, {"reason", transfer->fault}});
   }
   transfer->done = true;
   running_.erase(image);
@@ -112,7 +112,7 @@ base::Task<> ImageTransfer::pipe(std::string image, cluster::Node from) {
     throw base::StreamError(docker::errorMessage(body));
   }
   if (source->reader.framing() != base::Framing::chunked)
-    throw base::StreamError("it does not send the image in chunks");
+    throw base::StreamError("the image response is not chunked");
 
   std::unique_ptr<base::HttpConnection> sink = co_await engine_.connect(true);
   std::string head =

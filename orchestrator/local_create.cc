@@ -97,7 +97,7 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
   co_await ownFactsKnown();
   std::unique_ptr<VolumeMove::Use> use = volumeMove_.use(asked.policy.volumes);
   if (!use) {
-    made.refuse("volume", "a volume of this container is on its way to another node");
+    made.refuse("volume", "a volume of this container is being moved to another node");
     co_return made;
   }
   scheduler::Scheduler::Admission admission =

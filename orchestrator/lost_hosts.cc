@@ -16,7 +16,7 @@ constexpr base::milliseconds answersWithin(1'000), askAgainAfter(3'000);
 }  // namespace
 
 LostHosts::LostHosts(base::Loop& loop, const cluster::Nodes& nodes, base::Log& log)
-    : loop_(loop), nodes_(nodes), tasks_(base::tellFaults(log, "lost hosts")) {}
+    : loop_(loop), nodes_(nodes), tasks_(base::tellFaults(log, "lost nodes")) {}
 
 bool LostHosts::isLost(const cluster::Node& node) {
   if (node.up && !node.isSuspect) {

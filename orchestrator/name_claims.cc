@@ -36,7 +36,7 @@ docker::Refusal taken(const std::string& name, const std::string& id) {
 
 // By a claim, whose holder is nothing that a client could use.
 docker::Refusal beingMade(const std::string& name) {
-  return inUse(name, "a container that is being made or renamed");
+  return inUse(name, "a container that is being created or renamed");
 }
 
 }  // namespace
@@ -87,7 +87,7 @@ NameClaims::NameClaims(base::Loop& loop, catalog::NodeClient nodeClient,
       index_(index),
       scheduler_(scheduler),
       log_(log),
-      tasks_(base::tellFaults(log, "names of containers")) {}
+      tasks_(base::tellFaults(log, "container names")) {}
 
 void NameClaims::expectHere(const std::string& object) {
   tasks_.spawn(watch({nodes_.self(), object, "", ""}));
@@ -112,7 +112,7 @@ base::Task<base::Status> NameClaims::keep(std::string name, std::string holder) 
   cluster::ClaimResult result = co_await service_.claim(keyOf(name), std::move(holder));
   if (result.verdict == cluster::ClaimResult::Verdict::granted) co_return base::Status();
   if (result.verdict == cluster::ClaimResult::Verdict::unreachable)
-    co_return base::Status::failed("too few nodes answer to keep its name");
+    co_return base::Status::failed("cannot reserve its name: no quorum");
   co_return base::Status::failed("its name was given to another container");
 }
 
@@ -130,14 +130,14 @@ base::Task<docker::Refusal> NameClaims::claim(std::string name, std::string hold
       if (bearing.isKnown && isClaimed(name, result.holder)) freed({name});
     } else {
       if (hasNoMajority(nodes_)) {
-        log_.warn("name granted without a majority", {{"name", name}});
+        log_.warn("container name reserved without quorum", {{"name", name}});
         co_return docker::Refusal{};
       }
     }
     if (loop_.now() >= began + (isHeld ? nameWait : patienceFor(result))) {
       if (isHeld) co_return beingMade(name);
-      docker::Refusal refusal{503, "too few nodes answer to make sure that the name \"/" + name +
-                                       "\" is not in use; see \"docker node ls\" and try again"};
+      docker::Refusal refusal{503, "cannot reserve the container name \"/" + name +
+                                       "\": no quorum; see \"docker node ls\" and try again"};
       co_return refusal;
     }
     co_await base::sleepFor(loop_, nameRetry);

@@ -15,14 +15,12 @@ struct RebalanceSettings {
 
   template <class Visit>
   static void fields(Visit&& visit) {
-    visit(
-        base::SettingKey{
-            .name = "rebalance_interval",
-            .help = "How often to check whether nodes are loaded unevenly and a container with "
-                    "io.drover.rebalance=true should move; 0 for never. The setting of the node "
-                    "with the lowest ID counts.",
-            .max = 24 * 3'600'000},
-        &RebalanceSettings::rebalanceInterval);
+    visit(base::SettingKey{.name = "rebalance_interval",
+                           .help = "How often to check whether nodes are loaded unevenly and to "
+                                   "move a container labeled io.drover.rebalance=true; 0 disables "
+                                   "it. The value on the node with the lowest ID applies.",
+                           .max = 24 * 3'600'000},
+          &RebalanceSettings::rebalanceInterval);
   }
 };
 

@@ -158,7 +158,7 @@ base::Task<base::Status> Recovery::restart(const std::string& container) {
   const Entry* entry = parts_.index.find(container).entry;
   std::optional<cluster::Node> node;
   if (entry) node = parts_.locator.node(entry->second.owner);
-  if (!node || !node->up) co_return base::Status::failed("its node is away");
+  if (!node || !node->up) co_return base::Status::failed("its node is down");
   base::HttpCall call = catalog::changeCall("POST", "/containers/" + container + "/restart", {},
                                             catalog::stopTimeout);
   std::string object = container;

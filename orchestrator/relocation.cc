@@ -16,9 +16,9 @@ constexpr base::milliseconds recordWait(5'000);
 // As far as its record tells.
 std::string tiedByRecord(const catalog::ContainerFacts& facts) {
   const std::string* once = catalog::findLabel(facts.labels, "com.docker.compose.oneoff");
-  if (facts.state != "running") return "it does not run";
-  if (!facts.binds.empty()) return "it mounts a directory of that node";
-  if (once && *once == "True") return "it runs once";
+  if (facts.state != "running") return "it is not running";
+  if (!facts.binds.empty()) return "it has a bind mount on that node";
+  if (once && *once == "True") return "it is a one-off container";
   bool isMoving = facts.names.size() != 1 || catalog::parseMovingName(facts.names.front());
   return isMoving ? "it is being renamed" : "";
 }
@@ -31,17 +31,17 @@ base::Result<std::unique_ptr<labels::Policy>> Relocation::policyOf(const Entry& 
   std::string tied = tiedByRecord(facts);
   if (!tied.empty()) return base::Status::failed(std::move(tied));
   const cluster::Record* record = parts_.records.find(facts.owner, catalog::specRecordOf(id));
-  if (!record) return base::Status::failed("its spec is not known");
+  if (!record) return base::Status::failed("its spec is not available");
   docker::CreateRequest spec(record->value);
-  if (spec.opensStdin()) return base::Status::failed("somebody may be at its terminal");
-  if (spec.removesItself()) return base::Status::failed("it is to be removed when it ends");
+  if (spec.opensStdin()) return base::Status::failed("it is interactive (--interactive)");
+  if (spec.removesItself()) return base::Status::failed("it is removed when it exits (--rm)");
   spec.dropPublishAddresses(parts_.scheduler.publishAddresses(std::string(facts.owner.text())));
   labels::Decoded asked = labels::decode(spec);
   if (asked.problem) return base::Status::failed(asked.problem->message());
   if (!parts_.scheduler.areShared(facts.volumes) && !(mayPause && asked.policy.losesVolumes))
-    return base::Status::failed("it has a volume on that node");
+    return base::Status::failed("it has a local volume on that node");
   bool hasOwnAddress = !asked.policy.requestedIps.empty() || !fixedAddresses(spec).empty();
-  if (hasOwnAddress && !mayPause) return base::Status::failed("it asks for an address");
+  if (hasOwnAddress && !mayPause) return base::Status::failed("it has a static IP address");
   return std::make_unique<labels::Policy>(std::move(asked.policy));
 }
 
@@ -52,7 +52,7 @@ std::vector<Unit> Relocation::unitsOn(const cluster::NodeId& node) const {
 std::string Relocation::heldBack(const Entry& container) const {
   for (Unit& unit : unitsOn(container.second.owner)) {
     if (std::erase(unit, container.first) > 0 && !unit.empty())
-      return "it belongs with container " + calledName(*parts_.index.find(unit.front()).entry);
+      return "it must run with container " + calledName(*parts_.index.find(unit.front()).entry);
   }
   return {};
 }
@@ -78,7 +78,7 @@ base::Task<Relocation::Moved> Relocation::move(Unit unit, cluster::Node to, std:
     const Entry* known = parts_.index.find(each).entry;
     from = known ? parts_.locator.node(known->second.owner) : std::nullopt;
     if (!from) {
-      moved.failed = "it is gone";
+      moved.failed = "it no longer exists";
       co_return moved;
     }
     names.push_back(calledName(*known));
@@ -89,11 +89,11 @@ base::Task<Relocation::Moved> Relocation::move(Unit unit, cluster::Node to, std:
   base::Result<Unit> outcome = co_await parts_.moves.run(unit, std::move(*from), std::move(to));
   if (!outcome.ok()) {
     moved.failed = outcome.why();
-    parts_.log.warn("container not moved", {{"container", moved.id},
-                                            {"name", moved.name},
-                                            {"from", moved.from},
-                                            {"to", moved.to},
-                                            {"reason", moved.failed}});
+    parts_.log.warn("failed to move container", {{"container", moved.id},
+                                                 {"name", moved.name},
+                                                 {"from", moved.from},
+                                                 {"to", moved.to},
+                                                 {"reason", moved.failed}});
     co_return moved;
   }
   moved.newId = outcome.value().front();
@@ -131,7 +131,7 @@ base::Result<cluster::Node> Relocation::nodeFor(const Unit& unit) const {
   labels::Resources reserved;
   for (const std::string& container : unit) {
     const Entry* known = parts_.index.find(container).entry;
-    if (!known) return base::Status::failed("it is gone");
+    if (!known) return base::Status::failed("it no longer exists");
     const std::string which = unit.size() > 1 ? "container " + calledName(*known) + ": " : "";
     base::Result<std::unique_ptr<labels::Policy>> policy = policyOf(*known, true);
     if (!policy.ok()) return base::Status::failed(which + policy.why());

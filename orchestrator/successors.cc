@@ -51,7 +51,7 @@ uint64_t Successors::inheritedRestarts(std::string_view id) const {
 base::Task<> Successors::tell(std::string key, std::string value) {
   cluster::EditResult noted = co_await parts_.objects.createObject(key, std::move(value), false);
   if (noted.verdict != cluster::EditResult::Verdict::done)
-    parts_.log.debug("history of a replaced container not saved", {{"key", key}});
+    parts_.log.debug("failed to save the history of a replaced container", {{"key", key}});
 }
 
 // Each of both may be the beginning of the other.

@@ -120,7 +120,7 @@ base::Task<VolumeClaims::Found> VolumeClaims::find(std::string name) {
     }
     if (isGiven) {
       if (result.verdict != Verdict::granted)
-        log_.warn("volume created without a majority", {{"volume", name}});
+        log_.warn("volume created without quorum", {{"volume", name}});
       found.claim = {std::move(name), std::move(claim)};
       co_return found;
     }
@@ -130,8 +130,8 @@ base::Task<VolumeClaims::Found> VolumeClaims::find(std::string name) {
     base::milliseconds wait = isMade ? makingWait : isHeld ? staleRecordWait : patienceFor(result);
     if (loop_.now() >= began + wait) {
       std::string why = isHeld
-                            ? "volume " + name + " is being made or removed by another request"
-                            : "too few nodes answer to make sure that there is no volume " + name;
+                            ? "volume " + name + " is being created or removed by another request"
+                            : "cannot reserve the volume name " + name + ": no quorum";
       found.refusal = {503, why + "; see \"docker node ls\" and try again"};
       co_return found;
     }
@@ -163,15 +163,14 @@ docker::Refusal VolumeClaims::inDoubt(const std::string& holder, const std::stri
   auto shown = [](const cluster::Node& node) {
     return "node " + node.name + " (" + node.address + ")";
   };
-  if (!maker->up)
-    return {503, shown(*maker) + ", by way of which this volume was being made, is down"};
+  if (!maker->up) return {503, shown(*maker) + ", which was creating this volume, is down"};
   const cluster::Record* doubt = records_.find(*id, doubtKey(name));
   std::optional<cluster::NodeId> where =
       doubt ? cluster::NodeId::parse(doubt->value) : std::nullopt;
   std::optional<cluster::Node> home = where ? locator_.node(*where) : std::nullopt;
   if (!home) return {};
   return {503, shown(*home) + ", where volume " + name +
-                   " may have been made, failed meanwhile; try again in a few seconds"};
+                   " may have been created, has failed; try again in a few seconds"};
 }
 
 // Whether who made it has been started anew since, so that only time ends the claim.

@@ -102,7 +102,7 @@ base::Task<std::optional<std::string>> VolumeMove::bring(std::vector<std::string
   for (const std::string& each : names) {
     base::Status brought = co_await bringOne(each, to);
     if (brought.ok()) continue;
-    parts_.log.debug("volume not moved to its container's node",
+    parts_.log.debug("failed to move a volume to its container's node",
                      {{"volume", each}, {"reason", brought.why()}});
     co_return each;
   }
@@ -116,9 +116,9 @@ base::Task<base::Status> VolumeMove::bringOne(std::string name, cluster::Node to
   auto isThere = [&](const cluster::Node& each) { return each.id == to.id; };
   if (holders.up.empty() && holders.down)
     co_return base::Status::failed("node " + holders.down->name + " is down");
-  if (holders.up.size() > 1) co_return base::Status::failed("several nodes have it");
+  if (holders.up.size() > 1) co_return base::Status::failed("it exists on several nodes");
   // By the records somebody has it: it was removed just now, or is between two nodes.
-  if (holders.up.empty()) co_return base::Status::failed("no node has it at this moment");
+  if (holders.up.empty()) co_return base::Status::failed("it currently exists on no node");
   if (std::any_of(holders.up.begin(), holders.up.end(), isThere)) co_return base::Status();
   cluster::Node home = std::move(holders.up.front());
   base::Status handed;
@@ -157,7 +157,7 @@ base::Task<> VolumeMove::move(std::string request) {
   std::optional<cluster::NodeId> id = cluster::NodeId::parse(base::text(json, "to"));
   std::optional<cluster::Node> to = id ? parts_.locator.node(*id) : std::nullopt;
   if (name.empty() || !to || to->self)
-    throw cluster::AgentError(400, "a volume and another node are needed");
+    throw cluster::AgentError(400, "a volume and a target node other than this one are required");
   base::Status handed = co_await handOn(std::move(name), std::move(*to));
   if (!handed.ok()) throw cluster::AgentError(409, handed.why());
 }
@@ -189,7 +189,7 @@ base::Task<base::Status> VolumeMove::handOnUnused(std::string name, cluster::Nod
   seen.throwFault();
   if (seen.status != 200) co_return base::Status::failed(seen.why());
   std::optional<std::string> content = movableContent(seen.body);
-  if (!content) co_return base::Status::failed("volume " + name + " stays where it is");
+  if (!content) co_return base::Status::failed("volume " + name + " cannot be moved");
   VolumeClaims::Claim claim;
   claim.name = name;
   claim.held = co_await parts_.claims.claimOurs(name);
@@ -207,7 +207,8 @@ base::Task<base::Status> VolumeMove::handOnUnused(std::string name, cluster::Nod
   if (!made.done) {
     base::Status back = co_await makeHere(std::move(request));
     if (back.ok()) co_return made.outcome();
-    co_return base::Status::failed(made.why() + "; and here: " + back.why());
+    co_return base::Status::failed(made.why() +
+                                   "; restoring it on this node also failed: " + back.why());
   }
   std::vector<VolumeClaims::Claim> claims;
   claims.push_back(std::move(claim));
@@ -218,7 +219,7 @@ base::Task<base::Status> VolumeMove::handOnUnused(std::string name, cluster::Nod
 base::Task<base::Status> VolumeMove::makeHere(std::string request) {
   std::optional<docker::JsonObject> volume = docker::JsonObject::parse(request);
   std::string_view name = volume ? volume->find("name") : std::string_view();
-  if (!docker::insideQuotes(name)) co_return base::Status::failed("a volume is needed");
+  if (!docker::insideQuotes(name)) co_return base::Status::failed("a volume is required");
   std::string_view labels = volume->find("labels");
   std::string body = "{\"Driver\":\"local\",\"Name\":";
   body.append(name).append(",\"Labels\":").append(labels.empty() ? "null" : labels).append("}");

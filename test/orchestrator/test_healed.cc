@@ -47,9 +47,9 @@ Test(healed, labels_of_both_dialects_ask_for_it) {
 
 Test(healed, what_is_on_its_host_alone_ties_a_container_to_it) {
   cr_expect_eq(tied(""), "");
-  cr_expect_eq(tied("", true), "it has a volume on that node");
-  cr_expect_eq(tied(R"("Binds":["/etc:/e"])"), "it mounts a directory of that node");
-  cr_expect_eq(tied(R"("AutoRemove":true)"), "it was to be removed when it ends");
+  cr_expect_eq(tied("", true), "it has a local volume on that node");
+  cr_expect_eq(tied(R"("Binds":["/etc:/e"])"), "it has a bind mount on that node");
+  cr_expect_eq(tied(R"("AutoRemove":true)"), "it is removed when it exits (--rm)");
 }
 
 Test(healed, who_is_made_again_when_unhealthy_asks_for_it_too) {
