@@ -11,7 +11,7 @@
 namespace overlay {
 
 ContainerSandboxes::ContainerSandboxes(Parts parts)
-    : parts_(std::move(parts)), tasks_(base::tellFaults(parts_.log, "sandboxes of containers")) {
+    : parts_(std::move(parts)), tasks_(base::tellFaults(parts_.log, "container sandboxes")) {
   if (parts_.isOn)
     parts_.state.listen({nullptr, [this](std::string_view json) { event(json); }, nullptr});
 }

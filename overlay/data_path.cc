@@ -137,7 +137,7 @@ void DataPath::tellFacts() {
       if (measuredMtu_ > 0) own_.mtu = std::min(own_.mtu, measuredMtu_);
       own_.routes = std::move(found.routes);
     } catch (const std::exception& failed) {
-      parts_.log.warn("MTU and routes of this host not known", {{"reason", failed.what()}});
+      parts_.log.warn("cannot read this host's MTU and routes", {{"reason", failed.what()}});
     }
   }
   parts_.records.put(meshRecord, encode(own_));
@@ -176,7 +176,7 @@ void DataPath::rotateKeys() {
   try {
     isNew = !issuer.empty() && keys_->rotate(issuer, cluster::wallNow(), parts_.loop.now());
   } catch (const std::exception& failed) {
-    parts_.log.warn("key of the mesh not rotated", {{"reason", failed.what()}});
+    parts_.log.warn("failed to rotate the WireGuard key", {{"reason", failed.what()}});
   }
   if (isNew) {
     tellFacts();
@@ -247,7 +247,8 @@ void DataPath::probe(const KernelPlan& plan) {
 
 std::vector<std::string> DataPath::warnings() const {
   std::vector<std::string> all = closedWays();
-  if (isActive_ && !fault_.empty()) all.push_back("networks do not span as they should: " + fault_);
+  if (isActive_ && !fault_.empty())
+    all.push_back("failed to configure overlay networks: " + fault_);
   std::vector<std::string> shared = sharedNames();
   all.insert(all.end(), shared.begin(), shared.end());
   return all;
@@ -259,8 +260,8 @@ std::vector<std::string> DataPath::sharedNames() const {
   for (const auto& [id, network] : parts_.directory.all()) {
     const Network* first = parts_.directory.find(network.name);
     if (first != &network)
-      all.push_back("there are several networks " + network.name +
-                    ", whose containers do not reach each other; remove one: docker network rm " +
+      all.push_back("there are several networks named " + network.name +
+                    ", whose containers cannot reach each other; remove one: docker network rm " +
                     id.substr(0, 12));
   }
   return all;
@@ -284,7 +285,7 @@ void DataPath::lookAtWays() {
   }
   if (width == 0) return;
   measuredMtu_ = width + meshOverhead_;
-  parts_.log.warn("large packets are lost between hosts, so smaller ones are sent",
+  parts_.log.warn("large packets are lost between hosts; lowering the MTU",
                   {{"mtu", std::to_string(measuredMtu_)}});
   tellFacts();
   work_.changed();
@@ -299,14 +300,14 @@ std::vector<std::string> DataPath::closedWays() const {
     std::string who = "node " + each.name + " (" + each.address + ")";
     // What it has told is known, and there is no word of networks.
     if (!each.self && each.up && each.complete && !hosts_.contains(each.id))
-      all.push_back("containers do not reach those of " + who +
-                    ": it has the setting spanning_networks off");
+      all.push_back("containers cannot reach containers on " + who +
+                    ": overlay_networks is off on that node");
     if (way == ProbeTable::Way::closed)
-      all.push_back("containers do not reach those of " + who + ": is UDP port " +
+      all.push_back("containers cannot reach containers on " + who + ": is UDP port " +
                     std::to_string(meshPort_) + " open between the hosts?");
     if (way == ProbeTable::Way::narrow)
       all.push_back("large packets do not reach " + who +
-                    ": its way has a smaller MTU than the interfaces say");
+                    ": the path MTU is smaller than the MTU of the interfaces");
   }
   return all;
 }
@@ -315,10 +316,11 @@ std::vector<std::string> DataPath::closedWays() const {
 void DataPath::tellWarnings() {
   std::set<std::string> now;
   for (std::string& each : closedWays()) {
-    if (!warned_.contains(each)) parts_.log.warn("networks do not span", {{"reason", each}});
+    if (!warned_.contains(each))
+      parts_.log.warn("overlay network connectivity problem", {{"reason", each}});
     now.insert(std::move(each));
   }
-  if (now.empty() && !warned_.empty()) parts_.log.info("all nodes are reached again");
+  if (now.empty() && !warned_.empty()) parts_.log.info("all nodes are reachable again");
   warned_ = std::move(now);
 }
 
@@ -347,12 +349,13 @@ void DataPath::tell(const KernelReport& report) {
   if (fault.empty()) failingSince_.reset();
   if (!fault.empty() && !failingSince_) failingSince_ = parts_.loop.now();
   if (failingSince_ && parts_.loop.now() < *failingSince_ + faultLasts) {
-    parts_.log.debug("kernel not updated, retrying", {{"reason", fault}});
+    parts_.log.debug("failed to update the kernel's network configuration, retrying",
+                     {{"reason", fault}});
     return;
   }
   if (fault != fault_ && !fault.empty())
-    parts_.log.warn("networks do not span as they should", {{"reason", fault}});
-  if (fault.empty() && !fault_.empty()) parts_.log.info("networks span again");
+    parts_.log.warn("failed to configure overlay networks", {{"reason", fault}});
+  if (fault.empty() && !fault_.empty()) parts_.log.info("overlay networks recovered");
   fault_ = std::move(fault);
 }
 

@@ -165,7 +165,7 @@ cluster::Secret makeMeshKey() {
 }
 
 std::string publicKeyOf(const cluster::Secret& privateKey) {
-  if (!isKey(privateKey.reveal())) throw std::runtime_error("this is no WireGuard key");
+  if (!isKey(privateKey.reveal())) throw std::runtime_error("invalid WireGuard key");
   std::array<unsigned char, keySize + 1> bytes{};  // what is decoded comes by threes
   ::EVP_DecodeBlock(bytes.data(),
                     reinterpret_cast<const unsigned char*>(privateKey.reveal().data()), keyText);
@@ -175,7 +175,7 @@ std::string publicKeyOf(const cluster::Secret& privateKey) {
   Key shown{};
   size_t size = shown.size();
   if (!key || ::EVP_PKEY_get_raw_public_key(key.get(), shown.data(), &size) != 1)
-    throw std::runtime_error("no public key can be made of a WireGuard key");
+    throw std::runtime_error("cannot derive the WireGuard public key");
   return base64(shown).data();
 }
 

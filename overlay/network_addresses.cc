@@ -112,7 +112,7 @@ base::Task<docker::Refusal> NetworkAddresses::take(std::string id, Address asked
   if (network->fixed.contains(asked)) co_return inUse;
   if (isDown)
     co_return docker::Refusal{503,
-                              "address " + asked.text() + " is one of node " +
+                              "address " + asked.text() + " belongs to node " +
                                   (node == nodes.end() ? std::string(owner->text()) : node->name) +
                                   ", which is down"};
   base::JsonWriter json;
@@ -164,7 +164,7 @@ base::Task<> NetworkAddresses::lend(cluster::NodeId asking, std::string request)
   rapidjson::Document json = base::parseJson(request);
   const Network* network = parts_.directory.find(base::text(json, "network"));
   std::optional<Address> asked = Address::parse(base::text(json, "address"));
-  if (!network || !asked) throw cluster::AgentError(400, "a network and an address are needed");
+  if (!network || !asked) throw cluster::AgentError(400, "a network and an address are required");
   cluster::NodeId self = parts_.nodes.self();
   cluster::NodeId to = cluster::NodeId::parse(base::text(json, "to")).value_or(asking);
   if (network->ownerOf(*asked) == to) co_return;

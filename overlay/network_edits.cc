@@ -33,7 +33,7 @@ base::Task<base::Status> NetworkEdits::edit(std::string id, std::function<bool(N
     if (result.verdict == Verdict::refused)
       co_return base::Status::failed("network " + network.name + " has become too large");
     if (result.verdict == Verdict::unreachable || isOver)
-      co_return tooFew("change network " + network.name, result);
+      co_return tooFew("update network " + network.name, result);
     co_await base::sleepFor(loop_, retryAfter);
   }
 }
@@ -46,8 +46,8 @@ base::Status NetworkEdits::tooFew(const std::string& what,
         std::find(result.silent.begin(), result.silent.end(), each.id) != result.silent.end();
     if (isSilent) names.append(names.empty() ? "" : ", ").append(each.name);
   }
-  std::string why = "too few nodes answer to " + what;
-  if (!names.empty()) why += "; these do not: " + names;
+  std::string why = "cannot " + what + ": no quorum";
+  if (!names.empty()) why += " (" + names + " unreachable)";
   return base::Status::failed(why + "; see \"docker node ls\"");
 }
 

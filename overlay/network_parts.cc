@@ -39,7 +39,7 @@ bool isOtherHost(const std::string& nameServer) {
 NetworkParts::NetworkParts(Parts parts)
     : parts_(std::move(parts)),
       tidying_(parts_.loop),
-      tasks_(base::tellFaults(parts_.log, "parts of networks")) {}
+      tasks_(base::tellFaults(parts_.log, "local networks")) {}
 
 void NetworkParts::follow(catalog::RecordFeed& feed) {
   feed.onMembership({[this](const cluster::Endpoint&) { tidyLater(); },
@@ -58,7 +58,7 @@ base::Task<> NetworkParts::removeLeft(Network network) {
   docker::Refusal refusal = co_await remove(network);
   // After this node has left the cluster, its containers may still use the part.
   if (refusal.status && parts_.nodes.clustered())
-    parts_.log.warn("part of a network that is gone not removed",
+    parts_.log.warn("failed to remove the local bridge of a deleted network",
                     {{"network", network.name}, {"reason", refusal.message}});
 }
 
@@ -90,7 +90,7 @@ base::Task<> NetworkParts::tidy(Network network) {
   Network kept = network;
   if (giveBack(kept)) {
     base::Status given = co_await parts_.edits.edit(network.id, std::move(giveBack));
-    if (!given.ok()) parts_.log.debug("addresses not given back", {{"reason", given.why()}});
+    if (!given.ok()) parts_.log.debug("failed to release addresses", {{"reason", given.why()}});
   }
   base::Time now = parts_.loop.now();
   if (!taken.empty()) {
@@ -102,7 +102,8 @@ base::Task<> NetworkParts::tidy(Network network) {
   since = base::Time::max();
   docker::Refusal refusal = co_await remove(network);
   if (refusal.status)
-    parts_.log.debug("unused part of a network not removed", {{"reason", refusal.message}});
+    parts_.log.debug("failed to remove the unused local bridge of a network",
+                     {{"reason", refusal.message}});
 }
 
 base::Task<docker::Refusal> NetworkParts::make(std::string id) {
@@ -131,8 +132,8 @@ base::Task<docker::Refusal> NetworkParts::makePart(std::string id) {
   if (found.status == 200 && isPartOf(found.body, id)) co_return docker::Refusal();
   if (found.status == 200) {
     std::string name(base::text(base::parseJson(found.body), "Name"));
-    co_return docker::Refusal{409, "the engine of this node has a network " + name +
-                                       " of its own; remove it, or use another name"};
+    co_return docker::Refusal{409, "this node's engine already has a local network " + name +
+                                       "; remove it, or use another name"};
   }
   if (found.status != 404) co_return catalog::refusalOf(found);
   docker::Refusal refusal = co_await takeBlock(id);
@@ -150,7 +151,7 @@ base::Task<docker::Refusal> NetworkParts::makePart(std::string id) {
       catalog::changeCall("POST", "/networks/create", std::move(body), makeTimeout);
   catalog::NodeReply made = co_await parts_.nodeClient.call(here, std::move(call));
   if (made.status != 201) co_return catalog::refusalOf(made);
-  parts_.log.info("network made on this node's engine", {{"network", id}});
+  parts_.log.info("network created on this node's engine", {{"network", id}});
   co_return docker::Refusal();
 }
 

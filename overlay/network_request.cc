@@ -13,14 +13,6 @@ using base::text;
 using rapidjson::Value;
 using Texts = std::map<std::string, std::string>;
 
-// What engines have from the beginning, and refuse to make.
-bool isPredefined(std::string_view name) {
-  for (std::string_view each : {"bridge", "host", "none", "default"}) {
-    if (name == each) return true;
-  }
-  return name.starts_with("container:");
-}
-
 // Nothing if one of them is no text.
 std::optional<Texts> textsOf(const Value& object, const char* name) {
   Texts found;
@@ -77,6 +69,13 @@ bool takeAskedPools(Network& network, const Value& request) {
 
 }  // namespace
 
+bool isPredefined(std::string_view name) {
+  for (std::string_view each : {"bridge", "host", "none", "default"}) {
+    if (name == each) return true;
+  }
+  return name.starts_with("container:");
+}
+
 std::optional<Network> askedNetwork(std::string_view body) {
   const rapidjson::Document request = base::parseJson(body);
   std::string_view driver = text(request, "Driver"), scope = text(request, "Scope");
@@ -111,7 +110,7 @@ std::optional<Network> askedNetwork(std::string_view body) {
 std::string whyNotSpanning(const Network& network) {
   if (!network.ipv4) return "it has no IPv4 addresses";
   if (gatewayMode(network, 32) == "isolated" || gatewayMode(network, 128) == "isolated")
-    return "the gateway mode isolated leaves no address on which a host could resolve names";
+    return "the gateway mode isolated leaves no address for the cluster's DNS server";
   return {};
 }
 

@@ -11,6 +11,9 @@
 
 namespace overlay {
 
+// What engines have from the beginning, and refuse to make.
+bool isPredefined(std::string_view name);
+
 // A client's label: with the value "local" the network stays on the host that is asked.
 constexpr std::string_view scopeLabel = "io.drover.network.scope";
 

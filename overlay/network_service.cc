@@ -203,7 +203,7 @@ std::string NetworkService::overlapOf(const Subnet& subnet) const {
       for (const cluster::Node& known : parts_.nodes.nodes()) {
         if (known.id == node) name = known.name;
       }
-      return std::string(overlaps) + ": " + each.to.text() + " at interface " + each.interface +
+      return std::string(overlaps) + ": " + each.to.text() + " on interface " + each.interface +
              " of node " + name;
     }
   }
@@ -280,10 +280,10 @@ base::Task<docker::Refusal> NetworkService::remove(std::string id) {
   for (const catalog::NodeReply& each : replies) {
     if (each.done) continue;
     if (each.status == 0)
-      co_return docker::Refusal{503, "node " + each.node.name +
-                                         " does not say whether a container "
-                                         "there uses network " +
-                                         removed.name + ": " + each.fault};
+      co_return docker::Refusal{
+          503, "node " + each.node.name +
+                   " is not responding, so it is unknown whether its containers use network " +
+                   removed.name + ": " + each.fault};
     co_return docker::Refusal{each.status, docker::errorMessage(each.body)};
   }
   std::string key = std::string(networkObjects) + id;

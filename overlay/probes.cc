@@ -78,7 +78,7 @@ void Probes::ask(const std::set<Address>& peers, uint32_t mtu) {
   if (socket_) return;
   socket_ = echoSocket();
   if (!socket_) {
-    log_.debug("no right to probe other hosts, CAP_NET_RAW is missing");
+    log_.debug("cannot probe other hosts: CAP_NET_RAW is missing");
     table_.setPeers({}, mtu, loop_.now());
     return;
   }

@@ -24,42 +24,43 @@ struct NetworkSettings {
   static void fields(Visit&& visit) {
     using Key = base::SettingKey;
     visit(Key{.name = "overlay_networks",
-              .help = "Whether the networks that clients create span all nodes, so that their "
-                      "containers reach each other wherever they run, and published ports answer "
-                      "on every node. Must be the same on every node.",
+              .help = "Whether the networks that clients create are overlay networks, so that "
+                      "containers reach each other across nodes and ports are published on every "
+                      "node. Must be the same on every node.",
               .alias = "spanning_networks"},
           &NetworkSettings::spanningNetworks);
     visit(Key{.name = "network_pool",
-              .help = "Addresses from which networks get their subnets if none is asked for.",
+              .help = "Address pool for networks that are created without a subnet.",
               .form = Key::Form::subnet},
           &NetworkSettings::networkPool);
-    visit(Key{.name = "network_prefix",
-              .help = "The length of the prefix of such subnets: 22 for 1,021 containers.",
-              .min = 8,
-              .max = 29},
-          &NetworkSettings::networkPrefix);
     visit(
-        Key{.name = "cluster_network",
-            .help = "Whether containers that ask for no network are on the cluster's default one, "
-                    "unless their label io.drover.network says otherwise."},
-        &NetworkSettings::clusterNetwork);
+        Key{.name = "network_prefix",
+            .help =
+                "Prefix length of the subnets allocated from the pool; 22 allows 1,021 containers.",
+            .min = 8,
+            .max = 29},
+        &NetworkSettings::networkPrefix);
+    visit(Key{.name = "cluster_network",
+              .help = "Whether containers that specify no network join the cluster's default "
+                      "network. The label io.drover.network overrides it."},
+          &NetworkSettings::clusterNetwork);
     visit(Key{.name = "cluster_network_subnet",
-              .help = "The subnet of the cluster's default network, which is made when the first "
+              .help = "Subnet of the cluster's default network, which is created when the first "
                       "container needs it.",
               .form = Key::Form::subnet},
           &NetworkSettings::clusterNetworkSubnet);
     visit(Key{.name = "network_encryption",
-              .help = "Whether networks are encrypted between nodes that are created without "
+              .help = "Whether traffic between nodes is encrypted for networks created without "
                       "--opt encrypted=true or encrypted=false."},
           &NetworkSettings::networkEncryption);
     visit(Key{.name = "wireguard_port",
-              .help = "UDP port for the encrypted traffic between nodes.",
+              .help = "UDP port for encrypted traffic between nodes.",
               .min = 1,
               .max = 65535},
           &NetworkSettings::wireguardPort);
     visit(Key{.name = "vxlan_port",
-              .help = "UDP port for the traffic of networks, the same on every node. The next "
-                      "one is for networks that are not encrypted.",
+              .help = "UDP port for overlay network traffic. Unencrypted networks use the next "
+                      "port. Must be the same on every node.",
               .min = 1,
               .max = 65534},
           &NetworkSettings::vxlanPort);
