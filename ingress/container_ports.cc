@@ -10,7 +10,7 @@
 namespace ingress {
 
 ContainerPorts::ContainerPorts(Parts parts)
-    : parts_(parts), tasks_(base::tellFaults(parts.log, "ports in the mesh")) {
+    : parts_(parts), tasks_(base::tellFaults(parts.log, "routing mesh ports")) {
   if (!parts_.isOn) return;
   parts_.state.listen({nullptr, [this](std::string_view json) { event(json); }, nullptr});
 }

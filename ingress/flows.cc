@@ -142,7 +142,7 @@ void dropFlows(const std::function<bool(const Flow& flow)>& isStale) {
   });
   for (const Note& each : stale) {
     int result = deleteByReplyTuple(socket.get(), each.get());
-    if (result != -NLE_OBJ_NOTFOUND) check(result, "removal of a connection's note");
+    if (result != -NLE_OBJ_NOTFOUND) check(result, "removal of a conntrack entry");
   }
 }
 

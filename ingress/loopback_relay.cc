@@ -45,14 +45,14 @@ void LoopbackRelay::start() {
   try {
     tasks_.spawn(listen(base::listenTcp("::1", loopbackRelayPort)));
   } catch (const std::exception& failed) {
-    log_.debug("ports of other nodes' containers not served at [::1]", {{"reason", failed.what()}});
+    log_.debug("failed to publish routing mesh ports on [::1]", {{"reason", failed.what()}});
   }
 }
 
 base::Task<> LoopbackRelay::listen(base::Fd listener) {
   std::function<void(base::Fd)> accepted = [this](base::Fd client) { accept(std::move(client)); };
   std::function<void(std::string)> exhausted = [this](std::string why) {
-    log_.warn("connections to [::1] have to wait", {{"reason", std::move(why)}});
+    log_.warn("cannot accept connections on [::1], retrying", {{"reason", std::move(why)}});
   };
   co_await base::acceptAll(loop_, listener.get(), std::move(accepted), std::move(exhausted));
 }

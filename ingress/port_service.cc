@@ -223,16 +223,16 @@ base::Task<> PortService::carryOut() {
 void PortService::tell(const PortsDone& done) {
   for (const Port& each : done.taken.get()) {
     if (!taken_.contains(each))
-      parts_.log.warn("port of another node's container not served here",
+      parts_.log.warn("cannot publish a routing mesh port on this node",
                       {{"port", std::to_string(each.number) + "/" + each.protocol},
-                       {"reason", "a process of this host listens on it"}});
+                       {"reason", "another process on this host is listening on it"}});
   }
   taken_ = done.taken.get();
   shared_ -= std::min(shared_, taken_.size());
   std::string fault;
   for (const std::string& each : done.faults) fault.append(fault.empty() ? "" : "; ").append(each);
   if (fault != fault_ && !fault.empty())
-    parts_.log.warn("ports of other nodes' containers not served", {{"reason", fault}});
+    parts_.log.warn("failed to configure the routing mesh ports", {{"reason", fault}});
   fault_ = std::move(fault);
 }
 

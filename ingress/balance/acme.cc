@@ -83,7 +83,7 @@ base::CommandResult runDehydrated(const std::vector<std::string>& words) {
 
 std::string makeAccountKey() {
   base::CommandResult made = base::runCommand({"openssl", "genrsa", "2048"});
-  if (made.status != 0) throw std::runtime_error("openssl cannot make a key: " + made.err);
+  if (made.status != 0) throw std::runtime_error("openssl cannot generate a key: " + made.err);
   return made.out;
 }
 
@@ -109,9 +109,7 @@ OrderOutcome orderCertificate(const AcmeServer& server, const std::string& accou
   const std::string key = account + "/account.pem", config = directory + "/config";
   const bool isWildcard = host.starts_with("*.");
   if (isWildcard && server.dnsHook.empty())
-    return {"",
-            "ACME servers look for answers about all hosts of a domain in the DNS alone; see the "
-            "setting acme_dns_hook"};
+    return {"", "a wildcard certificate requires the DNS-01 challenge; set acme_dns_hook"};
   const std::string name = isWildcard ? "any" + host.substr(1) : host;  // of the files
   const std::string certificate = directory + "/certs/" + name;
   // What the server asks for is answered without the files that are written there.

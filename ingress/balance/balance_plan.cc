@@ -50,8 +50,9 @@ class Definitions {
     const Shared &first = *known->second.first, &other = thing;
     if (isNew || first == other || !told_.insert(thing.name).second) return;
     conflicts_.push_back(std::string(kind_) + " " + thing.name + " is defined by container " +
-                         known->second.second->second.name + ", and otherwise by " +
-                         by.second.name + ", which has no effect as long as the former runs");
+                         known->second.second->second.name + ", and differently by " +
+                         by.second.name +
+                         ", whose definition is ignored while the first container runs");
   }
   const Thing* find(const std::string& name) const {
     auto known = all_.find(name);
@@ -103,8 +104,8 @@ void addSteps(const std::vector<std::string>& names,
   for (const std::string& name : names) {
     const labels::Middleware* found = middlewares.find(name);
     if (!found || depth > maxChain) {
-      route.problem =
-          found ? "its middlewares name each other in a ring" : "there is no middleware " + name;
+      route.problem = found ? "its middlewares refer to each other in a cycle"
+                            : "there is no middleware " + name;
       if (name.ends_with("@file")) route.problem += "; define it with labels";
       return;
     }
@@ -152,19 +153,19 @@ void chooseEntries(const std::vector<Entry>& configured, std::vector<Entry>& kno
   std::string why;
   for (const std::string& name : router.entries) {
     const Entry* entry = entryNamed(known, name);
-    if (!entry) why = "there is no entry " + name + " (setting balance_entries)";
-    if (entry && !fits(*entry, router)) why = "entry " + name + " is of another kind";
+    if (!entry) why = "there is no entrypoint " + name + " (setting lb_entrypoints)";
+    if (entry && !fits(*entry, router)) why = "entrypoint " + name + " has a different protocol";
     if (entry && fits(*entry, router) && std::ranges::count(route.entries, *entry) == 0)
       route.entries.push_back(*entry);
   }
   if (router.entries.empty() && (router.isUdp || (router.isTcp && !router.isTls))) {
-    why = "a router for TCP or UDP has to name its entry";
+    why = "a TCP or UDP router must specify its entrypoint";
   } else if (router.entries.empty()) {
     Entry::Kind wanted = router.isTls ? Entry::Kind::tls : Entry::Kind::http;
     auto found = std::find_if(configured.begin(), configured.end(),
                               [&](const Entry& each) { return each.kind == wanted; });
     if (found != configured.end()) route.entries.push_back(*found);
-    why = router.isTls ? "there is no entry for https" : "there is no entry for http";
+    why = router.isTls ? "there is no entrypoint for https" : "there is no entrypoint for http";
   }
   std::erase_if(route.entries, [&](const Entry& each) {
     bool isTaken = !router.isUdp && published.contains(each.port);
@@ -224,7 +225,7 @@ Route guardOf(const Step& step, const Served& definer, const AllServed& all,
   }
   if (asked.empty())
     guard.problem =
-        "no container " + host + " that takes requests at port " + port + " can be asked";
+        "no container " + host + " is available on port " + port + " for forward authentication";
   guard.servers = chooseServers(std::move(asked), labels::Locality::any);
   return guard;
 }
@@ -243,8 +244,8 @@ void takeService(const Services& services, Route& route) {
     if (!part) continue;  // the others get its share
     if (!first) first = part;
     if (!part->weighted.empty() || part->scheme != first->scheme)
-      route.problem = "the parts of service " + service->name +
-                      " must have one scheme, and not be weighted themselves";
+      route.problem = "the members of weighted service " + service->name +
+                      " must use the same scheme and must not be weighted themselves";
   }
   if (!first) return;
   route.service.scheme = first->scheme;
@@ -262,8 +263,9 @@ void tellOfShadowed(BalancePlan& plan) {
       const Router* other =
           first.try_emplace({entry.name, route.router.rule}, &route.router).first->second;
       if (other->any == route.router.any && other->service != route.router.service)
-        plan.conflicts.push_back("router " + route.router.name + " gets no requests at entry " +
-                                 entry.name + ": router " + other->name + " has the same rule");
+        plan.conflicts.push_back("router " + route.router.name +
+                                 " receives no requests on entrypoint " + entry.name + ": router " +
+                                 other->name + " has the same rule");
     }
   }
 }
@@ -318,8 +320,8 @@ std::vector<std::string> whyNotServed(const labels::Routes& routes, const AllSer
                          route.problem);
     for (const std::string& name : router.entries) {
       if (route.problem.empty() && !entryNamed(known, name))
-        warnings.push_back("router " + router.name + " is not served at " + name +
-                           ": there is no such entry (setting balance_entries)");
+        warnings.push_back("router " + router.name + " is not served on " + name +
+                           ": no such entrypoint (setting lb_entrypoints)");
     }
   }
   return warnings;

@@ -237,14 +237,14 @@ std::vector<std::string> Balancer::warnings() const {
   std::vector<std::string> all;
   for (const Certificate& each : done_.certificates.all) {
     if (isExpiring(each))
-      all.push_back("certificate " + each.name + " is valid until " +
+      all.push_back("certificate " + each.name + " expires at " +
                     base::rfc3339(std::chrono::seconds(each.until)));
   }
   // `docker stack deploy` does not print the warnings of a new service.
   constexpr size_t mostWarnings = 20;
   for (const Route& each : plan_.routes) {
     if (!each.problem.empty() && !each.isGuard && all.size() < mostWarnings &&
-        (!each.entries.empty() || each.problem.starts_with("there is no entry")))
+        (!each.entries.empty() || each.problem.starts_with("there is no entrypoint")))
       all.push_back("drover's load balancer does not serve router " + each.router.name + ": " +
                     each.problem);
   }
@@ -252,7 +252,7 @@ std::vector<std::string> Balancer::warnings() const {
   for (const Entry& each : entries_) {
     if (!plan_.routes.empty() && each.kind != Entry::Kind::udp && published.contains(each.port))
       all.push_back("a container or service publishes port " + std::to_string(each.port) +
-                    ", so drover's load balancer does not serve the entry " + each.name);
+                    ", so drover's load balancer does not serve the entrypoint " + each.name);
   }
   return all;
 }
@@ -269,7 +269,7 @@ void Balancer::tell() {
   troubles.insert(done_.problems.begin(), done_.problems.end());
   for (const Route* each : routesOf(plan_)) {
     if (!each->problem.empty())
-      troubles.insert("requests for " + each->router.name + " are refused: " + each->problem);
+      troubles.insert("requests for " + each->router.name + " are rejected: " + each->problem);
   }
   for (const auto& [host, addresses] : addresses_) {
     if (addresses.empty() && plan_.externalHosts.contains(host))
@@ -277,10 +277,10 @@ void Balancer::tell() {
   }
   for (const std::string& each : unstapled_) troubles.insert("certificate " + each);
   for (const auto& [id, refused] : done_.refused)
-    troubles.insert("requests for " + refused.router.name + " are refused: " + refused.why);
+    troubles.insert("requests for " + refused.router.name + " are rejected: " + refused.why);
   for (uint16_t port : done_.taken)
     troubles.insert("port " + std::to_string(port) +
-                    " is not opened: a process of this host has it");
+                    " cannot be opened: another process on this host is using it");
   for (const std::string& each : done_.certificates.problems)
     troubles.insert("certificate " + each);
   if (!done_.fault.empty()) troubles.insert(done_.fault);

@@ -172,7 +172,7 @@ base::Task<base::Status> CertificateOrders::makeAccount() {
   cluster::EditResult made =
       co_await parts_.objects.createObject(std::move(object), std::move(key), true);
   if (made.verdict != cluster::EditResult::Verdict::done)
-    co_return base::Status::failed("too few nodes answer");
+    co_return base::Status::failed("cannot store the ACME account: no quorum");
   learnAccount();
   co_return base::Status();
 }
@@ -194,12 +194,12 @@ base::Task<> CertificateOrders::order(std::string host) {
   if (!outcome.pem.empty()) {
     order.failures = 0;
     order.issued = {order.server, base::sha256(outcome.pem), std::time(nullptr)};
-    parts_.log.info("certificate ordered", {{"host", host}});
+    parts_.log.info("certificate issued", {{"host", host}});
   } else {
     int64_t pause = std::min(firstPause << std::min<uint64_t>(order.failures++, 8), longestPause);
     order.notBefore =
         std::time(nullptr) + (outcome.retryAfter ? outcome.retryAfter->count() : pause);
-    parts_.log.warn("no certificate for a host", {{"host", host}, {"reason", order.reason}});
+    parts_.log.warn("failed to obtain a certificate", {{"host", host}, {"reason", order.reason}});
   }
   co_await write(host, order);
 }

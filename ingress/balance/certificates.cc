@@ -86,9 +86,10 @@ Certificate parseCertificate(const std::string& pem) {
       ::PEM_read_bio_PrivateKey(read().get(), nullptr, nullptr, noPassword), ::EVP_PKEY_free);
   bool isPair = certificate && key && ::X509_check_private_key(certificate.get(), key.get()) == 1;
   ::ERR_clear_error();
-  if (!certificate) throw std::runtime_error("it has no certificate");
-  if (!key) throw std::runtime_error("it has no key, or one with a password");
-  if (!isPair) throw std::runtime_error("its key is not that of its first certificate");
+  if (!certificate) throw std::runtime_error("it contains no certificate");
+  if (!key)
+    throw std::runtime_error("it contains no private key, or the key is password-protected");
+  if (!isPair) throw std::runtime_error("the private key does not match the first certificate");
   return {{},
           secondsOf(::X509_get0_notBefore(certificate.get())),
           secondsOf(::X509_get0_notAfter(certificate.get())),

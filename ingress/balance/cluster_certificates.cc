@@ -24,7 +24,8 @@ base::Task<base::Status> ClusterCertificates::put(std::string name, std::string 
   cluster::EditResult made =
       co_await objects_.createObject(std::string(certificateObjects) + id, std::move(value), true);
   if (made.verdict != Verdict::done)
-    co_return base::Status::failed("too few nodes answer to keep a certificate");
+    co_return base::Status::failed(
+        "cannot store the certificate: no quorum; see \"docker node ls\"");
   base::Status erased = co_await erase(std::move(name), std::move(id));
   co_return erased;
 }
@@ -46,7 +47,8 @@ base::Task<base::Status> ClusterCertificates::erase(std::string name, std::strin
     if (!version) continue;
     cluster::EditResult erased = co_await objects_.eraseObject(std::move(key), version->index);
     if (erased.verdict != Verdict::done && erased.verdict != Verdict::conflict)
-      co_return base::Status::failed("too few nodes answer to remove a certificate");
+      co_return base::Status::failed(
+          "cannot remove the certificate: no quorum; see \"docker node ls\"");
   }
   co_return base::Status();
 }

@@ -144,7 +144,7 @@ HaproxyConfig soundConfig(BalancePlan& plan, const AllSlots& slots, const Haprox
       return each.id == id && !each.router.any.empty();
     });
     if (bad == plan.routes.end())
-      throw std::runtime_error("HAProxy refuses its configuration: " + why);
+      throw std::runtime_error("HAProxy rejected its configuration: " + why);
     done.refused.try_emplace(id, RefusedRoute{bad->router, bad->service, bad->steps, why});
     refuse(*bad, why);
   }
@@ -162,7 +162,7 @@ bool takesOver(const Files& files, const std::string& structure, Clock::time_poi
 void start(const Files& files, const std::string& structure) {
   base::runOrThrow({"haproxy", "-D", "-W", "-S", files.master, "-f", files.config});
   if (!takesOver(files, structure, Clock::now() + reloadsWithin))
-    throw std::runtime_error("HAProxy does not start");
+    throw std::runtime_error("HAProxy failed to start");
 }
 
 // Its master hears nobody for a moment after the reload before.
@@ -172,14 +172,14 @@ void reload(const Files& files, const std::string& structure) {
     if (isAsked && takesOver(files, structure, Clock::now() + reloadAgain)) return;
     std::this_thread::sleep_for(askEvery);
   }
-  throw std::runtime_error("HAProxy does not take over its new configuration");
+  throw std::runtime_error("HAProxy failed to load its new configuration");
 }
 
 // Waits for its end: a container may be waiting for its ports. Its master, the first process that
 // it tells of, hears nobody for a moment after a reload.
 void stop(const Files& files) {
   for (Clock::time_point until = Clock::now() + reloadsWithin; runningStructure(files);) {
-    if (Clock::now() >= until) throw std::runtime_error("HAProxy does not end");
+    if (Clock::now() >= until) throw std::runtime_error("HAProxy failed to stop");
     const std::string processes = askHaproxy(files.master, "show proc").value_or("");
     pid_t master = 0;
     if (size_t line = processes.find('\n'); line != processes.npos)

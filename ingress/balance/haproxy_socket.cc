@@ -58,7 +58,7 @@ std::string tellHaproxy(const std::string& path, const std::vector<std::string>&
   std::string complaint, line;
   auto send = [&] {
     std::optional<std::string> answer = askHaproxy(path, line);
-    if (!answer) throw std::runtime_error("HAProxy does not answer");
+    if (!answer) throw std::runtime_error("HAProxy is not responding");
     // What went well is answered by empty lines, or by what has changed.
     size_t begin = answer->find_first_not_of("\n ");
     bool isWrong = answer->find("No such") != answer->npos ||

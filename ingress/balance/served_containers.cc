@@ -116,7 +116,7 @@ void ServedContainers::readRoutes(const std::string& id) {
     served.routes = labels::routesOf(source);
   } catch (const labels::Problem& problem) {
     served.routes = {};
-    served.routes.warnings.push_back("it gets no requests: " + problem.message());
+    served.routes.warnings.push_back("the container receives no requests: " + problem.message());
   }
   changed_();
 }

@@ -23,58 +23,58 @@ struct BalanceSettings {
   static void fields(Visit&& visit) {
     using Key = base::SettingKey;
     visit(Key{.name = "lb_entrypoints",
-              .help =
-                  "Where requests come in that labels lead to containers: names and ports, "
-                  "as web=80, websecure=443/tls, db=5432/tcp, dns=53/udp. A port is opened when a "
-                  "container asks for it. Must be the same on every node. With /proxy behind "
-                  "it those of balance_trust say by the PROXY protocol who asks.",
+              .help = "Entrypoints of the load balancer, as NAME=PORT with an optional /tls, /tcp "
+                      "or /udp. A port is opened when a route uses it. With the suffix /proxy, "
+                      "lb_trusted_proxies pass the client's address by the PROXY protocol. Must be "
+                      "the same on every node.",
               .form = Key::Form::entries,
-              .empty = "no balancing",
+              .empty = "no load balancing",
               .alias = "balance_entries"},
           &BalanceSettings::balanceEntries);
     visit(Key{.name = "balance_nodes",
-              .help = "Only nodes with this label (docker node update --label-add) open entries. "
-                      "Without a value any will do.",
+              .help = "Only nodes with this label (docker node update --label-add) open the "
+                      "entrypoints. A key without a value matches any value.",
               .form = Key::Form::label,
               .empty = "all nodes"},
           &BalanceSettings::balanceNodes);
     visit(Key{.name = "balance_certificates",
-              .help = "Directory with certificates for https, each a file NAME.pem with its chain "
-                      "and its key. Changes are noticed.",
-              .empty = "those of the cluster's own authority"},
+              .help = "Directory of HTTPS certificates. Each file NAME.pem holds a certificate "
+                      "chain and its key. Changes are applied automatically.",
+              .empty = "certificates signed by the cluster's CA"},
           &BalanceSettings::balanceCertificates);
     visit(Key{.name = "lb_trusted_proxies",
-              .help = "Subnets of proxies in front of the nodes, whose X-Forwarded-* headers are "
-                      "kept. Those of others are replaced.",
+              .help = "Subnets of proxies in front of the nodes whose X-Forwarded-* headers are "
+                      "trusted. The headers of other clients are replaced.",
               .form = Key::Form::subnet,
               .empty = "none",
               .alias = "balance_trust"},
           &BalanceSettings::balanceTrust);
     visit(Key{.name = "balance_access_log",
-              .help = "A syslog server that is told of each request, as JSON: /dev/log, or an "
-                      "address with a port for UDP.",
-              .empty = "none"},
+              .help = "Syslog destination of the JSON access log: /dev/log, or ADDR:PORT for UDP.",
+              .empty = "none",
+              .takes = "a socket path or ADDR:PORT"},
           &BalanceSettings::balanceAccessLog);
     visit(Key{.name = "acme_server",
-              .help = "Where certificates are ordered for hosts that containers serve by https and "
-                      "that have none: letsencrypt, or the URL of a server's directory (RFC 8555). "
-                      "Whoever sets it accepts the server's terms.",
-              .empty = "nowhere"},
+              .help = "ACME server (RFC 8555) that issues certificates for HTTPS hosts that have "
+                      "none. Setting it accepts the server's terms of service.",
+              .empty = "none",
+              .takes = "letsencrypt, or the URL of an ACME directory"},
           &BalanceSettings::acmeServer);
     visit(Key{.name = "acme_email",
-              .help = "To whom that server writes about certificates that end.",
-              .empty = "nobody"},
+              .help = "Contact address of the ACME account, for expiry notices.",
+              .empty = "none",
+              .takes = "an email address"},
           &BalanceSettings::acmeEmail);
     visit(
         Key{.name = "acme_dns_hook",
-            .help = "A program that puts the records into your DNS by which that server knows that "
-                    "hosts are yours, so that it need not reach them: a hook of dehydrated, as "
-                    "there are for most DNS providers. On every node.",
-            .empty = "the server asks the hosts by HTTP"},
+            .help = "Program that creates DNS records for the DNS-01 challenge, so that the ACME "
+                    "server does not need to reach the hosts. It has the interface of a dehydrated "
+                    "hook; these exist for most DNS providers. Must be installed on every node.",
+            .empty = "the HTTP-01 challenge"},
         &BalanceSettings::acmeDnsHook);
     visit(Key{.name = "acme_tls_alpn",
-              .help = "Whether that server verifies hosts at port 443 (TLS-ALPN-01) instead of "
-                      "port 80. No effect with acme_dns_hook."},
+              .help = "Use the TLS-ALPN-01 challenge on port 443 instead of HTTP-01 on port 80. No "
+                      "effect with acme_dns_hook."},
           &BalanceSettings::acmeTlsAlpn);
   }
 };

@@ -26,8 +26,7 @@ base::Result<Weights> withChanges(Weights weights, std::string_view text) {
     }
   }
   if (weights.size() > maxWeights)
-    return base::Status::failed(
-        "at most 1000 names can have a weight; set those that are not needed to null");
+    return base::Status::failed("at most 1000 names can have a weight; set unused weights to null");
   return weights;
 }
 

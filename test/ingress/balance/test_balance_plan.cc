@@ -113,11 +113,11 @@ Test(balance_plan, what_is_in_the_way_is_said) {
   cr_expect_eq(problem(with("service", "none")), "there is no service none");
   cr_expect_eq(problem(with("middlewares", "none")), "there is no middleware none");
   cr_expect_eq(problem(with("entrypoints", "none")),
-               "there is no entry none (setting balance_entries)");
-  cr_expect_eq(problem(with("entrypoints", "db")), "entry db is of another kind");
+               "there is no entrypoint none (setting lb_entrypoints)");
+  cr_expect_eq(problem(with("entrypoints", "db")), "entrypoint db has a different protocol");
   labels::Labels ring = with("middlewares", "a");
   ring["traefik.http.middlewares.a.chain.middlewares"] = "a";
-  cr_expect_eq(problem(ring), "its middlewares name each other in a ring");
+  cr_expect_eq(problem(ring), "its middlewares refer to each other in a cycle");
 }
 
 Test(balance_plan, the_higher_priority_is_asked_first) {
@@ -245,7 +245,8 @@ Test(haproxy_config, asks_guards_that_the_definer_knows) {
                    {"b", served(guarded, 2)}};
   all["b"].facts = &web;
   all["a"].facts = &elsewhere;
-  const std::string problem = "no container auth that takes requests at port 80 can be asked";
+  const std::string problem =
+      "no container auth is available on port 80 for forward authentication";
   cr_expect_eq(planOf(all).routes.at(1).problem, problem, "a stranger of that name");
   all["a"].facts = &here;
   BalancePlan plan = planOf(all);
@@ -291,7 +292,7 @@ Test(balance_plan, of_two_routers_with_one_rule_the_idle_one_is_named) {
   BalancePlan plan = planOf(
       {{"a", served(router("one", "Host(`x`)"))}, {"b", served(router("two", "Host(`x`)"))}});
   cr_expect_eq(plan.conflicts.at(0),
-               "router two gets no requests at entry web: router one has the same rule");
+               "router two receives no requests on entrypoint web: router one has the same rule");
 }
 
 Test(balance_plan, a_port_that_labels_name_is_one_entry) {
@@ -300,7 +301,7 @@ Test(balance_plan, a_port_that_labels_name_is_one_entry) {
                                            {"io.drover.lb.b.tls", "true"}})}});
   cr_expect(plan.ports() == (std::set<uint16_t>{80, 8080}));
   cr_expect_eq(plan.routes[0].entries.at(1).name, "web");
-  cr_expect_eq(plan.routes[1].problem, "entry 8080/tls is of another kind");
+  cr_expect_eq(plan.routes[1].problem, "entrypoint 8080/tls has a different protocol");
 }
 
 Test(balance_plan, a_router_for_tcp_is_not_served_without_its_middleware) {

@@ -63,12 +63,12 @@ Test(certificates, what_cannot_be_used_is_refused) {
     return pem.substr(from, pem.find("-----END", from) - from + 40);
   };
   cr_expect_eq(faultOf(one), "");
-  cr_expect_eq(faultOf(""), "it has no certificate");
+  cr_expect_eq(faultOf(""), "it contains no certificate");
   cr_expect_eq(faultOf(part(one, "-----BEGIN CERTIFICATE")),
-               "it has no key, or one with a password");
+               "it contains no private key, or the key is password-protected");
   cr_expect_eq(
       faultOf(part(one, "-----BEGIN CERTIFICATE") + "\n" + part(other, "-----BEGIN PRIVATE")),
-      "its key is not that of its first certificate");
+      "the private key does not match the first certificate");
 }
 
 Test(acme, an_account_has_a_thumbprint) {

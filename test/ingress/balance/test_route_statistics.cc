@@ -15,7 +15,12 @@ Test(route_statistics, are_named_after_their_routes) {
   const char* lines[] = {
       "drover_route_requests_total{route=\"my \\\"shop\\\"\",service=\"web\",status=\"2xx\"} 7\n",
       "drover_route_requests{route=\"my \\\"shop\\\"\",service=\"web\"} 2\n",
-      "kind=\"connection\"} 5\n", "# TYPE drover_route_milliseconds gauge\n"};
+      "drover_route_requests_in_flight{route=\"my \\\"shop\\\"\",service=\"web\"} 2\n",
+      "drover_route_latency_seconds{route=\"my \\\"shop\\\"\",service=\"web\"} 0.012",
+      "# TYPE drover_route_errors_total counter\n",
+      "# TYPE drover_route_faults_total counter\n",
+      "kind=\"connection\"} 5\n",
+      "# TYPE drover_route_milliseconds gauge\n"};
   for (const char* each : lines)
     cr_expect_neq(text.find(each), text.npos, "%s in %s", each, text.c_str());
   cr_expect_eq(text.find("9"), text.npos);
