@@ -46,7 +46,7 @@ LateJoiners::LateJoiners(base::Loop& loop, base::Log& log,
       again_(loop),
       work_(
           loop, together, [this] { return carryOut(); },
-          base::tellFaults(log, "names for containers that joined a network later")) {}
+          base::tellFaults(log, "DNS for containers connected to a network after creation")) {}
 
 void LateJoiners::set(Containers containers, std::set<std::string> files) {
   // One who ran before us may have left a rule.
@@ -72,11 +72,13 @@ base::Task<> LateJoiners::carryOut() {
   };
   std::string fault = co_await base::offload(loop_, std::move(job));
   if (!fault.empty() && fault != fault_)
-    log_.warn("a container that joined a network later cannot resolve names of other nodes",
-              {{"reason", fault},
-               {"remedy",
-                "add the engine's containers directory to ReadWritePaths of droverd's "
-                "unit, or create the container with --network"}});
+    log_.warn(
+        "a container connected to a network after creation cannot resolve containers on other "
+        "nodes",
+        {{"reason", fault},
+         {"remedy",
+          "add the engine's containers directory to ReadWritePaths of droverd's "
+          "unit, or create the container with --network"}});
   fault_ = std::move(fault);
   if (!containers_.empty()) again_.start(tellEvery, [this] { work_.changed(); });
 }

@@ -112,7 +112,7 @@ std::optional<std::string_view> without(std::string_view name, std::string_view 
 const char* whyNot(const catalog::ContainerFacts& facts, bool isNodeUp) {
   if (!isNodeUp) return "its node is down";
   if (facts.state == "paused") return "it is paused";
-  if (facts.state != "running") return "it does not run";
+  if (facts.state != "running") return "it is not running";
   return nullptr;
 }
 
@@ -142,8 +142,8 @@ Standing standingOf(const NameDirectory::Found& found) {
 }
 
 const char* whyNotBest(const catalog::ContainerFacts& facts, Standing standing) {
-  if (standing == Standing::successor) return "the one whose place it is to take is still there";
-  if (facts.health == "starting") return "its healthcheck has not passed yet";
+  if (standing == Standing::successor) return "the container that it replaces still exists";
+  if (facts.health == "starting") return "its health check has not passed yet";
   return facts.health == catalog::stoppingHealth ? "it is being stopped" : "it is unhealthy";
 }
 
@@ -458,7 +458,7 @@ void NameDirectory::followAliases(const Asker& asker, std::vector<Found>& found)
     std::erase_if(services, [](const Found& one) { return one.alias; });
     meant.insert(meant.end(), services.begin(), services.end());
     if (!services.empty() || !each.alias->elsewhere.empty()) continue;
-    each.leftOut = "there is nothing of what it is an alias of";
+    each.leftOut = "the target of the alias does not exist";
     meant.push_back(each);
   }
   found = std::move(meant);

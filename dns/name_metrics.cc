@@ -11,7 +11,7 @@ void addMetrics(const NameService& names, base::MetricRegistry& metrics) {
                            {"upstream", &Counts::forwarded},
                            {"nobody", &Counts::unanswered},
                            {"refusal", &Counts::refused}})
-    metrics.counter("drover_dns_answers_total", "Questions for names, by who has answered them.",
+    metrics.counter("drover_dns_answers_total", "DNS queries, by the source of the response.",
                     [&names, count = count] { return static_cast<double>(names.counts().*count); },
                     {{"by", by}});
   for (size_t i = 0; i < Counts::types.size(); i++)
@@ -29,7 +29,7 @@ void addMetrics(const NameService& names, base::MetricRegistry& metrics) {
       seen.counts.push_back(static_cast<double>(last.byDuration[i] - before.byDuration[i]));
     return seen;
   };
-  metrics.histogram("drover_dns_query_duration_seconds", "From a DNS query to its response.",
+  metrics.histogram("drover_dns_query_duration_seconds", "Time from a DNS query to its response.",
                     {Counts::bounds.begin(), Counts::bounds.end()}, std::move(take));
 }
 

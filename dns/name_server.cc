@@ -103,7 +103,7 @@ base::Fd keptOr(const std::string& name, const std::function<base::Fd()>& open) 
 base::Task<> readAll(base::Stream& stream, std::string& into) {
   for (size_t got = 0; got < into.size();) {
     size_t more = co_await stream.read(std::span(into).subspan(got));
-    if (more == 0) throw base::StreamError("it ended");
+    if (more == 0) throw base::StreamError("connection closed");
     got += more;
   }
 }
@@ -145,7 +145,8 @@ void NameServer::listen(const std::set<overlay::Address>& addresses, bool answer
       sockets_.emplace(each, open(each.text()));
       refused_.erase(each);
     } catch (const std::exception& failed) {
-      if (refused_.insert(each).second) log_.error("names not served", {{"reason", failed.what()}});
+      if (refused_.insert(each).second)
+        log_.error("failed to start the DNS server", {{"reason", failed.what()}});
     }
   }
   for (const auto& [address, socket] : sockets_) {
@@ -165,7 +166,7 @@ std::shared_ptr<NameServer::Socket> NameServer::open(const std::string& host) {
 void NameServer::answer(Socket& socket) {
   auto accepted = [this](base::Fd fd) { serving_.spawn(serve(std::move(fd))); };
   auto exhausted = [this](const std::string& why) {
-    log_.warn("connections for names not accepted", {{"reason", why}});
+    log_.warn("cannot accept DNS connections", {{"reason", why}});
   };
   socket.tasks.spawn(receiveAll(socket));
   socket.tasks.spawn(base::acceptAll(loop_, socket.tcp.get(), accepted, exhausted));
@@ -209,7 +210,7 @@ base::Task<> NameServer::serve(base::Fd fd) {
   auto pending = std::make_shared<Pending>();
   for (;;) {
     idle.start(idleLimit, [&stream, pending] {
-      stream.cancel("no question in time");
+      stream.cancel("timed out waiting for a DNS query");
       pending->isLate = true;
       pending->answered.fire();
     });

@@ -285,7 +285,7 @@ base::Task<> NameService::forward(std::string key, std::vector<std::string> serv
   try {
     told = co_await askUpstream(parts_.loop, std::move(servers), std::move(question));
   } catch (const std::exception& failed) {
-    parts_.log.warn("other name servers not asked", {{"reason", failed.what()}});
+    parts_.log.warn("cannot query the upstream DNS servers", {{"reason", failed.what()}});
   }
   std::vector<Waiting> waiting = takeWaiting(key);
   std::optional<Reply> reply = readReply(told, waiting.front().asked());

@@ -18,10 +18,10 @@ struct NameSettings {
   static void fields(Visit&& visit) {
     using Key = base::SettingKey;
     visit(Key{.name = "dns_servers",
-              .help = "IP addresses of the name servers that are asked for names outside the "
-                      "cluster, in this order.",
+              .help = "IP addresses of the upstream DNS servers for names outside the cluster, in "
+                      "order of preference.",
               .form = Key::Form::address,
-              .empty = "those of the host's /etc/resolv.conf",
+              .empty = "the servers in the host's /etc/resolv.conf",
               .alias = "name_servers"},
           &NameSettings::nameServers);
   }

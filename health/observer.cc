@@ -137,7 +137,7 @@ base::Task<Finding> Observer::look(const Watch& watch) {
   Finding finding;
   finding.at = wallClock();
   if (address.empty() || port == 0) {
-    finding.said = "it is on no network by which it can be reached";
+    finding.said = "it is not on a network that probes can reach";
     co_return finding;
   }
   while (underWay_ >= maxUnderWay) co_await base::sleepFor(parts_.loop, waitForOthers);

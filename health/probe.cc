@@ -22,7 +22,7 @@ namespace health {
 namespace {
 
 std::string late(const labels::HealthCheck& check) {
-  return "no answer within " + std::to_string(check.timeout.count()) + " ms";
+  return "no response within " + std::to_string(check.timeout.count()) + " ms";
 }
 
 bool isExpected(uint64_t status, const labels::HealthCheck& check) {
@@ -70,7 +70,7 @@ class Connection {
       std::span<char> buffer = loop_.scratch();
       ssize_t got = ::recv(fd_.get(), buffer.data(), buffer.size(), 0);
       if (got < 0 && errno != EAGAIN) fail();
-      if (got == 0) fail("the connection ended before an answer");
+      if (got == 0) fail("connection closed without a response");
       if (got > 0) reader.feedHead(std::string_view(buffer.data(), got));
       if (reader.headDone()) co_return;
       co_await poll().readable();

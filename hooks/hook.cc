@@ -67,8 +67,8 @@ std::string takeOption(Hook& hook, std::string_view key, std::string_view value)
 }
 
 std::string flawOf(const Hook& hook) {
-  if (hook.url.empty() == hook.program.empty()) return "needs either url= or exec=";
-  if (hook.name == "none") return "name must not be none, which labels use for no hook";
+  if (hook.url.empty() == hook.program.empty()) return "requires either url= or exec=";
+  if (hook.name == "none") return "name must not be none, which labels use to disable hooks";
   if (hook.url.empty()) return hook.program.starts_with('/') ? "" : "exec must be an absolute path";
   bool isHttp = hook.url.starts_with("http://") || hook.url.starts_with("https://");
   return isHttp ? "" : "url must start with http:// or https://";

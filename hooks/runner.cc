@@ -29,7 +29,7 @@ void Runner::tell(const Event& event) {
     if (!hears(queue.hook, hooks_, event)) continue;
     if (queue.waiting.size() == maxWaiting) {
       auto oldest = queue.waiting.begin() + 1;  // the first may be under way
-      log_.warn("hook falls behind, event dropped",
+      log_.warn("hook queue is full, event dropped",
                 {{"hook", queue.name}, {"event", oldest->name}});
       queue.waiting.erase(oldest);
     }

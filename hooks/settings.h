@@ -19,9 +19,9 @@ struct HookSettings {
     visit(
         base::SettingKey{
             .name = "hooks",
-            .help =
-                "URLs to post to, and programs to run, when a container dies or is unhealthy, a "
-                "node goes down or comes back, or a disk is nearly full; see docs/design/hooks.md.",
+            .help = "URLs to post to and programs to run on events, such as a container that dies "
+                    "or becomes unhealthy, a node that goes down or recovers, or a nearly full "
+                    "disk. Test them with \"docker drover notify test\".",
             .empty = "none"},
         &HookSettings::hooks);
   }

@@ -78,7 +78,7 @@ Event Watch::made(std::string name, std::string text) const {
 }
 
 Event Watch::test() const {
-  return made("test", "a test from node " + here() + "; nothing has happened");
+  return made("test", "test notification from node " + here() + "; no action is needed");
 }
 
 void Watch::engineEvent(std::string_view text) {
@@ -137,8 +137,8 @@ void Watch::healed(const std::string& key) {
     if (each.id == known->from) from = each.name;
     if (each.id == known->to) to = each.name;
   }
-  Event event = made("container-healed", "container " + known->name + " runs on node " + to +
-                                             " now, since node " + from + " is lost");
+  Event event = made("container-healed", "container " + known->name + " was rescheduled on node " +
+                                             to + " because node " + from + " was lost");
   tellOf(std::move(event), known->name, known->successor);
 }
 
@@ -158,7 +158,7 @@ void Watch::lookAtNodes() {
     auto [known, isNew] = up_.emplace(each.id, each.up);
     if (isNew || std::exchange(known->second, each.up) == each.up || !tellsOf(each.id)) continue;
     Event event = made(each.up ? "node-up" : "node-down",
-                       "node " + each.name + (each.up ? " is back" : " is down"));
+                       "node " + each.name + (each.up ? " is up again" : " is down"));
     event.node = each.name;
     parts_.runner.tell(event);
   }
@@ -183,8 +183,8 @@ void Watch::lookAtCertificates() {
     Event event = made("certificate-ends", "");
     if (end > event.time + beforeItsEnd) continue;
     int64_t days = std::max<int64_t>((end - event.time) / (24 * 3'600), 0);
-    event.text =
-        "certificate " + name + " on node " + here() + " ends in " + std::to_string(days) + " days";
+    event.text = "certificate " + name + " on node " + here() + " expires in " +
+                 std::to_string(days) + " days";
     if (ending.insert(name).second && !ending_.contains(name)) parts_.runner.tell(event);
   }
   ending_ = std::move(ending);

@@ -81,7 +81,7 @@ void MetadataService::listen() {
     wasRefused_ = false;
   } catch (const std::exception& failed) {
     if (!std::exchange(wasRefused_, true))
-      parts_.log.error("metadata not served", {{"reason", failed.what()}});
+      parts_.log.error("failed to start the metadata service", {{"reason", failed.what()}});
     again_.start(listenEvery, [this] { listen(); });
   }
 }

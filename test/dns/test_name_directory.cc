@@ -113,7 +113,7 @@ Test(name_directory, only_what_serves_counts) {
   };
   run("{}", "running");
   cr_expect_eq(names.find("db"), "10.1.0.18");
-  for (auto [state, why] : {std::pair{"exited", "it does not run"}, {"paused", "it is paused"}}) {
+  for (auto [state, why] : {std::pair{"exited", "it is not running"}, {"paused", "it is paused"}}) {
     run("{}", state);
     cr_expect_eq(names.find("db"), "");
     cr_expect_eq(names.whyNot("db"), why);
@@ -236,7 +236,7 @@ Test(name_directory, an_alias_means_other_services) {
   cr_expect_eq(names.find("alias"), "10.1.0.17 10.1.0.2");
   names.add("second", "10.1.0.6", "second", "1", R"(,"io.drover.alias-of":"alias")");
   cr_expect_eq(names.find("second"), "");
-  cr_expect_eq(names.whyNot("second"), "there is nothing of what it is an alias of");
+  cr_expect_eq(names.whyNot("second"), "the target of the alias does not exist");
   names.add("circle", "10.1.0.7", "circle", "1", R"(,"io.drover.alias-of":"circle, api")");
   cr_expect_eq(names.find("circle"), "10.1.0.2");
 }

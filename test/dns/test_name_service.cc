@@ -127,7 +127,7 @@ Test(name_service, says_why) {
   std::string told = names.service.explain("api", "web").value_or("");
   cr_expect_neq(told.find(R"("Networks":["app"])"), told.npos, "%s", told.c_str());
   cr_expect_neq(told.find(R"("Answered":true,"Reason":"")"), told.npos);
-  cr_expect_neq(told.find(R"("Answered":false,"Reason":"it does not run")"), told.npos);
+  cr_expect_neq(told.find(R"("Answered":false,"Reason":"it is not running")"), told.npos);
   cr_expect_not(names.service.explain("nobody", "web").has_value());
   cr_expect(names.service.explain("", "web").has_value());
 }

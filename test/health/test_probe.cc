@@ -102,7 +102,7 @@ Test(probe, whoever_makes_no_sense_or_says_nothing_fails) {
   cr_expect_not(Server("HTTP/1.1 200 OK\r\nX: " + std::string(1'000'000, 'x')).probed(http).passed);
   health::Probed late = Server("").probed(http);
   cr_expect_not(late.passed);
-  cr_expect_eq(late.said, "no answer within 300 ms");
+  cr_expect_eq(late.said, "no response within 300 ms");
 }
 
 Test(probe, by_tcp_a_connection_will_do) {

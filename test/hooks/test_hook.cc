@@ -52,3 +52,17 @@ Test(hook, nothing_in_a_value_is_taken_for_a_field) {
   hooks::Hook hook = hooks::parseHook("exec=/a,template={{{node}}:[{{text}},{{other}}]}").value();
   cr_expect_eq(bodyFor(hook, {"test", "\"{{node}}", "a"}), R"({"a":["\"{{node}}",{{other}}]})");
 }
+
+Test(hook, a_renamed_event_arrives_under_the_name_that_the_hook_subscribed_to) {
+  const hooks::Event event{"certificate-ends", "", "", "", "", 0, ""};
+  const std::pair<std::string, std::string> rows[] = {
+      {",event=certificate-expiring", "certificate-expiring"},
+      {",event=certificate-ends", "certificate-ends"},
+      {"", "certificate-ends"}};
+  for (const auto& [option, name] : rows) {
+    const hooks::Hook hook = hooks::parseHook("exec=/a" + option).value();
+    cr_expect(hears(hook, {hook}, event), "%s", option.c_str());
+    cr_expect(bodyFor(hook, event).find('"' + name + '"') != std::string::npos, "%s",
+              option.c_str());
+  }
+}
