@@ -259,7 +259,7 @@ struct Parts {
         serviceDirectory(agent),
         serviceEvents(serviceDirectory),
         nodeEvents(loop, agent, draining, serviceEvents),
-        objectEdits(loop, agent, agent, spread),
+        objectEdits(loop, agent, agent, agent, spread),
         swarmNetworks(
             {agent, objectEdits, networks, serviceDirectory,
              options.swarmApi && options.settings.spanningNetworks,

@@ -50,7 +50,7 @@ uint64_t wantedTasks(const labels::Autoscale& asked, uint64_t present, const Usa
 Autoscaler::Autoscaler(Parts parts)
     : parts_(std::move(parts)),
       look_(parts_.loop),
-      tasks_(base::tellFaults(parts_.log, "sizes of services")) {}
+      tasks_(base::tellFaults(parts_.log, "autoscaling")) {}
 
 void Autoscaler::follow(catalog::RecordFeed& feed) {
   feed.onMembership({[this](const cluster::Endpoint&) { look(); },
@@ -140,12 +140,11 @@ void Autoscaler::decide(const Service& service, Scaled& scaled, const Usage& usa
   for (const auto& [id, each] : parts_.directory.tasksOf(service.id)) tasks.push_back(&each);
   bool isGrowing = progressOf(service, tasks).running < present;
   if (wanted == present || (wanted > present && isGrowing)) return;
-  parts_.log.info("service scaled by what its tasks use",
-                  {{"service", service.asked.name},
-                   {"from", std::to_string(present)},
-                   {"to", std::to_string(wanted)},
-                   {"cpu", std::to_string(std::lround(usage.cpu))},
-                   {"memory", std::to_string(std::lround(usage.memory))}});
+  parts_.log.info("service autoscaled", {{"service", service.asked.name},
+                                         {"from", std::to_string(present)},
+                                         {"to", std::to_string(wanted)},
+                                         {"cpu", std::to_string(std::lround(usage.cpu))},
+                                         {"memory", std::to_string(std::lround(usage.memory))}});
   tasks_.spawn(scale(service.id, wanted));
 }
 
@@ -154,7 +153,7 @@ base::Task<> Autoscaler::scale(std::string id, uint64_t replicas) {
     ServiceEdits::Count count = [replicas](uint64_t) { return replicas; };
     co_await parts_.edits.scaleService(id, std::move(count));
   } catch (const cluster::AgentError& refused) {
-    parts_.log.warn("service not scaled", {{"service", id}, {"reason", refused.what()}});
+    parts_.log.warn("failed to autoscale service", {{"service", id}, {"reason", refused.what()}});
   }
 }
 

@@ -53,7 +53,7 @@ Constraint readConstraint(std::string_view text) {
   std::string field = fieldOf(key);
   if (field.empty()) {
     constraint.fault = "constraint key \"" + std::string(key) +
-                       "\" is none of node.id, node.hostname, node.ip, node.role, "
+                       "\" is not one of node.id, node.hostname, node.ip, node.role, "
                        "node.platform.os, node.platform.arch, node.labels.KEY, engine.labels.KEY";
     return constraint;
   }

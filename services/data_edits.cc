@@ -54,7 +54,9 @@ base::Task<std::string> DataEdits::create(DataKind kind, std::string spec) {
   std::function<base::Task<>()> work = [&]() -> base::Task<> {
     return make(kind, id, name, encode(object));
   };
-  co_await objects_.claimed(std::string(nameOf(kind)) + "-name/" + name, std::move(work));
+  std::string action = "create " + std::string(nameOf(kind)) + " " + name;
+  co_await objects_.claimed(std::string(nameOf(kind)) + "-name/" + name, std::move(action),
+                            std::move(work));
   co_return id;
 }
 
@@ -107,7 +109,9 @@ base::Task<> DataEdits::rotate(DataKind kind, std::string id, uint64_t version, 
   std::function<base::Task<>()> work = [&]() -> base::Task<> {
     return replace(kind, id, version, successor, encode(next));
   };
-  co_await objects_.claimed(std::string(nameOf(kind)) + "-name/" + name, std::move(work));
+  std::string action = "update " + std::string(nameOf(kind)) + " " + name;
+  co_await objects_.claimed(std::string(nameOf(kind)) + "-name/" + name, std::move(action),
+                            std::move(work));
   co_await services_.replaceData(std::move(id), std::move(successor));
   co_await eraseUnused(kind);
 }

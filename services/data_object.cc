@@ -81,7 +81,7 @@ std::string dataFault(DataKind kind, std::string_view text) {
            "character must be [a-zA-Z0-9]";
   const rapidjson::Value* driver = base::member(spec, "Driver");
   if (driver && driver->IsObject() && !base::text(*driver, "Name").empty())
-    return "drivers of secrets are not supported";
+    return "secret drivers are not supported";
   std::optional<std::string> data = base::fromBase64(base::text(spec, "Data"));
   size_t most = kind == DataKind::secret ? maxSecret : maxConfig;
   if (!data) return "illegal base64 data in Data";

@@ -22,7 +22,7 @@ base::Task<std::set<std::string>> labelledIds(catalog::NodeClient nodeClient, ba
   base::HttpCall call = base::httpGet(std::move(target), catalog::askTimeout, maxListSize);
   catalog::NodeReply reply = co_await nodeClient.call(catalog::NodeClient::here(), std::move(call));
   if (!reply.done)
-    log.warn("tasks and networks of the cluster not removed", {{"reason", reply.why()}});
+    log.warn("failed to remove the cluster's tasks and networks", {{"reason", reply.why()}});
   std::set<std::string> ids;
   const rapidjson::Document list = base::parseJson(reply.body);
   if (!list.IsArray()) co_return ids;
@@ -33,7 +33,7 @@ base::Task<std::set<std::string>> labelledIds(catalog::NodeClient nodeClient, ba
 base::Task<> removeTaskContainer(catalog::NodeClient nodeClient, base::Log& log, std::string id) {
   co_await nodeClient.stop(catalog::NodeClient::here(), id);
   catalog::NodeReply reply = co_await nodeClient.removeWithVolumes(catalog::NodeClient::here(), id);
-  if (!reply.done) log.warn("task not removed", {{"container", id}, {"reason", reply.why()}});
+  if (!reply.done) log.warn("failed to remove task", {{"container", id}, {"reason", reply.why()}});
 }
 
 }  // namespace

@@ -49,7 +49,7 @@ std::string awaitedBy(const Service& service, const ServiceDirectory& directory)
     return {};
   std::set<std::string> seen;
   if (leadsTo(service, service.id, directory, seen))
-    return "io.drover.depends-on leads back to this service";
+    return "io.drover.depends-on has a dependency cycle that includes this service";
   for (const std::string& name : service.asked.dependsOn) {
     const Service* other = dependencyOf(service, name, directory);
     if (!other) return "waiting for service " + name + ", which does not exist";

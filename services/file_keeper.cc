@@ -23,7 +23,7 @@ namespace {
 constexpr base::milliseconds tidyEvery(60'000);
 
 [[noreturn]] void refuseFile(const std::string& why) {
-  throw cluster::AgentError(500, "secrets and configs cannot be kept on this node: " + why);
+  throw cluster::AgentError(500, "cannot store secrets and configs on this node: " + why);
 }
 
 void check(int result, const std::string& path) {
@@ -100,7 +100,7 @@ base::Task<> FileKeeper::keep(std::string request) {
   const rapidjson::Document json = base::parseJson(request);
   std::string task(base::text(json, "task"));
   std::optional<std::string> data = base::fromBase64(base::text(json, "data"));
-  if (!cluster::NodeId::parse(task) || !data) throw cluster::AgentError(400, "no file of a task");
+  if (!cluster::NodeId::parse(task) || !data) throw cluster::AgentError(400, "invalid task file");
   std::error_code failed;
   std::filesystem::create_directories(directory_ / task, failed);
   if (failed) refuseFile((directory_ / task).string() + ": " + failed.message());
@@ -114,7 +114,7 @@ base::Task<> FileKeeper::keep(std::string request) {
         path);
   // Our containers' users come in by the mount; on the host nobody but root does.
   check(::chmod((directory_ / task).c_str(), 0700), path);
-  log_.debug("file of a task kept", {{"task", task}});
+  log_.debug("task file stored", {{"task", task}});
   co_return;
 }
 

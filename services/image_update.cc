@@ -57,13 +57,13 @@ base::Task<TagLookup> ImageUpdate::lookUpWithEngine(std::string image, std::stri
   if (!reply.done) co_return TagLookup{"", reply.why(), reply.status == 429};
   const rapidjson::Document json = base::parseJson(reply.body);
   std::string digest(base::text(part(json, "Descriptor"), "digest"));
-  co_return TagLookup{digest, digest.empty() ? "the registry tells no digest" : ""};
+  co_return TagLookup{digest, digest.empty() ? "the registry returned no digest" : ""};
 }
 
 base::Task<base::Result<ImageUpdate::Found>> ImageUpdate::update(std::string id) {
   const Service* service = parts_.directory.service(id).object;
   std::optional<docker::ImageReference> image = service ? imageAskedFor(*service) : std::nullopt;
-  if (!image) co_return base::Status::failed("it asks for no image that has a name");
+  if (!image) co_return base::Status::failed("the service's image has no name");
   std::string auth = service->auth;
   TagLookup lookup = co_await lookUp(*image, std::move(auth));
   if (lookup.digest.empty()) co_return base::Status::failed(std::move(lookup.fault));
@@ -75,13 +75,13 @@ base::Task<base::Result<ImageUpdate::Found>> ImageUpdate::apply(std::string id,
                                                                 std::string digest) {
   Found found{std::move(digest)};
   const Service* service = parts_.directory.service(id).object;
-  if (!service) co_return base::Status::failed("it was removed");
+  if (!service) co_return base::Status::failed("the service was removed");
   if (imageAskedFor(*service) != image || found.digest == imageIn(*service)->digest)
     co_return found;
   std::string name = image.familiar() + "@" + found.digest;
   std::string spec = withImage(service->spec, name);
   ServiceEdits::Update update{.version = service->index};
-  parts_.log.info("service updated: its registry has another image",
+  parts_.log.info("service updated to a new image from its registry",
                   {{"service", service->asked.name}, {"image", name}});
   std::string fault;
   try {

@@ -22,7 +22,7 @@ base::milliseconds checkInterval(base::milliseconds interval, int failures) {
 ImageWatch::ImageWatch(Parts parts)
     : parts_(std::move(parts)),
       look_(parts_.loop),
-      checks_(base::tellFaults(parts_.log, "images of services")) {}
+      checks_(base::tellFaults(parts_.log, "service images")) {}
 
 void ImageWatch::follow(catalog::RecordFeed& feed) {
   feed.onMembership({[this](const cluster::Endpoint&) { look(); },
@@ -87,7 +87,7 @@ void ImageWatch::record(const Key& key, const Watchers& watchers, const TagLooku
   if (found == checksByImage_.end()) return;
   Check& state = found->second;
   if (!lookup.fault.empty() && lookup.fault != state.fault)
-    parts_.log.warn("image of a service not watched",
+    parts_.log.warn("cannot watch the image of a service",
                     {{"image", key.first}, {"reason", lookup.fault}});
   state = {parts_.loop.now(), false, lookup.digest.empty() ? state.failures + 1 : 0, lookup.fault};
   if (!lookup.isRateLimited && !lookup.retryAfter) return;
@@ -104,7 +104,7 @@ base::Task<> ImageWatch::apply(std::string service, docker::ImageReference image
       co_await parts_.images.apply(service, std::move(image), digest);
   if (found.ok() && found.value().isUpdated) applied_[service] = std::move(digest);
   if (!found.ok())
-    parts_.log.warn("service not updated to a new image",
+    parts_.log.warn("failed to update a service to a new image",
                     {{"service", service}, {"reason", found.why()}});
 }
 

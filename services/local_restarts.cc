@@ -101,10 +101,10 @@ base::Task<> LocalRestarts::startAgain(Task task) {
     done = started.outcome();
   }
   if (done.ok()) {
-    parts_.log.info("started a task again that had ended, without a majority",
+    parts_.log.info("restarted an exited task locally, without quorum",
                     {{"task", task.id}, {"container", task.container}});
   } else {
-    parts_.log.warn("cannot start a task again that has ended",
+    parts_.log.warn("failed to restart an exited task",
                     {{"task", task.id}, {"container", task.container}, {"error", done.why()}});
   }
 }

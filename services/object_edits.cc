@@ -1,5 +1,6 @@
 #include "services/object_edits.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "cluster/agent_error.h"
@@ -14,8 +15,10 @@ using EditVerdict = cluster::EditResult::Verdict;
 
 constexpr base::milliseconds patience(5'000), retryAfter(20);
 
-[[noreturn]] void refuseSilence(const std::string& what) {
-  throw AgentError(503, "too few nodes answer to " + what + "; see \"docker node ls\"");
+// Turns the key "service/ID" into "service ID".
+std::string objectInWords(std::string key) {
+  std::replace(key.begin(), key.end(), '/', ' ');
+  return key;
 }
 
 }  // namespace
@@ -28,12 +31,28 @@ std::string drawnId() {
   return std::string(cluster::drawNodeId().text());
 }
 
-base::Task<> ObjectEdits::claimed(std::string what, std::function<base::Task<>()> work) {
+void ObjectEdits::throwNoQuorum(const std::string& action,
+                                const std::vector<cluster::NodeId>& silent) const {
+  std::string names;
+  for (const cluster::Node& each : nodes_.nodes()) {
+    if (!each.up || std::find(silent.begin(), silent.end(), each.id) != silent.end())
+      names.append(names.empty() ? "" : ", ").append(each.name);
+  }
+  std::string why = "cannot " + action + ": no quorum";
+  if (!names.empty()) why += " (" + names + " unreachable)";
+  throw AgentError(503, why + "; see \"docker node ls\"");
+}
+
+base::Task<> ObjectEdits::claimed(std::string what, std::string action,
+                                  std::function<base::Task<>()> work) {
   std::string key = cluster::leaseOf(what), holder = drawnId();
   for (base::Time until = loop_.now() + patience;;) {
     cluster::ClaimResult claim = co_await claims_.claim(key, holder);
     if (claim.verdict == ClaimVerdict::granted) break;
-    if (loop_.now() >= until) refuseSilence("claim " + what);
+    if (loop_.now() >= until) {
+      if (claim.verdict == ClaimVerdict::unreachable) throwNoQuorum(action, {});
+      throw AgentError(503, "cannot " + action + ": another change is in progress; try again");
+    }
     co_await base::sleepFor(loop_, retryAfter);
   }
   std::exception_ptr fault;
@@ -49,8 +68,9 @@ base::Task<> ObjectEdits::claimed(std::string what, std::function<base::Task<>()
 base::Task<> ObjectEdits::create(std::string key, std::string value) {
   cluster::EditResult made = co_await objects_.createObject(key, std::move(value), true);
   if (made.verdict == EditVerdict::refused)
-    refuse(400, "ResourceExhausted", "it is larger than a megabyte, or there are too many");
-  if (made.verdict != EditVerdict::done) refuseSilence("keep it");
+    refuse(400, "ResourceExhausted",
+           "the object is larger than 1 MiB, or the cluster has too many objects");
+  if (made.verdict != EditVerdict::done) throwNoQuorum("create " + objectInWords(key), made.silent);
   co_await spread_.untilAllKnow(std::move(key), made.index);
 }
 
@@ -66,9 +86,9 @@ base::Task<> ObjectEdits::edit(std::string key, std::function<uint64_t()> index,
       co_return;
     }
     if (edited.verdict == EditVerdict::refused)
-      refuse(400, "ResourceExhausted", "it is larger than a megabyte");
+      refuse(400, "ResourceExhausted", "the object is larger than 1 MiB");
     if (edited.verdict == EditVerdict::unreachable || loop_.now() >= until)
-      refuseSilence("change it");
+      throwNoQuorum("update " + objectInWords(key), edited.silent);
     co_await base::sleepFor(loop_, retryAfter);
   }
 }
@@ -80,7 +100,7 @@ base::Task<> ObjectEdits::erase(std::string key) {
     cluster::EditResult erased = co_await objects_.eraseObject(key, version->index);
     if (erased.verdict == EditVerdict::done) break;
     if (erased.verdict == EditVerdict::unreachable || loop_.now() >= until)
-      refuseSilence("remove it");
+      throwNoQuorum("remove " + objectInWords(key), erased.silent);
     co_await base::sleepFor(loop_, retryAfter);
   }
   co_await spread_.untilAllKnow(std::move(key), 0);

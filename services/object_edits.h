@@ -9,11 +9,13 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "base/loop.h"
 #include "base/task.h"
 #include "catalog/object_spread.h"
 #include "cluster/claim_service.h"
+#include "cluster/nodes.h"
 #include "cluster/object_service.h"
 
 namespace services {
@@ -27,12 +29,12 @@ std::string drawnId();
 class ObjectEdits {
  public:
   // All must outlive it.
-  ObjectEdits(base::Loop& loop, cluster::ClaimService& claims, cluster::ObjectService& objects,
-              catalog::ObjectSpread& spread)
-      : loop_(loop), claims_(claims), objects_(objects), spread_(spread) {}
+  ObjectEdits(base::Loop& loop, const cluster::Nodes& nodes, cluster::ClaimService& claims,
+              cluster::ObjectService& objects, catalog::ObjectSpread& spread)
+      : loop_(loop), nodes_(nodes), claims_(claims), objects_(objects), spread_(spread) {}
 
-  // Holds the claim while `work` is under way.
-  base::Task<> claimed(std::string what, std::function<base::Task<>()> work);
+  // Holds the claim while `work` is under way. `action` is for errors: "update service web".
+  base::Task<> claimed(std::string what, std::string action, std::function<base::Task<>()> work);
   base::Task<> create(std::string key, std::string value);
   // Writes what `change` makes of the present version, which `index` tells.
   using Change = std::function<std::string()>;
@@ -40,7 +42,12 @@ class ObjectEdits {
   base::Task<> erase(std::string key);
 
  private:
+  // The error names the nodes that are down, and those in `silent`.
+  [[noreturn]] void throwNoQuorum(const std::string& action,
+                                  const std::vector<cluster::NodeId>& silent) const;
+
   base::Loop& loop_;
+  const cluster::Nodes& nodes_;
   cluster::ClaimService& claims_;
   cluster::ObjectService& objects_;
   catalog::ObjectSpread& spread_;

@@ -324,7 +324,7 @@ class Planner {
     plan_.status->message =
         "update paused after " + std::to_string(updated_) + " of " +
         std::to_string(places_.size()) +
-        " tasks, as io.drover.update.canary asks; update the service again to go on";
+        " tasks (io.drover.update.canary); update the service again to continue";
   }
 
   void replace(const PlaceKey& key) {

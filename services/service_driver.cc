@@ -123,7 +123,8 @@ base::Task<> ServiceDriver::takeOver() {
   cluster::EditResult taken = co_await parts_.objects.editObject(driverObject, term, self);
   isTakingOver_ = false;
   if (taken.verdict != cluster::EditResult::Verdict::done) co_return;
-  parts_.log.info("this node drives services now", {{"term", std::to_string(taken.index)}});
+  parts_.log.info("this node is now the leader for services",
+                  {{"term", std::to_string(taken.index)}});
   drives_ = true;
   knowsAll_ = false;
   since_ = parts_.loop.now();
@@ -161,7 +162,7 @@ void ServiceDriver::adoptAll() {
 
 // Another one has our records' place, or will have.
 void ServiceDriver::resign() {
-  parts_.log.info("this node drives services no more");
+  parts_.log.info("this node is no longer the leader for services");
   drives_ = false;
   bool isReplaced = parts_.directory.driver() != parts_.nodes.self();
   parts_.runner.giveUp(isReplaced);

@@ -132,11 +132,12 @@ void ServiceEdits::tryAnswerer(const Service& service) const {
   if (original.empty() || (original != service.asked.name && original != service.id))
     refuse(400, "InvalidArgument",
            "service " + by + " has no label io.drover.clone-of=" + service.asked.name +
-               ", and cannot answer for it");
+               ", so traffic cannot be routed to it");
   if (service.asked.mode == Mode::replicated && service.asked.replicas == 0)
     refuse(400, "InvalidArgument",
-           "service " + service.asked.name + " must keep one task as long as " + by +
-               " answers for it (label io.drover.route-to)");
+           "service " + service.asked.name +
+               " must keep at least one task while its traffic is routed to " + by +
+               " (label io.drover.route-to)");
 }
 
 // Those that every node answers are one service's each.
@@ -164,7 +165,7 @@ void ServiceEdits::choosePorts(Service& service) const {
     for (uint16_t number = firstPort; port.published == 0 && number <= lastPort; number++) {
       if (!taken.contains({port.protocol, number})) port.published = number;
     }
-    if (port.published == 0) refuse(400, "InvalidArgument", "no port is free");
+    if (port.published == 0) refuse(400, "InvalidArgument", "no free port is available to publish");
     taken.emplace(port.protocol, port.published);
   }
 }
@@ -186,7 +187,8 @@ base::Task<std::string> ServiceEdits::createService(std::string spec, std::strin
   std::function<base::Task<>()> make = [this, &service]() -> base::Task<> {
     return makeService(service);
   };
-  co_await parts_.objects.claimed("service-edit", std::move(make));
+  std::string action = "create service " + service.asked.name;
+  co_await parts_.objects.claimed("service-edit", std::move(action), std::move(make));
   parts_.log.info("service created", {{"service", service.id}, {"name", service.asked.name}});
   co_return service.id;
 }
@@ -265,7 +267,8 @@ base::Task<> ServiceEdits::updateService(std::string reference, std::string spec
   std::function<base::Task<>()> work = [this, id, &index, &change]() -> base::Task<> {
     return parts_.objects.edit(std::string(serviceObjects) + id, index, change);
   };
-  co_await parts_.objects.claimed("service-edit", std::move(work));
+  std::string action = "update service " + service(id).asked.name;
+  co_await parts_.objects.claimed("service-edit", std::move(action), std::move(work));
 }
 
 base::Task<> ServiceEdits::scaleService(std::string id, Count count) {

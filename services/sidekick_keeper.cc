@@ -85,7 +85,7 @@ base::Task<> SidekickKeeper::carryOut(std::string container, Action action, std:
   if (stops && action == Action::remove)
     reply = co_await parts_.nodeClient.removeWithVolumes(here, container);
   if (!reply.done && reply.status != 404) {
-    parts_.log.warn("sidekick does not follow its task",
+    parts_.log.warn("failed to synchronize a sidekick with its task",
                     {{"container", container}, {"reason", reply.why()}});
     co_await base::sleepFor(parts_.loop, orphanedAfter);
   }

@@ -55,7 +55,8 @@ base::Result<std::vector<UnitMember>> inOrderOfUse(std::vector<UnitMember> waiti
                          [&](const std::string& each) { return there.contains(each); });
     });
     if (next == waiting.end())
-      return badSidekicks("containers use each other in a cycle, or one that is not of their task");
+      return badSidekicks(
+          "containers depend on each other in a cycle, or on a container outside their task");
     there.insert(next->name);
     unit.push_back(std::move(*next));
     waiting.erase(next);
@@ -86,7 +87,7 @@ base::Result<std::vector<UnitMember>> unitOf(std::string_view request) {
       return std::isalnum(one) || one == '-' || one == '_';
     });
     if (!isName || !names.emplace(name, task + "." + name).second)
-      return badSidekicks("\"" + name + "\" cannot be the name of a sidekick");
+      return badSidekicks("\"" + name + "\" is not a valid sidekick name");
     docker::CreateRequest sidekick(each.value);
     if (sidekick.image().empty()) return badSidekicks("sidekick " + name + " has no Image");
     sidekick.setLabel(std::string(sidekickOfLabel), task);

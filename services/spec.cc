@@ -190,7 +190,8 @@ std::string portsFault(const Value& endpoint) {
     if (port.protocol == "sctp" && !port.onHost)
       fault = "EndpointSpec: SCTP ports cannot be published on every node, use mode=host";
     if (port.target == 0 || number > UINT16_MAX || !isKnown)
-      fault = "EndpointSpec: a published port needs a TargetPort, and numbers from 1 to 65535";
+      fault =
+          "EndpointSpec: a published port requires a TargetPort, and ports must be from 1 to 65535";
     if (number != 0 && !published.emplace(port.protocol, number).second)
       fault = "EndpointSpec: duplicate published ports provided";
   });

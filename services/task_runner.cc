@@ -34,7 +34,7 @@ TaskRunner::TaskRunner(Parts parts)
     : parts_(std::move(parts)),
       tasks_(parts_.records, parts_.changed),
       placement_(parts_.loop, parts_.scheduler, parts_.homes, tasks_),
-      steps_(base::tellFaults(parts_.log, "tasks of services")) {}
+      steps_(base::tellFaults(parts_.log, "service tasks")) {}
 
 // ---- what is known
 
@@ -293,7 +293,7 @@ base::Task<> TaskRunner::make(std::string id) {
   scheduler::Scheduler::Reservation reservation = std::move(reserved_[id]);
   reserved_.erase(id);
   if (!service || !node) {
-    tasks_.enter(*task, State::rejected, "its node has left");
+    tasks_.enter(*task, State::rejected, "its node has left the cluster");
     co_return;
   }
   TaskRequest request = this->request(*service, *task);

@@ -55,7 +55,7 @@ Expanded expand(std::string_view text, const TemplateValues& values) {
     std::optional<std::string> value = valueOf(action, values);
     if (!value) {
       result.fault = "template: \"" + std::string(action) +
-                     "\" is none of .Service, .Node and .Task, or a function that is not there";
+                     "\" is not a field of .Service, .Node or .Task, or uses an unknown function";
       return result;
     }
     result.text += *value;

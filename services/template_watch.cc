@@ -19,9 +19,7 @@ constexpr base::milliseconds removedAfter(1'000);
 }  // namespace
 
 TemplateWatch::TemplateWatch(Parts parts)
-    : parts_(parts),
-      look_(parts.loop),
-      edits_(base::tellFaults(parts.log, "templates of services")) {}
+    : parts_(parts), look_(parts.loop), edits_(base::tellFaults(parts.log, "service templates")) {}
 
 void TemplateWatch::follow(catalog::RecordFeed& feed) {
   feed.on(catalog::containerKind,
@@ -99,7 +97,7 @@ base::Task<> TemplateWatch::apply(std::string name, std::string spec) {
     }
   } catch (const cluster::AgentError& refused) {
     pausedUntil_[name] = parts_.loop.now() + pauseAfterRefusal;
-    parts_.log.warn("service does not follow its template",
+    parts_.log.warn("failed to update a service from its template container",
                     {{"service", name}, {"reason", refused.what()}});
   }
 }

@@ -72,7 +72,7 @@ base::Task<> VirtualIps::keep() {
     if (!give(trial)) continue;
     std::string changed = each.first;
     base::Status given = co_await parts_.edits.edit(std::move(changed), std::move(give));
-    if (!given.ok()) parts_.log.debug("addresses of services not given", {{"reason", given.why()}});
+    if (!given.ok()) parts_.log.debug("failed to allocate virtual IPs", {{"reason", given.why()}});
   }
 }
 

@@ -52,7 +52,7 @@ std::string VolumeHomes::whyItStays(const catalog::ContainerIndex::Entry& contai
   const TaskVolumes volumes = localVolumesOf(*service, *task);
   if (volumes.single.empty() || volumes.mayStartEmpty) return {};
   return "its volume " + volumes.single.front() +
-         " is on this node; with the label io.drover.volumes=empty it leaves without the data";
+         " is on this node; set the label io.drover.volumes=empty to move it without the data";
 }
 
 VolumeHomes::Home VolumeHomes::find(const std::string& volume, const Task* previous,

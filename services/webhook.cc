@@ -34,17 +34,18 @@ std::string webhookFault(std::string_view text) {
   const rapidjson::Document json = base::parseJson(text);
   std::string_view action = base::text(json, "Action");
   if (action != "scale" && action != "update")
-    return "Action must be scale or update, and not \"" + std::string(action) + "\"";
+    return "Action must be scale or update, not \"" + std::string(action) + "\"";
   if (action == "update") return {};
-  if (base::text(json, "Service").empty()) return "scale needs a Service";
+  if (base::text(json, "Service").empty()) return "the scale action requires a Service";
   int64_t by = signedNumber(json, "By", 0), least = signedNumber(json, "Min", 1),
           most = signedNumber(json, "Max", mostTasks);
   bool isNumber = by != 0 || !base::member(json, "By");
   if (!isNumber || by > mostAtOnce || by < -mostAtOnce)
-    return "By must be a number of tasks, as 1 or -1, and at most " + std::to_string(mostAtOnce);
-  if (by >= 0 && !base::member(json, "Max")) return "scale with more tasks needs a Max";
+    return "By must be a number of tasks, such as 1 or -1, and at most " +
+           std::to_string(mostAtOnce);
+  if (by >= 0 && !base::member(json, "Max")) return "scaling up requires a Max";
   if (least < 0 || most < least || most > mostTasks)
-    return "Min and Max must be numbers of tasks, Max the larger one";
+    return "Min and Max must be numbers of tasks, and Max must not be less than Min";
   return {};
 }
 

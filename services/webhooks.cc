@@ -20,7 +20,7 @@ using Verdict = cluster::EditResult::Verdict;
 constexpr base::milliseconds tagMovesWithin(2'000);
 
 [[noreturn]] void refuseUnkept() {
-  throw AgentError(503, "too few nodes answer to change webhooks; see \"docker node ls\"");
+  throw AgentError(503, "cannot update webhooks: no quorum; see \"docker node ls\"");
 }
 
 }  // namespace
@@ -73,7 +73,7 @@ base::Task<Webhooks::Done> Webhooks::call(std::string id, std::string body) {
   if (hook->action == Webhook::Action::update) co_return beginUpdates(*hook, body);
   std::optional<uint64_t> asked = replicasIn(body);
   if (hook->by == 0 && !asked)
-    throw AgentError(400, "say how many tasks there are to be, as {\"Replicas\": 3}");
+    throw AgentError(400, "the number of tasks is required, such as {\"Replicas\": 3}");
   Done done = co_await scale(std::move(*hook), asked.value_or(0));
   co_return done;
 }
@@ -119,7 +119,7 @@ base::Task<> Webhooks::update(std::string service) {
       found = co_await parts_.images.update(service);
     }
     if (!found.ok())
-      parts_.log.warn("service not updated by a webhook",
+      parts_.log.warn("webhook failed to update a service",
                       {{"service", service}, {"reason", found.why()}});
   }
   updating_.erase(service);

@@ -31,3 +31,9 @@ Test(autoscaler, labels_that_make_no_sense_are_refused) {
     cr_expect(isRefused, "%s", each);
   }
 }
+
+Test(autoscaler, interval_and_cooldown_are_also_read_under_their_earlier_names) {
+  const labels::Autoscale asked = labels::parseAutoscale("max=3,cpu=1,interval=2s,cooldown=1m");
+  cr_expect(asked.every == std::chrono::seconds(2) && asked.calm == std::chrono::minutes(1));
+  cr_expect(labels::parseAutoscale("max=3,cpu=1,every=2s,calm=1m") == asked);
+}

@@ -31,10 +31,10 @@ Test(sidekicks, come_after_what_they_use) {
 Test(sidekicks, what_cannot_run_is_refused) {
   const char* cases[][2] = {
       {"[]", "not a JSON object"},
-      {"{}", "not of their task"},
+      {"{}", "outside their task"},
       {R"({"data":1})", "no Image"},
-      {R"({"main":{"Image":"a"}})", "cannot be the name"},
-      {R"({"a/b":{"Image":"a"}})", "cannot be the name"},
+      {R"({"main":{"Image":"a"}})", "not a valid sidekick name"},
+      {R"({"a/b":{"Image":"a"}})", "not a valid sidekick name"},
       {R"({"data":{"Image":"a","HostConfig":{"VolumesFrom":["main"]}}})", "cycle"}};
   for (const auto& [label, why] : cases)
     cr_expect_neq(unitWith(label).find(why), std::string::npos, "%s", label);

@@ -154,3 +154,19 @@ Test(service_constraint, becomes_a_rule) {
   for (const char* wrong : {"", "==a", "node.labels.==a", "zone==a", "node.id=a"})
     cr_expect_neq(readConstraint(wrong).fault, "", "%s", wrong);
 }
+
+Test(service_spec, renamed_labels_are_read_under_either_name_and_the_current_one_wins) {
+  auto labeled = [](const std::string& labels) {
+    return spec("", R"(,"Labels":{)" + labels + "}");
+  };
+  const std::string current = R"("io.drover.update.keep":"5s","io.drover.route-to":"a")",
+                    earlier = R"("io.drover.upgrade.keep":"7s","io.drover.answered-by":"b")";
+  for (const std::string& labels : {current, earlier + "," + current}) {
+    const Spec read = readSpec(labeled(labels));
+    cr_expect(read.keepsOld == seconds(5) && read.answeredBy == "a", "%s", labels.c_str());
+  }
+  const Spec read = readSpec(labeled(earlier));
+  cr_expect(read.keepsOld == seconds(7) && read.answeredBy == "b");
+  cr_expect_eq(specFault(labeled(R"("io.drover.update.keep":"long")")),
+               "label io.drover.update.keep must be a duration, such as 5m or 24h");
+}

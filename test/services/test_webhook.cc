@@ -38,13 +38,13 @@ Test(webhooks, that_make_no_sense_are_refused) {
   const std::pair<const char*, const char*> wrong[] = {
       {"", "Action must be"},
       {R"({"Action":"remove","Service":"s"})", "Action must be"},
-      {R"({"Action":"scale"})", "needs a Service"},
-      {R"({"Action":"scale","Service":"s"})", "needs a Max"},
+      {R"({"Action":"scale"})", "requires a Service"},
+      {R"({"Action":"scale","Service":"s"})", "requires a Max"},
       {R"({"Action":"scale","Service":"s","By":0,"Max":3})", "By must be"},
       {R"({"Action":"scale","Service":"s","By":1001,"Max":3})", "By must be"},
-      {R"({"Action":"scale","Service":"s","Min":4,"Max":3})", "Max the larger"},
-      {R"({"Action":"scale","Service":"s","Min":-1,"Max":3})", "Max the larger"},
-      {R"({"Action":"scale","Service":"s","Max":10001})", "Max the larger"}};
+      {R"({"Action":"scale","Service":"s","Min":4,"Max":3})", "Max must not be less"},
+      {R"({"Action":"scale","Service":"s","Min":-1,"Max":3})", "Max must not be less"},
+      {R"({"Action":"scale","Service":"s","Max":10001})", "Max must not be less"}};
   for (const auto& [request, why] : wrong) {
     cr_expect(test::has(webhookFault(request), why), "%s: %s", request,
               webhookFault(request).c_str());
