@@ -57,11 +57,11 @@ std::string serversOf(const rapidjson::Value& route) {
     items += "<li>" + escaped(name.empty() ? base::text(server, "Id").substr(0, 12) : name);
     uint64_t weight = base::number(server, "Weight");
     if (weight != 1) items += " <span class=dim>weight " + std::to_string(weight) + "</span>";
-    if (base::isTrue(server, "Stopping")) items += " <span class=dim>is being stopped</span>";
+    if (base::isTrue(server, "Stopping")) items += " <span class=dim>stopping</span>";
   }
   std::string_view problem = base::text(route, "Problem");
   if (!problem.empty()) return "<span class=bad>" + escaped(problem) + "</span>";
-  return items.empty() ? "<span class=bad>nobody is ready</span>" : list(items);
+  return items.empty() ? "<span class=bad>no backend is ready</span>" : list(items);
 }
 
 std::string rowOf(const rapidjson::Value& route) {
@@ -80,9 +80,10 @@ std::string balancePage(std::string_view text, std::string_view node) {
   for (const rapidjson::Value& route : report["Routes"].GetArray()) rows += rowOf(route);
   for (const std::string& each : base::texts(report, "Problems"))
     problems += "<li class=bad>" + escaped(each) + "\n";
-  html += "<h1>Requests at " + escaped(node) + "</h1>\n" + list(problems);
-  if (rows.empty()) return html + "<p>No container asks for requests.\n";
-  return html + "<table>\n<tr><th>Route<th>Rule<th>Entries<th>Containers\n" + rows + "</table>\n";
+  html += "<h1>Load balancer on " + escaped(node) + "</h1>\n" + list(problems);
+  if (rows.empty()) return html + "<p>No routes are defined.\n";
+  return html + "<table>\n<tr><th>Route<th>Rule<th>Entrypoints<th>Containers\n" + rows +
+         "</table>\n";
 }
 
 }  // namespace proxy

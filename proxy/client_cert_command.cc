@@ -119,7 +119,7 @@ class Draft {
 
 void writeAll(const std::string& directory, const IssuedCertificate& issued) {
   if (::mkdir(directory.c_str(), 0700) != 0 && errno != EEXIST)
-    throw std::runtime_error("cannot make " + directory + ": " + std::strerror(errno));
+    throw std::runtime_error("cannot create " + directory + ": " + std::strerror(errno));
   Draft ca(directory + "/ca.pem", 0644, issued.authorities);
   Draft certificate(directory + "/cert.pem", 0644, issued.certificate);
   Draft key(directory + "/key.pem", 0600, issued.key.reveal());
@@ -167,8 +167,8 @@ int clientCertCommand(int argc, const char* const* argv, std::ostream& out) {
   CertificateRequest asked{"docker-client", {}};
   ConfigSource source;
   CLI::App app(
-      "Creates a certificate for docker to use the cluster over TCP, through any node that has a "
-      "tcp:// listener. Asks the droverd of this host, which must be in a cluster.",
+      "Creates a client certificate for using the cluster over TCP, through any node with a tcp:// "
+      "listener. The droverd on this host issues it and must be part of a cluster.",
       "droverd client-cert");
   app.get_formatter()->column_width(28);
   app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::Throw);
@@ -178,15 +178,16 @@ int clientCertCommand(int argc, const char* const* argv, std::ostream& out) {
       ->option_text("DIR")
       ->required();
   app.add_option("--name", asked.name,
-                 "Name in the certificate, for the logs. Default: docker-client.")
+                 "Name in the certificate, shown in logs. Default: docker-client.")
       ->option_text("NAME");
   app.add_option("--valid-for", validFor,
-                 "How long it is valid: a number with s, m, h or d, up to ten years. Default: 90d.")
+                 "Validity period: a number with s, m, h or d, up to ten years. Default: 90d.")
       ->option_text("TIME");
-  app.add_option("--host", host, "Unix socket of droverd. Default: the first one in the settings.")
+  app.add_option("--host", host,
+                 "Unix socket of droverd. Default: the first one in the configuration.")
       ->option_text("unix:///PATH");
   CLI::Option* file =
-      app.add_option("--config", source.file, "File with the settings. Default: " + source.file);
+      app.add_option("--config", source.file, "Configuration file. Default: " + source.file);
   file->option_text("FILE");
   try {
     app.parse(argc, argv);
@@ -201,8 +202,8 @@ int clientCertCommand(int argc, const char* const* argv, std::ostream& out) {
   std::optional<std::chrono::seconds> validity = parseValidity(validFor);
   if (!validity)
     throw std::runtime_error("--valid-for: \"" + validFor +
-                             "\" is not a time such as 90d, 12h or 30m, of at most ten years");
-  if (directory.empty()) throw std::runtime_error("--out: needs the name of a directory");
+                             "\" is not a duration such as 90d, 12h or 30m, of at most ten years");
+  if (directory.empty()) throw std::runtime_error("--out: a directory is required");
   asked.validFor = *validity;
   writeAll(directory, request(socketOf(host, source), std::move(asked)));
   out << "Wrote ca.pem, cert.pem and key.pem to " << directory << ". To use them:\n"

@@ -124,19 +124,20 @@ CommandLine parseCommandLine(int argc, const char* const* argv, std::string_view
   app.get_formatter()->column_width(28);
   app.allow_extras();
   app.footer(
-      "Each setting is also a key of the file, with _ for -. Flags win over the file.\n"
+      "Each flag is also a key in the configuration file, with _ instead of -. Flags override the "
+      "file.\n"
       "\"droverd doctor\" checks this host; \"droverd client-cert\" issues a client certificate.\n"
-      "SIGTERM stops gracefully, a second one at once; SIGHUP reloads. See droverd(8).");
+      "SIGTERM stops gracefully, a second SIGTERM immediately; SIGHUP reloads. See droverd(8).");
 
   bool wantsVersion = false, wantsCheck = false;
   std::string form;
   app.set_help_flag("-h,--help", "Print this help and exit.");
   app.add_flag("--version", wantsVersion, "Print the version and exit.");
   CLI::Option* file = app.add_option("--config", line.source.file,
-                                     "File with the settings. Default: " + line.source.file);
+                                     "Configuration file. Default: " + line.source.file);
   file->option_text("FILE");
   app.add_flag("--check-config", wantsCheck,
-               "Check the file and the flags, print everything that is wrong, and exit.");
+               "Validate the configuration file and flags, print all errors, and exit.");
   app.add_option("--print-reference", form)->group("");  // for contrib/gen-reference
 
   std::vector<CLI::Option*> settings;

@@ -141,7 +141,7 @@ class Assembly {
     Config::fields([&](const base::SettingKey& key, auto) { keys.emplace_back(key.name); });
     std::string best = base::nearest(setting.key, keys);
     problem(setting.where + ": unknown key " + inQuotes(setting.key) +
-            (best.empty() ? "; see droverd --help for those that exist"
+            (best.empty() ? "; see droverd --help for the valid keys"
                           : "; did you mean " + best + "?"));
   }
 
@@ -150,7 +150,8 @@ class Assembly {
     ::gethostname(host, sizeof host - 1);
     base::SettingKey key{.name = "name", .help = {}, .form = base::SettingKey::Form::nodeName};
     std::string wrong = decode(host, key, config_.name);
-    if (!wrong.empty()) problem("name: the host name " + wrong + "; give one with name or --name");
+    if (!wrong.empty())
+      problem("name: the host name " + wrong + "; set a node name with name or --name");
   }
 
   void checkListeners() {
@@ -170,7 +171,7 @@ class Assembly {
 
   void checkJoin() {
     if (!config_.join.empty() && config_.joinTokenFile.empty())
-      problemAt("join", "needs join_token_file with the token that docker swarm join-token shows");
+      problemAt("join", "requires join_token_file, with the token from docker swarm join-token");
   }
 
   // Without files, TCP is served with the cluster's certificate and for its clients. A certificate
@@ -178,8 +179,9 @@ class Assembly {
   void checkTls(const std::string& url) {
     if (config_.tlsCert.empty() == config_.tlsKey.empty()) return;
     bool hasCert = !config_.tlsCert.empty();
-    problemAt("listen",
-              url + " needs " + (hasCert ? "tls_key beside tls_cert" : "tls_cert beside tls_key"));
+    problemAt("listen", url + " requires " +
+                            (hasCert ? "tls_key in addition to tls_cert"
+                                     : "tls_cert in addition to tls_key"));
   }
 
   Config config_;
@@ -200,7 +202,7 @@ Config assemble(const base::YamlFile& yaml, std::string_view file,
                     entry.isMapping};
     std::replace(setting.key.begin(), setting.key.end(), '-', '_');
     if (auto [first, isNew] = lines.emplace(currentName(setting.key), entry.line); !isNew)
-      assembly.problem(setting.where + ": " + inQuotes(entry.key) + " is already given in line " +
+      assembly.problem(setting.where + ": " + inQuotes(entry.key) + " is already set in line " +
                        std::to_string(first->second));
     bool hasNull = false;
     for (const base::YamlValue& value : entry.values) {
@@ -209,7 +211,7 @@ Config assemble(const base::YamlFile& yaml, std::string_view file,
     }
     if (hasNull) {
       assembly.problem(setting.where + ": " + entry.key +
-                       ": has no value; give one or remove the line");
+                       ": has no value; set one or remove the line");
     } else {
       assembly.apply(setting);
     }

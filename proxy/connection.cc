@@ -162,7 +162,7 @@ base::Task<bool> Connection::shakeHands() {
   startTimer(true);
   co_await client_.stream->readable();
   const base::TlsContext* tls = arrival_.tls();
-  if (!tls) throw base::StreamError("this listener has no certificate any more");
+  if (!tls) throw base::StreamError("this listener no longer has a certificate");
   bool isRefused = false;
   try {
     co_await client_.stream->acceptTls(*tls);
@@ -241,7 +241,7 @@ void Connection::setTimer(base::milliseconds delay) {
     if (loop.now() < deadline_) {
       setTimer(deadline_ - loop.now());
     } else {
-      cancel(timing_ == Timing::head ? "the request's head took too long" : "idle for too long");
+      cancel(timing_ == Timing::head ? "timed out reading the request headers" : "idle timeout");
     }
   });
 }

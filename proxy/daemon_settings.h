@@ -63,21 +63,19 @@ struct DaemonSettings {
 
     visit(Key{.name = "engine", .help = "Unix socket of this host's Docker Engine."},
           &DaemonSettings::engine);
-    visit(
-        Key{.name = "listen",
-            .help = "Where clients connect; may be given more than once. tcp:// always asks for a "
-                    "client certificate. plain-tcp:// is unprotected and only for loopback. fd:// "
-                    "takes the sockets that systemd opened. unix:// may end in "
-                    "?mode=0660&owner=root&group=docker."},
-        &DaemonSettings::listen);
+    visit(Key{.name = "listen",
+              .help = "Addresses to listen on for clients; may be repeated. tcp:// always requires "
+                      "a client certificate. plain-tcp:// is unauthenticated and limited to "
+                      "loopback. fd:// uses systemd socket activation. unix:// may end in "
+                      "?mode=0660&owner=root&group=docker."},
+          &DaemonSettings::listen);
     visit(Key{.name = "socket_owner", .help = "Owner of the unix sockets.", .form = Form::account},
           &DaemonSettings::socketOwner);
-    visit(
-        Key{.name = "socket_group",
-            .help = "Group of the unix sockets; root if there is no such group. Its members are as "
-                    "good as root.",
-            .form = Form::account},
-        &DaemonSettings::socketGroup);
+    visit(Key{.name = "socket_group",
+              .help = "Group of the unix sockets; root if the group does not exist. Its members "
+                      "have root-equivalent access.",
+              .form = Form::account},
+          &DaemonSettings::socketGroup);
     visit(Key{.name = "socket_mode", .help = "File mode of the unix sockets."},
           &DaemonSettings::socketMode);
     visit(Key{.name = "state_dir", .help = "Directory for state that must survive a reboot."},
@@ -88,43 +86,43 @@ struct DaemonSettings {
               .empty = "the host name"},
           &DaemonSettings::name);
     visit(Key{.name = "tls_ca",
-              .help = "PEM file with the authorities whose client certificates are accepted, in "
-                      "addition to the cluster's.",
+              .help = "PEM file with the CAs whose client certificates are accepted, in addition "
+                      "to the cluster's CA.",
               .reloads = true,
               .empty = "none"},
           &DaemonSettings::tlsCa);
     visit(Key{.name = "tls_cert",
               .help = "PEM file with the server's certificate and its chain.",
               .reloads = true,
-              .empty = "the node's own in the cluster"},
+              .empty = "the node's cluster certificate"},
           &DaemonSettings::tlsCert);
     visit(Key{.name = "tls_key",
               .help = "PEM file with the server's private key.",
               .reloads = true,
-              .empty = "the node's own in the cluster"},
+              .empty = "the key of the node's cluster certificate"},
           &DaemonSettings::tlsKey);
     visit(Key{.name = "join",
-              .help = "Nodes of the cluster to join if this host is not in one yet, each HOST or "
-                      "HOST:PORT; they are tried in turn until one accepts.",
+              .help = "Nodes to join if this host is not in a cluster yet, each HOST or HOST:PORT. "
+                      "They are tried in order until one accepts.",
               .form = Form::address,
               .empty = "none"},
           &DaemonSettings::join);
-    visit(
-        Key{.name = "join_token_file",
-            .help = "File with the join token for join, as \"docker swarm join-token\" prints it.",
-            .empty = "none"},
-        &DaemonSettings::joinTokenFile);
+    visit(Key{.name = "join_token_file",
+              .help = "File with the token for the join setting, as printed by \"docker swarm "
+                      "join-token\".",
+              .empty = "none"},
+          &DaemonSettings::joinTokenFile);
     visit(Key{.name = "cluster_listen",
-              .help = "Address to listen on for other nodes, when this host joins by the setting "
-                      "join; docker swarm init and docker swarm join have --listen-addr for it.",
+              .help = "Address to listen on for other nodes when this host joins through the join "
+                      "setting. With docker swarm init and docker swarm join, use --listen-addr.",
               .form = Form::address},
           &DaemonSettings::clusterListen);
     visit(Key{.name = "cluster_advertise",
-              .help = "Address or network interface to advertise to other nodes, when this host "
-                      "joins by the setting join; docker swarm init and docker swarm join have "
-                      "--advertise-addr for it.",
+              .help = "Address or network interface to advertise to other nodes when this host "
+                      "joins through the join setting. With docker swarm init and docker swarm "
+                      "join, use --advertise-addr.",
               .form = Form::address,
-              .empty = "the address from which it reaches the cluster"},
+              .empty = "the local address used to reach the cluster"},
           &DaemonSettings::clusterAdvertise);
     visit(Key{.name = "gossip_port",
               .help = "UDP port for the cluster's gossip, the same on every node.",
@@ -144,29 +142,30 @@ struct DaemonSettings {
           &DaemonSettings::swarmApi);
     visit(Key{.name = "measure_load",
               .help =
-                  "Whether to tell other nodes how busy this host is, which decides between nodes "
-                  "with equal reservations. Turn it off where several nodes share a machine."},
+                  "Whether to report this host's load to other nodes. The load breaks ties between "
+                  "nodes with equal reservations. Turn it off when several nodes share a machine."},
           &DaemonSettings::measureLoad);
     visit(Key{.name = "metrics_listen",
-              .help = "Where to serve Prometheus metrics, and a page that shows what the balancer "
-                      "does, in plain HTTP.",
+              .help = "Address for Prometheus metrics and the load balancer's status page, over "
+                      "plain HTTP.",
               .empty = "off"},
           &DaemonSettings::metricsListen);
     visit(Key{.name = "webhook_listen",
-              .help = "Where programs outside of the cluster call webhooks of services, in plain "
-                      "HTTP; nothing else is served there.",
+              .help = "Address on which external systems call service webhooks, over plain HTTP. "
+                      "It serves nothing else.",
               .empty = "off"},
           &DaemonSettings::webhookListen);
     visit(Key{.name = "log_level", .help = "Minimum log level.", .reloads = true},
           &DaemonSettings::logLevel);
     visit(Key{.name = "log_format", .help = "Format of the log lines.", .reloads = true},
           &DaemonSettings::logFormat);
-    visit(Key{.name = "max_connections",
-              .help = "Maximum number of client connections; more are closed at once.",
-              .reloads = true,
-              .min = 1,
-              .max = 1000000},
-          &DaemonSettings::maxConnections);
+    visit(
+        Key{.name = "max_connections",
+            .help = "Maximum number of client connections; additional ones are closed immediately.",
+            .reloads = true,
+            .min = 1,
+            .max = 1000000},
+        &DaemonSettings::maxConnections);
     visit(
         Key{.name = "max_header_bytes",
             .help = "Maximum size of a request line with its headers; larger ones get status 431.",
@@ -183,9 +182,9 @@ struct DaemonSettings {
           &DaemonSettings::maxHeaders);
     visit(
         Key{.name = "max_body_bytes",
-            .help = "Maximum size of a body that droverd reads itself, such as the engine's list "
-                    "of containers; a larger one is passed on unread. Bodies that are only passed "
-                    "on have no limit.",
+            .help =
+                "Maximum size of a body that droverd parses, such as the engine's container list; "
+                "a larger one is forwarded unparsed. Bodies that are only forwarded have no limit.",
             .min = 64 * kib,
             .max = 1024 * mib},
         &DaemonSettings::maxBodyBytes);

@@ -23,10 +23,10 @@ std::string checkPath(std::string_view path) {
   constexpr std::size_t longest = sizeof(sockaddr_un{}.sun_path) - 1;
   if (path.empty() || path[0] != '/')
     return " must name an absolute path, as in unix:///run/x.sock";
-  if (std::any_of(path.begin(), path.end(), isControl)) return " holds control characters";
+  if (std::any_of(path.begin(), path.end(), isControl)) return " contains control characters";
   if (path.size() > longest) {
     return " names a path of more than " + std::to_string(longest) +
-           " characters, the most a unix socket can have";
+           " characters, the limit for a unix socket";
   }
   return "";
 }
@@ -125,7 +125,7 @@ std::string decode(std::string_view text, Listener& listener) {
 std::string decode(std::string_view text, EngineSocket& engine) {
   if (!text.starts_with(unixScheme)) {
     return inQuotes(text) +
-           " is not unix:///PATH: droverd talks to the engine of its own host only";
+           " is not unix:///PATH: droverd connects only to the engine on its own host";
   }
   std::string_view path = text.substr(unixScheme.size());
   std::string wrong = checkPath(path);

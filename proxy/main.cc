@@ -180,7 +180,8 @@ class Daemon {
       } catch (const std::exception& failed) {
         why = failed.what();
       }
-      if (why != told && !why.empty()) log_.warn("cannot join yet", {{"reason", why}});
+      if (why != told && !why.empty())
+        log_.warn("failed to join the cluster, retrying", {{"reason", why}});
       told = why;
       if (!parts_.agent.clustered()) co_await base::sleepFor(loop_, joinAgainAfter);
     }
@@ -219,7 +220,7 @@ class Daemon {
   // The first signal lets streams end, the second does not wait for them.
   void stop() {
     if (stopping_) {
-      log_.warn("second signal, stopping at once");
+      log_.warn("second signal received, stopping immediately");
       loop_.stop();
       return;
     }
@@ -249,7 +250,8 @@ class Daemon {
         log_.warn("setting changed in the file, but needs a restart", {{"setting", key}});
       log_.info("configuration reloaded", {{"changed", fresh.changed.size()}});
     } catch (const std::exception& wrong) {
-      log_.error("configuration not reloaded, keeping the old one", {{"reason", wrong.what()}});
+      log_.error("failed to reload the configuration, keeping the previous one",
+                 {{"reason", wrong.what()}});
     }
     ::sd_notify(0, "READY=1");
   }

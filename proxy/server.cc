@@ -59,7 +59,7 @@ std::string addressOf(std::string_view peer) {
 // What a client gets for whom there is no room.
 std::string fullAnswer() {
   std::string body = docker::errorBody(
-      "droverd serves as many connections as max_connections allows; close some or raise it");
+      "droverd has reached max_connections; close some connections or raise the limit");
   return "HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/json\r\n"
          "Connection: close\r\nContent-Length: " +
          std::to_string(body.size()) + "\r\n\r\n" + body;
@@ -107,7 +107,8 @@ void Server::acceptFrom(base::Scope& acceptors, Listening& listening) {
       loop_, listening.fd.get(),
       [this, &listening](base::Fd fd) { accepted(listening, std::move(fd)); },
       [this](std::string why) {
-        quiet_.line(base::Level::error, "cannot accept connections for now", {{"reason", why}});
+        quiet_.line(base::Level::error, "temporarily unable to accept connections",
+                    {{"reason", why}});
       }));
 }
 
@@ -173,7 +174,7 @@ void Server::openSystemd() {
   std::vector<base::Fd> opened = base::takeOpenedSockets();
   if (opened.empty())
     throw std::runtime_error(
-        "fd:// asks for sockets opened by systemd, and there are none; enable droverd.socket");
+        "fd:// requires sockets from systemd, but none were passed; enable droverd.socket");
   for (base::Fd& each : opened) {
     Listening made;
     made.url = "fd://" + std::to_string(each.get());
@@ -314,7 +315,8 @@ base::Task<> Server::finish(base::milliseconds grace) {
   });
   while (!connections_.empty() && !over) co_await connections_.taskEnded().wait();
   if (!connections_.empty())
-    log_.warn("closing streams that are still open after grace_time", {{"streams", open_.size()}});
+    log_.warn("closing streams that are still open after shutdown_timeout",
+              {{"streams", open_.size()}});
   connections_.cancelAll();
 }
 

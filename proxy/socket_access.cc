@@ -39,7 +39,7 @@ SocketAccess socketAccess(const DaemonSettings& settings, const Listener& listen
   SocketAccess access;
   access.mode = listener.mode.value_or(settings.socketMode.bits);
   if (::geteuid() != 0) {
-    access.warning = "the socket stays with the user who runs droverd, who is not root";
+    access.warning = "droverd is not running as root, so the socket's owner is not changed";
     return access;
   }
   const std::string& owner = listener.owner ? *listener.owner : settings.socketOwner;
@@ -47,12 +47,12 @@ SocketAccess socketAccess(const DaemonSettings& settings, const Listener& listen
   std::optional<uid_t> user = accountId(owner, ::getpwnam_r, &passwd::pw_uid);
   if (!user) {
     throw ConfigError({encode(listener) + ": there is no user " + inQuotes(owner) +
-                       "; create it or set socket_owner to another"});
+                       "; create the user or change socket_owner"});
   }
   std::optional<gid_t> members = accountId(group, ::getgrnam_r, &::group::gr_gid);
   if (!members) {
     access.warning = "there is no group " + inQuotes(group) +
-                     ", so only root can connect; create it or set socket_group to another";
+                     ", so only root can connect; create the group or change socket_group";
   }
   access.owner = *user;
   access.group = members.value_or(0);

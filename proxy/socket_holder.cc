@@ -116,7 +116,7 @@ void holdSockets(const std::string& controlPath, const std::vector<base::Fd>& so
   }
   if (connection) receiveSockets(connection);
   if (!connection || !sendSockets(connection, sockets))
-    throw std::runtime_error("the process that holds them does not respond at " + controlPath);
+    throw std::runtime_error("the socket holder process is not responding at " + controlPath);
 }
 
 }  // namespace proxy

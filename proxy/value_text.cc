@@ -255,6 +255,7 @@ std::string encode(const std::vector<hooks::Hook>& value) {
 }
 
 std::string describe(const base::SettingKey& key, const std::string&) {
+  if (!key.takes.empty()) return std::string(key.takes);
   switch (key.form) {
     case base::SettingKey::Form::path:
       return "a path";
@@ -267,7 +268,7 @@ std::string describe(const base::SettingKey& key, const std::string&) {
     case base::SettingKey::Form::label:
       return "KEY=VALUE";
     case base::SettingKey::Form::entries:
-      return "a list of entries, such as web=80, websecure=443/tls, db=5432/tcp";
+      return "a list of entrypoints, such as web=80, websecure=443/tls, db=5432/tcp";
     case base::SettingKey::Form::nodeName:
       break;
   }

@@ -64,7 +64,7 @@ base::Task<> AllNodes::answer(Exchange& exchange, RouteMatch match, Options opti
   std::move(known.begin(), known.end(), std::back_inserter(answers));
   std::string body =
       catalog::mergeSound(std::move(answers), merge, [this](const catalog::MergeError& wrong) {
-        log_.warn("node did not answer, list is incomplete",
+        log_.warn("node did not respond, list is incomplete",
                   {{"node", wrong.nodeName()}, {"reason", wrong.what()}});
       });
   co_await sendJson(exchange, 200, local_.commonHeaders(), body);
@@ -79,7 +79,7 @@ std::vector<catalog::NodeAnswer> AllNodes::recorded(
   for (const catalog::NodeReply& each : replies) {
     if (!catalog::isSilence(each.status)) continue;
     std::string reason = each.status ? docker::errorMessage(each.body) : each.fault;
-    log_.warn("node did not answer, list is incomplete",
+    log_.warn("node did not respond, list is incomplete",
               {{"node", each.node.name}, {"reason", reason}});
     if (!options.listed || !query) continue;
     std::optional<std::string> list =

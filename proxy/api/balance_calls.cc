@@ -37,7 +37,8 @@ orchestrator::CreateOrder cloneOrder(const std::string& inspection, std::string_
   order = orchestrator::withBody(std::move(order), *body);
   if (order.asked.policy.isTask)
     throw cluster::AgentError(
-        409, "container " + original + " is a task; clone its service: POST /services/NAME/clone");
+        409, "container " + original +
+                 " is a service task; clone its service with \"docker drover service clone\"");
   return order;
 }
 

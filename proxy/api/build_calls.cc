@@ -71,7 +71,7 @@ base::Task<> BuildCalls::fetchNamedImages(std::shared_ptr<Scan> scan, std::strin
       co_await fetch(image);
     } catch (const std::exception& failed) {
       // The engine now pulls the image, or fails the build and names it.
-      parts_.log.warn("image for a build not fetched",
+      parts_.log.warn("failed to fetch an image for a build",
                       {{"image", image}, {"reason", failed.what()}});
     }
   }

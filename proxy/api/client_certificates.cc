@@ -34,11 +34,12 @@ CertificateRequest decodeCertificateRequest(std::string_view text) {
   CertificateRequest asked;
   asked.name = base::text(json, "name");
   if (!isName(asked.name))
-    throw AgentError(400, "a client's name has 1 to 64 printable characters of ASCII");
+    throw AgentError(400, "a client name must have 1 to 64 printable ASCII characters");
   uint64_t seconds = base::number(json, "validForSeconds");
   uint64_t most = static_cast<uint64_t>(std::chrono::seconds(longestValidity).count());
   if (seconds < static_cast<uint64_t>(shortestValidity.count()) || seconds > most)
-    throw AgentError(400, "a client's certificate is valid for one second to ten years");
+    throw AgentError(400,
+                     "a client certificate must be valid for between one second and ten years");
   asked.validFor = std::chrono::seconds(seconds);
   return asked;
 }

@@ -89,8 +89,7 @@ base::Task<> ContainerListCalls::refuse(Exchange& exchange, RouteMatch match) {
     co_return;
   }
   co_await sendError(exchange, 400, local_.commonHeaders(),
-                     "droverd cannot parse this query, so it cannot answer it for all nodes",
-                     false);
+                     "droverd cannot parse this query, so it cannot apply it to all nodes", false);
 }
 
 // Where the containers that `before` and `since` name stand, by the word of their engines. Else the
@@ -280,7 +279,7 @@ ContainerListCalls::Body ContainerListCalls::merged(const std::string& target,
   };
   auto isWrong = [&](const catalog::MergeError& wrong) {
     isWhole = false;
-    log_.warn("node did not answer, list is incomplete",
+    log_.warn("node did not respond, list is incomplete",
               {{"node", wrong.nodeName()}, {"reason", wrong.what()}});
   };
   Body body =

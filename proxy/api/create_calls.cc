@@ -44,7 +44,7 @@ base::Task<> CreateCalls::createHere(Exchange& exchange, RouteMatch match) {
   order.leaveToEngine = exchange.request().find(orchestrator::leaveToEngineHeader) == "1";
   orchestrator::CreateAttempt made;
   if (isOfFormerDriver(exchange.request())) {
-    made.refuse("term", "another node drives services by now");
+    made.refuse("term", "another node is now the leader");
   } else {
     made = co_await here_.create(order);
   }

@@ -59,7 +59,7 @@ EventStream::EventStream(base::Loop& loop, docker::Engine& engine, const cluster
       services_(services),
       log_(log),
       streams_(base::tellFaults(log, "events")),
-      ownTasks_(base::tellFaults(log, "events of the cluster")) {}
+      ownTasks_(base::tellFaults(log, "cluster events")) {}
 
 base::Task<> EventStream::follow(cluster::Node node, std::string target) {
   cluster::NodeId id = node.id;
@@ -206,7 +206,7 @@ base::Task<> EventStream::run(Exchange& exchange, std::string_view common, std::
     if (status_) {
       co_await sendAnswer(exchange, status_, refusalHead_, refusal_);
     } else {
-      co_await sendError(exchange, 503, common, "no node sends its events", false);
+      co_await sendError(exchange, 503, common, "cannot receive events from any node", false);
     }
     co_return;
   }

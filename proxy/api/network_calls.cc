@@ -40,8 +40,12 @@ constexpr std::string_view ipv4OptionSince = "1.48", networkStatusSince = "1.52"
 constexpr std::string_view clusterNetworkLabel = "io.drover.network";
 
 constexpr std::string_view noOverlay =
-    "networks that span nodes (driver overlay, scope swarm) need the setting spanning_networks; "
-    "without it use the driver bridge, whose containers share a node";
+    "overlay networks (driver overlay, scope swarm) require the setting overlay_networks; enable "
+    "it, or use the bridge driver for containers on a single node";
+constexpr std::string_view unsupportedOverlay =
+    "cannot create the overlay network: it requires a name without a node prefix, the overlay or "
+    "bridge driver, the default IPAM driver and at most one valid subnet per address family, and "
+    "does not support --config-from, --config-only or the label io.drover.network.scope=local";
 
 // Whether it asks for what only engines in swarm mode make, which those of a cluster are not.
 bool isOfSwarmMode(std::string_view body) {
@@ -203,9 +207,9 @@ base::Task<> NetworkCalls::create(Exchange& exchange, RouteMatch match) {
   if (parts_.local.isBefore(match.version, ipv4OptionSince)) asked->ipv4 = true;
   if (std::string why = overlay::whyNotSpanning(*asked); !why.empty()) {
     if (asked->scope == "swarm")
-      throw cluster::AgentError(400, asked->ipv4
-                                         ? "network " + asked->name + " cannot span nodes: " + why
-                                         : "IPv4 cannot be disabled in a Swarm scoped network");
+      throw cluster::AgentError(
+          400, asked->ipv4 ? "network " + asked->name + " cannot be an overlay network: " + why
+                           : "IPv4 cannot be disabled in a Swarm scoped network");
     std::string warning = "network " + asked->name +
                           " exists on this node only, and its containers run here, because " + why;
     co_await createOfEngine(exchange, match, std::move(body), std::move(warning));
@@ -213,7 +217,8 @@ base::Task<> NetworkCalls::create(Exchange& exchange, RouteMatch match) {
   }
   if (asked->ingress) {
     std::string id = co_await parts_.swarmNetworks.createIngress(std::move(request));
-    std::string warning = "published ports use drover's mesh, whatever this network's options are";
+    std::string warning =
+        "published ports use drover's routing mesh regardless of this network's options";
     co_await sendCreated(exchange, std::move(id), std::move(warning));
     co_return;
   }
@@ -235,8 +240,11 @@ base::Task<> NetworkCalls::sendCreated(Exchange& exchange, std::string id, std::
 // On our engine, unless its name says otherwise.
 base::Task<> NetworkCalls::createOfEngine(Exchange& exchange, RouteMatch match, std::string body,
                                           std::string warning) {
-  if (isOfSwarmMode(body)) {
-    co_await sendError(exchange, 501, parts_.local.commonHeaders(), std::string(noOverlay), false);
+  // The engine rejects a predefined name in its own words, whatever the driver is.
+  if (isOfSwarmMode(body) &&
+      !overlay::isPredefined(orchestrator::requestedName(body).value_or(""))) {
+    std::string why(parts_.span ? unsupportedOverlay : noOverlay);
+    co_await sendError(exchange, 501, parts_.local.commonHeaders(), std::move(why), false);
     co_return;
   }
   std::optional<orchestrator::NodeName> named =
@@ -413,7 +421,7 @@ base::Task<> NetworkCalls::explainName(Exchange& exchange, RouteMatch match) {
     co_return;
   }
   docker::Refusal refusal{404, "No such container: " + container};
-  if (name.empty()) refusal = {400, "the parameter name is missing"};
+  if (name.empty()) refusal = {400, "the name parameter is required"};
   co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(refusal));
 }
 

@@ -67,8 +67,9 @@ Endpoint parseAddress(std::string text, uint16_t port, const char* flag) {
   if (std::optional<Endpoint> numeric = Endpoint::parse(text, port)) return *numeric;
   std::vector<std::string> found = addressesOf(text);
   if (found.empty())
-    throw AgentError(400, std::string(flag) + ": \"" + text +
-                              "\" is neither an IP address nor a network interface with one");
+    throw AgentError(400,
+                     std::string(flag) + ": \"" + text +
+                         "\" is neither an IP address nor a network interface with an IP address");
   return *Endpoint::parse(found.front(), port);
 }
 

@@ -170,7 +170,7 @@ void putNode(base::JsonWriter& json, const cluster::Agent& agent, const CommonNo
   json.object("Status").member("State", down ? "down" : "ready");
   if (!record.lastError.empty()) message = record.lastError;
   if (view.status == Status::left) message = "it left the cluster";
-  if (view.status == Status::failed) message = "it does not answer";
+  if (view.status == Status::failed) message = "it is not responding";
   if (!message.empty()) json.member("Message", message);
   json.member("Addr", view.api.host()).endObject();
   if (!isWorker) {
@@ -245,17 +245,17 @@ base::Task<> SwarmApi::refuseSwarmEngine() {
   const rapidjson::Value* swarm = base::member(json, "Swarm");
   std::string_view state = swarm ? base::text(*swarm, "LocalNodeState") : "";
   if (!state.empty() && state != "inactive")
-    throw AgentError(503, "this host's Docker Engine is in swarm mode itself (" +
-                              std::string(state) + "), which drover replaces; run \"docker -H " +
-                              engine_.url() + " swarm leave --force\" first");
+    throw AgentError(503, "this host's Docker Engine is in swarm mode (" + std::string(state) +
+                              "), which drover replaces; run \"docker -H " + engine_.url() +
+                              " swarm leave --force\" first");
 }
 
 base::Task<SwarmApi::Reply> SwarmApi::init(RouteMatch, std::string body) {
   rapidjson::Document json = base::parseJson(understoodObject(body, docker::swarmInitType));
   if (agent_.clustered() && base::isTrue(json, "ForceNewCluster"))
     throw AgentError(400,
-                     "--force-new-cluster is not supported: a drover cluster has no quorum that "
-                     "could be lost; remove dead nodes with \"docker node rm --force\"");
+                     "--force-new-cluster is not supported; to restore quorum, remove the lost "
+                     "nodes with \"docker node rm --force\"");
   if (agent_.clustered())
     throw AgentError(503,
                      "This node is already part of a swarm. Use \"docker swarm leave\" to "
@@ -453,7 +453,7 @@ base::Task<> SwarmApi::hostInfo(Exchange& exchange, RouteMatch match) {
     info->set("Swarm", infoSection());
     std::string warning = "WARNING: " + agent_.waitsForStore();
     if (!agent_.isLocked())
-      warning += "; this host is served alone until its state directory can be written";
+      warning += "; this host runs standalone until its state directory is writable";
     body = scheduler::withWarnings(info->text(), {warning});
   }
   co_await sendAnswer(exchange, reply.status, reply.head, body);

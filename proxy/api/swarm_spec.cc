@@ -70,8 +70,8 @@ void refuseCa(const Value& ca) {
                      "certificates itself");
   if (isFilled(ca, "SigningCACert") || isFilled(ca, "SigningCAKey"))
     throw AgentError(400,
-                     "--ca-cert and --ca-key are not supported: drover makes the cluster's CA "
-                     "itself; leave them out, and \"docker swarm ca --rotate\" makes a new one");
+                     "--ca-cert and --ca-key are not supported: drover generates the cluster's CA; "
+                     "omit them, and use \"docker swarm ca --rotate\" to replace the CA");
   uint64_t expiry = base::number(ca, "NodeCertExpiry");
   if (expiry > 0 && expiry < leastExpiry)
     throw AgentError(400, "minimum certificate expiry time is: 1h0m0s");

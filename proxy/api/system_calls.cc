@@ -158,9 +158,10 @@ base::Task<> SystemCalls::heal(Exchange& exchange, RouteMatch match) {
   if (!name.empty()) node = catalog::nodeCalled(parts_.agent, name);
   if (!name.empty() && !node) throw cluster::AgentError(404, "node " + name + " not found");
   if (!query.has("dry-run"))
-    throw cluster::AgentError(400,
-                              "add ?dry-run to hear what would be done; containers of a lost node "
-                              "are created again without being asked for");
+    throw cluster::AgentError(
+        400,
+        "the dry-run parameter is required: containers of a lost node are rescheduled "
+        "automatically; use \"docker drover heal\" for a preview");
   std::optional<cluster::NodeId> id = node ? std::optional(node->id) : std::nullopt;
   std::string forecast = parts_.healing.forecast(id);
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), forecast);
@@ -168,7 +169,7 @@ base::Task<> SystemCalls::heal(Exchange& exchange, RouteMatch match) {
 
 base::Task<> SystemCalls::testHook(Exchange& exchange, RouteMatch) {
   if (!parts_.hookRunner.isOn())
-    throw cluster::AgentError(400, "this node has no hooks; add one to the setting hooks");
+    throw cluster::AgentError(400, "this node has no hooks; add one to the hooks setting");
   hooks::Event event = parts_.hookWatch.test();
   base::Status done = co_await parts_.hookRunner.test(std::move(event));
   if (!done.ok()) throw cluster::AgentError(502, done.why());

@@ -50,7 +50,7 @@ base::Task<> VolumeCalls::create(Exchange& exchange, RouteMatch) {
   std::optional<std::string> asked = orchestrator::requestedName(body);
   if (!asked) {
     std::string fault = base::readAsGo(body, base::go::any).fault;
-    throw base::HttpError(400, fault.empty() ? "the request's body is not JSON" : fault);
+    throw base::HttpError(400, fault.empty() ? "the request body is not valid JSON" : fault);
   }
   if (std::string fault = labels::protectionFault(base::parseJson(body)); !fault.empty())
     throw cluster::AgentError(400, fault);
@@ -192,9 +192,9 @@ base::Task<catalog::Located> VolumeCalls::holder(std::string object) {
     located.status = 409;
     std::vector<std::string> nodes;
     for (const cluster::Node& each : all) nodes.push_back(each.name);
-    located.body = docker::errorBody(
-        "volume " + name + " is on nodes " + orchestrator::inWords(std::move(nodes)) +
-        "; say which one is meant, as in " + all.front().name + "/" + name);
+    located.body = docker::errorBody("volume " + name + " is on nodes " +
+                                     orchestrator::inWords(std::move(nodes)) +
+                                     "; specify the node, as in " + all.front().name + "/" + name);
   }
   co_return located;
 }

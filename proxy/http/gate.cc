@@ -50,12 +50,12 @@ Passage admit(Sender sender, RouteMatch match) {
     case Sender::stranger:
       // Who wants to join has no certificate yet, and may ask for nothing but that.
       if (route.access == Access::strangers) return {match};
-      return refused(match, 403, "only nodes of the cluster are served here");
+      return refused(match, 403, "this port serves only cluster nodes");
     case Sender::node:
       // Of the Docker API a node sends what is done on one engine. It never asks on behalf of a
       // client for what the whole cluster answers, and nothing that we do not know.
       if (route.access == Access::clients || route.access == Access::host)
-        return refused(match, 403, "nodes of the cluster do not ask each other for this");
+        return refused(match, 403, "this endpoint is not available between cluster nodes");
       return {match};
   }
   return refused(match, 403, "");
@@ -80,7 +80,7 @@ Passage pass(std::span<const Route> table, Sender sender, base::Head& request) {
   Passage passage = admit(sender, match(table, request.method(), request.target()));
   if (sender == Sender::node && passage.status == 0 &&
       base::hasToken(request.find("Upgrade").value_or(""), "h2c"))
-    return refused(passage.route, 403, "nodes of the cluster do not speak HTTP/2");
+    return refused(passage.route, 403, "HTTP/2 is not supported between cluster nodes");
   return passage;
 }
 

@@ -35,7 +35,8 @@ bool isSaidToBeJson(const base::Head& request, std::string_view body) {
 std::string understoodObject(std::string_view body, const base::GoType& type) {
   base::GoReading reading = base::readAsGo(body, type);
   if (!reading.fault.empty()) throw cluster::AgentError(400, "invalid JSON: " + reading.fault);
-  if (!reading.text.starts_with('{')) throw cluster::AgentError(400, "invalid JSON: no object");
+  if (!reading.text.starts_with('{'))
+    throw cluster::AgentError(400, "invalid JSON: expected an object");
   if (const base::GoNode* wrong = reading.misfit()) {
     std::string_view text = reading.text;
     throw cluster::AgentError(

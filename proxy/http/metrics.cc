@@ -167,31 +167,32 @@ struct Metrics::Series {
   };
 
   DescribedRegistry registry;
-  Family<Counter>& requests =
-      counters(registry, "drover_http_requests_total", "Requests answered, by route and code.");
+  Family<Counter>& requests = counters(registry, "drover_http_requests_total",
+                                       "Requests served, by route and status code.");
   Family<Histogram>& durations =
       histograms(registry, "drover_http_request_duration_seconds",
-                 "From the end of a request's head to the end of its answer.");
+                 "Time from the end of the request headers to the end of the response.");
   Family<Counter>& bytesIn = counters(registry, "drover_http_received_bytes_total",
-                                      "Bytes received from clients, heads included.");
-  Family<Counter>& bytesOut =
-      counters(registry, "drover_http_sent_bytes_total", "Bytes sent to clients, heads included.");
-  Family<Gauge>& open =
-      gauges(registry, "drover_open_connections", "Connections from clients that are open.");
+                                      "Bytes received from clients, including headers.");
+  Family<Counter>& bytesOut = counters(registry, "drover_http_sent_bytes_total",
+                                       "Bytes sent to clients, including headers.");
+  Family<Gauge>& open = gauges(registry, "drover_open_connections", "Open client connections.");
   Family<Counter>& accepted =
-      counters(registry, "drover_connections_total", "Connections from clients accepted.");
-  Family<Counter>& refused = counters(registry, "drover_connections_refused_total",
-                                      "Connections closed at once because there were too many.");
-  Gauge& streams = gauges(registry, "drover_open_streams",
-                          "Streams (attach, logs, events and such) that are open.")
-                       .Add({});
+      counters(registry, "drover_connections_total", "Accepted client connections.");
+  Family<Counter>& refused =
+      counters(registry, "drover_connections_refused_total",
+               "Connections rejected because the connection limit was reached.");
+  Gauge& streams =
+      gauges(registry, "drover_open_streams", "Open streams, such as attach, logs and events.")
+          .Add({});
   Gauge& engineUp =
-      gauges(registry, "drover_engine_up", "1 while the Docker Engine answers, else 0.").Add({});
-  Counter& engineReconnects = counters(registry, "drover_engine_reconnects_total",
-                                       "Number of times that the Docker Engine came back.")
-                                  .Add({});
+      gauges(registry, "drover_engine_up", "1 if the Docker Engine is responding, otherwise 0.")
+          .Add({});
+  Counter& engineReconnects =
+      counters(registry, "drover_engine_reconnects_total", "Reconnections to the Docker Engine.")
+          .Add({});
   Family<Counter>& listCache =
-      counters(registry, "drover_list_cache_total", "Container lists answered, by source.");
+      counters(registry, "drover_list_cache_total", "Container lists served, by source.");
   Counter& listHits = listCache.Add({{"result", "hit"}});
   Counter& listMisses = listCache.Add({{"result", "miss"}});
 
@@ -199,20 +200,19 @@ struct Metrics::Series {
   std::vector<std::function<void()>> registered;
 
   Histogram& turns =
-      histograms(registry, "drover_loop_turn_seconds", "How long the turns of the event loop took.")
+      histograms(registry, "drover_loop_turn_seconds", "Duration of event loop iterations.")
           .Add({}, turnBuckets());
   Family<Gauge>& longest =
       gauges(registry, "drover_loop_longest_turn_seconds",
-             "The longest turn of the event loop since the last scrape, on the clock and in "
-             "processor time.");
+             "Longest event loop iteration since the last scrape, in wall-clock and CPU time.");
   Gauge& longestWall = longest.Add({{"time", "wall"}});
   Gauge& longestCpu = longest.Add({{"time", "cpu"}});
   std::function<base::TurnTimes()> takeTurns;
 
   Counter& cpu =
-      counters(registry, "process_cpu_seconds_total", "Processor time used, in seconds.").Add({});
+      counters(registry, "process_cpu_seconds_total", "CPU time used, in seconds.").Add({});
   Gauge& start = gauges(registry, "process_start_time_seconds",
-                        "When the process started, in seconds since the epoch.")
+                        "Start time of the process, in seconds since the epoch.")
                      .Add({});
   Gauge& resident =
       gauges(registry, "process_resident_memory_bytes", "Memory in use, in bytes.").Add({});

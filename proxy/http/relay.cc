@@ -56,7 +56,7 @@ class Upload {
           halfClosed_ = true;
           upstream_.shutdownWrite();
         },
-        [this] { upstream_.cancel("the client went away"); });
+        [this] { upstream_.cancel("the client disconnected"); });
   }
 
   void unwatch() { watch_.reset(); }
@@ -189,7 +189,7 @@ base::Task<> relay(Exchange& exchange, base::HttpClient& server, RelayOptions op
   try {
     used = answer.feedBody(upstream->rest);
   } catch (const base::HttpError& malformed) {
-    throw StreamError(std::string("its answer is not HTTP: ") + malformed.what());
+    throw StreamError(std::string("invalid HTTP response: ") + malformed.what());
   }
   exchange.status = answer.head().status();
   if (options.onAnswer)

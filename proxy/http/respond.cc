@@ -10,7 +10,7 @@
 namespace proxy {
 namespace {
 
-constexpr std::string_view tooLarge = "the request's body is larger than max_body_bytes allows";
+constexpr std::string_view tooLarge = "the request body is larger than max_body_bytes";
 // For how long a body may pause, and what it may take in all. Of strangers it has a few kilobytes.
 constexpr base::milliseconds bodyPause(10'000), bodyTime(30'000), strangersBodyTime(5'000);
 constexpr size_t bytesPerMillisecond = 16;  // more time for what is large
@@ -29,8 +29,8 @@ base::milliseconds patience(const Exchange& exchange, size_t have, base::millise
 }
 
 base::HttpError noRoom(size_t most) {
-  return {503, "droverd holds " + std::to_string(most) +
-                   " bytes of request bodies, which is its limit; try again"};
+  return {503, "droverd has reached its limit of " + std::to_string(most) +
+                   " bytes of buffered request bodies; try again"};
 }
 
 }  // namespace
@@ -117,7 +117,7 @@ base::Task<std::string> readBody(Exchange& exchange, size_t most) {
     });
     if (std::exchange(asked, false)) co_await exchange.stream->write(goOn);
     co_await exchange.stream->readable();
-    if (late) throw base::HttpError(408, "the request's body came too slowly");
+    if (late) throw base::HttpError(408, "timed out reading the request body");
     std::span<char> buffer = exchange.stream->loop().scratch();
     std::optional<size_t> got = exchange.stream->tryRead(buffer);
     if (!got) continue;

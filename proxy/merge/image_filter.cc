@@ -15,7 +15,7 @@ struct Entry {
 Entry entryOf(const catalog::NodeAnswer& answer, std::string_view json) {
   docker::JsonObject image = catalog::objectOf(answer, json, "an image in its list");
   std::optional<std::string_view> id = docker::insideQuotes(image.find("Id"));
-  if (!id) throw catalog::MergeError(answer.nodeName, "an image of its has no Id");
+  if (!id) throw catalog::MergeError(answer.nodeName, "an image in its list has no Id");
   int64_t created = catalog::numberOf(answer, image.find("Created"), "Created of an image");
   return {std::string(*id), std::max<int64_t>(created, 0)};
 }

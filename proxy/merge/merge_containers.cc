@@ -166,7 +166,7 @@ std::string mergeContainers(const ContainerListPlan& plan,
 }
 
 std::string inspectionOn(const catalog::NodeAnswer& answer, const PublishedPorts& ports) {
-  docker::JsonObject container = catalog::objectOf(answer, answer.body, "its answer");
+  docker::JsonObject container = catalog::objectOf(answer, answer.body, "its response");
   std::string_view network = container.find("NetworkSettings");
   if (seesAddressOf(ports, answer) && !network.empty()) {
     docker::JsonObject settings = catalog::objectOf(answer, network, "NetworkSettings");

@@ -17,9 +17,9 @@ ParsedAnswers parseAnswers(std::span<const catalog::NodeAnswer> answers, std::st
   ParsedAnswers parsed;
   for (const catalog::NodeAnswer& node : answers) {
     if (node.nodeId == asked) parsed.asked = parsed.objects.size();
-    parsed.objects.push_back(catalog::objectOf(node, node.body, "its answer"));
+    parsed.objects.push_back(catalog::objectOf(node, node.body, "its response"));
   }
-  if (parsed.objects.empty()) throw catalog::MergeError(asked, "no node answered");
+  if (parsed.objects.empty()) throw catalog::MergeError(asked, "no node responded");
   return parsed;
 }
 
@@ -156,7 +156,7 @@ std::string mergeInfo(std::span<const catalog::NodeAnswer> answers, std::string_
     StatusRows rows;
     rows.row("Nodes", std::to_string(facts.size()));
     for (const NodeFacts& node : facts) rows.add(node);
-    if (!labels.empty()) rows.row("Labels of containers", labels);
+    if (!labels.empty()) rows.row("Container labels", labels);
     info.set("SystemStatus", rows.json());
   }
   return info.text();
@@ -170,7 +170,7 @@ std::string mergeVersion(std::span<const catalog::NodeAnswer> answers, std::stri
   for (size_t i = 0; i < answers.size(); i++) {
     std::optional<std::string_view> most =
         docker::insideQuotes(parsed.objects[i].find("ApiVersion"));
-    if (!most) throw catalog::MergeError(answers[i].nodeName, "its answer has no ApiVersion");
+    if (!most) throw catalog::MergeError(answers[i].nodeName, "its response has no ApiVersion");
     if (i == 0 || numbersOf(*most) < numbersOf(lowest)) lowest = *most;
     std::string_view least =
         docker::insideQuotes(parsed.objects[i].find("MinAPIVersion")).value_or("");

@@ -102,7 +102,7 @@ std::string sameness(const NodeElement& part, const docker::JsonObject& network,
                      std::string_view label) {
   std::string_view name = network.find("Name");
   if (!docker::insideQuotes(name))
-    throw catalog::MergeError(part.node->nodeName, "a network of its has no Name");
+    throw catalog::MergeError(part.node->nodeName, "a network in its list has no Name");
   for (const docker::JsonMember& each :
        catalog::membersOf(*part.node, network.find("Labels"), "Labels")) {
     if (each.name == label) return "label " + std::string(each.value);
@@ -167,7 +167,7 @@ std::string unitedImages(const std::vector<NodeElement>& elements) {
         catalog::objectOf(*element.node, element.json, "an image in its list");
     std::string_view id = object.find("Id");
     if (!docker::insideQuotes(id))
-      throw catalog::MergeError(element.node->nodeName, "an image of its has no Id");
+      throw catalog::MergeError(element.node->nodeName, "an image in its list has no Id");
     auto [place, fresh] = places.emplace(id, images.size());
     if (fresh) images.emplace_back();
     Image& image = images[place->second];
@@ -211,7 +211,7 @@ std::string mergeNetwork(std::span<const catalog::NodeAnswer> answers) {
   Network network;
   for (const catalog::NodeAnswer& node : answers) {
     network.parts.push_back({&node, node.body});
-    network.objects.push_back(catalog::objectOf(node, node.body, "its answer"));
+    network.objects.push_back(catalog::objectOf(node, node.body, "its response"));
   }
   return unitedNetwork(network);
 }
@@ -237,7 +237,7 @@ std::string mergeVolumes(std::span<const catalog::NodeAnswer> answers) {
   std::vector<NodeElement> elements;
   std::vector<std::string_view> warnings;
   for (const catalog::NodeAnswer& node : answers) {
-    objects.push_back(catalog::objectOf(node, node.body, "its answer"));
+    objects.push_back(catalog::objectOf(node, node.body, "its response"));
     for (std::string_view each :
          catalog::elementsOf(node, objects.back().find("Volumes"), "Volumes"))
       elements.push_back({&node, each});

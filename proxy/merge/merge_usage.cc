@@ -12,7 +12,7 @@ namespace {
 std::vector<docker::JsonObject> parseAll(std::span<const catalog::NodeAnswer> answers) {
   std::vector<docker::JsonObject> objects;
   for (const catalog::NodeAnswer& node : answers)
-    objects.push_back(catalog::objectOf(node, node.body, "its answer"));
+    objects.push_back(catalog::objectOf(node, node.body, "its response"));
   return objects;
 }
 

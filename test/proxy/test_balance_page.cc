@@ -22,11 +22,12 @@ Test(balance_page, shows_routes_and_troubles) {
     "Problems":["port 80 is taken"]})json",
                                         "node-1");
   for (const char* part :
-       {"Requests at node-1", "<td>web<td>", "<li>http",
-        "<li>0123456789ab <span class=dim>weight 3", "<li>two <span class=dim>is being stopped",
-        "nobody is ready", "no entry", "port 80 is taken"})
+       {"Load balancer on node-1", "<td>web<td>", "<li>http",
+        "<li>0123456789ab <span class=dim>weight 3", "<li>two <span class=dim>stopping",
+        "no backend is ready", "no entry", "port 80 is taken"})
     cr_expect(shows(page, part), "%s", part);
-  cr_expect(shows(proxy::balancePage(R"({"Routes":[],"Problems":[]})", "n"), "No container asks"));
+  cr_expect(
+      shows(proxy::balancePage(R"({"Routes":[],"Problems":[]})", "n"), "No routes are defined"));
 }
 
 Test(balance_page, takes_nothing_for_html) {

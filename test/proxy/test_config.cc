@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <fstream>
 #include <sstream>
 #include <string>
@@ -215,12 +216,12 @@ Test(config, bad_settings_are_named_with_file_line_key_and_what_is_allowed) {
       {"\n\nlog_level: loud\n",
        "f:3: log_level: \"loud\" is not one of trace, debug, info, warn, error"},
       {"log_format: xml\n", "f:1: log_format: \"xml\" is not one of text, json"},
-      {"log_level: info\nlog-level: info\n", "f:2: \"log-level\" is already given in line 1"},
+      {"log_level: info\nlog-level: info\n", "f:2: \"log-level\" is already set in line 1"},
       {"log_level:\n  a: b\n", "f:1: log_level: cannot be a mapping"},
       {"lisen: fd://\n", "f:1: unknown key \"lisen\"; did you mean listen?"},
-      {"colour: red\n", "f:1: unknown key \"colour\"; see droverd --help for those that exist"},
-      {"log_level:\n", "f:1: log_level: has no value; give one or remove the line"},
-      {"listen: [fd://, ~]\n", "f:1: listen: has no value; give one or remove the line"},
+      {"colour: red\n", "f:1: unknown key \"colour\"; see droverd --help for the valid keys"},
+      {"log_level:\n", "f:1: log_level: has no value; set one or remove the line"},
+      {"listen: [fd://, ~]\n", "f:1: listen: has no value; set one or remove the line"},
       {"log_level: [info]\n", "f:1: log_level: takes one value, not a list"},
       {"log_level: [info, warn]\n", "f:1: log_level: takes one value, not a list"},
       {"listen: []\n", "f:1: listen: needs at least one URL"},
@@ -256,14 +257,14 @@ Test(config, bad_settings_are_named_with_file_line_key_and_what_is_allowed) {
       {"socket_mode: 660x\n", "f:1: socket_mode: \"660x\" is not an octal file mode such as 0660"},
       {"socket_mode: 0888\n", "f:1: socket_mode: \"0888\" is not an octal file mode such as 0660"},
       {"socket_mode: 4755\n", "f:1: socket_mode: \"4755\" is not an octal file mode such as 0660"},
-      {"socket_group: a b\n", "f:1: socket_group: \"a b\" is not a name or a number"},
+      {"socket_group: a b\n", "f:1: socket_group: \"a b\" is not a valid name or a number"},
       {"state_dir: \"\"\n", "f:1: state_dir: \"\" is not a path"},
       {"metrics_listen: 9323\n",
        "f:1: metrics_listen: \"9323\" is not ADDR:PORT with an IP address and a port from 1 to "
        "65535, such as 127.0.0.1:9323 or [::1]:9323"},
       {"engine: tcp://10.0.0.1:2375\n",
-       "f:1: engine: \"tcp://10.0.0.1:2375\" is not unix:///PATH: droverd talks to the engine of "
-       "its own host only"},
+       "f:1: engine: \"tcp://10.0.0.1:2375\" is not unix:///PATH: droverd connects only to the "
+       "engine on its own host"},
       {"engine: unix://x.sock\n",
        "f:1: engine: \"unix://x.sock\" must name an absolute path, as in "
        "unix:///run/x.sock"},
@@ -275,9 +276,9 @@ Test(config, bad_settings_are_named_with_file_line_key_and_what_is_allowed) {
        "root on this host; use tcp:// with tls_ca, tls_cert and tls_key, or listen on 127.0.0.1 or "
        "[::1]"},
       {"tls_cert: /cert\nlisten: tcp://0.0.0.0:2376\n",
-       "f:2: listen: \"tcp://0.0.0.0:2376\" needs tls_key beside tls_cert"},
+       "f:2: listen: \"tcp://0.0.0.0:2376\" requires tls_key in addition to tls_cert"},
       {"tls_key: /key\nlisten: tcp://0.0.0.0:2376\n",
-       "f:2: listen: \"tcp://0.0.0.0:2376\" needs tls_cert beside tls_key"},
+       "f:2: listen: \"tcp://0.0.0.0:2376\" requires tls_cert in addition to tls_key"},
       {"listen: [unix:///a, unix:///a?mode=0600]\n",
        "f:1: listen: \"unix:///a?mode=0600\" is given twice"},
       {"listen: unix:///var/run/docker.sock\n",
@@ -292,7 +293,7 @@ Test(config, bad_settings_are_named_with_file_line_key_and_what_is_allowed) {
 Test(config, all_problems_are_reported_at_once) {
   cr_assert_eq(problemsOf("log_level: loud\nmax_headers: 0\nlog_level: info\nnmae: x\n"
                           "listen: [unix:a, tcp:b]\n"),
-               "f:3: \"log_level\" is already given in line 1\n"
+               "f:3: \"log_level\" is already set in line 1\n"
                "f:1: log_level: \"loud\" is not one of trace, debug, info, warn, error\n"
                "f:2: max_headers: \"0\" is not a whole number from 10 to 10000\n"
                "f:4: unknown key \"nmae\"; did you mean name?\n"
@@ -317,7 +318,8 @@ Test(config, node_names_are_like_host_names) {
   }
   for (const std::string& name : {std::string("-a"), std::string("a."), std::string("a/b"),
                                   std::string("gr\xc3\xbcn"), longest + "a"}) {
-    cr_expect(problemsOf("name: " + name).starts_with("f:1: name: \"" + name + "\" is not a name"));
+    cr_expect(
+        problemsOf("name: " + name).starts_with("f:1: name: \"" + name + "\" is not a valid name"));
   }
 }
 
@@ -358,7 +360,7 @@ Test(config, bad_flags_are_named_with_what_is_allowed) {
       {{"start"}, "start: unexpected argument; droverd takes only flags, see --help"},
       {{"--name", "a", "--name", "b"}, "--name: takes one value, not a list"},
       {{"--listen", "tcp://0.0.0.0:1", "--tls-cert", "/cert"},
-       "--listen: \"tcp://0.0.0.0:1\" needs tls_key beside tls_cert"},
+       "--listen: \"tcp://0.0.0.0:1\" requires tls_key in addition to tls_cert"},
       {{"--config", "/nonexistent.yml"}, "cannot read /nonexistent.yml: No such file or directory"},
   };
   for (const Row& row : rows) {
@@ -470,4 +472,46 @@ Test(config, usual_spellings_mean_the_same_as_the_documented_ones) {
     cr_expect_eq(configOf("balance_entries: " + entries).balanceEntries, "web=80, db=5432/tcp");
   cr_expect(configOf("metrics_listen: :9323\n").metricsListen ==
             configOf("metrics_listen: 0.0.0.0:9323\n").metricsListen);
+}
+
+Test(config, a_renamed_setting_is_accepted_under_either_name_but_not_both) {
+  struct Renamed {
+    std::string name, alias, value;
+  };
+  const Renamed rows[] = {{"overlay_networks", "spanning_networks", "off"},
+                          {"lb_entrypoints", "balance_entries", "web=81"},
+                          {"lb_trusted_proxies", "balance_trust", "10.0.0.0/8"},
+                          {"dns_servers", "name_servers", "10.0.0.53"},
+                          {"shutdown_timeout", "grace_time", "7s"},
+                          {"max_header_bytes", "max_head_bytes", "2KiB"},
+                          {"header_timeout", "head_timeout", "7s"}};
+  const TemporaryFile empty("");
+  for (const Renamed& row : rows) {
+    auto line = [&](const std::string& key) { return key + ": " + row.value + "\n"; };
+    auto flag = [&](std::string key) {
+      std::replace(key.begin(), key.end(), '_', '-');
+      return "--" + key + "=" + row.value;
+    };
+    const char* about = row.name.c_str();
+    const Config wanted = configOf(line(row.name));
+    cr_expect_not(wanted == configOf(""), "%s", about);
+    cr_expect(configOf(line(row.alias)) == wanted, "%s", about);
+    cr_expect_eq(problemsOf(line(row.name) + line(row.alias)),
+                 "f:2: \"" + row.alias + "\" is already set in line 1", "%s", about);
+
+    const std::string current = flag(row.name), earlier = flag(row.alias);
+    for (const std::string& each : {current, earlier})
+      cr_expect(parse({"--config", empty.name(), each.c_str()}).config == wanted, "%s",
+                each.c_str());
+    cr_expect_neq(problemsOfFlags({"--config", empty.name(), current.c_str(), earlier.c_str()}), "",
+                  "%s", about);
+  }
+}
+
+Test(config, acme_settings_are_not_described_as_paths) {
+  const std::string server = problemsOf("acme_server: \"a\\tb\""),
+                    email = problemsOf("acme_email: \"a\\tb\"");
+  cr_expect(server.ends_with("is not letsencrypt, or the URL of an ACME directory"), "%s",
+            server.c_str());
+  cr_expect(email.ends_with("is not an email address"), "%s", email.c_str());
 }

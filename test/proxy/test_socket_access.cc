@@ -25,8 +25,8 @@ Test(socket_access, a_missing_group_becomes_root_and_a_missing_user_is_refused) 
   proxy::SocketAccess access = proxy::socketAccess(config, config.listen[0]);
   cr_expect_eq(access.group, 0u);
   cr_expect_eq(access.warning,
-               "there is no group \"no-such-group\", so only root can connect; create it or set "
-               "socket_group to another");
+               "there is no group \"no-such-group\", so only root can connect; create the group or "
+               "change socket_group");
   config.socketOwner = "no-such-user";
   cr_expect_throw(proxy::socketAccess(config, config.listen[0]), proxy::ConfigError);
 }

@@ -274,7 +274,7 @@ Test(swarm_api, updates_a_node_wherever_it_is_asked) {
 Test(swarm_api, removes_a_node_that_is_down_or_by_force) {
   Hosts hosts(2);
   expectRefused(hosts.one().ask("DELETE", "/nodes/host-2"), 400, "is not down");
-  expectRefused(hosts.one().ask("DELETE", "/nodes/host-1?force=1"), 400, "is this one");
+  expectRefused(hosts.one().ask("DELETE", "/nodes/host-1?force=1"), 400, "is the current node");
   cr_expect_eq(hosts.one().ask("DELETE", "/nodes/host-2?force=1").status, 200);
   cr_expect_eq(hostNamesIn(hosts.one().get("/nodes")), "host-1 ");
 }

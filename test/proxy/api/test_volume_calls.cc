@@ -65,7 +65,7 @@ Test(volume_calls, what_has_a_name_twice_is_not_removed_by_chance) {
   HttpReply refused = hosts.three().ask("DELETE", "/volumes/data");
   cr_expect_eq(refused.status, 409);
   cr_expect(messageIn(refused).starts_with(
-                "volume data is on nodes host-1 and host-2; say which one is meant, as in host-"),
+                "volume data is on nodes host-1 and host-2; specify the node, as in host-"),
             "%s", refused.body.c_str());
   std::string info = hosts.three().get("/info");
   cr_expect_neq(info.find("WARNING: volume data is on nodes host-1 and host-2"), info.npos, "%s",

@@ -194,3 +194,14 @@ Test(metrics, what_parts_register_is_asked_for_at_each_scrape) {
   cr_expect(hasLine(text, "drover_tank_level 1"));
   cr_expect(hasLine(text, "drover_tank_fills_total{side=\"left\"} 9"));
 }
+
+Test(metrics, renamed_ones_are_served_under_both_names) {
+  Metrics metrics(countedRoutes, "1.2.3");
+  metrics.gauge("drover_network_peers_unreachable", "Peers.", [] { return 2.0; }, {});
+  metrics.counter("drover_list_revalidations_total", "Lists.", [] { return 3.0; }, {});
+  const std::string text = metrics.render();
+  for (const char* line :
+       {"drover_network_peers_unreachable 2", "drover_network_ways_closed 2",
+        "drover_list_revalidations_total 3", "drover_freshness_questions_total 3"})
+    cr_expect(hasLine(text, line), "%s", line);
+}

@@ -284,10 +284,10 @@ Test(merge_containers, a_body_that_is_no_list_is_told_with_its_node) {
     std::string body;
     std::string why;
   } cases[] = {
-      {"", "node bad: its answer is empty"},
-      {"\n", "node bad: its answer is empty"},
-      {"{\"message\":\"no\"}", "node bad: its answer is not a JSON list"},
-      {"[" + bodies::webEntry, "node bad: its answer is not a JSON list"},
+      {"", "node bad: its response is empty"},
+      {"\n", "node bad: its response is empty"},
+      {"{\"message\":\"no\"}", "node bad: its response is not a JSON list"},
+      {"[" + bodies::webEntry, "node bad: its response is not a JSON list"},
       {"[1]", "node bad: an entry of its list is not a JSON object"},
       {"[{\"Id\":\"x\"}]", "node bad: an entry of its list has no Created"},
       {"[{\"Created\":\"1\"}]", "node bad: Created of a container is not a whole number"},

@@ -121,15 +121,16 @@ Test(merge_info, each_node_has_rows_in_the_system_status) {
 Test(merge_info, senseless_answers_are_told_with_their_node) {
   auto info = [](const Nodes& nodes) { return mergeInfo(nodes, "", {}, {}); };
   auto version = [](const Nodes& nodes) { return mergeVersion(nodes, "", {}); };
-  cr_expect_eq(failure(info, "[]"), "node bad: its answer is not a JSON object");
+  cr_expect_eq(failure(info, "[]"), "node bad: its response is not a JSON object");
   cr_expect_eq(failure(info, bodies::info.substr(0, 500)),
-               "node bad: its answer is not a JSON object");
+               "node bad: its response is not a JSON object");
   cr_expect_eq(failure(info, "{\"NCPU\":\"2\"}"), "node bad: NCPU is not a whole number");
   cr_expect_eq(failure(info, "{\"Plugins\":[]}"), "node bad: Plugins is not a JSON object");
   cr_expect_eq(failure(info, "{\"Plugins\":{\"Log\":1}}"),
                "node bad: Plugins of a kind is not a JSON list");
-  cr_expect_eq(failure(version, "{}"), "node bad: its answer has no ApiVersion");
-  cr_expect_eq(failure(version, "{\"ApiVersion\":1.41}"), "node bad: its answer has no ApiVersion");
+  cr_expect_eq(failure(version, "{}"), "node bad: its response has no ApiVersion");
+  cr_expect_eq(failure(version, "{\"ApiVersion\":1.41}"),
+               "node bad: its response has no ApiVersion");
   cr_expect_throw(mergeInfo({}, "n1", {}, {}), MergeError);
 }
 

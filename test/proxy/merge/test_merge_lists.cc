@@ -197,20 +197,20 @@ Test(merge_lists, senseless_answers_are_told_with_their_node) {
   auto images = [](const Nodes& nodes) { return mergeImages(nodes); };
   auto network = [](const Nodes& nodes) { return mergeNetwork(nodes); };
   auto volumes = [](const Nodes& nodes) { return mergeVolumes(nodes); };
-  cr_expect_eq(failure(images, "{}"), "node bad: its answer is not a JSON list");
-  cr_expect_eq(failure(images, "[{}]"), "node bad: an image of its has no Id");
-  cr_expect_eq(failure(images, "[{\"Id\":3}]"), "node bad: an image of its has no Id");
+  cr_expect_eq(failure(images, "{}"), "node bad: its response is not a JSON list");
+  cr_expect_eq(failure(images, "[{}]"), "node bad: an image in its list has no Id");
+  cr_expect_eq(failure(images, "[{\"Id\":3}]"), "node bad: an image in its list has no Id");
   cr_expect_eq(failure(images, "[{\"Id\":\"x\",\"Created\":[]}]"),
                "node bad: Created is not a whole number");
   std::string twice = "[{\"Id\":\"x\",\"RepoTags\":5},{\"Id\":\"x\"}]";
   cr_expect_eq(failure(images, twice), "node bad: RepoTags is not a JSON list");
-  cr_expect_eq(failure(networksOf, "[{}]"), "node bad: a network of its has no Name");
+  cr_expect_eq(failure(networksOf, "[{}]"), "node bad: a network in its list has no Name");
   cr_expect_eq(failure(networksOf, "[{\"Name\":\"x\",\"Labels\":[]}]"),
                "node bad: Labels is not a JSON object");
-  cr_expect_eq(failure(network, "{\"Name\":"), "node bad: its answer is not a JSON object");
-  cr_expect_eq(failure(volumes, "[]"), "node bad: its answer is not a JSON object");
+  cr_expect_eq(failure(network, "{\"Name\":"), "node bad: its response is not a JSON object");
+  cr_expect_eq(failure(volumes, "[]"), "node bad: its response is not a JSON object");
   cr_expect_eq(failure(volumes, "{\"Volumes\":{}}"), "node bad: Volumes is not a JSON list");
   cr_expect_eq(failure(volumes, "{\"Volumes\":[1]}"),
                "node bad: a volume in its list is not a JSON object");
-  cr_expect_eq(failure(volumes, "{\"Warnings\":[1]}"), "node bad: its Warnings are not texts");
+  cr_expect_eq(failure(volumes, "{\"Warnings\":[1]}"), "node bad: its Warnings are not strings");
 }

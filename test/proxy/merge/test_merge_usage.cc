@@ -103,7 +103,7 @@ Test(merge_sums, senseless_answers_are_told_with_their_node) {
   cr_expect_eq(failure("{\"Containers\":[{}]}"), "node bad: an entry of its list has no Created");
   cr_expect_eq(failure("{\"BuildCache\":1}"), "node bad: BuildCache is not a JSON list");
   cr_expect_eq(failure(bodies::diskUsage.substr(0, 300)),
-               "node bad: its answer is not a JSON object");
+               "node bad: its response is not a JSON object");
   cr_expect_throw(mergePrune(Nodes{from("n1", "{\"SpaceReclaimed\":\"1\"}")}, "images"),
                   MergeError);
 }
