@@ -139,7 +139,7 @@ Test(agent, who_shows_a_wrong_token_is_not_let_in) {
 
   base::HttpReply reply = hosts.two().join(hosts.one().api(), guessed);
   cr_expect_eq(reply.status, 403);
-  cr_expect(holds(reply.body, "this join token is not valid here"), "%s", reply.body.c_str());
+  cr_expect(holds(reply.body, "the join token is invalid"), "%s", reply.body.c_str());
   reply = hosts.two().join(hosts.one().api(), elsewhere);
   cr_expect_eq(reply.status, 503);
   reply = hosts.two().join(hosts.one().api(), "SWMTKN-1-xyz");

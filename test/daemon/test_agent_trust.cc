@@ -113,7 +113,7 @@ Test(agent, a_rotation_of_the_authority_completes) {
   cr_expect_eq(hosts.one().ask("GET", "/containers/json").status, 200);
   for (const NodeView& view : hosts.one().agent().nodeViews())
     cr_expect(view.status == Status::alive, "%s", view.name.c_str());
-  cr_expect_not(holds(hosts.one().logged(), "datagram refused"));
+  cr_expect_not(holds(hosts.one().logged(), "datagram rejected"));
 }
 
 Test(agent, only_certificates_of_the_cluster_are_served) {

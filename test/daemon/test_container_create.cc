@@ -49,10 +49,10 @@ Test(cluster_api, a_container_goes_to_the_node_that_it_depends_on) {
   expectRefused(hosts.one().ask("POST", "/containers/create",
                                 create("app", R"("HostConfig":{"Links":["db:d"],"Binds":)"
                                               R"(["data:/data"]})")),
-                409, "host-2: volume: volume \"data\" is not here");
+                409, "host-2: volume: volume \"data\" is not on this node");
   expectRefused(hosts.one().ask("POST", "/containers/create",
                                 create("app", R"("Env":["constraint:node==host-9"])")),
-                409, "host-2: constraint: node == host-9 does not hold");
+                409, "host-2: constraint: node == host-9 is not satisfied");
   // Of what is nowhere the engine of the node that was asked tells.
   hosts.one().engine.first = [](const std::string& asked) {
     bool isCreate = asked.starts_with("POST /containers/create");

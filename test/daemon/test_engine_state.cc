@@ -139,9 +139,9 @@ Test(engine_state, something_else_on_the_socket_is_no_engine) {
     std::string version;
     std::string reason;
   } others[] = {
-      {answerOf("{}", "404 Not Found"), "does not answer GET /version"},
+      {answerOf("{}", "404 Not Found"), "does not respond to GET /version"},
       {answerOf("<html>"), "not JSON"},
-      {"SSH-2.0\r\n", "not HTTP"},
+      {"SSH-2.0\r\n", "invalid HTTP response"},
   };
   for (const auto& each : others) {
     Watch watch(false);
@@ -181,7 +181,7 @@ Test(engine_state, an_engine_that_answers_no_ping_is_silent_until_it_does) {
   std::string why = watch.house.stage.faultOf(
       watch.house.engine.call(base::httpGet("/info", milliseconds(30'000), 100)));
   cr_expect_lt((watch.house.stage.loop.now() - began).count(), 2'400);
-  cr_expect_eq(count(why, "it has not answered since 20"), 1, "%s", why.c_str());
+  cr_expect_eq(count(why, "it has not responded since 20"), 1, "%s", why.c_str());
   cr_expect_null(watch.house.state.facts());
   watch.until("down ");
   size_t asked = docker.count("/info");
@@ -209,7 +209,7 @@ Test(engine_state, an_engine_that_takes_long_over_all_but_pings_is_up) {
   watch.until("up ");
   std::string why = watch.house.stage.faultOf(
       watch.house.engine.call(base::httpGet("/info", milliseconds(2'600), 100)));
-  cr_expect_eq(why, "no answer in time", "%s", why.c_str());
+  cr_expect_eq(why, "timed out waiting for a response", "%s", why.c_str());
   cr_expect_not_null(watch.house.state.facts());
   cr_expect_eq(watch.told, "up ");
 }

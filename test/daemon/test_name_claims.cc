@@ -42,8 +42,9 @@ Test(name_claims, a_name_that_another_create_holds_is_refused_and_its_holder_may
   cr_expect_eq(take(hosts, again, "web", "holder").status, 0);
   Refusal refusal = take(hosts, other, "web");
   cr_expect_eq(refusal.status, 409);
-  cr_expect(holds(refusal.message, "\"/web\" is already in use by a container that is being made"),
-            "%s", refusal.message.c_str());
+  cr_expect(
+      holds(refusal.message, "\"/web\" is already in use by a container that is being created"),
+      "%s", refusal.message.c_str());
   cr_expect_eq(other.name(), "");
 }
 
@@ -93,7 +94,7 @@ Test(name_claims, without_a_majority_a_name_is_given_all_the_same_and_the_log_sa
   hosts.sees(hosts.one(), "host-2", cluster::Status::failed);
   NameClaims::Claim claim(hosts.one().droverd->names);
   cr_expect_eq(take(hosts, claim, "web").status, 0);
-  cr_expect(holds(hosts.one().logged(), "name granted without a majority"), "%s",
+  cr_expect(holds(hosts.one().logged(), "container name reserved without quorum"), "%s",
             hosts.one().logged().c_str());
 }
 
@@ -132,5 +133,5 @@ Test(name_claims, a_name_is_kept_while_nobody_knows_what_came_of_its_create) {
   NameClaims::Claim claim(hosts.two().droverd->names);
   Refusal refusal = take(hosts, claim, "web");
   cr_expect_eq(refusal.status, 409);
-  cr_expect(holds(refusal.message, "being made"), "%s", refusal.message.c_str());
+  cr_expect(holds(refusal.message, "being created"), "%s", refusal.message.c_str());
 }

@@ -144,6 +144,21 @@ Test(networks, one_that_an_engine_refuses_is_none) {
   two.make(two.hosts.two(), "app");
 }
 
+Test(networks, an_overlay_that_cannot_be_created_is_rejected_for_the_real_reason) {
+  Spanning two(2);
+  two.hosts.one().engine.first = [](const std::string& asked) {
+    return asked == "POST /networks/create"
+               ? answerOf(R"({"message":"predefined"})", "403 Forbidden")
+               : std::string();
+  };
+  auto create = [&](const char* body) {
+    return two.hosts.one().ask("POST", "/networks/create", body);
+  };
+  expectRefused(create(R"({"Name":"bridge","Driver":"overlay"})"), 403, "predefined");
+  expectRefused(create(R"({"Name":"app","Driver":"overlay","IPAM":{"Driver":"other"}})"), 501,
+                "the default IPAM driver");
+}
+
 Test(networks, an_address_that_was_asked_for_is_one_containers) {
   Spanning two(2);
   HttpReply made = two.hosts.one().ask(

@@ -100,6 +100,20 @@ Test(objects, are_edited_without_a_majority_only_when_the_others_were_removed) {
   cr_expect(three.edit(three.one, 1, "b").verdict == EditVerdict::done);
 }
 
+Test(objects, a_change_without_quorum_names_the_object_and_the_unreachable_nodes) {
+  Voting three(3);
+  three.two.kill();
+  three.three.kill();
+  three.hosts.stage.until(
+      [&] { return std::ranges::count(three.one.agent().nodes(), true, &cluster::Node::up) == 1; });
+  const base::HttpReply reply =
+      three.one.ask("POST", "/services/create",
+                    R"({"Name":"web","TaskTemplate":{"ContainerSpec":{"Image":"app"}}})");
+  cr_expect_eq(reply.status, 503, "%s", reply.body.c_str());
+  for (const char* each : {"cannot create service web: no quorum (", "host-2", "host-3"})
+    cr_expect(holds(reply.body, each), "%s", reply.body.c_str());
+}
+
 Test(objects, are_on_the_disk) {
   Voting three(3);
   three.create(three.one, "a");

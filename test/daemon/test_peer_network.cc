@@ -180,7 +180,7 @@ Test(peer_network, a_batch_that_is_not_taken_is_told) {
   End a(stage, 'a', 1);
   a.network.stream(node('b'), messageOf(a.id));
   stage.until([&] { return !a.failed.empty(); });
-  cr_expect_eq(a.failed, "b it is not known here\n");
+  cr_expect_eq(a.failed, "b it is not a known node\n");
   a.failed.clear();
   FakeDocker server(stage);
   server.answerWith([](const std::string&) { return answerOf("{}", "403 Forbidden"); });
@@ -188,7 +188,7 @@ Test(peer_network, a_batch_that_is_not_taken_is_told) {
                                            base::HttpLimits());
   a.network.stream(node('b'), messageOf(a.id));
   stage.until([&] { return !a.failed.empty(); });
-  cr_expect_eq(a.failed, "b it answers with status 403\n");
+  cr_expect_eq(a.failed, "b it responded with status 403\n");
   a.failed.clear();
   server.stopListening();
   server.hangUp();

@@ -32,6 +32,6 @@ Test(webhooks, a_registry_that_moves_the_tag_after_it_has_told_is_asked_again) {
   const std::string id(base::text(base::parseJson(hook.body), "ID"));
   cr_assert_eq(host.ask("POST", "/drover/hooks/" + id).status, 200);
   hosts.stage.until([&] { return lookups == 2; });
-  hosts.stage.until([&] { return holds(host.logged(), "its registry has another image"); });
+  hosts.stage.until([&] { return holds(host.logged(), "a new image from its registry"); });
   cr_expect(holds(host.get("/services/web"), "app:1@" + pushed));
 }

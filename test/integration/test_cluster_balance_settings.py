@@ -77,7 +77,7 @@ def test_certificates_are_ordered_and_shown_by_all(cluster, note):
     assert [each["Hosts"] for each in known["Certificates"]] == [["shop.example"]]
     assert [(each["Host"], each["Challenge"], each["Reason"]) for each in known["Orders"]] == [("shop.example", "http-01", "")]
     logs = "".join(each.log() for each in cluster)
-    assert logs.count('"certificate ordered"') == 1, "servers allow a few a week"
+    assert logs.count('"certificate issued"') == 1, "servers allow a few a week"
     assert "PRIVATE KEY" not in logs
     tidy(cluster)
 
@@ -89,7 +89,7 @@ def test_clients_give_certificates_to_all_nodes(cluster, tmp_path):
     body = {"Name": "own", "Certificate": certificate.read_text(), "Key": key.read_text()}
     wrong = body | {"Key": make_certificate(tmp_path, "other", "DNS:x")[1].read_text()}
     answer = one.api.post("/drover/certificates", wrong)
-    assert answer.status == 400 and "its key is not that" in answer.json()["message"]
+    assert answer.status == 400 and "the private key does not match" in answer.json()["message"]
     assert one.api.post("/drover/certificates", body).status == 201
     for node in cluster:
         wait_until(lambda: "CN = mine" in shown(node, "own.example"), 10, what=f"shown by {node.name}")

@@ -114,7 +114,7 @@ def test_entries_are_opened_on_labelled_nodes_and_give_way(cluster):
     try:
         web = serve(one, three, "web", shop(**{"routers.shop.entrypoints": "web,8088"}))
         wait_until(lambda: ask(two, "shop.example", port=8088) == (200, web), 10, what="the port that a label names")
-        wait_until(lambda: "port 80 is not opened" in two.log(), 5, what="it is said")
+        wait_until(lambda: "port 80 cannot be opened" in two.log(), 5, what="it is said")
     finally:
         taker.kill()
         taker.wait()

@@ -64,7 +64,7 @@ def test_a_certificate_is_chosen_by_name_stapled_and_told_of_before_it_ends(clus
     finally:
         responder.kill()
         responder.wait()
-    assert any("certificate mine is valid until" in each for each in two.api.get("/info").json()["Warnings"])
+    assert any("certificate mine expires at" in each for each in two.api.get("/info").json()["Warnings"])
     assert two.docker("events", "--since", str(began), "--until", str(time.time())).count("certificate=mine") == 1
     assert 'drover_certificate_expiry_timestamp_seconds{name="mine"' in inside(two, "curl", "-s", "http://127.0.0.1:9323/metrics")
     tidy(cluster)

@@ -119,4 +119,4 @@ def test_who_cannot_answer_is_refused(cluster):
     assert one.api.post("/services/nobody/clone", {}).status == 404
     two.docker("service", "update", "--detach", f"{label}web-clone", "web")
     refused = one.cli("service", "scale", "--detach", "web=0")
-    assert b"must keep one task as long as web-clone answers for it" in refused.stderr + refused.stdout
+    assert b"must keep at least one task while its traffic is routed to web-clone" in refused.stderr + refused.stdout

@@ -63,10 +63,10 @@ def test_a_drained_node_is_emptied_without_a_gap(three, note):
     assert two.docker("exec", old, "cat", "/tmp/index.html") == "here"
     for node in three:
         told = message(node, leaves)
-        assert "2 containers stay" in told and "data (it has a volume on that node)" in told, told
+        assert "2 containers stay" in told and "data (it has a local volume on that node)" in told, told
     listed = two.docker("node", "ps", "--no-trunc", "--format", "{{.Name}} {{.Image}} {{.Error}}", leaves.name)
-    assert sorted(listed.splitlines()) == ['data.1 busybox "it has a volume on that node"',
-                                           'plain.1 busybox "its labels do not let it leave"']  # fmt: skip
+    assert sorted(listed.splitlines()) == ['data.1 busybox "it has a local volume on that node"',
+                                           'plain.1 busybox "its labels do not allow moving it"']  # fmt: skip
 
     def progress():
         return two.docker("events", "--since", str(began), "--until", str(time.time()), "--filter", "type=node")
@@ -104,10 +104,10 @@ def test_one_with_an_address_of_its_own_keeps_it(three, note):
     began = time.monotonic()
     wait_until(lambda: answers("10.30.0.77"), 5, what="the address")
     note(f"a container with an address of its own answered {time.monotonic() - began:.1f} s after it had left")
-    wait_until(lambda: any("does not keep running" in node.log() for node in three), 30, what="tried in vain")
+    wait_until(lambda: any("exited or restarted" in node.log() for node in three), 30, what="tried in vain")
     assert leaves.has("once")
     for node in three:
-        wait_until(lambda: "once (its successor" in message(node, leaves), what=lambda: message(node, leaves))
+        wait_until(lambda: "once (its replacement" in message(node, leaves), what=lambda: message(node, leaves))
     wait_until(lambda: answers("10.30.0.78"), 5, what="it runs again")
     for name, address in {"web": "10.30.0.77", "wishes": "10.30.0.79"}.items():
         wait_until(lambda: not leaves.has(name), 30, what="left")
@@ -161,7 +161,7 @@ def test_containers_that_belong_together_leave_together(three):
     one.docker("exec", "files", "touch", "/d/shared")
     assert one.docker("exec", "main", "ls", "/d") == "shared"
     one.docker("exec", "linker", "ping", "-c1", "db")
-    assert "held (it belongs with container disk: it has a volume on that node)" in message(one, leaves)
+    assert "held (it must run with container disk: it has a local volume on that node)" in message(one, leaves)
     assert leaves.direct.docker("volume", "ls", "--quiet").split() == ["cache", "disk"]
 
 
@@ -172,7 +172,7 @@ def test_a_unit_stays_whole_if_one_of_it_fails_elsewhere(three, more):
            unit_on(leaves, "once", f"--label={LEAVES}", "--network=container:net", "busybox", "sh", "-c", ONCE)]  # fmt: skip
     leaves.direct.docker("exec", "once", "touch", "/stays")
     one.docker("node", "update", "--availability", "drain", leaves.name)
-    wait_until(lambda: message(one, leaves).count("does not keep running") == 2, 30, what=lambda: message(one, leaves))
+    wait_until(lambda: message(one, leaves).count("exited or restarted") == 2, 30, what=lambda: message(one, leaves))
     assert sorted(leaves.direct.docker("ps", "--quiet", "--no-trunc").split()) == sorted(ids)
     assert one.docker("exec", "once", "wget", "-qO-", "http://127.0.0.1") == "here"
     assert [node.direct.get("/containers/json?all=1").json() for node in (one, two)] == [[], []]

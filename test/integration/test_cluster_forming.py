@@ -120,7 +120,7 @@ def test_a_rotated_token_is_refused(start_node, kind):
     assert one.token(other) == untouched
     refused = three.join(one, old)
     assert refused.returncode == 1
-    assert b"this join token is not valid here, or no longer" in refused.stderr
+    assert b"the join token is invalid or no longer valid" in refused.stderr
     assert is_inactive(three)
     three.joined(one, fresh)
     await_agreement([one, two, three])
@@ -133,7 +133,7 @@ def test_a_wrong_token_is_refused(start_node):
     ours, theirs = one.token().split("-"), third.token().split("-")
     refused = two.join(one, "-".join(ours[:3] + theirs[3:]))  # our CA with another secret
     assert refused.returncode == 1
-    assert b"this join token is not valid here, or no longer" in refused.stderr
+    assert b"the join token is invalid or no longer valid" in refused.stderr
     refused = two.join(one, "nonsense")
     assert refused.returncode == 1 and b"invalid join token" in refused.stderr
     assert is_inactive(two)
@@ -178,7 +178,7 @@ def test_an_engine_in_swarm_mode_is_refused(start_node, swarm_engine):
     one.init()
     for done in (swarm_engine.join(one), swarm_engine.cli("swarm", "init")):
         assert done.returncode == 1
-        assert b"Docker Engine is in swarm mode itself" in done.stderr
+        assert b"Docker Engine is in swarm mode" in done.stderr
         assert b"swarm leave --force" in done.stderr
     assert one.nodes() == {one.name: ("Ready", "Active")}
 
@@ -287,7 +287,7 @@ def test_a_node_that_is_up_is_not_removed(three):
     assert refused.returncode == 1
     assert b"is not down and can't be removed" in refused.stderr
     refused = one.cli("node", "rm", "--force", one.name)
-    assert refused.returncode == 1 and b"is this one" in refused.stderr
+    assert refused.returncode == 1 and b"is the current node" in refused.stderr
     await_agreement(three)
 
 

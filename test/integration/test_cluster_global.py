@@ -241,7 +241,7 @@ def test_where_a_port_is_taken_it_is_made_when_that_is_free(cluster):
     original = await_copies(cluster[:2], "web")
     time.sleep(3)
     assert list(on(other)) == ["busy"]
-    assert "is taken by container" in other.log()
+    assert "is in use by container" in other.log()
     assert other.log().count("global container: cannot update this node") == 1
     other.docker("rm", "--force", "busy")
     await_copies(cluster, "web", original=original)
@@ -399,7 +399,7 @@ def test_only_what_has_no_copies_is_warned_of(cluster):
         return one.api.post(f"/containers/create?name={name}", body).json()["Warnings"]
 
     [warning] = warnings("alone", "plain")
-    assert "neither global nor a sidekick" in warning and "plain" in warning
+    assert "neither global nor its sidekick" in warning and "plain" in warning
     assert not warnings("both", "each")
     wait_until(
         lambda: all(sum(e.startswith(("each", "both")) for e in on(n)) == 2 for n in cluster),

@@ -63,8 +63,8 @@ def test_what_a_lost_host_ran_goes_on_elsewhere_and_once(three, note):
     names = set(one.containers())
     told = one.api.post(f"/drover/heal?dry-run&node={lost.name}").json()["Containers"]
     reasons = {each["Name"]: each["Reason"] for each in told}
-    assert reasons == {"web": "", "beside": "", "stopped": "", "cache": "", "pinned": "", "data": "it has a volume on that node",
-                       "plain": "it does not ask for it"}  # fmt: skip
+    assert reasons == {"web": "", "beside": "", "stopped": "", "cache": "", "pinned": "", "data": "it has a local volume on that node",
+                       "plain": "rescheduling is not enabled for it (label io.drover.reschedule)"}  # fmt: skip
     assert all(bool(each["To"]) == (not each["Reason"]) and each["To"] != lost.name for each in told), told
     began = time.monotonic()
     lost.host.cut()
@@ -73,7 +73,7 @@ def test_what_a_lost_host_ran_goes_on_elsewhere_and_once(three, note):
         note(f"what a lost host ran goes on elsewhere after {time.monotonic() - began:.1f} s")
         wait_until(lambda: "stopped" in {**where([one], "stopped"), **where([two], "stopped")} or
                    where((one, two), "stopped"), what="made again")  # fmt: skip
-        wait_until(lambda: two.containers()["data"][1] == "Host Down (it has a volume on that node)", what="the reason")
+        wait_until(lambda: two.containers()["data"][1] == "Host Down (it has a local volume on that node)", what="the reason")
         wait_until(lambda: set(two.containers()) == names, what="all have their names")
         shown = two.containers()
         assert shown["plain"][1] == "Host Down" and shown["stopped"][1] == "Created"
@@ -160,7 +160,7 @@ def test_units_restart_counts_and_an_image_that_is_gone(three):
     time.sleep(1.5)  # by then its record says so
     told = {each["Name"]: each for each in one.api.post(f"/drover/heal?dry-run&node={lost.name}").json()["Containers"]}
     assert all({told[name]["To"] for name in unit} in ({one.name}, {two.name}) for unit in units), told
-    assert told["held"]["Reason"] == "it belongs with container disk, which stays"
+    assert told["held"]["Reason"] == "it must run with container disk, which is not rescheduled"
     lost.host.cut()
     try:
         wait_until(lambda: all(any(where((one, two), name).values()) for unit in units for name in unit),

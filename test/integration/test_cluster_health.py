@@ -147,7 +147,7 @@ def test_servers_that_misbehave(three):
 
     cases = {
         "closed": ("exec sleep 1d", "unhealthy", "refused"),
-        "silent": (answering("cat >/dev/null"), "unhealthy", "no answer within"),
+        "silent": (answering("cat >/dev/null"), "unhealthy", "no response within"),
         "huge": (answering(r'printf "HTTP/1.1 200 OK\r\nContent-Length: 1073741824\r\n\r\n"; head -c 1073741824 /dev/zero'), "healthy", "200 OK"),
         "endless": (answering(r'printf "HTTP/1.1 200 OK\r\nA: "; yes | tr -d "\n"'), "unhealthy", "large"),
         "ring": (answering(r'printf "HTTP/1.1 302 Found\r\nLocation: /ready\r\n\r\n"'), "healthy", "302 Found"),

@@ -39,7 +39,7 @@ def test_a_listener_hears_what_happens(lab, start_node, tmp_path):
         wait_until(lambda: ":9000" in one.host.run("ss", "-ltn"), what="the listener")
         tested = one.api.post("/drover/hook")
         assert (tested.status, tested.json()["message"]) == (502, "hook moved failed: HTTP status 302")
-        assert names() == [("test", one.name)] and "nothing has happened" in events()[0]["Text"]
+        assert names() == [("test", one.name)] and "no action is needed" in events()[0]["Text"]
         run_on(one, two, "dies", "sh", "-c", "exit 3")
         # Labels say that nobody is to hear of it, or where it is to be told.
         run_on(one, two, "quiet", "sh", "-c", "exit 3", Labels={"io.drover.on.died": "none"})
@@ -56,7 +56,7 @@ def test_a_listener_hears_what_happens(lab, start_node, tmp_path):
         three.start()
         wait_until(lambda: ("node-up", three.name) in names(), what="that it is back")
         assert len(events()) == 5, names()
-        wait_until(lambda: events("slack")[1:] == [{"text": f"node {three.name} is back"}], what=lambda: events("slack"))
+        wait_until(lambda: events("slack")[1:] == [{"text": f"node {three.name} is up again"}], what=lambda: events("slack"))
         alert = {"labels": {"alertname": "node-down", "instance": three.name, "container": ""},
                  "annotations": {"summary": f"node {three.name} is down"}}  # fmt: skip
         assert events("alerts")[1:] == [[alert]]

@@ -67,7 +67,7 @@ def test_a_clock_that_is_days_off_is_named_when_it_joins(nodes):
     one.start().init()
     two.start()
     done = two.join(one)
-    assert done.returncode == 1 and b"clocks differ" in done.stderr, done.stderr
+    assert done.returncode == 1 and b"clocks are synchronized" in done.stderr, done.stderr
     assert one.states() == {one.name: "ready"}
     assert two.swarm()["LocalNodeState"] == "inactive"
     two.stop()
@@ -186,13 +186,13 @@ def figure(node, name):
 def serves_alone(node, why):
     """Its engine's API, byte for byte but for what `docker info` says of it."""
     info = node.api.get("/info").json()
-    assert any(why in each and "served alone" in each for each in info["Warnings"]), info["Warnings"]
+    assert any(why in each and "standalone" in each for each in info["Warnings"]), info["Warnings"]
     assert info["Swarm"]["LocalNodeState"] == "pending" and why in info["Swarm"]["Error"]
     assert why in node.cli("info").stderr.decode()
     for path in ("/containers/json?all=1", "/images/json", "/volumes"):
         assert node.api.get(path).body == node.direct.get(path).body
     assert figure(node, "drover_state_saved") == 0
-    assert any("served alone" in each["message"] and why in each["reason"]
+    assert any("standalone" in each["message"] and why in each["reason"]
                for each in node.log_records() if each["level"] == "error")  # fmt: skip
     for command in (("node", "ls"), ("swarm", "init"), ("swarm", "leave", "--force")):
         done = node.cli(*command)

@@ -59,7 +59,7 @@ def test_networks_of_swarm_mode_are_refused_with_what_to_do(cluster):
     for args in (["--driver", "overlay"], ["--scope", "swarm"], ["--driver", "overlay", "--attachable"]):
         done = cluster[0].cli("network", "create", *args, "wide")
         assert done.returncode == 1
-        assert b"driver bridge" in done.stderr and b"swarm manager" not in done.stderr
+        assert b"bridge driver" in done.stderr and b"swarm manager" not in done.stderr
     assert cluster[0].api.get("/networks/wide").status == 404
 
 

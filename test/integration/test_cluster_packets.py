@@ -52,7 +52,7 @@ def test_replayed_and_altered_packets_change_nothing(three):
     reasons = set()
     for each in three:
         assert each.swarm()["Error"] == ""
-        reasons |= set(re.findall(r'datagram refused".*?"reason":"(.*?)"', each.log()))
+        reasons |= set(re.findall(r'datagram rejected".*?"reason":"(.*?)"', each.log()))
     assert len(reasons) >= 2, reasons
     run_on(third, one, "still")
     assert third.states() == {each.name: "ready" for each in three}
@@ -269,8 +269,8 @@ def test_a_peer_of_a_newer_wire_version_is_refused_by_name(three, tmp_path):
         if "wire format" in each.get("reason", "") and each.get("node") == sender
     ]
     assert len(reasons) == 1, reasons  # told once, not at each message
-    assert "speaks version 9 of the wire format, which takes version 9 to read" in reasons[0]
-    assert "update it" in reasons[0]
+    assert "uses version 9 of the wire format, which requires version 9 to read" in reasons[0]
+    assert "upgrade this node" in reasons[0]
     assert one.states() == {each.name: "ready" for each in three}
     works_together(three)
 

@@ -75,7 +75,7 @@ def test_what_cannot_be_understood_is_refused_with_what_was_meant(cluster, label
 
 def test_docker_info_lists_the_labels_that_are_understood(cluster):
     for node in cluster:
-        [line] = [each for each in node.docker("info").splitlines() if "Labels of containers:" in each]
+        [line] = [each for each in node.docker("info").splitlines() if "Container labels:" in each]
         for part in ("io.drover.{constraint, ", "strategy", "io.rancher.scheduler.affinity:{host_label, "):
             assert part in line, line
 
@@ -86,7 +86,7 @@ def test_docker_info_lists_the_labels_that_are_understood(cluster):
         ("io.drover.slots=many", '"many" is not a number'),
         ("io.drover.slot=1", "did you mean io.drover.slots?"),
         ("io.drover.overcommit=2x", "io.drover.overcommit"),
-        ("io.drover.strategy=spread", "is a label of containers"),
+        ("io.drover.strategy=spread", "is a container label"),
     ],
 )
 def test_what_cannot_be_a_label_of_a_node_is_refused(cluster, label, words):
@@ -254,9 +254,9 @@ def test_slots_and_resources_that_nodes_declare(cluster):
 @pytest.mark.parametrize(
     "options, words",
     [
-        ({"VolumeDriver": "nosuch"}, "plugin \"nosuch\" of kind Volume"),
-        ({"Runtime": "nosuch"}, "plugin \"nosuch\" of kind Runtime"),
-        ({"LogConfig": {"Type": "nosuch"}}, "plugin \"nosuch\" of kind Log"),
+        ({"VolumeDriver": "nosuch"}, "plugin \"nosuch\" of type Volume"),
+        ({"Runtime": "nosuch"}, "plugin \"nosuch\" of type Runtime"),
+        ({"LogConfig": {"Type": "nosuch"}}, "plugin \"nosuch\" of type Log"),
     ],
 )
 def test_what_no_engine_has_a_plugin_for_is_told_for_each_node(cluster, options, words):
@@ -264,7 +264,7 @@ def test_what_no_engine_has_a_plugin_for_is_told_for_each_node(cluster, options,
     told = cluster[1].api.post("/drover/placement", body).json()
     assert told["Candidates"] == []
     rejected = {each["Node"]: (each["Filter"], each["Reason"]) for each in told["Rejected"]}
-    assert rejected == {node.name: ("plugin", f"{words} is not here") for node in cluster}
+    assert rejected == {node.name: ("plugin", f"{words} is not on this node") for node in cluster}
     fine = {"VolumeDriver": "local", "Runtime": "runc", "LogConfig": {"Type": "none"}}
     placed(cluster, "fine", HostConfig=fine)
 

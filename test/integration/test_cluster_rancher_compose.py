@@ -38,7 +38,7 @@ def test_a_pair_of_files_runs_as_services(cluster):
 
         # How many there are is for `scale` alone, and only an upgrade changes what is there.
         done("scale", "web=3", node=two)
-        assert "all services are there" in done("up", "-d", node=one, version="2")
+        assert "all services already exist" in done("up", "-d", node=one, version="2")
         before = await_running(one, "shop_web", 3)
         assert before[1]["ID"] == first[1]["ID"]
         done("up", "-d", "--upgrade", node=two, version="2")
@@ -108,9 +108,9 @@ def test_what_cannot_be_had_is_refused_with_the_reason(tmp_path):
         "web: {image: a, volumes_from: [data]}": "sidekicks",
         "web: {image: a, net: host}": "network mode host",
         "lb: {image: rancher/load-balancer-service, ports: [80], links: [gone]}": "gone",
-        "web: {image: a, shm_size: big}": "no size",
-        "web: 5": "no list of settings",
-        "[web]": "needs services",
+        "web: {image: a, shm_size: big}": "not a size",
+        "web: 5": "not a mapping of settings",
+        "[web]": "must define services",
         "[": "expected",
     }
     for given, words in cases.items():

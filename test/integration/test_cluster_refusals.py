@@ -77,9 +77,9 @@ def test_reasons_of_drover_s_own_are_told_as_such(cluster):
     one = cluster[0]
     nowhere = {"io.drover.node": "nowhere"}
     log = {"LogConfig": {"Type": "nope"}}
-    assert "io.drover.node asks for" in refused(one, "odd", nowhere, HostConfig=log)
+    assert "io.drover.node requires" in refused(one, "odd", nowhere, HostConfig=log)
     cpus = {"NanoCpus": 1000 * 10**9}
-    assert "io.drover.node asks for" in refused(one, "odd", nowhere, HostConfig=cpus)
+    assert "io.drover.node requires" in refused(one, "odd", nowhere, HostConfig=cpus)
     # By its quota a container may have more processors than there are, as far as engines go.
     quota = {"CpuPeriod": 1000, "CpuQuota": 1000000}
     assert "reservation" in refused(one, "odd", HostConfig=quota)

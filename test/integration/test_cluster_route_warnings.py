@@ -59,7 +59,7 @@ def test_a_route_without_its_middleware_stays_closed(one, two, labels, cause):
 
 
 @pytest.mark.parametrize(("labels", "cause"), [
-    (RULE | {f"{ROUTER}.entrypoints": "metrics"}, "no entry metrics"),
+    (RULE | {f"{ROUTER}.entrypoints": "metrics"}, "no entrypoint metrics"),
     (RULE | {f"{ROUTER}.service": "api@internal"}, "api@internal"),
     ({"traefik.frontend.rule": "HostRegexp:{any:.+}"}, "HostRegexp"),
 ], ids=["entry", "service", "traefik-1"])  # fmt: skip

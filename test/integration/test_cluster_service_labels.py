@@ -36,7 +36,7 @@ def test_a_service_waits_for_those_that_it_depends_on(cluster):
     assert db["Status"]["Timestamp"] < web["Status"]["Timestamp"]
     service(one, "hen", "--container-label", f"{needs}=egg")
     service(one, "egg", "--container-label", f"{needs}=hen")
-    wait_until(lambda: whys(two, "hen") == {f"{needs} leads back to this service"}, what="the circle")
+    wait_until(lambda: whys(two, "hen") == {f"{needs} has a dependency cycle that includes this service"}, what="the circle")
 
 
 def test_a_service_follows_its_image(lab, cluster, request):

@@ -18,8 +18,8 @@ pytestmark = pytest.mark.alone
 def driver(nodes):
     """The node that drives services, by its log."""
     def drives(node):
-        lines = [line for line in node.log().splitlines() if "drives services" in line]
-        return bool(lines) and "drives services now" in lines[-1]
+        lines = [line for line in node.log().splitlines() if "the leader for services" in line]
+        return bool(lines) and "is now the leader for services" in lines[-1]
 
     wait_until(lambda: any(drives(each) for each in nodes), what="somebody drives services")
     return next(each for each in nodes if drives(each))

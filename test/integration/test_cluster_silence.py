@@ -105,7 +105,7 @@ def test_a_silent_engine_is_waited_for_once(three, lab):
             assert "Host Down" in listed["there"][1] and listed["here"][1].startswith("Up")
         answer, took = timed(two.api.get, "/containers/there/json")
         assert answer.status == 503 and took < 0.5, took
-        assert "has not answered since" in answer.message
+        assert "has not responded since" in answer.message
         assert set(one.states().values()) == {"ready"}
     for each in three:
         wait_until(lambda: each.api.get("/containers/there/json").status == 200, timeout=3)

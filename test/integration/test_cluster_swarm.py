@@ -165,7 +165,7 @@ def test_ports_published_and_bound_on_the_host(cluster):
         assert done.returncode == 1, option
         told = done.stderr.decode()
         assert "no node can run this container (port: 3 of 3 nodes)" in told, told
-        assert "is taken by container" in told and "Error response from daemon" in told
+        assert "is in use by container" in told and "Error response from daemon" in told
 
 
 # --- containerslots-filter.bats -----------------------------------------------------------------
@@ -302,7 +302,7 @@ def test_names_are_flat_and_errors_are_json(cluster):
     assert answer.status == 400 and set(answer.json()) == {"message"}
     placed(cluster, "port", env=[f"constraint:node=={two}"], **ports(("", "99", "tcp")))
     answer = make(cluster[2], "other", env=[f"constraint:node=={two}"], **ports(("", "99", "tcp")))
-    assert answer.status == 409 and "99/tcp is taken by container \"port\"" in answer.message
+    assert answer.status == 409 and "99/tcp is in use by container \"port\"" in answer.message
 
 
 def test_what_could_match_nothing_is_refused_as_there(cluster):
@@ -317,7 +317,7 @@ def test_a_label_that_is_no_json_is_ignored_as_there_but_told(cluster):
     answer = make(cluster[0], "escaped", labels)
     assert answer.status == 201, answer.body
     [warning] = answer.json()["Warnings"]
-    assert "com.docker.swarm.affinities: has no effect, since it is not JSON" in warning
+    assert "com.docker.swarm.affinities: has no effect because it is not valid JSON" in warning
 
 
 def test_ranchers_word_for_labels_of_containers_keeps_apart(cluster):

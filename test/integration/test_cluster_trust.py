@@ -162,10 +162,10 @@ def test_the_command_says_what_is_wrong(start_node, tmp_path):
     node = start_node(1)
     for args, wanted in (
         ((), "docker swarm init"),
-        (("--valid-for", "90"), "is not a time such as 90d"),
-        (("--valid-for", "11y"), "is not a time such as 90d"),
-        (("--name", "a" * 65), "1 to 64 printable characters"),
-        (("--name", "a\nb"), "1 to 64 printable characters"),
+        (("--valid-for", "90"), "is not a duration such as 90d"),
+        (("--valid-for", "11y"), "is not a duration such as 90d"),
+        (("--name", "a" * 65), "1 to 64 printable ASCII characters"),
+        (("--name", "a\nb"), "1 to 64 printable ASCII characters"),
         (("--nonsense",), "--nonsense"),
     ):
         done = client_cert(node, tmp_path / "out", *args)
@@ -182,4 +182,4 @@ def test_the_command_says_what_is_wrong(start_node, tmp_path):
          f"https://{node.host.address}:2377/drover/v1/client-certificate"],
         capture_output=True, text=True,
     )  # fmt: skip
-    assert "only nodes of the cluster are served here" in said.stdout
+    assert "this port serves only cluster nodes" in said.stdout

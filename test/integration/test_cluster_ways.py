@@ -25,7 +25,7 @@ def test_a_way_that_is_closed_is_named(cluster):
     before, since = len(one.log()), int(time.time())
     inside(two, "nft", rules)
     try:
-        wanted = f"containers do not reach those of node {two.name} ({two.host.address}): is UDP port 7949 open"
+        wanted = f"containers cannot reach containers on node {two.name} ({two.host.address}): is UDP port 7949 open"
         wait_until(lambda: wanted in one.log()[before:], 12, what="logged")
         assert any(wanted in each for each in one.api.get("/info").json()["Warnings"])
         assert "closed" in ways(one)
@@ -61,7 +61,7 @@ def test_large_packets_are_made_smaller_where_they_are_lost(cluster):
         assert fetched() != wanted, "else this could not fail"
         wait_until(lambda: fetched() == wanted, 30, what="all comes through")
         # By whoever saw it first, the third host included: the others hear of it and need not look.
-        assert any("so smaller ones are sent" in node.log() for node in cluster)
+        assert any("lowering the MTU" in node.log() for node in cluster)
         wait_until(lambda: ways(one) == {"open"}, 15, what="open again")
     finally:
         for node in (one, two):

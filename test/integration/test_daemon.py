@@ -345,7 +345,7 @@ def reload(daemon):
     start = daemon.log_path.stat().st_size
     daemon.signal(signal.SIGHUP)
     wait_until(
-        lambda: any("reloaded" in record["message"] for record in daemon.log_records(start)),
+        lambda: any("reload" in record["message"] for record in daemon.log_records(start)),
         what="the reload",
     )
     return daemon.log_records(start)

@@ -286,7 +286,7 @@ def test_an_engine_that_stays_silent_is_as_good_as_gone(watcher, mortal, config_
             for method, path in (("GET", "/info"), ("POST", "/containers/any/start")):
                 answer = endpoint.call(method, path)
                 assert answer.status == 503, answer
-                assert mortal.socket in answer.message and "has not answered" in answer.message
+                assert mortal.socket in answer.message and "has not responded" in answer.message
             assert time.monotonic() - start < most
     finally:
         os.kill(mortal.pid, signal.SIGCONT)

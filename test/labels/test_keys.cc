@@ -80,7 +80,7 @@ Test(keys, a_label_that_a_node_is_to_get_is_judged_by_itself) {
       {"io.drover.slot", "7", "io.drover.slots"},
       {"io.drover.overcommit", "-2", "io.drover.overcommit"},
       {"io.drover.resource.gpu", "x", "io.drover.resource.gpu"},
-      {"io.drover.constraint", "node == x", "of containers"},
+      {"io.drover.constraint", "node == x", "is a container label"},
       {"IO.DROVER.ZONES", "x", "io.drover.zone"},
       {"containerslots", "many", nullptr},
       {"disk", "many", nullptr},

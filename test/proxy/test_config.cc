@@ -257,7 +257,7 @@ Test(config, bad_settings_are_named_with_file_line_key_and_what_is_allowed) {
       {"socket_mode: 660x\n", "f:1: socket_mode: \"660x\" is not an octal file mode such as 0660"},
       {"socket_mode: 0888\n", "f:1: socket_mode: \"0888\" is not an octal file mode such as 0660"},
       {"socket_mode: 4755\n", "f:1: socket_mode: \"4755\" is not an octal file mode such as 0660"},
-      {"socket_group: a b\n", "f:1: socket_group: \"a b\" is not a valid name or a number"},
+      {"socket_group: a b\n", "f:1: socket_group: \"a b\" is not a name or a number"},
       {"state_dir: \"\"\n", "f:1: state_dir: \"\" is not a path"},
       {"metrics_listen: 9323\n",
        "f:1: metrics_listen: \"9323\" is not ADDR:PORT with an IP address and a port from 1 to "
@@ -318,8 +318,7 @@ Test(config, node_names_are_like_host_names) {
   }
   for (const std::string& name : {std::string("-a"), std::string("a."), std::string("a/b"),
                                   std::string("gr\xc3\xbcn"), longest + "a"}) {
-    cr_expect(
-        problemsOf("name: " + name).starts_with("f:1: name: \"" + name + "\" is not a valid name"));
+    cr_expect(problemsOf("name: " + name).starts_with("f:1: name: \"" + name + "\" is not a name"));
   }
 }
 
@@ -444,7 +443,7 @@ Test(config, reload_takes_over_what_it_can_and_names_the_rest) {
   cr_assert(result.config == want);
   cr_assert(result.changed ==
             std::vector<std::string>(
-                {"tls_key: /k -> /k2", "log_level: info -> debug", "head_timeout: 30s -> 1s"}));
+                {"tls_key: /k -> /k2", "log_level: info -> debug", "header_timeout: 30s -> 1s"}));
   // A running TLS listener cannot do without its CA.
   cr_assert(result.needRestart == std::vector<std::string>({"name", "tls_ca"}));
 }

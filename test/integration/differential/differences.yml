@@ -27,7 +27,7 @@ intended:
     commands: ["node rm $NODE1", "swarm leave"]
     differences:
       - 'stderr: *is a member of the raft cluster* -> (none)'
-      - 'stderr: (none) -> *node ID is this one; use "docker swarm leave" on it*'
+      - 'stderr: (none) -> *node ID is the current node; run "docker swarm leave" on it*'
       - 'stderr: *on a node that is participating as a manager* -> (none)'
       - 'stderr: (none) -> *attempting to leave the swarm on its last node*'
   - reason: A node also reports drover's version and its reserved and free resources.
@@ -122,7 +122,7 @@ intended:
     commands: ["secret create --driver *"]
     differences:
       - 'stderr: *plugin "vault" not found -> (none)'
-      - 'stderr: (none) -> *drivers of secrets are not supported'
+      - 'stderr: (none) -> *secret drivers are not supported'
   - reason: Empty maps of a network are {}, as for the engine's own networks. Earlier versions of drover offered that.
     commands: ["network *", "stack *", "swarm init*"]
     differences:

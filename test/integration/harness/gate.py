@@ -70,8 +70,8 @@ def all_routes():
         yield (method, target, access) if method else ("GET", "/unheard-of", access)
 
 
-GATE = ("only nodes of the cluster are served here", "this node was removed from the cluster",
-        "nodes of the cluster do not ask each other for this")  # fmt: skip
+GATE = ("this port serves only cluster nodes", "this node was removed from the cluster",
+        "this endpoint is not available between cluster nodes")  # fmt: skip
 
 
 def walk(node, sender, certs=None, by=None):

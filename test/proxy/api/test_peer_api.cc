@@ -114,7 +114,7 @@ Test(peer_api, strangers_may_ask_for_the_cluster_and_to_join_and_for_nothing_els
   size_t before = door.host.engine.asked.size();
   for (const auto& [method, target] : others) {
     said = door.ask(method, target, std::string(method) == "POST" ? "{}" : "");
-    cr_expect(said.starts_with("403 ") && holds(said, "only available to cluster nodes"), "%s: %s",
+    cr_expect(said.starts_with("403 ") && holds(said, "serves only cluster nodes"), "%s: %s",
               target, said.c_str());
   }
   for (size_t i = before; i < door.host.engine.asked.size(); i++)

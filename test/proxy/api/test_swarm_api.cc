@@ -285,7 +285,7 @@ Test(swarm_api, a_node_that_does_not_answer_is_shown_as_down) {
   hosts.sees(hosts.one(), "host-2", cluster::Status::failed);
   rapidjson::Document json = base::parseJson(hosts.one().get("/nodes/host-2"));
   cr_expect_eq(textAt(json, "Status/State"), "down");
-  cr_expect_eq(textAt(json, "Status/Message"), "it does not answer");
+  cr_expect_eq(textAt(json, "Status/Message"), "it is not responding");
   cr_expect_eq(textAt(json, "ManagerStatus/Reachability"), "unreachable");
   cr_expect_eq(textAt(json, "Description/Platform/OS"), "linux", "what is known of it stays");
   cr_expect_eq(hosts.one().ask("DELETE", "/nodes/host-2").status, 200);
