@@ -7,6 +7,7 @@
 #include <string>
 
 #include "cluster/agent/store.h"
+#include "cluster/objects/voters.h"
 #include "test/golden.h"
 #include "test/node_id.h"
 #include "test/stage.h"
@@ -103,7 +104,10 @@ Test(store_format, those_of_former_versions_are_read_and_brought_up) {
     {
       Store store(then.directory);
       expectAll(store);
-      cr_expect_eq(store.loadObjects().size(), version == 1 ? 0 : 1);
+      // Version 1 had no objects; the migration writes the voters.
+      const Store::Objects objects = store.loadObjects();
+      cr_assert_eq(objects.size(), 1);
+      cr_expect_eq(objects.begin()->first, version == 1 ? std::string(votersKey) : "network/n1");
       store.saveObjects({{"network/n1", "slot"}});
     }
     cr_expect_eq(ask(then.file, "PRAGMA user_version"), "3\n");

@@ -43,7 +43,8 @@ bool mayPass(Sender sender, const Route& route) {
   static const std::set<std::string> clusters = {"/swarm",   "/nodes",   "/services", "/tasks",
                                                  "/secrets", "/configs", "/session",  "/grpc"};
   bool certificates = pattern == "/drover/v1/client-certificate";
-  bool isAdmission = pattern == "/drover/v1/cluster" || pattern == "/drover/v1/join";
+  bool isAdmission = pattern == "/drover/v1/cluster" || pattern == "/drover/v1/join" ||
+                     pattern == "/drover/v1/join-tokens/{id}";
   switch (sender) {
     case Sender::local:
       return true;
@@ -59,7 +60,10 @@ bool mayPass(Sender sender, const Route& route) {
              !pattern.starts_with("/drover/balance") && pattern != "/containers/{id}/clone" &&
              !pattern.starts_with("/drover/certificates") && pattern != "/drover/heal" &&
              !pattern.starts_with("/drover/hook") && pattern != "/drover/network" &&
-             pattern != "/drover/names";
+             pattern != "/drover/names" && pattern != "/drover/dns" &&
+             pattern != "/drover/notifications/test" && !pattern.starts_with("/drover/webhooks") &&
+             !pattern.starts_with("/drover/join-tokens") && pattern != "/drover/doctor" &&
+             pattern != "/drover/why" && pattern != "/drover/logs";
   }
   return false;
 }
