@@ -44,7 +44,8 @@ Process::Process(const Words& words, Streams streams, const Words& unset) {
 
 Process::~Process() {
   if (hasEnded()) return;
-  ::kill(pid_, SIGTERM);
+  // A current Docker CLI catches SIGTERM, and then keeps waiting for its streams.
+  ::kill(pid_, SIGKILL);
   wait();
 }
 

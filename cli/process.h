@@ -22,7 +22,7 @@ class Process {
   Process(const Words& words, Streams streams, const Words& unset = {});
   Process(const Process&) = delete;
   Process& operator=(const Process&) = delete;
-  // Terminates the process if it still runs.
+  // Kills the process if it still runs.
   ~Process();
 
   // Returns its exit status, or 128 plus the signal that ended it.
