@@ -333,7 +333,7 @@ struct Parts {
                             volumeHomes, options.agent, options.kernel, options.shownSettings}),
         whyCalls({loop, local, nodeClient, agent, index, locator, scheduler, placements,
                   serviceDirectory, tasks, balancer, containerCalls}),
-        logCalls({loop, nodeClient, locator, log}, local, agent, index),
+        logCalls({loop, nodeClient, locator, log}, local, agent, agent, index),
         api(agent, agent, local, apiVersions,
             {{balanceCalls,   buildCalls,         certificateCalls, clientCertificates,
               containerCalls, containerListCalls, createCalls,      dataCalls,

@@ -22,10 +22,12 @@ std::vector<LogSource> LogCalls::select(const LogSelection& selection,
         continue;
       if (!node.up) down.insert(node.name);
       if (sources.size() > maxLogSources) continue;
+      const cluster::Record* record =
+          records_.find(node.id, std::string(catalog::containerRecords).append(id));
       sources.push_back({entry->first, std::string(node.id.text()),
                          "name=" + base::encodeQueryValue(facts.names.front()) +
                              ",node=" + base::encodeQueryValue(node.name),
-                         facts.state == "running"});
+                         facts.state == "running", record ? record->version : 0});
     }
   }
   return sources;

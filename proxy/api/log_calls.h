@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "cluster/records.h"
 #include "docker/local_engine.h"
 #include "proxy/api/merged_logs.h"
 #include "proxy/http/route.h"
@@ -15,8 +16,8 @@ class LogCalls {
  public:
   // All must outlive it.
   LogCalls(MergedLogs::Parts parts, docker::LocalEngine& local, const cluster::Nodes& nodes,
-           const catalog::ContainerIndex& index)
-      : parts_(parts), local_(local), nodes_(nodes), index_(index) {}
+           const cluster::Records& records, const catalog::ContainerIndex& index)
+      : parts_(parts), local_(local), nodes_(nodes), records_(records), index_(index) {}
 
   base::Task<> logs(Exchange& exchange, RouteMatch match);
 
@@ -27,6 +28,7 @@ class LogCalls {
   MergedLogs::Parts parts_;
   docker::LocalEngine& local_;
   const cluster::Nodes& nodes_;
+  const cluster::Records& records_;
   const catalog::ContainerIndex& index_;
 };
 

@@ -7,6 +7,7 @@
 
 #include "base/fault.h"
 #include "base/http_heads.h"
+#include "docker/status_text.h"
 #include "docker/version.h"
 
 namespace proxy {
@@ -15,6 +16,12 @@ namespace {
 constexpr base::milliseconds lookForTasks(250), resumeAfter(500);
 // Logs that are not followed all end, so only a node that hangs makes anybody wait this long.
 constexpr base::milliseconds pastLogsPatience(3'000);
+
+std::string sinceText(std::chrono::nanoseconds time) {
+  constexpr int64_t second = 1'000'000'000;
+  return std::to_string(time.count() / second) + "." +
+         std::to_string(second + time.count() % second).substr(1);
+}
 
 }  // namespace
 
@@ -46,9 +53,13 @@ void MergedLogs::followNew() {
     auto [entry, isNew] = followed_.try_emplace(source.container);
     Followed& followed = entry->second;
     const bool isDue = followed.endedAt && parts_.loop.now() >= *followed.endedAt + resumeAfter;
-    if (!isNew && !(source.resumes && isDue)) continue;
+    if (!isNew && !(isDue && (source.resumes || source.version != followed.version))) continue;
     followed.endedAt.reset();
+    followed.version = source.version;
     std::string target = targetOf(source.container, followed.since);
+    // No line will mark the end of the old lines, which the client does not want.
+    if (!isBegun_ && query_.number("tail") == 0)
+      followed.since = sinceText(std::chrono::system_clock::now().time_since_epoch());
     streams_.spawn(follow(std::move(source), std::move(*node), std::move(target)));
   }
 }
@@ -61,8 +72,11 @@ base::Task<> MergedLogs::follow(LogSource source, cluster::Node node, std::strin
     parts_.log.debug("log stream ended",
                      {{"container", source.container}, {"reason", failed.what()}});
   }
-  const std::chrono::duration<double> wall = std::chrono::system_clock::now().time_since_epoch();
-  followed_[source.container] = {parts_.loop.now(), std::to_string(wall.count())};
+  Followed& followed = followed_[source.container];
+  followed.endedAt = parts_.loop.now();
+  // The engine's own time stamps neither skip nor repeat a line if the clocks of the nodes differ.
+  if (const int64_t latest = docker::parseTime(merger_.latestTime(source.container)); latest > 0)
+    followed.since = sinceText(std::chrono::nanoseconds(latest + 1));
   merger_.remove(source.container);
   news_.fire();
 }

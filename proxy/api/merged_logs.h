@@ -22,6 +22,7 @@ struct LogSource {
   std::string container, node;  // IDs
   std::string details;          // what its lines start with if the client requests details
   bool resumes = false;         // it is running, so a stream that has ended is opened again
+  uint64_t version = 0;  // a change also opens the stream again, since it may have run briefly
 };
 
 class MergedLogs {
@@ -50,7 +51,8 @@ class MergedLogs {
 
   struct Followed {
     std::optional<base::Time> endedAt;  // nothing while its stream is open
-    std::string since;                  // the wall clock at that time, as the engine takes it
+    std::string since;                  // where its next stream starts, as the engine takes it
+    uint64_t version = 0;               // of its source when the last stream was opened
   };
 
   Parts parts_;

@@ -28,6 +28,10 @@ void LogMerger::add(const std::string& name, std::string details) {
 void LogMerger::remove(const std::string& name) {
   auto stream = streams_.find(name);
   if (stream == streams_.end()) return;
+  // The last line of a terminal may have no line end.
+  const std::string last = std::exchange(stream->second.partial, {});
+  if (format_.takesTerminals && !last.empty() && last[0] >= '0')
+    pushLine(stream->second, 1, last + "\n", Time(0));
   stream->second.isOpen = false;
   if (stream->second.lines.empty()) streams_.erase(stream);
 }
@@ -70,6 +74,7 @@ void LogMerger::pushLine(Stream& stream, char number, std::string_view line, Tim
   Line kept{std::string(line.substr(0, space)), number,
             std::string(line.substr(std::min(space + 1, line.size()))), now + patience_};
   stream.bytes += line.size();
+  if (kept.at > stream.latest) stream.latest = kept.at;
   stream.lines.push_back(std::move(kept));
 }
 

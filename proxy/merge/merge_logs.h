@@ -36,6 +36,10 @@ class LogMerger {
 
   // A stream begins. `details`: what its lines begin with if they are asked for.
   void add(const std::string& stream, std::string details);
+  // Returns the latest time of the lines of an open stream, or an empty string if it has had none.
+  const std::string& latestTime(const std::string& stream) const {
+    return streams_.at(stream).latest;
+  }
   // It has ended; what is held of it is still shown.
   void remove(const std::string& stream);
   // Bytes of it, cut anywhere. Throws std::runtime_error for what are no frames.
@@ -58,6 +62,7 @@ class LogMerger {
   struct Stream {
     std::string details;
     std::string partial;
+    std::string latest;
     std::deque<Line> lines;
     size_t bytes = 0;
     bool isOpen = true;
