@@ -77,7 +77,8 @@ std::optional<std::chrono::milliseconds> parseDuration(std::string_view text) {
 
 std::optional<int64_t> parseTime(const std::string& text, int64_t now) {
   if (std::optional<uint64_t> seconds = parseCount(text.substr(0, text.find('.')));
-      seconds && text.find_first_not_of("0123456789.") == text.npos)
+      seconds && text.find_first_not_of("0123456789.") == text.npos &&
+      text.find('.') == text.rfind('.'))
     return static_cast<int64_t>(std::min<uint64_t>(*seconds, INT64_MAX));
   if (std::optional<std::chrono::milliseconds> ago = parseDuration(text))
     return now - ago->count() / 1000;
@@ -85,6 +86,10 @@ std::optional<int64_t> parseTime(const std::string& text, int64_t now) {
     std::tm time{}, zone{};
     const char* rest = ::strptime(text.c_str(), format, &time);
     if (!rest) continue;
+    // strptime accepts February 31, which mktime would move into March.
+    const std::chrono::year_month_day day =
+        std::chrono::year(time.tm_year + 1900) / (time.tm_mon + 1) / time.tm_mday;
+    if (!day.ok()) continue;
     if (*rest == '.') rest += 1 + std::strspn(rest + 1, "0123456789");
     time.tm_isdst = -1;
     if (*rest == '\0') return std::mktime(&time);
