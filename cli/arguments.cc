@@ -71,7 +71,11 @@ bool parseArguments(const Command& command, const Words& arguments, Context& con
   if (command.operands.starts_with("--")) {
     if (arguments == Words{"--help"} || arguments == Words{"-h"}) return false;
     passed = std::ranges::find(arguments, "--");
-    if (passed == arguments.end() || command.options.empty()) passed = arguments.begin();
+    const bool startsWithOwn =
+        passed != arguments.end() && std::ranges::any_of(command.options, [&](const Option& each) {
+          return arguments.front().starts_with("--" + each.name());
+        });
+    if (!startsWithOwn) passed = arguments.begin();
   }
 
   CLI::App app;

@@ -8,7 +8,7 @@
 namespace cli {
 namespace {
 
-// Serves `docker create` up to its create request, which it stores and rejects. It forwards only
+// Serves `docker run` up to its create request, which it stores and rejects. It forwards only
 // requests that change nothing.
 void captureCreate(Connection& docker, const Endpoint& endpoint, std::optional<Request>& captured) {
   base::MessageReader reader(base::MessageReader::Kind::request, base::HttpLimits());
@@ -37,11 +37,9 @@ void captureCreate(Connection& docker, const Endpoint& endpoint, std::optional<R
 
 int explain(Context& context) {
   const Endpoint& endpoint = context.client.endpoint();
-  Words arguments{"create"};
-  // `docker create` has every flag of `docker run` but this one.
-  for (const std::string& each : context.operands) {
-    if (each != "-d" && each != "--detach") arguments.push_back(each);
-  }
+  context.client.call({"GET", "/_ping"});  // reports an unreachable server in Docker's own words
+  Words arguments{"run"};
+  arguments.insert(arguments.end(), context.operands.begin(), context.operands.end());
   std::optional<Request> captured;
   const MemoryFile output;
   runDockerThrough(endpoint, arguments, {STDIN_FILENO, output.fd(), output.fd()},
