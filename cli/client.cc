@@ -57,8 +57,12 @@ Response Client::call(const Request& request, const Sink& sink) {
 }
 
 std::string Client::whyNoSuchRoute() {
-  const Response doctor = send({"GET", "/drover/doctor?node=-"});
-  if (docker::errorMessage(doctor.body) == "page not found")
+  auto hasRoute = [&](const char* target) {
+    return docker::errorMessage(send({"GET", target}).body) != "page not found";
+  };
+  // droverd rejects both requests at once. It has the first route only in a cluster.
+  if (hasRoute("/drover/why")) return "Error response from daemon: page not found";
+  if (!hasRoute("/drover/doctor?node=-"))
     return "the Docker context points to a plain Docker Engine, or to an older droverd. To use "
            "drover on this host, run:\n"
            "  docker context create drover --docker host=unix:///run/drover/docker.sock\n"
