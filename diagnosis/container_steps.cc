@@ -61,6 +61,8 @@ Findings containerSteps(std::string_view inspection) {
 
   Findings steps{ok("start", "it was started at " +
                                  std::string(base::text(state, "StartedAt").substr(0, 19)) + "Z")};
+  const rapidjson::Value& health = base::child(state, "Health");
+  if (!isUp && base::number(health, "FailingStreak") > 0) steps.push_back(healthStep(health, name));
   const uint64_t restarts = base::number(json, "RestartCount");
   if (!isUp && base::isTrue(state, "OOMKilled")) {
     steps.push_back(failure("exit", "the kernel killed it because it ran out of memory",
@@ -73,8 +75,7 @@ Findings containerSteps(std::string_view inspection) {
     steps.push_back(ok("running", "it is running"));
   }
   if (restarts > 0) steps.back().message += "; restarts so far: " + std::to_string(restarts);
-  if (status == "running" && base::child(state, "Health").IsObject())
-    steps.push_back(healthStep(base::child(state, "Health"), name));
+  if (status == "running" && health.IsObject()) steps.push_back(healthStep(health, name));
   return steps;
 }
 

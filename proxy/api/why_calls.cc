@@ -138,9 +138,10 @@ base::Task<diagnosis::Explanation> WhyCalls::explainService(std::string id) {
   // The container knows more than its task: an OOM kill, the output of a probe, and the logs.
   Explanation container = co_await explainContainer(task.container);
   explanation.logs = std::move(container.logs);
-  const bool isStoppedByUs = explanation.steps.back().check == "health";
-  if (!container.steps.empty() && container.steps.back().severity != diagnosis::Severity::ok &&
-      !isStoppedByUs)
+  // After a failed health check, the exit status only shows that droverd has stopped it.
+  if (explanation.steps.back().check == "health")
+    std::erase_if(container.steps, [](const auto& each) { return each.check != "health"; });
+  if (!container.steps.empty() && container.steps.back().severity != diagnosis::Severity::ok)
     explanation.steps.back() = container.steps.back();
   co_return explanation;
 }
