@@ -38,12 +38,15 @@ Invocation parseInvocation(const Words& words) {
       const bool takesValue = std::ranges::count(dockerFlagsWithValue, *name) > 0;
       name += takesValue && name + 1 != words.end() ? 2 : 1;
     }
-    if (name != words.end() && *name == "drover") {
+    // For `docker help drover COMMAND`, the Docker CLI passes the words in that order.
+    const bool isHelp = words.end() - name >= 2 && *name == "help" && name[1] == "drover";
+    if (isHelp) invocation.arguments.emplace_back("help");
+    if (isHelp || (name != words.end() && *name == "drover")) {
       invocation.dockerFlags.assign(next, name);
-      next = name + 1;
+      next = name + (isHelp ? 2 : 1);
     }
   }
-  invocation.arguments.assign(next, words.end());
+  invocation.arguments.insert(invocation.arguments.end(), next, words.end());
   return invocation;
 }
 
