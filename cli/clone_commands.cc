@@ -34,7 +34,7 @@ rapidjson::Document patchOf(const Context& context, std::initializer_list<const 
   rapidjson::Document patch;
   if (patch.Parse<rapidjson::kParseIterativeFlag>(text.data(), text.size()).HasParseError() ||
       !patch.IsObject())
-    throw std::runtime_error(context.value("patch") + " must contain a JSON object");
+    throw std::runtime_error("the file of --patch must contain a JSON object");
   const std::string image = context.value("image");
   if (!image.empty()) setPath(patch, imagePath, &image);
   return patch;
@@ -86,6 +86,13 @@ int cloneService(Context& context) {
 int routeService(Context& context) {
   if (context.has("reset") == (context.operands.size() == 2))
     throw UsageError("name either a clone or --reset");
+  const std::string& clone = context.operands.back();
+  if (const size_t equals = clone.find('='); equals != clone.npos) {
+    const int64_t share =
+        parseInteger(clone.substr(equals + 1, clone.size() - equals - 2)).value_or(-1);
+    if (!clone.ends_with('%') || share < 0 || share > 100)
+      throw UsageError("the share must be a whole percentage from 0% to 100%");
+  }
   const std::string route = "/services/" + escaped(context.operands[0]);
   rapidjson::Document service = context.client.get(route);
   setPath(service, {"Spec", "Labels", "io.drover.answered-by"}, nullptr);

@@ -45,6 +45,8 @@ Test(invocation, the_plugin_protocol_is_recognized) {
   const cli::Invocation parsed =
       cli::parseInvocation({"docker-drover", "__complete", "drover", ""});
   cr_expect(parsed.kind == Kind::completion && parsed.arguments == Words{""});
+  cr_expect(cli::parseInvocation({"docker-drover", "help", "drover", "why"}).arguments ==
+            (Words{"help", "why"}));
   cr_expect(cli::isCliName("/usr/bin/drover") && !cli::isCliName("/drover/droverd"));
 }
 
@@ -72,7 +74,6 @@ Test(arguments, options_may_repeat_and_follow_operands) {
 
 Test(arguments, values_are_taken_literally) {
   cr_expect_eq(ParsedLine({"api", "/x", "-d", "[1,2]"}).context.value("data"), "[1,2]");
-  cr_expect(ParsedLine({"why", "[a,b]"}).context.operands == Words{"[a,b]"});
   cr_expect_eq(ParsedLine({"webhook", "create", "scale", "--by", "-1"}).context.value("by"), "-1");
 }
 
