@@ -45,10 +45,14 @@ bool isAboutImage(const std::string& error) {
       [&](const char* word) { return error.find(word) != error.npos; });
 }
 
+std::string nodeNameOf(const Task& task, const ServiceFacts& facts) {
+  const auto named = facts.nodeNames.find(task.node);
+  return named == facts.nodeNames.end() ? task.node : named->second;
+}
+
 Findings taskSteps(const Task& task, const ServiceFacts& facts) {
   const std::string& service = facts.service.asked.name;
-  const auto named = facts.nodeNames.find(task.node);
-  const std::string node = named == facts.nodeNames.end() ? task.node : named->second;
+  const std::string node = nodeNameOf(task, facts);
   const std::string subject =
       "task " + service + "." + (task.slot ? std::to_string(task.slot) : node);
   if (task.state == State::pending && task.error.empty())
@@ -85,8 +89,7 @@ Findings taskSteps(const Task& task, const ServiceFacts& facts) {
 Finding runningStep(const ServiceFacts& facts) {
   std::map<std::string, size_t> counts;  // by node
   for (const auto& [id, task] : facts.tasks) {
-    const auto named = facts.nodeNames.find(task.node);
-    if (isRunning(task)) counts[named == facts.nodeNames.end() ? task.node : named->second]++;
+    if (isRunning(task)) counts[nodeNameOf(task, facts)]++;
   }
   std::vector<std::string> places;
   places.reserve(counts.size());
@@ -124,6 +127,17 @@ ServiceSteps serviceSteps(const ServiceFacts& facts) {
     result.steps.push_back(warning("update",
                                    "the last update did not complete: " + service.status.message,
                                    "correct the cause, and run \"docker service update\" again"));
+  // Such a task keeps its last reported state until it is replaced.
+  for (const auto& [id, task] : facts.tasks) {
+    if (!services::isWanted(task) || !services::isLive(task) ||
+        !facts.downNodes.contains(task.node))
+      continue;
+    const std::string node = nodeNameOf(task, facts);
+    result.steps.push_back(failure("node", "a task is on node " + node + ", which is down",
+                                   "restore the node, or wait for the failover; a task with a "
+                                   "local volume waits for its node"));
+    return result;
+  }
   result.culprit = culpritOf(facts);
   if (result.culprit) {
     append(result.steps, taskSteps(*result.culprit, facts));

@@ -4,6 +4,7 @@
 // health. Pure.
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "diagnosis/finding.h"
@@ -17,6 +18,7 @@ struct ServiceFacts {
   std::string awaited;  // services/dependencies.h
   bool hasQuorum = true;
   std::map<std::string, std::string> nodeNames = {};  // by ID
+  std::set<std::string> downNodes = {};               // IDs
 };
 
 struct ServiceSteps {

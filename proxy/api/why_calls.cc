@@ -123,8 +123,10 @@ base::Task<diagnosis::Explanation> WhyCalls::explainService(std::string id) {
   diagnosis::ServiceFacts facts{service, parts_.services.tasksOf(id),
                                 services::awaitedBy(service, parts_.services),
                                 !orchestrator::hasNoMajority(parts_.nodes)};
-  for (const cluster::Node& each : parts_.nodes.nodes())
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
     facts.nodeNames.emplace(each.id.text(), each.name);
+    if (!each.up) facts.downNodes.emplace(each.id.text());
+  }
   diagnosis::ServiceSteps found = diagnosis::serviceSteps(facts);
   Explanation explanation{"service", service.asked.name, std::move(found.steps)};
 
