@@ -9,6 +9,7 @@
 #include "cluster/agent_error.h"
 #include "docker/filtered_query.h"
 #include "docker/merge_json.h"
+#include "docker/protection.h"
 #include "labels/keys.h"
 #include "orchestrator/volume_conflicts.h"
 #include "proxy/api/event_stream.h"
@@ -143,7 +144,7 @@ base::Task<> SystemCalls::diskUsage(Exchange& exchange, RouteMatch match) {
         for (catalog::NodeAnswer& each : answers)
           each.body = withShownImageIds(withShownImageIds(std::move(each.body), "Id", *ids),
                                         "ImageID", *ids);
-        return mergeDiskUsage(answers);
+        return docker::withoutProtectionMarks(mergeDiskUsage(answers));
       });
 }
 
