@@ -93,7 +93,7 @@ base::Task<> ContainerCalls::remove(Exchange& exchange, RouteMatch match) {
   ObjectCalls::Owner owner =
       co_await parts_.objects.owner(exchange, match, catalog::Kind::container);
   if (!owner.node) co_return;
-  guardContainer(exchange, match, parts_.index, parts_.nodes);
+  guardContainer(exchange, match, owner.inspection, parts_.index, parts_.nodes);
   if (parts_.globals.concerns(match)) {
     co_await parts_.globals.handle(exchange, match, std::move(*owner.node));
     co_return;
@@ -106,6 +106,9 @@ base::Task<> ContainerCalls::remove(Exchange& exchange, RouteMatch match) {
     id = entry->first;
     names = entry->second.names;
     cleanup = orchestrator::volumeCleanup(entry->second.labels);
+    if (cleanup ? cleanup != labels::VolumeCleanup::none
+                : docker::parseQuery(match.query).flag("v"))
+      guardAnonymousVolumes(exchange, entry->second, node, parts_.records);
   } else {
     id = base::text(base::parseJson(owner.inspection), "Id");  // its record has not come yet
     cleanup = orchestrator::volumeCleanup(owner.inspection);

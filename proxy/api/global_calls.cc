@@ -31,7 +31,7 @@ base::Task<> GlobalCalls::change(Exchange& exchange, RouteMatch match) {
   ObjectCalls::Owner owner =
       co_await parts_.objects.owner(exchange, match, catalog::Kind::container);
   if (!owner.node) co_return;
-  guardContainer(exchange, match, parts_.index, parts_.nodes);
+  guardContainer(exchange, match, owner.inspection, parts_.index, parts_.nodes);
   if (concerns(match)) {
     co_await handle(exchange, match, std::move(*owner.node));
   } else {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/json.h"
 #include "base/url.h"
 #include "catalog/volume_record.h"
 #include "cluster/agent_error.h"
@@ -32,7 +33,7 @@ bool hidesSystemObjects(const Exchange& exchange, const docker::FilteredQuery& q
   return !liftsProtection(exchange) && std::ranges::none_of(query.filters, namesObjects);
 }
 
-void guardContainer(const Exchange& exchange, const RouteMatch& match,
+void guardContainer(const Exchange& exchange, const RouteMatch& match, std::string_view inspection,
                     const catalog::ContainerIndex& index, const cluster::Nodes& nodes) {
   const Route& route = match.route();
   const std::string_view action =
@@ -40,12 +41,28 @@ void guardContainer(const Exchange& exchange, const RouteMatch& match,
   if (action == "start" || action == "restart" || action == "unpause") return;
   const catalog::ContainerIndex::Entry* entry =
       index.find(base::decodePath(match.object).value_or("")).entry;
-  const std::string* mark =
-      entry ? catalog::findLabel(entry->second.labels, docker::protectionMarkLabel) : nullptr;
+  if (!entry) {
+    const rapidjson::Document json = base::parseJson(inspection);
+    const std::string_view mark =
+        base::text(base::child(base::child(json, "Config"), "Labels"), docker::protectionMarkLabel);
+    guardObject(exchange, action, "container", match.object,
+                docker::markedProtection(mark, nodes.clusterId()));
+    return;
+  }
+  const std::string* mark = catalog::findLabel(entry->second.labels, docker::protectionMarkLabel);
   if (!mark) return;
   const std::vector<std::string>& names = entry->second.names;
   guardObject(exchange, action, "container", names.empty() ? entry->first : names.front(),
               docker::markedProtection(*mark, nodes.clusterId()));
+}
+
+void guardAnonymousVolumes(const Exchange& exchange, const catalog::ContainerFacts& container,
+                           const cluster::Node& node, const cluster::Records& records) {
+  for (const std::string& name : container.volumes) {
+    const bool isAnonymous =
+        name.size() == 64 && name.find_first_not_of("0123456789abcdef") == name.npos;
+    if (isAnonymous) guardVolume(exchange, name, node, records);
+  }
 }
 
 void guardService(const Exchange& exchange, const services::Service& service) {

@@ -19,8 +19,12 @@ bool hidesSystemObjects(const Exchange& exchange, const docker::FilteredQuery& q
 
 // Each of these throws cluster::AgentError with status 409.
 // `match` is a call on one container, after its name has been resolved (ObjectCalls::owner).
-void guardContainer(const Exchange& exchange, const RouteMatch& match,
+// `inspection` is used for a container that is too new to be in the index.
+void guardContainer(const Exchange& exchange, const RouteMatch& match, std::string_view inspection,
                     const catalog::ContainerIndex& index, const cluster::Nodes& nodes);
+// For a removal that includes the container's anonymous volumes.
+void guardAnonymousVolumes(const Exchange& exchange, const catalog::ContainerFacts& container,
+                           const cluster::Node& node, const cluster::Records& records);
 void guardService(const Exchange& exchange, const services::Service& service);
 void guardVolume(const Exchange& exchange, const std::string& name, const cluster::Node& node,
                  const cluster::Records& records);

@@ -15,7 +15,7 @@ base::Task<> RenameCalls::rename(Exchange& exchange, RouteMatch match) {
   ObjectCalls::Owner owner =
       co_await parts_.objects.owner(exchange, match, catalog::Kind::container);
   if (!owner.node) co_return;
-  guardContainer(exchange, match, parts_.index, parts_.nodes);
+  guardContainer(exchange, match, owner.inspection, parts_.index, parts_.nodes);
   cluster::Node node = std::move(*owner.node);
   std::string name(orchestrator::withoutSlash(docker::parseQuery(match.query).value("name")));
   std::string object = name;
