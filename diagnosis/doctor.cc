@@ -189,7 +189,10 @@ base::Task<> Doctor::connectTo(cluster::Node node, PeerFacts& peer) {
     node.http->giveBack(std::move(connection));
     peer.connectError.clear();
   } catch (const base::Unreachable& error) {
-    peer.connectError = error.what();
+    // The finding already names the node, so only the cause is kept.
+    const std::string_view text = error.what();
+    const size_t end = text.find("): ");
+    peer.connectError = end == text.npos ? text : text.substr(end + 3);
   }
 }
 

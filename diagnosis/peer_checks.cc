@@ -5,9 +5,10 @@
 namespace diagnosis {
 namespace {
 
-std::string openPort(const char* protocol, int port, const PeerFacts& peer) {
-  return std::string("allow ") + protocol + " port " + std::to_string(port) + " to " +
-         peer.address + " in that host's firewall and in the provider's";
+// A probe that is not acknowledged does not show which direction is blocked.
+std::string openUdpPort(int port, const PeerFacts& peer) {
+  return "allow UDP port " + std::to_string(port) + " in both directions between this node and " +
+         peer.address + ", in the firewalls of the hosts and of the provider";
 }
 
 Findings checkPeer(const PeerFacts& peer, const PathSettings& settings) {
@@ -15,14 +16,16 @@ Findings checkPeer(const PeerFacts& peer, const PathSettings& settings) {
   Findings found;
   if (!peer.connectError.empty())
     found.push_back(failure("peer-api", "cannot connect to " + peer.name + ": " + peer.connectError,
-                            openPort("TCP", peer.apiPort, peer)));
+                            "allow TCP port " + std::to_string(peer.apiPort) + " to " +
+                                peer.address +
+                                ", in the firewalls of that host and of the provider"));
   if (!peer.respondsToGossip)
     found.push_back(failure("gossip", peer.name + " does not respond to gossip datagrams",
-                            openPort("UDP", settings.gossipPort, peer)));
+                            openUdpPort(settings.gossipPort, peer)));
   if (settings.meshPort == 0) return found;
   if (peer.mesh == Way::closed)
     found.push_back(failure("mesh", "container traffic does not reach " + peer.name,
-                            openPort("UDP", settings.meshPort, peer)));
+                            openUdpPort(settings.meshPort, peer)));
   if (peer.mesh == Way::unknown)
     found.push_back(warning("mesh", "the tunnel to " + peer.name + " has not been confirmed yet",
                             "run the check again in ten seconds"));
