@@ -60,8 +60,8 @@ std::string doctorText(const rapidjson::Value& report, bool usesColor) {
   Rows rows{{"STATUS", "CHECK", "NODE", "DETAILS"}};
   for (ReportLine& line : linesOf(base::elements(report, "Checks"))) {
     std::ranges::sort(line.nodes);
-    const bool isEverywhere =
-        line.nodes.empty() || (nodeCount > 1 && line.nodes.size() == nodeCount);
+    const bool isEverywhere = nodeCount > 1 && line.nodes.size() == nodeCount;
+    if (line.nodes.empty()) line.nodes = {"-"};  // it is about the cluster
     const std::string nodes = line.status == "ok" && line.nodes.size() > 3
                                   ? std::to_string(line.nodes.size()) + " nodes"
                                   : joined(line.nodes, ",");
