@@ -1,5 +1,5 @@
 """What users of swarm mode and Rancher have reported, as far as no other file tests it; the list is in
-docs/design/service_reports.md."""
+test/service_reports.md."""
 
 import base64
 import collections

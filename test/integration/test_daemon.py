@@ -48,7 +48,7 @@ def config_file(tmp_path):
 
 def test_help_names_every_documented_setting():
     documented = re.findall(
-        r"^\| `(\w+)` \|", (REPOSITORY / "docs/configuration.md").read_text(), re.M
+        r"^\| `(\w+)` \|", (REPOSITORY / "docs/reference/configuration.md").read_text(), re.M
     )
     done = droverd_ends("--help")
     assert done.returncode == 0 and done.stderr == ""
