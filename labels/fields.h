@@ -1,7 +1,7 @@
 #pragma once
 
 // The names of what rules can look at. One table: readers of expressions know by it what may be
-// written, and docs/labels.md shows it.
+// written, and docs/reference/labels.md shows it.
 
 #include <optional>
 #include <span>

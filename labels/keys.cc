@@ -78,7 +78,8 @@ constexpr Key keyTable[] = {
      drover::readPublishBalance},
     {drover, containerLabel, "io.drover.lb.", "`NAME.OPTION`",
      "Labels with the prefix `io.drover.lb.` make every node route HTTP requests to the container, "
-     "such as `io.drover.lb.shop.host=shop.example.com`; see [balancing](design/balancing.md).",
+     "such as `io.drover.lb.shop.host=shop.example.com`; see [load "
+     "balancing](../guides/load-balancing.md).",
      readElsewhere},
     {drover, containerLabel, "io.drover.clone-of", "container name",
      "Set by `docker drover container clone`. The clone has the routes of the original, and "
@@ -94,11 +95,11 @@ constexpr Key keyTable[] = {
      drover::readDependsOn},
     {drover, containerLabel, "io.drover.autoscale", "`min=2, max=10, cpu=70`",
      "For a service's containers: scales the service between `min` and `max` tasks to keep their "
-     "average `cpu` or `memory` use at this percentage; see [services](design/services.md).",
+     "average `cpu` or `memory` use at this percentage; see [services](../guides/services.md).",
      drover::readAutoscale},
     {drover, containerLabel, "io.drover.task.sidekicks", "JSON object",
      "For a service's containers: create requests, by name, for additional containers in each "
-     "task; see [services](design/services.md#ranchers-forms).",
+     "task; see [Rancher 1.x](../migrate/from-rancher-1.md).",
      drover::readHostConfig},
     {drover, containerLabel, "io.drover.scale", "number, 1 or more",
      "Runs this many copies of the container. The additional copies are tasks of a service that "

@@ -1,8 +1,8 @@
 #pragma once
 
 // The table of everything that is understood: labels of containers in all dialects, expressions in
-// their environment, labels of nodes. It drives decoding, the reference in docs/labels.md, and the
-// list in `docker info`.
+// their environment, labels of nodes. It drives decoding, the reference in
+// docs/reference/labels.md, and the list in `docker info`.
 
 #include "labels/budget.h"
 #include "labels/node_rules.h"

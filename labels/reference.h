@@ -6,7 +6,7 @@
 
 namespace labels {
 
-// What stands between the marks of docs/labels.md.
+// What stands between the marks of docs/reference/labels.md.
 std::string reference();
 
 }  // namespace labels

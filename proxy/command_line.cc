@@ -70,7 +70,7 @@ void replaceAll(std::string& text, std::string_view from, std::string_view to) {
   }
 }
 
-// A row of the table in docs/configuration.md.
+// A row of the table in docs/reference/configuration.md.
 template <class T, class Group>
 std::string markdownRow(const base::SettingKey& key, T Group::*member) {
   std::string value = encode(initial(member));
