@@ -11,7 +11,7 @@
 namespace proxy {
 namespace {
 
-constexpr std::string_view webhookPath = "/drover/hooks/";
+constexpr std::string_view webhookPath = "/drover/webhooks/", webhookAlias = "/drover/hooks/";
 
 }  // namespace
 
@@ -31,9 +31,10 @@ base::Task<base::AnswerServer::Answer> WebhookServer::answer(
   base::AnswerServer::Answer answer{200, "application/json", ""};
   std::string_view path = std::string_view(question.target).substr(0, question.target.find('?'));
   try {
-    if (question.method != "POST" || !path.starts_with(webhookPath))
-      throw cluster::AgentError(404, "only POST /drover/hooks/TOKEN is served here");
-    std::string id = services::webhookId(path.substr(webhookPath.size()));
+    const std::string_view prefix = path.starts_with(webhookAlias) ? webhookAlias : webhookPath;
+    if (question.method != "POST" || !path.starts_with(prefix))
+      throw cluster::AgentError(404, "only POST /drover/webhooks/TOKEN is served here");
+    std::string id = services::webhookId(path.substr(prefix.size()));
     services::Webhooks::Done done =
         co_await webhooks_.call(std::move(id), std::move(question.body));
     answer.body = shown(done);

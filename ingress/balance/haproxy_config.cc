@@ -71,7 +71,7 @@ void writeLog(Writer& out) {
       "\"server\":\"%si:%sp\",\"bytes\":%B,\"duration_ms\":%Ta}'");
 }
 
-const std::string isWebhook = " if { path_beg /drover/hooks/ }";
+const std::string isWebhook = " if { path_beg /drover/webhooks/ /drover/hooks/ }";
 
 using Routes = std::vector<const Route*>;
 
