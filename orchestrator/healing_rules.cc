@@ -93,7 +93,8 @@ std::string HealingRules::forecast(const std::optional<cluster::NodeId>& node) c
     // The oldest first: what others use was made before them.
     std::vector<const catalog::ContainerIndex::Entry*> containers;
     for (const auto& [id, entry] : parts_.index.of(each.id)) {
-      if (!parts_.index.globals().contains(id)) containers.push_back(entry);
+      const bool isEndedTask = isTask(entry->second.labels) && !entry->second.running;
+      if (!parts_.index.globals().contains(id) && !isEndedTask) containers.push_back(entry);
     }
     std::stable_sort(containers.begin(), containers.end(), [](const auto* one, const auto* other) {
       return one->second.created < other->second.created;
@@ -115,7 +116,9 @@ std::string HealingRules::placeFor(const catalog::ContainerIndex::Entry& contain
                                    std::string& why) const {
   const cluster::NodeId& home = container.second.owner;
   why = asks(container) ? tied(container.first, home)
-                        : "rescheduling is not enabled for it (label io.drover.reschedule)";
+        : isTask(container.second.labels)
+            ? "it is a task; its service replaces it on an eligible node"
+            : "rescheduling is not enabled for it (label io.drover.reschedule)";
   if (!why.empty()) return {};
   const cluster::Record* spec = parts_.records.find(home, catalog::specRecordOf(container.first));
   docker::CreateRequest request(spec->value);
