@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include <atomic>
 #include <csignal>
 #include <iostream>
 #include <list>
@@ -12,6 +13,9 @@
 
 namespace cli {
 namespace {
+
+// A signal handler can reach nothing but a global.
+std::atomic<bool> hasGotSigterm = false;
 
 void copyStream(Connection& from, Connection& to) {
   for (std::string bytes = from.read(); !bytes.empty() && to.write(bytes); bytes = from.read()) {
@@ -56,11 +60,14 @@ int runDockerThrough(const Endpoint& endpoint, const Words& arguments, Process::
       command, streams,
       {"DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_TLS", "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH"});
   // Ctrl-C also reaches Docker, which may still need its connections to stop what it started.
-  std::signal(SIGINT, SIG_IGN);
+  // SIGTERM is passed on for the same reason.
+  const auto onInterrupt = std::signal(SIGINT, SIG_IGN);
+  const auto onTerminate = std::signal(SIGTERM, [](int) { hasGotSigterm = true; });
 
   std::list<Connection> connections;
   std::list<std::jthread> threads;
   while (!docker.hasEnded()) {
+    if (hasGotSigterm.exchange(false)) docker.signal(SIGTERM);
     pollfd waiting{listener.get(), POLLIN, 0};
     if (::poll(&waiting, 1, 10) <= 0) continue;
     base::Fd accepted(::accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
@@ -75,6 +82,8 @@ int runDockerThrough(const Endpoint& endpoint, const Words& arguments, Process::
     });
   }
   for (Connection& each : connections) each.close();
+  std::signal(SIGINT, onInterrupt);
+  std::signal(SIGTERM, onTerminate);
   return docker.wait();
 }
 

@@ -71,6 +71,10 @@ bool Process::hasEnded() {
   return reap(WNOHANG);
 }
 
+void Process::signal(int number) {
+  if (!hasEnded()) ::kill(pid_, number);
+}
+
 MemoryFile::MemoryFile(std::string_view content) : file_(::memfd_create("drover", MFD_CLOEXEC)) {
   if (!file_ ||
       ::pwrite(fd(), content.data(), content.size(), 0) != static_cast<ssize_t>(content.size()))

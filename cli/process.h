@@ -29,6 +29,8 @@ class Process {
   int wait();
   // Returns whether it has ended, without blocking.
   bool hasEnded();
+  // Sends it a signal if it still runs.
+  void signal(int number);
 
  private:
   bool reap(int options);

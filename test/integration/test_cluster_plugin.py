@@ -260,6 +260,9 @@ def test_logs_of_a_selection_are_merged(one, two, third):
     one.docker("wait", "loud")
     out, err = run(one, "logs", "-t", "loud")
     assert out == "" and err.endswith("Z bad\n")
+    run_on(one, two, "prompt", "printf", "no line end", Tty=True)
+    one.docker("wait", "prompt")
+    assert texts("prompt") == ["no line end"]
     for bad in (("nothing",), ("--since", "soon"), ("--tail", "x"), ("--filter", "size=1")):
         assert "Error response from daemon" in error(one, "logs", *bad)
 
@@ -310,3 +313,13 @@ def test_system_runs_docker_commands(one):
     assert drover(one, "system", "ps", "-a", "--format", "{{.Names}}") == "agent"
     drover(one, "system", "--", "rm", "agent")
     assert "agent" in error(one, "system", "inspect", "agent")
+
+
+@pytest.mark.current_docker
+def test_system_passes_a_signal_on(one):
+    script = "trap 'exit 5' TERM; echo ready; sleep 1d & wait"
+    with with_plugin(one.api).popen("drover", "system", "run", "--rm", "busybox", "sh", "-c", script,
+                                    stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as process:
+        assert process.stdout.readline() == b"ready\n"
+        process.terminate()
+        assert process.wait(60) == 5
