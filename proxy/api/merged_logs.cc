@@ -130,13 +130,16 @@ base::Task<> MergedLogs::run(Exchange& exchange, std::string_view common,
   co_await exchange.stream->write(head);
 
   bool isGone = false;
-  base::Stream::Watch watch(
-      *exchange.stream, [] {},
-      [this, &isGone] {
-        isGone = true;
-        news_.fire();
-      });
-  bool follows = query_.flag("follow");
+  const bool follows = query_.flag("follow");
+  auto onGone = [this, &isGone] {
+    isGone = true;
+    news_.fire();
+  };
+  // `docker system dial-stdio` only half-closes the connection when its own client has gone.
+  auto onEnd = [follows, onGone] {
+    if (follows) onGone();
+  };
+  base::Stream::Watch watch(*exchange.stream, onEnd, onGone);
   base::Timer timer(parts_.loop);
   followNew();
   isBegun_ = true;

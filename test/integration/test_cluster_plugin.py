@@ -5,6 +5,7 @@ import dataclasses
 import json
 import os
 import signal
+import socket
 import subprocess
 from types import SimpleNamespace
 
@@ -299,6 +300,14 @@ def test_logs_follow_containers_that_exit_at_once(one, two, tmp_path):
         wait_until(lambda: lines() == ["ran"] * 2, what=lines)
         run_on(one, two, "job2", "echo", "ran")
         wait_until(lambda: lines() == ["ran"] * 3, what=lines)
+
+
+def test_logs_stop_following_when_the_client_half_closes(one):
+    with one.api.raw_socket(60) as connection:
+        connection.sendall(b"GET /drover/logs?follow=1 HTTP/1.1\r\nHost: docker\r\n\r\n")
+        assert b" 200 " in connection.recv(4096)
+        connection.shutdown(socket.SHUT_WR)
+        assert connection.recv(4096) == b""
 
 
 # --- system ---------------------------------------------------------------------------------------
