@@ -57,6 +57,11 @@ Findings taskSteps(const Task& task, const ServiceFacts& facts) {
       "task " + service + "." + (task.slot ? std::to_string(task.slot) : node);
   if (task.state == State::pending && task.error.empty())
     return {warning("placement", subject + " waits for a node", "check again in a moment")};
+  if (waitsForVolume(task))
+    return {failure(
+        "placement", subject + " is pending: " + task.error,
+        "start the volume's node, run \"docker node update --availability active\" if it is "
+        "drained, or \"docker drover node add\" if it was removed")};
   if (task.state == State::pending)
     return {failure("placement", subject + " is pending: " + task.error,
                     "change the constraints, ports or reservations with \"docker service update\", "
@@ -107,6 +112,10 @@ Finding runningStep(const ServiceFacts& facts) {
 }
 
 }  // namespace
+
+bool waitsForVolume(const Task& task) {
+  return task.state == State::pending && task.error.starts_with("no suitable node (volume ");
+}
 
 ServiceSteps serviceSteps(const ServiceFacts& facts) {
   const services::Service& service = facts.service;

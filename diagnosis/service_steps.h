@@ -27,6 +27,9 @@ struct ServiceSteps {
   const services::Task* culprit = nullptr;
 };
 
+// Whether the task is pending because the node of its volume cannot run it.
+bool waitsForVolume(const services::Task& task);
+
 ServiceSteps serviceSteps(const ServiceFacts& facts);
 
 }  // namespace diagnosis

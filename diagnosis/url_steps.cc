@@ -65,7 +65,8 @@ Finding noRuleStep(const Url& url, const ingress::BalancePlan& plan) {
   }
   return failure("rule", "no route matches " + url.host + url.path + " on port " + port,
                  "add the label io.drover.lb.NAME.host=" + url.host +
-                     " to a container or service; \"docker drover lb ls\" lists the routes");
+                     " to a container or service; \"docker drover lb ls\" lists the routes, and "
+                     "\"docker info\" warns of misspelled labels");
 }
 
 Finding certificateStep(const Url& url, const ingress::Route& route,
@@ -148,11 +149,23 @@ Finding dnsStep(const Url& url, const std::vector<std::string>& resolved,
                  "unless that address forwards to the cluster, " + remedy);
 }
 
-Findings routeSteps(const Url& url, const BalancerFacts& facts) {
-  const auto route = std::ranges::find_if(facts.plan.routes, [&](const ingress::Route& each) {
+const ingress::Route* routeFor(const Url& url, const ingress::BalancePlan& plan) {
+  const auto route = std::ranges::find_if(plan.routes, [&](const ingress::Route& each) {
     return !each.isGuard && entryOf(each, url.port) && routerMatches(each.router, url);
   });
-  if (route == facts.plan.routes.end()) return {noRuleStep(url, facts.plan)};
+  return route == plan.routes.end() ? nullptr : &*route;
+}
+
+Finding closedPortStep(uint16_t port, const std::vector<std::string>& closed, bool areAll) {
+  return {"backends", areAll ? Severity::failure : Severity::warning,
+          "nothing accepts connections on port " + std::to_string(port) + " of " + listOf(closed),
+          "set the route's port label to the port that the application listens on, and let it "
+          "listen on all addresses"};
+}
+
+Findings routeSteps(const Url& url, const BalancerFacts& facts) {
+  const ingress::Route* route = routeFor(url, facts.plan);
+  if (!route) return {noRuleStep(url, facts.plan)};
 
   const ingress::Entry& entry = *entryOf(*route, url.port);
   const std::string subject =

@@ -35,6 +35,10 @@ struct BalancerFacts {
   const ingress::AllServed& containers;
   const ingress::HaproxyDone& haproxy;
 };
+// Returns the route that serves the URL, or nullptr.
+const ingress::Route* routeFor(const Url& url, const ingress::BalancePlan& plan);
+// Returns the step for backends that accept no connection on the route's port.
+Finding closedPortStep(uint16_t port, const std::vector<std::string>& closed, bool areAll);
 Findings routeSteps(const Url& url, const BalancerFacts& facts);
 
 }  // namespace diagnosis

@@ -58,7 +58,9 @@ base::Task<> LogCalls::logs(Exchange& exchange, RouteMatch match) {
   std::set<std::string> down;
   const size_t count = select(selection.value(), down).size();
   if (count == 0 && !query.flag("follow"))
-    throw cluster::AgentError(404, "no container matches the selection; see \"docker ps -a\"");
+    throw cluster::AgentError(404,
+                              "no container matches the selection; see \"docker ps -a\", or "
+                              "\"docker drover why\" for a service without containers");
   if (count > maxLogSources)
     throw cluster::AgentError(400, "more than 1000 containers match the selection; add a filter");
   std::string headers = local_.commonHeaders();

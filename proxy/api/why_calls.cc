@@ -18,6 +18,9 @@
 namespace proxy {
 namespace {
 
+constexpr size_t maxProbedBackends = 5;
+constexpr base::milliseconds backendTimeout(1'000);
+
 // Blocks. The host's resolver is used, because a client on this network would use the same one.
 std::vector<std::string> addressesOfHost(const std::string& host) {
   addrinfo hints{}, *found = nullptr;
@@ -135,6 +138,8 @@ base::Task<diagnosis::Explanation> WhyCalls::explainService(std::string id) {
   policy.replaces = task.container;
   explanation.placement =
       parts_.scheduler.place(policy, services::nameOf(task, service.asked.name), true);
+  // The scheduler does not know that a task must stay with its volume.
+  if (diagnosis::waitsForVolume(task)) explanation.placement = {};
   if (task.container.empty()) co_return explanation;
 
   // The container knows more than its task: an OOM kill, the output of a probe, and the logs.
@@ -163,6 +168,9 @@ base::Task<diagnosis::Explanation> WhyCalls::explainUrl(diagnosis::Url url) {
     diagnosis::append(explanation.steps,
                       diagnosis::routeSteps(
                           url, {balancer.currentPlan(), balancer.containers(), balancer.done()}));
+    diagnosis::Finding& last = explanation.steps.back();
+    if (last.check == "backends" && last.severity == diagnosis::Severity::ok)
+      co_await probeBackends(*diagnosis::routeFor(url, balancer.currentPlan()), last);
     co_return explanation;
   }
   explanation.steps.push_back(diagnosis::ok(
@@ -171,6 +179,26 @@ base::Task<diagnosis::Explanation> WhyCalls::explainUrl(diagnosis::Url url) {
   diagnosis::append(explanation.steps, std::move(publisher.steps));
   explanation.logs = std::move(publisher.logs);
   co_return explanation;
+}
+
+// A wrong port label shows in no state, so this connects as HAProxy does. It sends no request.
+base::Task<> WhyCalls::probeBackends(ingress::Route route, diagnosis::Finding& step) {
+  std::vector<std::string> closed;
+  size_t probed = 0;
+  for (const ingress::Server& server : route.servers) {
+    const catalog::ContainerIndex::Entry* entry = parts_.index.find(server.container).entry;
+    if (!entry || entry->second.names.empty() || server.weight == 0 || probed == maxProbedBackends)
+      continue;
+    probed++;
+    std::string name = entry->second.names.front();
+    try {
+      co_await base::Stream::connectTcp(parts_.loop, server.address, server.port, backendTimeout);
+    } catch (const base::StreamError&) {
+      closed.push_back(std::move(name));
+    }
+  }
+  if (!closed.empty())
+    step = diagnosis::closedPortStep(route.service.port, closed, closed.size() == probed);
 }
 
 // A published port takes precedence over the load balancer's. The name is empty if there is none.

@@ -41,6 +41,7 @@ class WhyCalls {
   base::Task<Explanation> explainContainer(std::string id);
   base::Task<Explanation> explainService(std::string id);
   base::Task<Explanation> explainUrl(diagnosis::Url url);
+  base::Task<> probeBackends(ingress::Route route, diagnosis::Finding& step);
   base::Task<Explanation> explainPublisher(uint16_t port);
   base::Task<std::string> placementReason(cluster::Node node, std::string id);
 

@@ -143,6 +143,12 @@ def test_a_url_is_traced_to_its_backends(one, two):
     assert "invalid URL" in error(one, "why", "ftp://x")
 
 
+def test_a_wrong_port_label_is_found(one, two):
+    labels = {"io.drover.lb.wrong.host": two.host.address, "io.drover.lb.wrong.port": "8080"}
+    run_on(one, two, "wrong", *SERVE, Labels=labels, HostConfig={"Init": True})
+    why(one, f"http://{two.host.address}/", "backends", text="port 8080 of wrong")
+
+
 def test_a_url_with_a_published_port(one):
     service(one, "web", "-p", "8080:80", command=SERVE)
     assert "service web publishes port 8080" in why(one, f"http://{one.host.address}:8080", "running", "ok")
