@@ -240,6 +240,20 @@ std::vector<Task> ServiceCalls::remainingOn(const std::string& node) const {
   return tasks;
 }
 
+// For `docker node ps`: returns, by container, why it stays on one of these nodes despite a drain.
+std::map<std::string, std::string> ServiceCalls::whyTasksStay(
+    const std::vector<std::string>& nodes) const {
+  std::map<std::string, std::string> reasons;
+  for (const std::string& each : nodes) {
+    const std::optional<cluster::Node> node = catalog::nodeCalled(parts_.nodes, each);
+    if (!node) continue;
+    for (const auto& [container, why] : parts_.draining.remaining(node->id)) {
+      if (!why.empty()) reasons.emplace(container->first, why);
+    }
+  }
+  return reasons;
+}
+
 base::Task<> ServiceCalls::taskList(Exchange& exchange, RouteMatch match) {
   docker::FilteredQuery query = filtersOf(match);
   services::checkFilters(
@@ -251,9 +265,18 @@ base::Task<> ServiceCalls::taskList(Exchange& exchange, RouteMatch match) {
   };
   base::JsonWriter json;
   json.list();
+  const std::map<std::string, std::string> staying = whyTasksStay(query.values("node"));
   auto show = [&](const Task& task) {
     const Service* service = parts_.directory.service(task.service).object;
-    if (services::passes(query, task, service, idOf)) json.raw(shownTask(task));
+    if (!services::passes(query, task, service, idOf)) return;
+    const auto reason = staying.find(task.container);
+    if (reason == staying.end()) {
+      json.raw(shownTask(task));
+      return;
+    }
+    Task explained = task;
+    explained.error = reason->second;
+    json.raw(shownTask(explained));
   };
   std::vector<std::string> wanted = query.values("service");
   if (wanted.size() == 1) {

@@ -58,6 +58,7 @@ class ServiceCalls {
   base::Task<std::vector<std::string>> warningsFor(std::string spec);
   const services::Task& task(std::string_view reference) const;
   std::vector<services::Task> remainingOn(const std::string& node) const;
+  std::map<std::string, std::string> whyTasksStay(const std::vector<std::string>& nodes) const;
   std::string shownTask(const services::Task& task, uint64_t pid = 0) const;
   base::Task<uint64_t> pidOf(std::string container, std::string node) const;
   std::vector<services::Attachment> attachmentsOf(const services::Task& task) const;

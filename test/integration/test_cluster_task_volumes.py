@@ -57,6 +57,7 @@ def test_a_drain_leaves_the_task_with_its_data_and_says_so(three):
         assert running(other, "db")[1]["ID"] == first["ID"]
         report = ("node", "inspect", "--format", "{{.Status.Message}}", home.name)
         wait_until(lambda: "its volume data is on this node" in other.docker(*report))
+        assert "its volume data is on this node" in other.docker("node", "ps", "--no-trunc", home.name)
 
         other.docker("service", "update", "--detach", "--force", "db")
         wait_until(lambda: f"volume data is on node {home.name}, which is drained" in errors(other, "db"))
