@@ -21,11 +21,13 @@ void drain(Context& context, const NodeEntry& node) {
   context.client.post(
       "/nodes/" + node.id + "/update?version=" + textOf(current["Version"], "Index"),
       base::JsonWriter().value(current["Spec"]).text());
-  context.err << "Draining " << node.name << "\n";
+  context.err << "Draining " << node.name
+              << ". If the removal does not finish, undo this with: docker node update "
+              << "--availability active " << node.name << "\n";
   waitUntil(context, std::chrono::seconds(numberOption(context, "timeout", 300)), [&] {
     const rapidjson::Document now = context.client.get("/nodes/" + node.id);
     if (textOf(base::child(now, "Spec"), "Availability") != "drain")
-      return std::string("the drain has not begun");
+      return std::string("the drain is starting");
     const std::string message = textOf(base::child(now, "Status"), "Message");
     return message.find("to be moved") == message.npos ? std::string() : message;
   });

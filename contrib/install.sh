@@ -280,7 +280,7 @@ add_labels() {
   printf %s "$labels" | while IFS= read -r each; do
     quietly "cannot add the label $each" cluster node update --label-add "$each" "$node"
   done
-  [ "$before" = "$(cluster node inspect self --format '{{json .Spec.Labels}}')" ] || changed "added labels"
+  [ "$before" = "$(cluster node inspect self --format '{{json .Spec.Labels}}')" ] || changed "labeling the node"
 }
 
 # create_context USER: a user who has chosen another context since keeps it.
@@ -339,7 +339,7 @@ main() {
   fetch_package
   check_cluster
   [ -z "$package" ] || check_package
-  if [ -n "$dry_run" ]; then say "all checks pass; nothing was changed" && return; fi
+  if [ -n "$dry_run" ]; then say "the preliminary checks pass" && return; fi
 
   [ -n "$no_docker" ] || install_docker
   [ -z "$is_new" ] || install_package
