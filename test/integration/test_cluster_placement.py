@@ -237,7 +237,7 @@ def test_memory_is_reserved_while_a_container_exists(cluster):
 def test_what_no_node_can_have_is_refused(cluster):
     assert "memory" in refused(cluster[0], "huge", HostConfig={"Memory": 1 << 50})
     wide = {"CpuPeriod": 1000, "CpuQuota": 10**9}  # which engines take, unlike as many NanoCpus
-    assert "cpus: 1e+06 asked for" in refused(cluster[0], "wide", HostConfig=wide)
+    assert "cpus: 1e+06 requested" in refused(cluster[0], "wide", HostConfig=wide)
     assert "rexray" in refused(cluster[0], "exotic", {"io.drover.reserve": "rexray=1"})
 
 

@@ -95,7 +95,7 @@ db: {image: postgres}
         "traefik.tcp.services.lb1.loadbalancer.server.port": "443",
     }
     assert services["db"]["networks"]["default"]["aliases"] == ["lb"] and services["db"]["ports"] == []
-    for change, words in (({"target_port": 1}, "port 5432 is for the stack alone"), ({"protocol": "udp", "source_port": 8443}, "udp")):
+    for change, words in (({"target_port": 1}, "port 5432 is internal to the stack"), ({"protocol": "udp", "source_port": 8443}, "udp")):
         second.write_text(yaml.safe_dump({"lb": {"lb_config": {"port_rules": [rules[0], rules[1] | change]}}}))
         refused = rancher_compose("convert", file=tmp_path / "docker-compose.yml")
         assert refused.returncode == 1 and words in refused.stderr, refused
