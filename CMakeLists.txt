@@ -157,7 +157,8 @@ drover_room(cluster USES base wire WITH OpenSSL::SSL PkgConfig::SQLITE
             LAYERS . transport "membership state claims objects" ca agent)
 drover_room(catalog USES docker labels cluster)
 drover_room(scheduler USES catalog WITH PkgConfig::RE2)
-drover_room(overlay USES catalog WITH OpenSSL::SSL PkgConfig::NETLINK)
+drover_room(overlay USES catalog WITH OpenSSL::SSL PkgConfig::NETLINK
+            LAYERS model kernel datapath .)
 drover_room(dns USES overlay WITH PkgConfig::LDNS PkgConfig::CARES)
 # c-ares 1.28 deprecates ares_send, but Debian 12's version 1.18 does not have its successor.
 set_property(TARGET PkgConfig::CARES APPEND PROPERTY INTERFACE_COMPILE_DEFINITIONS CARES_NO_DEPRECATED)

@@ -19,8 +19,8 @@
 
 namespace catalog {
 
-// The label of an engine's network that is its part of one of the cluster (overlay/engine_part.h),
-// which all nodes know as an object. So it has no record.
+// The label of an engine's network that is its part of one of the cluster
+// (overlay/model/engine_part.h), which all nodes know as an object. So it has no record.
 constexpr std::string_view networkPartLabel = "io.drover.network.id";
 
 // Of the engine's GET /networks. Nothing if that is no such list.

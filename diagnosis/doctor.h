@@ -10,7 +10,7 @@
 #include "diagnosis/cluster_checks.h"
 #include "diagnosis/peer_checks.h"
 #include "ingress/balance/balancer.h"
-#include "overlay/data_path.h"
+#include "overlay/datapath/data_path.h"
 #include "services/volume_homes.h"
 
 namespace diagnosis {

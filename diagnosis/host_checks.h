@@ -8,7 +8,7 @@
 
 #include "diagnosis/finding.h"
 #include "diagnosis/host_facts.h"
-#include "overlay/mesh.h"
+#include "overlay/kernel/mesh.h"
 
 namespace diagnosis {
 

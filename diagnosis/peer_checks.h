@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "diagnosis/finding.h"
-#include "overlay/probe_table.h"
+#include "overlay/datapath/probe_table.h"
 
 namespace diagnosis {
 

@@ -7,7 +7,7 @@
 #include "base/fault.h"
 #include "base/offload.h"
 #include "dns/resolv_conf.h"
-#include "overlay/service_address.h"
+#include "overlay/model/service_address.h"
 
 namespace dns {
 namespace {

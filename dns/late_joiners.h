@@ -16,8 +16,8 @@
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/task.h"
-#include "overlay/address.h"
-#include "overlay/rule_table.h"
+#include "overlay/kernel/rule_table.h"
+#include "overlay/model/address.h"
 
 namespace dns {
 

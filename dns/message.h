@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "overlay/address.h"
+#include "overlay/model/address.h"
 
 struct ldns_struct_pkt;
 

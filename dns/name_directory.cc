@@ -9,7 +9,7 @@
 #include "labels/decode.h"
 #include "labels/identity.h"
 #include "labels/text.h"
-#include "overlay/service_address.h"
+#include "overlay/model/service_address.h"
 
 namespace dns {
 namespace {

@@ -26,8 +26,8 @@
 #include "catalog/record_feed.h"
 #include "cluster/nodes.h"
 #include "labels/rule.h"
-#include "overlay/address.h"
-#include "overlay/network_directory.h"
+#include "overlay/model/address.h"
+#include "overlay/model/network_directory.h"
 
 namespace dns {
 

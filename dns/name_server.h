@@ -18,7 +18,7 @@
 #include "base/poll.h"
 #include "base/tally.h"
 #include "base/task.h"
-#include "overlay/address.h"
+#include "overlay/model/address.h"
 
 namespace dns {
 

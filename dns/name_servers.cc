@@ -5,7 +5,7 @@
 #include <iterator>
 #include <sstream>
 
-#include "overlay/address.h"
+#include "overlay/model/address.h"
 
 namespace dns {
 namespace {

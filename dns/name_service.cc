@@ -7,7 +7,7 @@
 #include "base/fault.h"
 #include "base/json.h"
 #include "dns/upstream.h"
-#include "overlay/service_address.h"
+#include "overlay/model/service_address.h"
 
 namespace dns {
 namespace {

@@ -30,9 +30,9 @@
 #include "dns/query_counts.h"
 #include "dns/reply_cache.h"
 #include "dns/settings.h"
-#include "overlay/network_directory.h"
-#include "overlay/rule_table.h"
-#include "overlay/service_address.h"
+#include "overlay/kernel/rule_table.h"
+#include "overlay/model/network_directory.h"
+#include "overlay/model/service_address.h"
 
 namespace dns {
 

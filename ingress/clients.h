@@ -1,7 +1,8 @@
 #pragma once
 
 // How many clients are connected to a container of this host: counted at its own sockets, since the
-// host's conntrack does not see what comes from others by the fast path (overlay/fast_path.h).
+// host's conntrack does not see what comes from others by the fast path
+// (overlay/kernel/fast_path.h).
 
 #include <cstddef>
 #include <cstdint>

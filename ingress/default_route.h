@@ -7,7 +7,7 @@
 #include <optional>
 #include <string_view>
 
-#include "overlay/address.h"
+#include "overlay/model/address.h"
 
 namespace ingress {
 

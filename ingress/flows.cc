@@ -16,9 +16,9 @@
 #include <utility>
 #include <vector>
 
-#include "overlay/libnl.h"
-#include "overlay/mesh.h"
-#include "overlay/netlink.h"
+#include "overlay/kernel/libnl.h"
+#include "overlay/kernel/mesh.h"
+#include "overlay/kernel/netlink.h"
 
 namespace ingress {
 namespace {

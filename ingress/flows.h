@@ -8,7 +8,7 @@
 
 #include "ingress/port_rules.h"
 #include "ingress/published_ports.h"
-#include "overlay/address.h"
+#include "overlay/model/address.h"
 
 namespace ingress {
 

@@ -13,7 +13,7 @@
 #include <memory>
 #include <sstream>
 
-#include "overlay/netlink.h"
+#include "overlay/kernel/netlink.h"
 
 namespace ingress {
 namespace {

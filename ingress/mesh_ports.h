@@ -10,7 +10,7 @@
 #include <string>
 #include <tuple>
 
-#include "overlay/address.h"
+#include "overlay/model/address.h"
 
 namespace ingress {
 

@@ -6,10 +6,10 @@
 #include "base/command.h"
 #include "ingress/flows.h"
 #include "ingress/host_ports.h"
-#include "overlay/firewall.h"
-#include "overlay/mesh.h"
-#include "overlay/netlink.h"
-#include "overlay/nftables.h"
+#include "overlay/kernel/firewall.h"
+#include "overlay/kernel/mesh.h"
+#include "overlay/kernel/netlink.h"
+#include "overlay/kernel/nftables.h"
 
 namespace ingress {
 namespace {

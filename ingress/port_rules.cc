@@ -4,8 +4,8 @@
 #include <array>
 
 #include "ingress/loopback_relay.h"
-#include "overlay/firewall.h"
-#include "overlay/mesh.h"
+#include "overlay/kernel/firewall.h"
+#include "overlay/kernel/mesh.h"
 
 namespace ingress {
 namespace {

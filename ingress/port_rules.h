@@ -12,7 +12,7 @@
 
 #include "ingress/mesh_ports.h"
 #include "ingress/published_ports.h"
-#include "overlay/address.h"
+#include "overlay/model/address.h"
 
 namespace ingress {
 

@@ -5,7 +5,7 @@
 
 #include "base/fault.h"
 #include "base/offload.h"
-#include "overlay/mesh.h"
+#include "overlay/kernel/mesh.h"
 
 namespace ingress {
 namespace {

@@ -17,8 +17,8 @@
 #include "ingress/port_kernel.h"
 #include "ingress/published_ports.h"
 #include "ingress/service_ports.h"
-#include "overlay/data_path.h"
-#include "overlay/settings.h"
+#include "overlay/datapath/data_path.h"
+#include "overlay/model/settings.h"
 
 namespace ingress {
 

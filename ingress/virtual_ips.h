@@ -2,7 +2,7 @@
 
 // Services that are reached at one address on each of their networks (Docker's mode "vip"): every
 // host passes on what its containers ask there to a task, wherever that runs. Which address a
-// service has the network tells (overlay/network.h). Pure.
+// service has the network tells (overlay/model/network.h). Pure.
 
 #include <map>
 #include <set>
@@ -12,8 +12,8 @@
 #include "ingress/flows.h"
 #include "ingress/port_rules.h"
 #include "ingress/service_ports.h"
-#include "overlay/address.h"
-#include "overlay/network_directory.h"
+#include "overlay/model/address.h"
+#include "overlay/model/network_directory.h"
 
 namespace ingress {
 

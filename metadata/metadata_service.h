@@ -17,7 +17,7 @@
 #include "dns/name_service.h"
 #include "metadata/metadata_answer.h"
 #include "metadata/metadata_tree.h"
-#include "overlay/service_address.h"
+#include "overlay/model/service_address.h"
 
 namespace metadata {
 

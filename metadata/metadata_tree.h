@@ -10,7 +10,7 @@
 
 #include "catalog/container_index.h"
 #include "cluster/nodes.h"
-#include "overlay/network.h"
+#include "overlay/model/network.h"
 
 namespace metadata {
 

@@ -11,7 +11,7 @@
 #include "labels/decode.h"
 #include "orchestrator/fencing.h"
 #include "orchestrator/healed.h"
-#include "overlay/endpoint_config.h"
+#include "overlay/model/endpoint_config.h"
 
 namespace orchestrator {
 namespace {

@@ -16,7 +16,7 @@
 #include "orchestrator/catch_up.h"
 #include "orchestrator/create_claims.h"
 #include "orchestrator/volume_claims.h"
-#include "overlay/network_directory.h"
+#include "overlay/model/network_directory.h"
 #include "scheduler/scheduler.h"
 
 namespace orchestrator {

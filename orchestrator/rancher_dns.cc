@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "overlay/service_address.h"
+#include "overlay/model/service_address.h"
 
 namespace orchestrator {
 namespace {

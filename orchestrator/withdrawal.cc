@@ -8,7 +8,7 @@
 #include "base/url.h"
 #include "docker/container_address.h"
 #include "labels/quantity.h"
-#include "overlay/network.h"
+#include "overlay/model/network.h"
 
 namespace orchestrator {
 namespace {

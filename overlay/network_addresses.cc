@@ -6,8 +6,8 @@
 #include "base/json.h"
 #include "catalog/node_client.h"
 #include "cluster/agent_error.h"
-#include "overlay/allocation.h"
-#include "overlay/sources.h"
+#include "overlay/kernel/sources.h"
+#include "overlay/model/allocation.h"
 
 namespace overlay {
 namespace {

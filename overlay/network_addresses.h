@@ -20,9 +20,9 @@
 #include "cluster/causality.h"
 #include "cluster/nodes.h"
 #include "docker/refusal.h"
-#include "overlay/network_directory.h"
-#include "overlay/network_edits.h"
-#include "overlay/tunnel.h"
+#include "overlay/kernel/tunnel.h"
+#include "overlay/model/network_directory.h"
+#include "overlay/model/network_edits.h"
 
 namespace overlay {
 

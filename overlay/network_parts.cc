@@ -11,10 +11,10 @@
 #include "docker/kept_names.h"
 #include "docker/merge_json.h"
 #include "docker/version.h"
-#include "overlay/allocation.h"
-#include "overlay/endpoint_config.h"
-#include "overlay/engine_part.h"
-#include "overlay/service_address.h"
+#include "overlay/model/allocation.h"
+#include "overlay/model/endpoint_config.h"
+#include "overlay/model/engine_part.h"
+#include "overlay/model/service_address.h"
 
 namespace overlay {
 namespace {

@@ -21,10 +21,10 @@
 #include "docker/create_request.h"
 #include "docker/local_engine.h"
 #include "docker/refusal.h"
-#include "overlay/data_path.h"
+#include "overlay/datapath/data_path.h"
+#include "overlay/model/network_directory.h"
+#include "overlay/model/network_edits.h"
 #include "overlay/network_addresses.h"
-#include "overlay/network_directory.h"
-#include "overlay/network_edits.h"
 
 namespace overlay {
 

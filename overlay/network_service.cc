@@ -11,9 +11,9 @@
 #include "cluster/agent_error.h"
 #include "cluster/secret.h"
 #include "docker/heads.h"
-#include "overlay/allocation.h"
-#include "overlay/default_network.h"
-#include "overlay/network_request.h"
+#include "overlay/model/allocation.h"
+#include "overlay/model/default_network.h"
+#include "overlay/model/network_request.h"
 
 namespace overlay {
 namespace {

@@ -22,11 +22,11 @@
 #include "cluster/object_service.h"
 #include "docker/create_request.h"
 #include "docker/refusal.h"
-#include "overlay/data_path.h"
-#include "overlay/network_directory.h"
-#include "overlay/network_edits.h"
+#include "overlay/datapath/data_path.h"
+#include "overlay/model/network_directory.h"
+#include "overlay/model/network_edits.h"
+#include "overlay/model/settings.h"
 #include "overlay/network_parts.h"
-#include "overlay/settings.h"
 
 namespace overlay {
 

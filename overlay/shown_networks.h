@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "overlay/network_directory.h"
+#include "overlay/model/network_directory.h"
 
 namespace overlay {
 

@@ -8,7 +8,7 @@
 #include "ingress/balance/entry.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
-#include "overlay/address.h"
+#include "overlay/model/address.h"
 
 namespace proxy {
 

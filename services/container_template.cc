@@ -6,7 +6,7 @@
 #include "docker/create_request.h"
 #include "labels/identity.h"
 #include "labels/quantity.h"
-#include "overlay/default_network.h"
+#include "overlay/model/default_network.h"
 #include "services/spec_json.h"
 #include "services/task.h"
 

@@ -12,7 +12,7 @@
 #include "base/response_text.h"
 #include "base/url.h"
 #include "labels/text.h"
-#include "overlay/address.h"
+#include "overlay/model/address.h"
 #include "services/spec_json.h"
 
 namespace services {

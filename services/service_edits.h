@@ -12,7 +12,7 @@
 #include "base/log.h"
 #include "base/task.h"
 #include "cluster/nodes.h"
-#include "overlay/network_directory.h"
+#include "overlay/model/network_directory.h"
 #include "services/object_edits.h"
 #include "services/service_directory.h"
 #include "services/swarm_networks.h"

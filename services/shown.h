@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "docker/filtered_query.h"
-#include "overlay/network_directory.h"
+#include "overlay/model/network_directory.h"
 #include "services/plan.h"
 #include "services/service.h"
 #include "services/task.h"

@@ -8,8 +8,8 @@
 #include "base/rfc3339.h"
 #include "cluster/agent_error.h"
 #include "docker/short_id.h"
-#include "overlay/mesh.h"
-#include "overlay/network_request.h"
+#include "overlay/kernel/mesh.h"
+#include "overlay/model/network_request.h"
 #include "services/spec_json.h"
 
 namespace services {

@@ -14,8 +14,8 @@
 
 #include "base/task.h"
 #include "cluster/object_service.h"
-#include "overlay/network.h"
-#include "overlay/network_directory.h"
+#include "overlay/model/network.h"
+#include "overlay/model/network_directory.h"
 #include "services/object_edits.h"
 #include "services/service_directory.h"
 

@@ -21,7 +21,7 @@
 #include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "orchestrator/container_create.h"
-#include "overlay/network_directory.h"
+#include "overlay/model/network_directory.h"
 #include "scheduler/scheduler.h"
 #include "services/file_delivery.h"
 #include "services/plan.h"

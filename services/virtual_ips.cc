@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/fault.h"
-#include "overlay/allocation.h"
+#include "overlay/model/allocation.h"
 
 namespace services {
 namespace {

@@ -15,8 +15,8 @@
 #include "base/task.h"
 #include "catalog/record_feed.h"
 #include "cluster/nodes.h"
-#include "overlay/network_directory.h"
-#include "overlay/network_edits.h"
+#include "overlay/model/network_directory.h"
+#include "overlay/model/network_edits.h"
 #include "services/service_directory.h"
 #include "services/service_driver.h"
 

@@ -6,7 +6,7 @@
 #include <memory>
 #include <optional>
 
-#include "overlay/address.h"
+#include "overlay/model/address.h"
 
 namespace ingress {
 namespace {

@@ -7,7 +7,7 @@
 #include "catalog/moving_name.h"
 #include "labels/identity.h"
 #include "labels/words.h"
-#include "overlay/network.h"
+#include "overlay/model/network.h"
 
 namespace ingress {
 namespace {

@@ -15,7 +15,7 @@
 #include "labels/policy.h"
 #include "orchestrator/name_claims.h"
 #include "orchestrator/successors.h"
-#include "overlay/network_directory.h"
+#include "overlay/model/network_directory.h"
 #include "proxy/api/global_calls.h"
 #include "proxy/api/local_api.h"
 #include "proxy/api/object_calls.h"

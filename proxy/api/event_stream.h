@@ -15,7 +15,7 @@
 #include "docker/engine.h"
 #include "docker/filtered_query.h"
 #include "health/health_events.h"
-#include "overlay/network_directory.h"
+#include "overlay/model/network_directory.h"
 #include "proxy/http/exchange.h"
 #include "proxy/merge/merge_events.h"
 #include "services/service_events.h"

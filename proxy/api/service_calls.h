@@ -12,7 +12,7 @@
 #include "cluster/nodes.h"
 #include "ingress/balance/balancer.h"
 #include "orchestrator/draining.h"
-#include "overlay/network_directory.h"
+#include "overlay/model/network_directory.h"
 #include "proxy/api/local_api.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"

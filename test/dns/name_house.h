@@ -12,7 +12,7 @@
 #include "cluster/agent_error.h"
 #include "cluster/nodes.h"
 #include "cluster/object_service.h"
-#include "overlay/network_directory.h"
+#include "overlay/model/network_directory.h"
 #include "test/container_records.h"
 #include "test/node_id.h"
 #include "test/overlay/network_stage.h"

@@ -6,7 +6,7 @@
 #include <sched.h>
 
 #include "base/command.h"
-#include "overlay/nftables.h"
+#include "overlay/kernel/nftables.h"
 #include "test/overlay/network_stage.h"
 
 using dns::LateJoiners;

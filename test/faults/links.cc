@@ -14,7 +14,7 @@
 #include <system_error>
 
 #include "base/fd.h"
-#include "overlay/nftables.h"
+#include "overlay/kernel/nftables.h"
 
 namespace faults {
 namespace {

@@ -10,12 +10,12 @@
 #include "docker/drawn_address.h"
 #include "docker/merge_json.h"
 #include "docker/request_types.h"
-#include "overlay/allocation.h"
-#include "overlay/endpoint_config.h"
-#include "overlay/engine_part.h"
-#include "overlay/kernel_notices.h"
-#include "overlay/mesh.h"
-#include "overlay/network_request.h"
+#include "overlay/kernel/kernel_notices.h"
+#include "overlay/kernel/mesh.h"
+#include "overlay/model/allocation.h"
+#include "overlay/model/endpoint_config.h"
+#include "overlay/model/engine_part.h"
+#include "overlay/model/network_request.h"
 #include "test/fuzz/feed.h"
 
 namespace {

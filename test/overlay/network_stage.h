@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "overlay/network.h"
+#include "overlay/model/network.h"
 #include "test/node_id.h"
 
 namespace test {

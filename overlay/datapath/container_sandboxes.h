@@ -1,0 +1,72 @@
+#pragma once
+
+// Where the network namespace is (Docker's SandboxKey) of each container of this host that is on a
+// network of the cluster, and the MACs that its engine gave it: what bridge_ports.h goes by. The
+// engine is asked after each start.
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/log.h"
+#include "base/task.h"
+#include "catalog/node_client.h"
+#include "catalog/record_feed.h"
+#include "cluster/nodes.h"
+#include "docker/engine_state.h"
+#include "overlay/kernel/bridge_ports.h"
+#include "overlay/model/network_directory.h"
+
+namespace overlay {
+
+class ContainerSandboxes {
+ public:
+  struct Parts {
+    catalog::NodeClient nodeClient;
+    docker::EngineState& state;
+    const cluster::Nodes& nodes;
+    const NetworkDirectory& networks;
+    base::Log& log;
+    std::function<void()> changed;  // what is told here
+    bool isOn = false;              // networks span
+  };
+  // All must outlive it. Listens to the engine's events from now on.
+  explicit ContainerSandboxes(Parts parts);
+  ContainerSandboxes(const ContainerSandboxes&) = delete;
+  ContainerSandboxes& operator=(const ContainerSandboxes&) = delete;
+
+  // The feed must be closed before this goes.
+  void follow(catalog::RecordFeed& feed);
+
+  MacsBySandbox all() const;
+  // Those that were given no name servers, by each of their addresses of IPv4: they have joined
+  // their network of the cluster after they were created.
+  std::map<Address, std::string> lateJoiners() const;
+  // The resolv.conf paths of those late joiners that do not need the engine's embedded DNS server:
+  // they are on the default bridge and on cluster networks only.
+  std::set<std::string> resolvConfs() const;
+
+ private:
+  struct Known {
+    std::string sandbox;  // empty: not known yet
+    std::set<Mac> macs;
+    std::vector<Address> addresses;  // if it is a late joiner
+    uint64_t question = 0;           // of the engine, that was asked last
+    std::string resolvConf = {};     // see resolvConfs()
+  };
+
+  void forget(const std::string& container);
+  void event(std::string_view json);
+  void ask(const std::string& container);
+  base::Task<> learn(std::string container, uint64_t question);
+
+  Parts parts_;
+  std::map<std::string, Known, std::less<>> known_;  // those that run
+  uint64_t questions_ = 0;
+  base::Scope tasks_;
+};
+
+}  // namespace overlay

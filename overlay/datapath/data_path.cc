@@ -1,0 +1,511 @@
+#include "overlay/datapath/data_path.h"
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <utility>
+
+#include "base/fault.h"
+#include "base/json.h"
+#include "base/offload.h"
+#include "base/poll.h"
+#include "cluster/wall_clock.h"
+#include "overlay/datapath/wanted_tunnels.h"
+#include "overlay/kernel/firewall.h"
+#include "overlay/kernel/sources.h"
+#include "overlay/model/engine_part.h"
+#include "overlay/model/service_address.h"
+
+namespace overlay {
+namespace {
+
+// Records come in groups.
+constexpr base::milliseconds together(5);
+// After devices were changed, by whomever: containers that start change some each. With thousands
+// of devices a look at them takes long, and the next one waits so many times longer; not for long,
+// since a container's first packets may wait for it.
+constexpr base::milliseconds afterChange(100), longestAfterChange(400);
+constexpr int restAfter = 3;
+constexpr base::milliseconds checkEvery(30'000);
+// Nothing depends on the fast path, so it is changed once for many changes.
+constexpr base::milliseconds calm(1'000);
+// So does little of a network that is on other hosts alone.
+constexpr base::milliseconds elsewhereTogether(1'000);
+// After a start records come within a second, as far as their nodes are there.
+constexpr base::milliseconds learnWithin(10'000), learnEvery(500);
+// The engine creates and removes bridges while a pass runs, which fails that pass. A fault is
+// reported only if every pass has failed for `faultLasts`.
+constexpr base::milliseconds faultLasts(2'000), retryFaultAfter(250);
+constexpr uint32_t usualMtu = 1500;
+// What every host has to carry for IPv6 (RFC 8200, section 5).
+constexpr uint32_t leastMtu = 1280;
+
+bool isV6(const std::string& address) {
+  return address.find(':') != address.npos;
+}
+
+const char* wordFor(ProbeTable::Way way) {
+  constexpr const char* words[] = {"unknown", "open", "small packets only", "closed"};
+  return words[static_cast<size_t>(way)];
+}
+
+}  // namespace
+
+DataPath::DataPath(Parts parts)
+    : parts_(std::move(parts)),
+      probes_(parts_.loop, parts_.log,
+              [this] {
+                lookAtWays();
+                tellWarnings();
+                rotateKeys();
+              }),
+      again_(parts_.loop),
+      work_(
+          parts_.loop, together, [this] { return carryOut(); },
+          base::tellFaults(parts_.log, "networks")),
+      elsewhere_(
+          parts_.loop, elsewhereTogether, [this] { return followElsewhere(); },
+          base::tellFaults(parts_.log, "networks")),
+      speedUp_(
+          parts_.loop, calm, [this] { return speedUp(); },
+          base::tellFaults(parts_.log, "fast path")),
+      watches_(base::tellFaults(parts_.log, "watching the kernel")) {}
+
+void DataPath::follow(catalog::RecordFeed& feed) {
+  if (!parts_.settings.spanningNetworks) return;
+  feed.onMembership(
+      {[this](const cluster::Endpoint& listen) { entered(listen); }, [this] { exited(); }});
+  feed.on(meshKind, {[this](const catalog::FedRecord<MeshFacts>& record) {
+                       hosts_[record.owner] = record.value;
+                       work_.changed();
+                     },
+                     [this](const cluster::NodeId& owner, const std::string&) {
+                       hosts_.erase(owner);
+                       work_.changed();
+                     }});
+  feed.on(catalog::containerKind,
+          {[this](const auto& record) {
+             bool isOwn = record.owner == parts_.nodes.self();
+             if (isOwn ? !record.value.ports.empty() : !record.value.endpoints.empty())
+               work_.changed();
+           },
+           [this](const cluster::NodeId&, const std::string&) { work_.changed(); }});
+  parts_.directory.onChange([this](const Network& network, bool) {
+    bool isHere = bridged_.contains(tunnelName(network));
+    (isHere ? work_ : elsewhere_).changed();
+  });
+}
+
+void DataPath::entered(const cluster::Endpoint& listen) {
+  keys_.emplace(parts_.stateDir + "/wireguard.key", issuer(), cluster::wallNow());
+  clusterPort_ = listen.port;
+  isActive_ = true;
+  enteredAt_ = parts_.loop.now();
+  tellFacts();
+  watches_.spawn(watchKernel(NoticesAbout::devices));
+  watches_.spawn(watchKernel(NoticesAbout::ruleTables));
+  work_.changed();
+}
+
+void DataPath::exited() {
+  isActive_ = false;
+  watches_.cancelAll();
+  hosts_.clear();
+  peers_.clear();
+  ways_.clear();
+  measuredMtu_ = 0;
+  done_ = {};
+  fastPath_.clear();
+  probes_.ask({}, 0);
+  again_.stop();
+  work_.changed();
+}
+
+void DataPath::tellFacts() {
+  own_.publicKey = keys_->publicKey();
+  own_.nextPublicKey = keys_->nextPublicKey();
+  own_.port = static_cast<uint16_t>(parts_.settings.wireguardPort);
+  own_.addressV4 = addressV4();
+  own_.mtu = usualMtu;
+  own_.dataPath = Address::parse(parts_.dataPathAddress());
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    std::optional<Address> address = each.self ? dataAddressOf(each) : std::nullopt;
+    if (!address) continue;
+    try {
+      MeshFacts found = parts_.kernel.describe(*address);
+      if (found.mtu > 0) own_.mtu = std::clamp<uint32_t>(found.mtu, leastMtu, UINT16_MAX);
+      if (measuredMtu_ > 0) own_.mtu = std::min(own_.mtu, measuredMtu_);
+      own_.routes = std::move(found.routes);
+    } catch (const std::exception& failed) {
+      parts_.log.warn("cannot read this host's MTU and routes", {{"reason", failed.what()}});
+    }
+  }
+  parts_.records.put(meshRecord, encode(own_));
+}
+
+std::optional<Address> DataPath::dataAddressOf(const cluster::Node& node) const {
+  auto facts = hosts_.find(node.id);
+  std::optional<Address> given = node.self ? own_.dataPath : std::nullopt;
+  if (!node.self && facts != hosts_.end()) given = facts->second.dataPath;
+  return given ? given : Address::parse(node.address);
+}
+
+// The first of those that it may have that no node before it has.
+Address DataPath::addressV4() const {
+  cluster::NodeId self = parts_.nodes.self();
+  for (int attempt = 0;; attempt++) {
+    Address address = meshAddressV4(parts_.nodes.clusterId(), self, attempt);
+    bool isTaken = std::any_of(hosts_.begin(), hosts_.end(), [&](const auto& each) {
+      return each.first < self && each.second.addressV4 == address;
+    });
+    if (!isTaken) return address;
+  }
+}
+
+// Of the cluster's authority that signed our certificate last.
+std::string DataPath::issuer() const {
+  for (const cluster::NodeView& each : parts_.nodes.nodeViews()) {
+    if (each.self) return each.record.issuer;
+  }
+  return {};
+}
+
+void DataPath::rotateKeys() {
+  std::string issuer = this->issuer();
+  bool isNew = false;
+  try {
+    isNew = !issuer.empty() && keys_->rotate(issuer, cluster::wallNow(), parts_.loop.now());
+  } catch (const std::exception& failed) {
+    parts_.log.warn("failed to rotate the WireGuard key", {{"reason", failed.what()}});
+  }
+  if (isNew) {
+    tellFacts();
+    work_.changed();
+  }
+}
+
+uint32_t DataPath::pathMtu() const {
+  uint32_t least = own_.mtu ? own_.mtu : usualMtu;
+  for (const auto& [id, facts] : hosts_) least = std::min(least, facts.mtu);
+  return least;
+}
+
+base::Task<> DataPath::settled() {
+  if (isActive_) co_await work_.settled();
+}
+
+base::Task<> DataPath::followElsewhere() {
+  work_.changed();
+  co_return;
+}
+
+base::Task<> DataPath::carryOut() {
+  std::function<KernelReport()> job = parts_.kernel.removeAll;
+  bool isPartial = false;
+  if (isActive_) {
+    if (own_.addressV4 != addressV4()) tellFacts();
+    KernelPlan wanted = plan();
+    isPartial = wanted.isPartial;
+    probe(wanted);
+    job = [carryOut = parts_.kernel.carryOut, wanted = std::move(wanted), done = done_] {
+      return carryOut(wanted, done);
+    };
+  }
+  doubtsFirewall_ = false;
+  base::Time began = parts_.loop.now();
+  KernelReport report = co_await base::offload(parts_.loop, std::move(job));
+  lastTook_ = std::chrono::duration_cast<base::milliseconds>(parts_.loop.now() - began);
+  if (!isActive_) co_return;
+  tell(report);
+  base::milliseconds pause = isPartial ? learnEvery : checkEvery;
+  if (failingSince_ && fault_.empty()) pause = retryFaultAfter;
+  again_.start(pause, [this] { work_.changed(); });
+  speedUp_.changed();
+}
+
+base::Task<> DataPath::speedUp() {
+  if (!isActive_ || !knowsAll()) co_return;
+  std::function<std::string()> job = [speedUp = parts_.kernel.speedUp, wanted = plan(),
+                                      before = fastPath_] { return speedUp(wanted, before); };
+  std::string done = co_await base::offload(parts_.loop, std::move(job));
+  if (isActive_) fastPath_ = std::move(done);
+}
+
+// The hosts that the mesh should reach.
+void DataPath::probe(const KernelPlan& plan) {
+  std::set<Address> peers;
+  std::string clusterId = parts_.nodes.clusterId();
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    auto facts = hosts_.find(each.id);
+    bool isReached = !each.self && each.up && facts != hosts_.end();
+    if (isReached) peers.insert(meshAddress(clusterId, each.id));
+  }
+  meshOverhead_ = pathMtu() - plan.meshMtu;
+  meshPort_ = plan.isEncrypted ? parts_.settings.wireguardPort : parts_.settings.vxlanPort + 1;
+  probes_.ask(peers, plan.meshMtu);
+}
+
+std::vector<std::string> DataPath::warnings() const {
+  std::vector<std::string> all = closedWays();
+  if (isActive_ && !fault_.empty())
+    all.push_back("failed to configure overlay networks: " + fault_);
+  std::vector<std::string> shared = sharedNames();
+  all.insert(all.end(), shared.begin(), shared.end());
+  return all;
+}
+
+// Made by halves of a cluster that did not hear of each other.
+std::vector<std::string> DataPath::sharedNames() const {
+  std::vector<std::string> all;
+  for (const auto& [id, network] : parts_.directory.all()) {
+    const Network* first = parts_.directory.find(network.name);
+    if (first != &network)
+      all.push_back("there are several networks named " + network.name +
+                    ", whose containers cannot reach each other; remove one: docker network rm " +
+                    id.substr(0, 12));
+  }
+  return all;
+}
+
+// Tells of those that have changed, and has all hosts send smaller packets where large ones are
+// lost.
+void DataPath::lookAtWays() {
+  using Way = ProbeTable::Way;
+  std::string clusterId = parts_.nodes.clusterId();
+  uint32_t width = 0;
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    Address address = meshAddress(clusterId, each.id);
+    Way way = probes_.table().wayTo(address, parts_.loop.now());
+    uint32_t widthTo = probes_.table().widthTo(address, parts_.loop.now());
+    if (widthTo > 0) width = width ? std::min(width, widthTo) : widthTo;
+    if (way == Way::unknown) continue;
+    Way before = std::exchange(ways_.try_emplace(each.id, Way::open).first->second, way);
+    if (before == way) continue;
+    for (const WayListener& listener : wayListeners_) listener(each, wordFor(before), wordFor(way));
+  }
+  if (width == 0) return;
+  measuredMtu_ = width + meshOverhead_;
+  parts_.log.warn("large packets are lost between hosts; lowering the MTU",
+                  {{"mtu", std::to_string(measuredMtu_)}});
+  tellFacts();
+  work_.changed();
+}
+
+std::vector<std::string> DataPath::closedWays() const {
+  std::vector<std::string> all;
+  if (!isActive_) return all;
+  std::string clusterId = parts_.nodes.clusterId();
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    ProbeTable::Way way = probes_.table().wayTo(meshAddress(clusterId, each.id), parts_.loop.now());
+    std::string who = "node " + each.name + " (" + each.address + ")";
+    // What it has told is known, and there is no word of networks.
+    if (!each.self && each.up && each.complete && !hosts_.contains(each.id))
+      all.push_back("containers cannot reach containers on " + who +
+                    ": overlay_networks is off on that node");
+    if (way == ProbeTable::Way::closed)
+      all.push_back("containers cannot reach containers on " + who + ": is UDP port " +
+                    std::to_string(meshPort_) + " open between the hosts?");
+    if (way == ProbeTable::Way::narrow)
+      all.push_back("large packets do not reach " + who +
+                    ": the path MTU is smaller than the MTU of the interfaces");
+  }
+  return all;
+}
+
+// Each once, and again when it has been well meanwhile.
+void DataPath::tellWarnings() {
+  std::set<std::string> now;
+  for (std::string& each : closedWays()) {
+    if (!warned_.contains(each))
+      parts_.log.warn("overlay network connectivity problem", {{"reason", each}});
+    now.insert(std::move(each));
+  }
+  if (now.empty() && !warned_.empty()) parts_.log.info("all nodes are reachable again");
+  warned_ = std::move(now);
+}
+
+// Others cannot know by a name alone which of several networks it is that this host has.
+void DataPath::tellParts(const std::set<std::string>& tunnels) {
+  std::vector<std::string> parts;
+  for (const auto& [id, network] : parts_.directory.all()) {
+    bool isShared = parts_.directory.countOf(network.name) > 1;
+    if (isShared && tunnels.contains(tunnelName(network))) parts.push_back(id);
+  }
+  if (std::exchange(own_.parts, parts) != parts) parts_.records.put(meshRecord, encode(own_));
+}
+
+void DataPath::tell(const KernelReport& report) {
+  done_ = report.done;
+  bridged_ = report.bridged;
+  tellParts(bridged_);
+  if (report.wasFlushed) {
+    fastPath_.clear();
+    for (const auto& each : flushed_) each();
+  }
+  if (asksPeers_) peers_ = report.peers;
+  std::string fault;
+  for (const std::string& each : report.faults)
+    fault.append(fault.empty() ? "" : "; ").append(each);
+  if (fault.empty()) failingSince_.reset();
+  if (!fault.empty() && !failingSince_) failingSince_ = parts_.loop.now();
+  if (failingSince_ && parts_.loop.now() < *failingSince_ + faultLasts) {
+    parts_.log.debug("failed to update the kernel's network configuration, retrying",
+                     {{"reason", fault}});
+    return;
+  }
+  if (fault != fault_ && !fault.empty())
+    parts_.log.warn("failed to configure overlay networks", {{"reason", fault}});
+  if (fault.empty() && !fault_.empty()) parts_.log.info("overlay networks recovered");
+  fault_ = std::move(fault);
+}
+
+base::Task<> DataPath::watchKernel(NoticesAbout about) {
+  base::Fd socket = openNotices(about);
+  if (!socket) co_return;  // then we only look now and then
+  base::Poll poll(parts_.loop, socket.get());
+  for (;;) {
+    co_await poll.readable();
+    if (!takeNotices(socket.get(), about)) continue;
+    if (about == NoticesAbout::ruleTables) doubtsFirewall_ = true;
+    base::milliseconds rest =
+        std::clamp<base::milliseconds>(restAfter * lastTook_, afterChange, longestAfterChange);
+    co_await base::sleepFor(parts_.loop, rest);
+    work_.changed();
+  }
+}
+
+// Also of those whose droverd is away just now: their containers run, and we may have heard of them
+// by half.
+bool DataPath::knowsAll() const {
+  if (parts_.loop.now() >= enteredAt_ + learnWithin) return true;
+  std::vector<cluster::Node> nodes = parts_.nodes.nodes();
+  return std::all_of(nodes.begin(), nodes.end(), [this](const cluster::Node& each) {
+    return each.complete && hosts_.contains(each.id);
+  });
+}
+
+// Other hosts are let through to them by what they are asked for, if they are asked at all.
+PublishedPorts DataPath::published() const {
+  PublishedPorts published;
+  for (const auto& [id, entry] : parts_.index.of(parts_.nodes.self())) {
+    if (!entry->second.running || entry->second.isOnHostNetwork) continue;
+    for (const catalog::HostPort& each : entry->second.ports) {
+      bool isOnAll = each.ip.empty() || each.ip == "0.0.0.0" || each.ip == "::";
+      if (isOnAll && each.protocol == "tcp") published.tcp.insert(each.port);
+      if (isOnAll && each.protocol == "udp") published.udp.insert(each.port);
+    }
+  }
+  return published;
+}
+
+KernelPlan DataPath::plan() const {
+  const NetworkSettings& settings = parts_.settings;
+  auto port = [](int number) { return static_cast<uint16_t>(number); };
+  TunnelPorts ports{port(settings.vxlanPort), port(settings.vxlanPort + 1)};
+  std::string clusterId = parts_.nodes.clusterId();
+  KernelPlan plan;
+  TunnelHost self;
+  std::vector<TunnelHost> others;
+  std::vector<MeshPeer> peers;
+  std::set<Address> addresses;
+  bool overV6 = false;
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    std::optional<Address> advertised = Address::parse(node.address), address = dataAddressOf(node);
+    if (!advertised || !address) continue;
+    addresses.insert({*advertised, *address});
+    overV6 = overV6 || isV6(address->text());
+    TunnelHost host{node.id, meshAddress(clusterId, node.id), *address, &parts_.index.of(node.id)};
+    if (node.self) {
+      self = host;
+      continue;
+    }
+    auto facts = hosts_.find(node.id);
+    if (facts != hosts_.end()) host.parts = facts->second.parts;
+    if (facts != hosts_.end()) host.meshV4 = facts->second.addressV4;
+    others.push_back(std::move(host));
+    if (facts == hosts_.end() || facts->second.publicKey.empty()) continue;
+    std::optional<cluster::Endpoint> endpoint =
+        cluster::Endpoint::parse(address->text(), facts->second.port);
+    if (!endpoint) continue;
+    std::set<Address> inMesh{host.mesh};
+    if (facts->second.addressV4) inMesh.insert(*facts->second.addressV4);
+    peers.push_back({facts->second.publicKey, endpoint->text(), std::move(inMesh)});
+    const std::string& next = facts->second.nextPublicKey;
+    if (!next.empty()) peers.push_back({next, endpoint->text(), {}});
+  }
+  const NetworkDirectory::All& networks = parts_.directory.all();
+  FirewallPlan firewall{
+      {clusterPort_, parts_.gossipPort, port(settings.wireguardPort), ports.encrypted, ports.plain},
+      addresses,
+      published(),
+      serviceAddresses(parts_.directory),
+      {}};
+  for (const auto& [id, network] : networks) {
+    std::string bridge = bridgeName(network);
+    if (!allowsDirectRouting(network, 32)) firewall.closedV4.insert(bridge);
+    if (!allowsDirectRouting(network, 128)) firewall.closedV6.insert(bridge);
+    firewall.bridges.insert(std::move(bridge));
+  }
+  firewall.subnets = subnetsOf(networks);
+  plan.firewall = firewallRules(firewall);
+  plan.doubtsFirewall = doubtsFirewall_;
+  plan.isPartial = !knowsAll();
+  plan.isEncrypted = settings.networkEncryption ||
+                     std::any_of(networks.begin(), networks.end(),
+                                 [](const auto& each) { return each.second.encrypted; });
+  plan.routes = hostRoutes(networks, self.id);
+  plan.serviceAddress = serviceAddress;
+  plan.meshAddresses = {{self.mesh, meshPrefix}};
+  if (own_.addressV4) plan.meshAddresses.push_back({*own_.addressV4, meshSubnetV4.prefix});
+  plan.meshMtu =
+      plan.isEncrypted ? meshMtu(pathMtu(), overV6) : containerMtu(pathMtu(), false, overV6);
+  plan.mesh = {std::string(keys_->current().reveal()), port(settings.wireguardPort),
+               std::move(peers)};
+  plan.asksPeers = asksPeers_;
+  plan.tunnels = wantedTunnels(networks, self, others, ports);
+  if (!plan.isEncrypted)
+    plan.tunnels[meshDevice] = openMesh(self, others, ports.plain, plan.meshMtu);
+  std::map<Address, Mac> sources = ownSources(networks, *self.containers);
+  if (parts_.beingMade) sources.merge(parts_.beingMade());
+  if (parts_.sandboxes) plan.sandboxes = parts_.sandboxes();
+  plan.sources = sourceRules(networks, sources);
+  plan.own = std::move(sources);
+  return plan;
+}
+
+base::Task<std::string> DataPath::report() {
+  asksPeers_ = true;
+  changed();
+  co_await settled();
+  asksPeers_ = false;
+  int64_t now = std::chrono::duration_cast<std::chrono::seconds>(
+                    std::chrono::system_clock::now().time_since_epoch())
+                    .count();
+  base::JsonWriter json;
+  json.object().member("Error", fault_).member("Fault", fault_);
+  json.member("MTU", own_.mtu).list("Peers");
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    if (node.self) continue;
+    json.object().member("ID", node.id.text()).member("Name", node.name);
+    json.member("Address", node.address).member("Up", node.up);
+    Address inMesh = meshAddress(parts_.nodes.clusterId(), node.id);
+    json.member("Reachability", wordFor(wayTo(node.id))).member("Way", wordFor(wayTo(node.id)));
+    if (auto roundTrip = probes_.table().roundTrip(inMesh))
+      json.member("RoundTripMicroseconds", static_cast<int64_t>(roundTrip->count()));
+    auto facts = hosts_.find(node.id);
+    if (facts != hosts_.end()) {
+      json.member("MTU", facts->second.mtu);
+      auto peer = peers_.find(facts->second.publicKey);
+      if (peer != peers_.end()) {
+        const MeshPeerState& state = peer->second;
+        json.member("Endpoint", state.endpoint);
+        json.member("SecondsSinceHandshake", state.handshake ? now - state.handshake : -1);
+        json.member("BytesReceived", state.received).member("BytesSent", state.sent);
+      }
+    }
+    json.endObject();
+  }
+  co_return json.endList().endObject().text();
+}
+
+}  // namespace overlay

@@ -1,0 +1,132 @@
+#include "overlay/datapath/probes.h"
+
+#include <netinet/icmp6.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cstring>
+#include <utility>
+#include <vector>
+
+#include "base/fault.h"
+#include "base/poll.h"
+
+namespace overlay {
+namespace {
+
+constexpr size_t ipHead = 40;  // of IPv6
+
+// What is sent, and comes back as it was.
+struct Question {
+  icmp6_hdr head{};
+  uint64_t askedAt = 0;  // of the loop's clock
+  uint64_t size = 0;     // of the whole packet; 0: as small as can be
+};
+
+sockaddr_in6 socketAddress(const Address& address) {
+  sockaddr_in6 to{};
+  to.sin6_family = AF_INET6;
+  for (int i = 0; i < 16; i++)
+    to.sin6_addr.s6_addr[i] = static_cast<uint8_t>(address.number >> (120 - 8 * i));
+  return to;
+}
+
+Address addressIn(const sockaddr_in6& from) {
+  Address address{128};
+  for (uint8_t each : from.sin6_addr.s6_addr) address.number = address.number << 8 | each;
+  return address;
+}
+
+uint16_t ourNumber() {
+  return static_cast<uint16_t>(::getpid());
+}
+
+// Hears answers only.
+base::Fd echoSocket() {
+  base::Fd socket(::socket(AF_INET6, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_ICMPV6));
+  if (!socket) return socket;
+  icmp6_filter filter;
+  ICMP6_FILTER_SETBLOCKALL(&filter);
+  ICMP6_FILTER_SETPASS(ICMP6_ECHO_REPLY, &filter);
+  ::setsockopt(socket.get(), IPPROTO_ICMPV6, ICMP6_FILTER, &filter, sizeof filter);
+  int whole = 1;
+  ::setsockopt(socket.get(), IPPROTO_IPV6, IPV6_DONTFRAG, &whole, sizeof whole);
+  return socket;
+}
+
+}  // namespace
+
+Probes::Probes(base::Loop& loop, base::Log& log, std::function<void()> looked)
+    : loop_(loop),
+      log_(log),
+      looked_(std::move(looked)),
+      timer_(loop),
+      hearing_(base::tellFaults(log, "probes")) {}
+
+void Probes::ask(const std::set<Address>& peers, uint32_t mtu) {
+  table_.setPeers(peers, mtu, loop_.now());
+  mtu_ = mtu;
+  if (peers.empty()) {
+    timer_.stop();
+    hearing_.cancelAll();
+    socket_ = {};
+    return;
+  }
+  if (socket_) return;
+  socket_ = echoSocket();
+  if (!socket_) {
+    log_.debug("cannot probe other hosts: CAP_NET_RAW is missing");
+    table_.setPeers({}, mtu, loop_.now());
+    return;
+  }
+  hearing_.spawn(hear());
+  askAll();
+}
+
+void Probes::askAll() {
+  std::vector<char> packet(std::max<size_t>(mtu_, ipHead + sizeof(Question)) - ipHead);
+  number_++;
+  for (const auto& [peer, since] : table_.peers()) {
+    sockaddr_in6 to = socketAddress(peer);
+    for (uint32_t size : table_.sizesFor(peer, loop_.now())) {
+      Question question;
+      question.head.icmp6_type = ICMP6_ECHO_REQUEST;
+      question.head.icmp6_id = htons(ourNumber());
+      question.head.icmp6_seq = htons(number_);
+      question.askedAt = loop_.readClock();
+      question.size = size;
+      std::memcpy(packet.data(), &question, sizeof question);
+      // Whether it could be sent the answer tells.
+      ::sendto(socket_.get(), packet.data(),
+               std::max(size_t{size}, ipHead + sizeof question) - ipHead, 0,
+               reinterpret_cast<const sockaddr*>(&to), sizeof to);
+    }
+  }
+  looked_();
+  timer_.start(probeEvery, [this] { askAll(); });
+}
+
+base::Task<> Probes::hear() {
+  base::Poll poll(loop_, socket_.get());
+  for (;;) {
+    co_await poll.readable();
+    for (;;) {
+      Question answer;
+      sockaddr_in6 from{};
+      socklen_t size = sizeof from;
+      ssize_t got = ::recvfrom(socket_.get(), &answer, sizeof answer, 0,
+                               reinterpret_cast<sockaddr*>(&from), &size);
+      if (got < 0) break;
+      bool isOurs = got == sizeof answer && answer.head.icmp6_id == htons(ourNumber());
+      uint64_t now = loop_.readClock();
+      if (!isOurs || answer.askedAt > now) continue;
+      std::chrono::microseconds roundTrip((now - answer.askedAt) / 1000);
+      table_.heard(addressIn(from), static_cast<uint32_t>(answer.size), roundTrip, loop_.now());
+    }
+  }
+}
+
+}  // namespace overlay

@@ -1,0 +1,45 @@
+#pragma once
+
+// Asks the other hosts through the mesh whether they are reached: by ICMPv6 echo, which their
+// kernels answer whatever their droverds do.
+
+#include <cstdint>
+#include <functional>
+#include <set>
+
+#include "base/fd.h"
+#include "base/log.h"
+#include "base/loop.h"
+#include "base/task.h"
+#include "overlay/datapath/probe_table.h"
+
+namespace overlay {
+
+class Probes {
+ public:
+  // Both must outlive it. `looked` is called after each round of questions.
+  Probes(base::Loop& loop, base::Log& log, std::function<void()> looked);
+  Probes(const Probes&) = delete;
+  Probes& operator=(const Probes&) = delete;
+
+  // Asks these from now on, with packets of up to `mtu` bytes; nobody if there are none. Without
+  // the right to send such packets (CAP_NET_RAW) nothing is known of anybody.
+  void ask(const std::set<Address>& peers, uint32_t mtu);
+  const ProbeTable& table() const { return table_; }
+
+ private:
+  void askAll();
+  base::Task<> hear();
+
+  base::Loop& loop_;
+  base::Log& log_;
+  std::function<void()> looked_;
+  ProbeTable table_;
+  uint32_t mtu_ = 0;
+  uint16_t number_ = 0;
+  base::Fd socket_;
+  base::Timer timer_;
+  base::Scope hearing_;
+};
+
+}  // namespace overlay

@@ -1,0 +1,64 @@
+#include "overlay/kernel/fast_path.h"
+
+#include <set>
+
+#include "overlay/kernel/firewall.h"
+
+namespace overlay {
+namespace {
+
+void add(std::string& list, const std::string& element) {
+  list.append(list.empty() ? "" : ", ").append(element);
+}
+
+// An nft set; one without elements cannot be written with them.
+std::string set(const std::string& name, const std::string& type, const std::string& elements) {
+  std::string text = "set " + name + " {\ntype " + type + "\n";
+  return text + (elements.empty() ? "" : "elements = { " + elements + " }\n") + "}\n";
+}
+
+// Between one network's containers here and elsewhere.
+std::string ofNetwork(const std::string& device, const Tunnel& tunnel, const BridgePorts& ports,
+                      const std::map<Address, Mac>& own) {
+  std::string names, here, elsewhere, senders[2];  // of IPv4 and of IPv6
+  for (const auto& [name, port] : ports) {
+    if (port.bridge != tunnel.bridge) continue;
+    add(names, '"' + name + '"');
+    for (const auto& [address, mac] : own) {
+      if (!port.macs.contains(mac)) continue;
+      add(senders[address.bits == 128],
+          '"' + name + "\" . " + textOf(mac) + " . " + address.text());
+    }
+    for (const Mac& mac : port.macs) add(here, textOf(mac));
+  }
+  for (const Mac& mac : tunnel.containers) add(elsewhere, textOf(mac));
+  if (here.empty() || elsewhere.empty()) return {};
+  // Names of chains have no hyphen.
+  const std::string suffix = "_" + device.substr(device.rfind('-') + 1);
+  const std::string on = "\ntype filter hook ingress device", to = " fwd to \"" + tunnel.bridge;
+  std::string rules = set("here" + suffix, "ether_addr", here) +
+                      set("elsewhere" + suffix, "ether_addr", elsewhere) +
+                      set("senders" + suffix, "iface_index . ether_addr . ipv4_addr", senders[0]) +
+                      set("senders6" + suffix, "iface_index . ether_addr . ipv6_addr", senders[1]);
+  rules += "chain out" + suffix + " {" + on + "s = { " + names + " } priority 0;\n";
+  for (const char* family : {"", "6"}) {
+    rules += "ether daddr @elsewhere" + suffix + " iif . ether saddr . ip" + family +
+             " saddr @senders" + family + suffix + to + "\"\n";
+  }
+  rules += "}\nchain in" + suffix + " {" + on + " \"" + device + "\" priority 0;\n";
+  rules += "ether daddr @here" + suffix + " ether saddr @elsewhere" + suffix + to + "\"\n}\n";
+  return rules;
+}
+
+}  // namespace
+
+std::string fastPathRules(const Tunnels& tunnels, const BridgePorts& ports,
+                          const std::map<Address, Mac>& own) {
+  std::string table = std::string("table netdev ") + firewallTable;
+  std::string rules;
+  for (const auto& [device, tunnel] : tunnels) rules += ofNetwork(device, tunnel, ports, own);
+  std::string anew = "add " + table + "\ndelete " + table + "\n";
+  return rules.empty() ? anew : anew + table + " {\n" + rules + "}\n";
+}
+
+}  // namespace overlay

@@ -1,0 +1,56 @@
+#include "overlay/kernel/kernel_notices.h"
+
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/rtnetlink.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+
+namespace overlay {
+
+base::Fd openNotices(NoticesAbout about) {
+  bool isOfDevices = about == NoticesAbout::devices;
+  base::Fd socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK,
+                           isOfDevices ? NETLINK_ROUTE : NETLINK_NETFILTER));
+  sockaddr_nl address{};
+  address.nl_family = AF_NETLINK;
+  address.nl_groups = isOfDevices ? RTMGRP_LINK : 0;
+  if (!socket ||
+      ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
+    return {};
+  int group = NFNLGRP_NFTABLES;
+  if (!isOfDevices)
+    ::setsockopt(socket.get(), SOL_NETLINK, NETLINK_ADD_MEMBERSHIP, &group, sizeof group);
+  return socket;
+}
+
+bool takeNotices(int socket, NoticesAbout about) {
+  std::array<char, 32 * 1024> buffer;  // the kernel sends no more at a time
+  bool isAbout = false;
+  for (;;) {
+    ssize_t size = ::recv(socket, buffer.data(), buffer.size(), 0);
+    if (size == 0 || (size < 0 && errno != ENOBUFS && errno != EINTR)) return isAbout;
+    bool hasLost = size < 0 && errno == ENOBUFS;  // there were more than the socket holds
+    std::string_view messages(buffer.data(), static_cast<size_t>(std::max<ssize_t>(size, 0)));
+    isAbout = isAbout || hasLost || about == NoticesAbout::devices || tellOfTables(messages);
+  }
+}
+
+bool tellOfTables(std::string_view messages) {
+  nlmsghdr head{};
+  while (messages.size() >= sizeof head) {
+    std::memcpy(&head, messages.data(), sizeof head);
+    for (int change : {NFT_MSG_NEWTABLE, NFT_MSG_DELTABLE}) {
+      if (head.nlmsg_type == (NFNL_SUBSYS_NFTABLES << 8 | change)) return true;
+    }
+    size_t size = std::clamp(size_t{head.nlmsg_len}, sizeof head, messages.size());
+    messages.remove_prefix(std::min<size_t>(NLMSG_ALIGN(size), messages.size()));
+  }
+  return false;
+}
+
+}  // namespace overlay

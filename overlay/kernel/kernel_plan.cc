@@ -1,0 +1,223 @@
+#include "overlay/kernel/kernel_plan.h"
+
+#include <net/if.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <cstdio>
+#include <fstream>
+#include <functional>
+#include <set>
+#include <system_error>
+#include <thread>
+
+#include "base/command.h"
+#include "overlay/kernel/announcement.h"
+#include "overlay/kernel/fast_path.h"
+#include "overlay/kernel/firewall.h"
+#include "overlay/kernel/firewalld.h"
+#include "overlay/kernel/netlink.h"
+#include "overlay/kernel/sources.h"
+#include "overlay/model/service_address.h"
+
+namespace overlay {
+namespace {
+
+constexpr std::string_view devicePrefix = "drv-";  // of all that is ours
+constexpr size_t maxRoutes = 200;                  // that others are told of
+// wireguard-go makes its device after it has gone into the background.
+constexpr std::chrono::milliseconds deviceWait(3'000), deviceLookEvery(5);
+
+bool hasDevice(const std::string& name) {
+  return ::if_nametoindex(name.c_str()) != 0;
+}
+
+// Every processor takes packets that come out of the mesh. Else the one that decrypts them does
+// that, too, and a connection has a quarter less. A bit for each, in words of 32 (the kernel's
+// Documentation/networking/scaling.rst, on RPS).
+void useAllProcessors() {
+  std::string mask;
+  for (unsigned left = std::thread::hardware_concurrency(); left > 0; left -= std::min(left, 32u)) {
+    char word[10];
+    std::snprintf(word, sizeof word, "%08x", UINT32_MAX >> (32 - std::min(left, 32u)));
+    mask = mask.empty() ? word : mask + "," + word;
+  }
+  std::ofstream(std::string("/sys/class/net/") + meshDevice + "/queues/rx-0/rps_cpus") << mask;
+}
+
+// Where the kernel has no WireGuard, wireguard-go does its work; it goes on when we end.
+void startUserSpaceMesh() {
+  base::runOrThrow({"wireguard-go", meshDevice}, {});
+  for (auto waited = deviceLookEvery; !hasDevice(meshDevice) && waited < deviceWait;
+       waited += deviceLookEvery)
+    std::this_thread::sleep_for(deviceLookEvery);
+  useAllProcessors();
+}
+
+MeshState meshState() {
+  return readMeshDump(base::runCommand({"wg", "show", meshDevice, "dump"}).out);
+}
+
+void configureMesh(const MeshConfig& wanted, bool keepsOthers) {
+  MeshChange change = changeBetween(meshState(), wanted);
+  if (keepsOthers) change.lost.clear();
+  std::vector<std::string> removal{"wg", "set", meshDevice};
+  for (const std::string& each : change.lost)
+    removal.insert(removal.end(), {"peer", each, "remove"});
+  if (!change.lost.empty()) base::runOrThrow(removal);
+  if (!change.config.empty())
+    base::runOrThrow({"wg", "addconf", meshDevice, "/dev/stdin"}, change.config);
+}
+
+void makeMesh(Netlink& netlink, const KernelPlan& plan, KernelDone& done) {
+  bool isNew = !hasDevice(meshDevice);
+  if (!netlink.makeWireguard(meshDevice)) startUserSpaceMesh();
+  netlink.setUpMesh(meshDevice, plan.meshAddresses, plan.meshMtu);
+  if (done.mesh == plan.mesh && !isNew) return;
+  configureMesh(plan.mesh, plan.isPartial);
+  done.mesh = plan.isPartial ? MeshConfig() : plan.mesh;
+}
+
+std::vector<RuleTable> wantedTables(const KernelPlan& plan, const BridgePorts& ports) {
+  std::set<Mac> given;
+  for (const auto& [address, mac] : plan.own) given.insert(mac);
+  std::vector<RuleTable> tables{plan.firewall, portRules(ports, given)};
+  // Whom it does not know yet it would keep from sending.
+  if (!plan.isPartial) tables.push_back(plan.sources);
+  return tables;
+}
+
+KernelReport carryOut(const KernelPlan& plan, KernelDone before) {
+  KernelReport report;
+  report.done = std::move(before);
+  auto attempt = [&](const std::function<void()>& step) {
+    try {
+      step();
+      return true;
+    } catch (const std::exception& failed) {
+      report.faults.push_back(failed.what());
+      return false;
+    }
+  };
+  BridgePorts ports;
+  attempt([&] { ports = portsOf(plan.sandboxes); });
+  std::set<std::string> tableNames;  // if they are in doubt
+  bool isSafe = attempt([&] {
+    if (plan.doubtsFirewall) tableNames = presentTables();
+    // Somebody may have flushed all rules, as `systemctl restart nftables` does.
+    RuleTables& tables = report.done.tables;
+    auto isGone = [&](const auto& each) {
+      return !each.second.rules.empty() && !tableNames.contains(each.first);
+    };
+    report.wasFlushed = plan.doubtsFirewall && std::any_of(tables.begin(), tables.end(), isGone);
+    if (report.wasFlushed) tables.clear();
+    putTables(wantedTables(plan, ports), tables);
+  });
+  if (!isSafe) return report;  // nothing goes out before that stands
+  attempt([&] { trustMesh(tableNames); });
+  Netlink netlink;
+  const std::set<std::string> devices = netlink.devices();
+  std::set<Address> own{plan.serviceAddress};
+  // Neighbor discovery, unlike ARP, answers only for addresses of the device that is asked.
+  std::map<std::string, std::set<Address>> onBridges;
+  std::set<std::string> reflecting;  // bridges
+  for (const auto& [name, tunnel] : plan.tunnels) {
+    if (tunnel.ownIps.empty() || !devices.contains(tunnel.bridge)) continue;
+    for (const Address& each : tunnel.ownIps)
+      (each.bits == 32 ? own : onBridges[tunnel.bridge]).insert(each);
+    if (tunnel.ownIps.size() > 1) reflecting.insert(tunnel.bridge);  // there are services
+  }
+  attempt([&] { netlink.makeLocal(serviceDevice, own, plan.isPartial); });
+  for (const auto& [name, tunnel] : plan.tunnels) {
+    if (tunnel.hasIpv6 && devices.contains(tunnel.bridge)) onBridges.try_emplace(tunnel.bridge);
+  }
+  if (!onBridges.empty()) attempt([&] { netlink.keepVirtualV6(onBridges); });
+  attempt([&] {
+    HostRoutes routes = plan.routes;
+    std::erase_if(routes, [&](const auto& each) { return !devices.contains(each.second.device); });
+    netlink.keepRoutes(routes, plan.isPartial);
+  });
+  if (!reflecting.empty()) attempt([&] { netlink.reflect(reflecting); });
+  attempt([&] {
+    Tunnels present = netlink.tunnels();
+    // It is of the other kind, since networks are now encrypted, or are no longer.
+    bool isOther = hasDevice(meshDevice) && present.contains(meshDevice) == plan.isEncrypted;
+    if (isOther && plan.isPartial) return;
+    if (isOther) netlink.removeDevice(meshDevice);
+    if (isOther) present.erase(meshDevice);
+    if (plan.isEncrypted) makeMesh(netlink, plan, report.done);
+    Tunnels wanted;
+    for (const auto& [name, tunnel] : plan.tunnels) {
+      if (name == meshDevice || devices.contains(tunnel.bridge)) wanted.emplace(name, tunnel);
+    }
+    for (const auto& [name, tunnel] : wanted) report.bridged.insert(name);
+    TunnelChanges changes = changesBetween(present, wanted);
+    if (plan.isPartial) changes = withoutLosses(std::move(changes));
+    report.changes = changes.hosts.size() + changes.lostHosts.size() + changes.made.size();
+    if (!changes.none()) {
+      for (std::string& each : netlink.change(changes)) report.faults.push_back(std::move(each));
+    }
+    if (wanted.contains(meshDevice))
+      netlink.setUpMesh(meshDevice, plan.meshAddresses, plan.meshMtu);
+    announce(changes.answers, wanted);
+  });
+  if (plan.isEncrypted && plan.asksPeers) attempt([&] { report.peers = meshState().peers; });
+  return report;
+}
+
+std::string speedUp(const KernelPlan& plan, std::string before) {
+  try {
+    std::string rules = fastPathRules(plan.tunnels, portsOf(plan.sandboxes), plan.own);
+    if (rules != before) base::runOrThrow({"nft", "-f", "-"}, rules);
+    return rules;
+  } catch (const std::exception&) {
+    // A container that they name has ended just now, or the kernel has no such rules.
+    base::runCommand({"nft", "-f", "-"}, fastPathRules({}, {}, {}));
+    return {};
+  }
+}
+
+KernelReport removeAll() {
+  KernelReport report;
+  try {
+    Netlink netlink;
+    for (const auto& [name, tunnel] : netlink.tunnels()) netlink.removeDevice(name);
+    netlink.keepRoutes({});
+    netlink.removeDevice(meshDevice);  // which ends wireguard-go
+    netlink.removeDevice(serviceDevice);
+    std::vector<RuleTable> none{portRules({}, {})};
+    for (const char* family : {"inet ", "bridge ", "netdev "})
+      none.push_back({std::string(family) + firewallTable, {}, {}});
+    RuleTables standing;
+    putTables(none, standing);
+    forgetMesh(presentTables());
+  } catch (const std::exception& failed) {
+    report.faults.push_back(failed.what());
+  }
+  return report;
+}
+
+MeshFacts describe(const Address& address) {
+  Netlink netlink;
+  MeshFacts facts;
+  facts.mtu = netlink.interfaceOf(address).mtu;
+  facts.routes = netlink.routes();
+  std::erase_if(facts.routes,
+                [](const auto& each) { return each.interface.starts_with(devicePrefix); });
+  if (facts.routes.size() > maxRoutes) facts.routes.resize(maxRoutes);
+  return facts;
+}
+
+void putTable(const RuleTable& table) {
+  RuleTables standing;
+  putTables({table}, standing);
+}
+
+}  // namespace
+
+Kernel hostKernel() {
+  return {carryOut, speedUp, removeAll, describe, putTable};
+}
+
+}  // namespace overlay

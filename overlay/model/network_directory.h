@@ -1,0 +1,59 @@
+#pragma once
+
+// The networks of the cluster, as this node knows them.
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "catalog/record_feed.h"
+#include "cluster/object_service.h"
+#include "overlay/model/network.h"
+
+namespace overlay {
+
+class NetworkDirectory {
+ public:
+  // `objects` must outlive it.
+  explicit NetworkDirectory(const cluster::ObjectService& objects) : objects_(objects) {}
+  NetworkDirectory(const NetworkDirectory&) = delete;
+  NetworkDirectory& operator=(const NetworkDirectory&) = delete;
+
+  // Follows the networks from now on. Must outlive the feed, or the feed be closed before.
+  void follow(catalog::RecordFeed& feed);
+  // Called with each that came, changed or went; of one that went with what it was.
+  using Listener = std::function<void(const Network& network, bool isGone)>;
+  void onChange(Listener listener) { listeners_.push_back(std::move(listener)); }
+
+  // As engines look them up: by id, by name, then by the beginning of an id that only one has. Of
+  // several with this name the one that was made first, on all nodes. nullptr if there is none.
+  // Valid until the next change.
+  const Network* find(std::string_view reference) const;
+  // How many have this name: more than one if they were made on both sides of a split.
+  size_t countOf(std::string_view name) const;
+  // The same by name alone, also of one that was removed a moment ago: events of it come later.
+  const Network* findLately(std::string_view name) const;
+  using All = std::map<std::string, Network, std::less<>>;  // by id
+  const All& all() const { return all_; }
+  // For an edit: the index of the version that find() shows.
+  uint64_t versionOf(const std::string& id) const;
+
+ private:
+  void changed(const std::string& key);
+  void clear();
+
+  const cluster::ObjectService& objects_;
+  All all_;
+  using Named = std::set<std::pair<std::string, std::string>>;  // when each was made, and its id
+  std::map<std::string, Named, std::less<>> byName_;
+  std::deque<Network> gone_;  // the last few
+  std::vector<Listener> listeners_;
+};
+
+}  // namespace overlay
