@@ -9,7 +9,7 @@
 #include "cluster/agent/agent.h"
 #include "diagnosis/cluster_checks.h"
 #include "diagnosis/peer_checks.h"
-#include "ingress/balance/balancer.h"
+#include "ingress/balancer.h"
 #include "overlay/datapath/data_path.h"
 #include "services/volume_homes.h"
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "diagnosis/finding.h"
-#include "ingress/balance/balance_plan.h"
-#include "ingress/balance/haproxy.h"
+#include "ingress/haproxy/haproxy.h"
+#include "ingress/routing/balance_plan.h"
 
 namespace diagnosis {
 

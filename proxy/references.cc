@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "hooks/event.h"
-#include "ingress/balance/route_statistics.h"
+#include "ingress/haproxy/route_statistics.h"
 #include "proxy/parts.h"
 
 namespace proxy {

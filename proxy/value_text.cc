@@ -5,7 +5,7 @@
 #include <span>
 #include <utility>
 
-#include "ingress/balance/entry.h"
+#include "ingress/routing/entry.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
 #include "overlay/model/address.h"

@@ -14,7 +14,7 @@
 #include <string>
 #include <string_view>
 
-#include "ingress/service_ports.h"
+#include "ingress/ports/service_ports.h"
 #include "services/service_directory.h"
 
 namespace services {

@@ -1,12 +1,12 @@
 #pragma once
 
-// Has the ports that services publish answered on every node (ingress/service_ports.h), and
-// requests sent to their tasks that their own labels ask for (ingress/balance): files for swarm
+// Has the ports that services publish answered on every node (ingress/ports/service_ports.h), and
+// requests sent to their tasks that their own labels ask for (ingress/balancer.h): files for swarm
 // mode have Traefik's labels there, and not on containers.
 
-#include "ingress/balance/balancer.h"
-#include "ingress/container_ports.h"
-#include "ingress/port_service.h"
+#include "ingress/balancer.h"
+#include "ingress/ports/container_ports.h"
+#include "ingress/ports/port_service.h"
 #include "services/service_directory.h"
 
 namespace services {

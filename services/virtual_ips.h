@@ -1,9 +1,9 @@
 #pragma once
 
 // Gives each service an address of its own on each of its networks, at which any of its tasks
-// answers (ingress/virtual_ips.h), and takes it back when the service is gone. Only the node that
-// drives services does this. A service that has none yet, or for which there is no room, is found
-// by the addresses of its tasks.
+// answers (ingress/ports/virtual_ips.h), and takes it back when the service is gone. Only the node
+// that drives services does this. A service that has none yet, or for which there is no room, is
+// found by the addresses of its tasks.
 
 #include <map>
 #include <set>

@@ -8,7 +8,7 @@
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "cluster/object_service.h"
-#include "ingress/balance/balancer.h"
+#include "ingress/balancer.h"
 #include "orchestrator/container_create.h"
 #include "orchestrator/withdrawal.h"
 #include "proxy/api/local_api.h"
@@ -37,7 +37,7 @@ class BalanceCalls {
   base::Task<> report(Exchange& exchange, RouteMatch match);
   // GET /drover/balance/weights
   base::Task<> weights(Exchange& exchange, RouteMatch match);
-  // POST to the same, with changes (ingress/balance/weights.h). Answers when all nodes go by them.
+  // POST to the same, with changes (ingress/routing/weights.h). Answers when all nodes go by them.
   base::Task<> setWeights(Exchange& exchange, RouteMatch match);
   // POST /containers/{id}/clone?name=NAME, with changes (orchestrator/container_clone.h). Answers
   // as a create does.

@@ -9,9 +9,9 @@
 //   DELETE  /drover/certificates/shop
 
 #include "base/task.h"
-#include "ingress/balance/balancer.h"
-#include "ingress/balance/certificate_orders.h"
-#include "ingress/balance/cluster_certificates.h"
+#include "ingress/balancer.h"
+#include "ingress/tls/certificate_orders.h"
+#include "ingress/tls/cluster_certificates.h"
 #include "proxy/api/local_api.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"

@@ -8,7 +8,7 @@
 #include "base/loop.h"
 #include "base/task.h"
 #include "docker/local_engine.h"
-#include "ingress/balance/balancer.h"
+#include "ingress/balancer.h"
 #include "orchestrator/container_create.h"
 #include "orchestrator/create_order.h"
 #include "orchestrator/local_create.h"

@@ -10,7 +10,7 @@
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "cluster/nodes.h"
-#include "ingress/balance/balancer.h"
+#include "ingress/balancer.h"
 #include "orchestrator/draining.h"
 #include "overlay/model/network_directory.h"
 #include "proxy/api/local_api.h"

@@ -16,7 +16,7 @@
 #include "health/health_events.h"
 #include "hooks/runner.h"
 #include "hooks/watch.h"
-#include "ingress/balance/balancer.h"
+#include "ingress/balancer.h"
 #include "orchestrator/healing.h"
 #include "orchestrator/rebalancing.h"
 #include "overlay/datapath/data_path.h"

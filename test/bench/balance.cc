@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "base/command.h"
-#include "ingress/balance/haproxy.h"
+#include "ingress/haproxy/haproxy.h"
 
 namespace {
 

@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-#include "ingress/balance/balance_plan.h"
-#include "ingress/balance/haproxy_config.h"
-#include "ingress/balance/weights.h"
+#include "ingress/haproxy/haproxy_config.h"
+#include "ingress/routing/balance_plan.h"
+#include "ingress/routing/weights.h"
 #include "labels/problem.h"
 #include "labels/rancher_balancer.h"
 #include "orchestrator/container_clone.h"

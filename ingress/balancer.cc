@@ -1,0 +1,345 @@
+#include "ingress/balancer.h"
+
+#include <algorithm>
+#include <ctime>
+#include <utility>
+
+#include "base/fault.h"
+#include "base/json.h"
+#include "base/offload.h"
+#include "base/rfc3339.h"
+#include "ingress/haproxy/route_statistics.h"
+#include "ingress/routing/external_hosts.h"
+#include "ingress/tls/ocsp.h"
+
+namespace ingress {
+namespace {
+
+// Records come in groups.
+constexpr base::milliseconds changesWithin(2);
+constexpr base::milliseconds lookForNodes(200);
+// Certificates and ports of other processes change without a word.
+constexpr base::milliseconds filesEvery(5'000);
+constexpr base::milliseconds staplesEvery(5 * 60'000);
+
+bool isExpiring(const Certificate& certificate) {
+  constexpr int64_t thirtyDays = 30 * 24 * 3'600;
+  return certificate.until < std::time(nullptr) + thirtyDays;
+}
+
+std::vector<const Route*> routesOf(const BalancePlan& plan) {
+  std::vector<const Route*> all;
+  for (const Route& each : plan.routes) all.push_back(&each);
+  for (const Route& each : plan.udpRoutes) all.push_back(&each);
+  return all;
+}
+
+bool isDefinedAlike(const Route& one, const Route& other) {
+  const labels::ServiceOptions &its = one.service, &others = other.service;
+  return one.router == other.router && one.steps == other.steps && its == others;
+}
+
+// Of two routers at one port the first.
+RoutedPorts udpPortsOf(const BalancePlan& plan) {
+  RoutedPorts ports;
+  for (const Route& route : plan.udpRoutes) {
+    RoutedPorts::mapped_type targets;
+    for (const Server& each : route.servers) {
+      std::optional<overlay::Address> address = overlay::Address::parse(each.address);
+      if (address && address->bits == 32 && each.weight && !each.isStopping)
+        targets[{*address, each.port}] = static_cast<uint32_t>(each.weight);
+    }
+    for (const Entry& each : route.entries) ports.try_emplace(each.port, targets);
+  }
+  return ports;
+}
+
+}  // namespace
+
+Balancer::Balancer(Parts parts)
+    : parts_(std::move(parts)),
+      entries_(parseEntries(parts_.settings.balanceEntries).value_or(std::vector<Entry>())),
+      containers_(parts_.nodes, parts_.index, [this] { work_.changed(); }),
+      look_(parts_.loop),
+      work_(
+          parts_.loop, changesWithin, [this] { return carryOut(); },
+          base::tellFaults(parts_.log, "balancing")),
+      lookUp_(
+          parts_.loop, changesWithin, [this] { return lookUp(); },
+          base::tellFaults(parts_.log, "external servers")),
+      staple_(
+          parts_.loop, changesWithin, [this] { return staple(); },
+          base::tellFaults(parts_.log, "OCSP stapling")) {}
+
+void Balancer::follow(catalog::RecordFeed& feed) {
+  if (!parts_.isOn) return;
+  if (entries_.empty()) {
+    // One that was started before the setting was taken out has to end.
+    feed.onMembership({[this](const cluster::Endpoint&) { work_.changed(); }, [] {}});
+    return;
+  }
+  containers_.follow(feed);
+  for (std::string_view objects : {certificateObjects, weightsObject})
+    feed.onObject(objects, [this](const std::string&) { work_.changed(); });
+  feed.onMembership({[this](const cluster::Endpoint&) {
+                       isIn_ = true;
+                       revision_ = 0;
+                       look();
+                       work_.changed();
+                     },
+                     [this] {
+                       isIn_ = false;
+                       look_.stop();
+                       work_.changed();
+                     }});
+}
+
+base::Task<> Balancer::leavePorts(std::string container, std::vector<catalog::HostPort> ports) {
+  if (!isIn_) co_return;
+  containers_.publishes(container, ports);
+  if (done_.isRunning || !plan_.routes.empty()) co_await settled();
+}
+
+bool Balancer::opensEntries() const {
+  const std::string& wanted = parts_.settings.balanceNodes;
+  if (wanted.empty()) return true;
+  if (!parts_.nodes.clustered()) return false;
+  for (const cluster::NodeView& node : parts_.nodes.nodeViews()) {
+    for (const auto& [key, value] : node.record.labels) {
+      if (node.self && (key == wanted || key + "=" + value == wanted)) return true;
+    }
+  }
+  return false;
+}
+
+void Balancer::look() {
+  look_.start(lookForNodes, [this] { look(); });
+  const base::Time now = parts_.loop.now();
+  if (std::exchange(revision_, parts_.nodes.revision()) != parts_.nodes.revision()) {
+    std::set<cluster::NodeId> up;
+    for (const cluster::Node& each : parts_.nodes.nodes()) {
+      if (each.up) up.insert(each.id);
+    }
+    if (std::exchange(up_, up) != up || opens_ != opensEntries()) work_.changed();
+  }
+  if (isPartial_ && parts_.knowsAll()) work_.changed();
+  bool isIdle = plan_.routes.empty() && plan_.udpRoutes.empty() && plan_.opened.empty();
+  if (isIdle || now < filesSeenAt_ + filesEvery) return;
+  filesSeenAt_ = now;
+  work_.changed();
+  if (!addresses_.empty()) lookUp_.changed();
+  if (!done_.certificates.all.empty() && now >= stapledAt_ + staplesEvery) staple_.changed();
+}
+
+BalancePlan Balancer::plan() {
+  if (!isIn_) return {};
+  const cluster::ObjectVersion* weights = parts_.objects.findObject(std::string(weightsObject));
+  const std::set<uint16_t> published = containers_.published();
+  auto hasCertificate = [this](const std::string& host) { return done_.certificates.has(host); };
+  BalancePlan plan = balancePlan(
+      containers_.all(weights ? decodeWeights(weights->value) : Weights(), parts_.addressOf),
+      entries_, published, hasCertificate, addresses_);
+  openEntries(plan, published);
+  return plan;
+}
+
+// Webhooks may come by any entry for HTTP or HTTPS; servers that make certificates ask by HTTP.
+void Balancer::openEntries(BalancePlan& plan, const std::set<uint16_t>& published) const {
+  bool isAsked =
+      !plan.routes.empty() && !parts_.thumbprint().empty() && !parts_.settings.acmeTlsAlpn;
+  for (const Entry& each : entries_) {
+    if (!each.takesHttp() || published.contains(each.port)) continue;
+    if (!parts_.webhooks.empty() ||
+        (each.kind == Entry::Kind::http && std::exchange(isAsked, false)))
+      plan.opened.push_back(each);
+  }
+}
+
+// A node that opens no entries still has to know the certificates: it may be the one that orders.
+HaproxyOrder Balancer::order() const {
+  HaproxyOrder order;
+  if (opens_) order.plan = plan_;
+  order.directory = parts_.directory;
+  if (!isIn_) return order;
+  order.certificates = {parts_.settings.balanceCertificates, parts_.certificates.all(),
+                        parts_.authority()};
+  order.challenge = parts_.challenge();
+  order.thumbprint = parts_.thumbprint();
+  order.webhooks = parts_.webhooks;
+  order.trusted = parts_.settings.balanceTrust;
+  order.accessLog = parts_.settings.balanceAccessLog;
+  order.cookieKey = parts_.nodes.clusterId();
+  return order;
+}
+
+base::Task<> Balancer::carryOut() {
+  isPartial_ = isIn_ && !parts_.knowsAll();
+  if (isPartial_) co_return;
+  const BalancePlan before = std::exchange(plan_, plan());
+  auto isKnown = [this](const std::string& host) { return addresses_.contains(host); };
+  if (!std::all_of(plan_.externalHosts.begin(), plan_.externalHosts.end(), isKnown)) {
+    lookUp_.changed();
+    // A HAProxy that runs since before our start has these servers, and keeps them.
+    if (done_.isRunning && done_.structure.empty()) co_return;
+  }
+  opens_ = opensEntries();
+  parts_.routeUdp(opens_ ? udpPortsOf(plan_) : RoutedPorts());
+  bool hasWork = done_.isRunning || !plan_.routes.empty() || !plan_.opened.empty() ||
+                 !done_.certificates.all.empty() || !parts_.certificates.all().empty();
+  if (hasWork) {
+    HaproxyOrder next = order();
+    next.hasSameRoutes = std::equal(before.routes.begin(), before.routes.end(),
+                                    plan_.routes.begin(), plan_.routes.end(), isDefinedAlike);
+    auto work = [carryOut = parts_.haproxy, order = std::move(next), done = done_]() mutable {
+      return carryOut(std::move(order), std::move(done));
+    };
+    std::string certificates = done_.certificates.state;
+    done_ = co_await base::offload(parts_.loop, std::move(work));
+    hasRead_ = true;
+    if (done_.certificates.state != certificates) {
+      work_.changed();  // which hosts have one is a part of the plan
+      staple_.changed();
+    }
+  }
+  tell();
+}
+
+base::Task<> Balancer::lookUp() {
+  auto work = [hosts = plan_.externalHosts, before = addresses_] {
+    return lookUpHosts(hosts, before);
+  };
+  HostAddresses found = co_await base::offload(parts_.loop, std::move(work));
+  if (std::exchange(addresses_, found) != found) work_.changed();
+}
+
+base::Task<> Balancer::staple() {
+  stapledAt_ = parts_.loop.now();
+  auto work = [all = done_.certificates.all, directory = parts_.directory] {
+    return refreshStaples(all, directory);
+  };
+  unstapled_ = co_await base::offload(parts_.loop, std::move(work));
+  work_.changed();
+}
+
+base::Task<std::string> Balancer::statistics() const {
+  std::string ends = certificateStatistics(done_.certificates.all);
+  if (plan_.routes.empty()) co_return ends;
+  std::map<std::string, RouteNames> names;
+  for (const Route& each : plan_.routes) names[each.id] = {each.router.name, each.service.name};
+  auto work = [directory = parts_.directory, names = std::move(names)] {
+    return routeStatistics(haproxyStatistics(directory), names);
+  };
+  std::string text = co_await base::offload(parts_.loop, std::move(work));
+  co_return text + ends;
+}
+
+std::vector<std::string> Balancer::warnings() const {
+  std::vector<std::string> all;
+  for (const Certificate& each : done_.certificates.all) {
+    if (isExpiring(each))
+      all.push_back("certificate " + each.name + " expires at " +
+                    base::rfc3339(std::chrono::seconds(each.until)));
+  }
+  // `docker stack deploy` does not print the warnings of a new service.
+  constexpr size_t mostWarnings = 20;
+  for (const Route& each : plan_.routes) {
+    if (!each.problem.empty() && !each.isGuard && all.size() < mostWarnings &&
+        (!each.entries.empty() || each.problem.starts_with("there is no entrypoint")))
+      all.push_back("drover's load balancer does not serve router " + each.router.name + ": " +
+                    each.problem);
+  }
+  const std::set<uint16_t> published = containers_.published();
+  for (const Entry& each : entries_) {
+    if (!plan_.routes.empty() && each.kind != Entry::Kind::udp && published.contains(each.port))
+      all.push_back("a container or service publishes port " + std::to_string(each.port) +
+                    ", so drover's load balancer does not serve the entrypoint " + each.name);
+  }
+  return all;
+}
+
+std::vector<std::string> Balancer::warningsFor(const labels::Routes& routes) const {
+  if (!hasEntries() || routes.routers.empty()) return {};
+  return whyNotServed(routes, containers_.known(), entries_, containers_.published());
+}
+
+// Each trouble once, as long as it lasts.
+void Balancer::tell() {
+  std::set<std::string> troubles(plan_.conflicts.begin(), plan_.conflicts.end());
+  troubles.insert(plan_.warnings.begin(), plan_.warnings.end());
+  troubles.insert(done_.problems.begin(), done_.problems.end());
+  for (const Route* each : routesOf(plan_)) {
+    if (!each->problem.empty())
+      troubles.insert("requests for " + each->router.name + " are rejected: " + each->problem);
+  }
+  for (const auto& [host, addresses] : addresses_) {
+    if (addresses.empty() && plan_.externalHosts.contains(host))
+      troubles.insert("server " + host + " has no address, or only loopback and link-local ones");
+  }
+  for (const std::string& each : unstapled_) troubles.insert("certificate " + each);
+  for (const auto& [id, refused] : done_.refused)
+    troubles.insert("requests for " + refused.router.name + " are rejected: " + refused.why);
+  for (uint16_t port : done_.taken)
+    troubles.insert("port " + std::to_string(port) +
+                    " cannot be opened: another process on this host is using it");
+  for (const std::string& each : done_.certificates.problems)
+    troubles.insert("certificate " + each);
+  if (!done_.fault.empty()) troubles.insert(done_.fault);
+  for (const std::string& each : troubles) {
+    if (!told_.contains(each)) parts_.log.warn("balancing", {{"reason", each}});
+  }
+  told_ = std::move(troubles);
+  const std::set<std::string> before = std::exchange(expiring_, {});
+  for (const Certificate& each : done_.certificates.all) {
+    if (isExpiring(each) && expiring_.insert(each.digest).second && !before.contains(each.digest))
+      parts_.expiring(each);
+  }
+}
+
+std::set<std::string> Balancer::withoutCertificate(const std::set<std::string>& outdated) const {
+  std::set<std::string> lacking;
+  if (!hasRead_) return lacking;
+  for (const Route& route : plan_.routes) {
+    bool isAsked =
+        (route.router.isTls || route.router.prefersTls) && route.router.certificate.empty();
+    if (!isAsked) continue;
+    for (std::string& each : certifiedHosts(route)) {
+      // Nobody makes certificates for names within a network.
+      bool isPublic = each.find('.') != each.npos;
+      if (isPublic && (outdated.contains(each) || !done_.certificates.has(each, true)))
+        lacking.insert(std::move(each));
+    }
+  }
+  return lacking;
+}
+
+std::string Balancer::report() const {
+  base::JsonWriter json;
+  json.object().list("Routes");
+  for (const Route* listed : routesOf(plan_)) {
+    const Route& route = *listed;
+    std::vector<std::string> entries;
+    for (const Entry& each : route.entries) {
+      if (opens_ && (route.router.isUdp || !done_.taken.contains(each.port)))
+        entries.push_back(each.name);
+    }
+    auto refused = done_.refused.find(route.id);
+    std::string problem = refused == done_.refused.end() ? route.problem : refused->second.why;
+    json.object().member("Name", route.router.name).member("Rule", route.router.rule);
+    json.member("Priority", route.router.priority).members("Entries", entries);
+    json.member("Service", route.router.service).member("Error", problem);
+    json.member("Problem", problem).list("Servers");
+    for (const Server& server : route.servers) {
+      const catalog::ContainerIndex::Entry* entry = parts_.index.find(server.container).entry;
+      json.object().member("Id", server.container);
+      if (entry && !entry->second.names.empty()) json.member("Name", entry->second.names.front());
+      if (!entry) json.member("Name", server.container);
+      json.member("Weight", server.weight).member("Stopping", server.isStopping).endObject();
+    }
+    json.endList().endObject();
+  }
+  const std::vector<std::string> errors(told_.begin(), told_.end());
+  json.endList().members("Errors", errors).members("Problems", errors);
+  return json.endObject().text();
+}
+
+}  // namespace ingress

@@ -1,0 +1,125 @@
+#pragma once
+
+// Requests from outside that find containers by labels: follows the records of all nodes, and has
+// HAProxy on this one serve what they ask for together.
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/debounced.h"
+#include "base/log.h"
+#include "base/loop.h"
+#include "catalog/container_index.h"
+#include "catalog/record_feed.h"
+#include "cluster/nodes.h"
+#include "ingress/haproxy/haproxy.h"
+#include "ingress/ports/service_ports.h"
+#include "ingress/routing/balance_plan.h"
+#include "ingress/routing/served_containers.h"
+#include "ingress/routing/settings.h"
+#include "ingress/tls/cluster_certificates.h"
+
+namespace ingress {
+
+class Balancer {
+ public:
+  struct Parts {
+    base::Loop& loop;
+    const cluster::Nodes& nodes;
+    const catalog::ContainerIndex& index;
+    const cluster::ObjectService& objects;
+    const ClusterCertificates& certificates;
+    base::Log& log;
+    BalanceSettings settings;
+    std::string directory;  // for files of its own
+    bool isOn = false;      // there is a mesh
+    // Whether all nodes have told of what they have since we came: what runs already goes on until
+    // then.
+    std::function<bool()> knowsAll;
+    std::function<std::string(const cluster::NodeId& host)> addressOf;  // PortService::addressOf
+    std::function<void(RoutedPorts)> routeUdp;  // PortService::setRoutedPorts
+    std::function<Authority()> authority;
+    std::function<std::string()> challenge;   // HaproxyOrder::challenge
+    std::function<std::string()> thumbprint;  // HaproxySettings::thumbprint
+    std::string webhooks;                     // HaproxySettings::webhooks
+    HaproxyControl haproxy;
+    // Told once of each certificate that has less than 30 days left.
+    std::function<void(const Certificate&)> expiring;
+  };
+  // All must outlive it.
+  explicit Balancer(Parts parts);
+  Balancer(const Balancer&) = delete;
+  Balancer& operator=(const Balancer&) = delete;
+
+  // The index must follow the feed before, and it be closed before this goes.
+  void follow(catalog::RecordFeed& feed);
+  // Waits until HAProxy does what is known now, or could not be told.
+  base::Task<> settled() { return work_.settled(); }
+  // Whether requests may be sent to this container.
+  bool serves(const std::string& container) const { return containers_.serves(container); }
+  // Waits until HAProxy has let go of the ports that a container is going to publish, which was
+  // just made on this host.
+  base::Task<> leavePorts(std::string container, std::vector<catalog::HostPort> ports);
+
+  // See ServedContainers.
+  void setServices(ServiceLabels services, Answerers shares) {
+    if (!entries_.empty()) containers_.setServices(std::move(services), std::move(shares));
+  }
+  void setServicePorts(std::set<uint16_t> ports) {
+    if (!entries_.empty()) containers_.setServicePorts(std::move(ports));
+  }
+  // Something that no record tells of is different.
+  void changed() { work_.changed(); }
+  // Hosts that are served by https, and for which there is no certificate, or one that is to be
+  // renewed. The certificates of the hosts in `outdated` do not count.
+  std::set<std::string> withoutCertificate(const std::set<std::string>& outdated = {}) const;
+
+  // GET /drover/balance: what is sent where, and why not, JSON.
+  std::string report() const;
+  // For `docker info`: certificates that are about to end, and ports that others have taken.
+  std::vector<std::string> warnings() const;
+  // For the response to a create: the routes that would not be served, and why.
+  std::vector<std::string> warningsFor(const labels::Routes& routes) const;
+  // Requests by route and the ends of certificates, for Prometheus; see route_statistics.h.
+  base::Task<std::string> statistics() const;
+  bool hasEntries() const { return parts_.isOn && !entries_.empty(); }
+  size_t routes() const { return plan_.routes.size(); }
+  const BalancePlan& currentPlan() const { return plan_; }
+  const AllServed& containers() const { return containers_.known(); }
+  const HaproxyDone& done() const { return done_; }
+
+ private:
+  bool opensEntries() const;
+  void look();
+  BalancePlan plan();
+  void openEntries(BalancePlan& plan, const std::set<uint16_t>& published) const;
+  HaproxyOrder order() const;
+  base::Task<> carryOut();
+  base::Task<> lookUp();
+  base::Task<> staple();
+  void tell();
+
+  Parts parts_;
+  std::vector<Entry> entries_;
+  ServedContainers containers_;
+  bool isIn_ = false;
+  bool isPartial_ = false;  // not all was known at the last look
+  bool hasRead_ = false;    // which certificates there are
+  bool opens_ = true;       // this node is one of those that open entries
+  uint64_t revision_ = 0;   // of the nodes, at the last look
+  std::set<cluster::NodeId> up_;
+  HostAddresses addresses_;
+  BalancePlan plan_;
+  HaproxyDone done_;
+  std::vector<std::string> unstapled_;  // and why
+  std::set<std::string> told_, expiring_;
+  base::Time filesSeenAt_, stapledAt_;
+  base::Timer look_;
+  // What waits for servers outside is done apart, so that no change of containers waits with it.
+  base::Debounced work_, lookUp_, staple_;
+};
+
+}  // namespace ingress

@@ -1,0 +1,46 @@
+#pragma once
+
+// HAProxy's configuration, made of a plan; for versions 2.6 and later. Pure.
+//
+// What labels say is data there and nothing else: each text is one word, in quotes, and means
+// itself where HAProxy would look for more in it.
+
+#include <string>
+#include <vector>
+
+#include "ingress/haproxy/server_slots.h"
+#include "ingress/routing/balance_plan.h"
+
+namespace ingress {
+
+struct HaproxySettings {
+  std::string socket;                // for commands
+  std::string user;                  // whom it becomes after its start; empty: nobody else
+  std::string certificates;          // a file that lists them
+  uint64_t certificateState = 0;     // another one when any of them is
+  std::string accessLog;             // a syslog server that hears of each request; empty: none
+  std::string thumbprint;            // of an ACME account (acme.h); empty: there is none
+  std::string webhooks;              // where droverd takes them, ADDRESS:PORT; empty: nowhere
+  std::vector<std::string> trusted;  // subnets of proxies in front of it
+  std::string cookieKey;             // the same on all nodes
+  std::string script;                // a file with guardScript, for routes that are guards
+  // By which it knows its own connections to itself from those of other processes of the host.
+  std::string innerKey = "-";
+  std::string challenge;  // a file with the certificate for TLS-ALPN-01 (acme.h); empty: none
+  bool hasIpv6 = true;
+};
+
+struct HaproxyConfig {
+  std::string text;
+  // Changes whenever a reload is needed, and stands in the text as its description: a hash, and the
+  // ports that are open.
+  std::string structure;
+  std::vector<std::string> routeOfLine;  // for each line the id of its route; may be empty
+};
+HaproxyConfig haproxyConfig(const BalancePlan& plan, const AllSlots& slots,
+                            const HaproxySettings& settings);
+
+// One word of a configuration that means this text. `isFormat`: where % has a meaning.
+std::string haproxyWord(std::string_view text, bool isFormat = false);
+
+}  // namespace ingress

@@ -1,0 +1,220 @@
+#include "ingress/haproxy/haproxy_rules.h"
+
+#include <cstdlib>
+
+#include "labels/route_rule.h"
+
+namespace ingress::haproxy {
+namespace {
+
+using labels::Condition;
+using labels::Matcher;
+using labels::Step;
+
+std::string escaped(std::string_view text, std::string_view what, char by) {
+  std::string done;
+  for (char each : text) {
+    if (what.find(each) != what.npos) done += by;
+    done += each;
+  }
+  return done;
+}
+
+// Go's $1 and ${1} for what an expression has found are \1 here.
+std::string replacement(std::string_view text) {
+  std::string done;
+  for (size_t at = 0; at < text.size(); at++) {
+    bool isBraced = text.substr(at).starts_with("${");
+    size_t digit = at + (isBraced ? 2 : 1);
+    bool isGroup = text[at] == '$' && digit < text.size() && text[digit] >= '0' &&
+                   text[digit] <= '9' && (!isBraced || text.substr(digit + 1).starts_with('}'));
+    if (isGroup) {
+      done.append("\\").append(1, text[digit]);
+      at = digit + (isBraced ? 1 : 0);
+    } else {
+      if (text[at] == '\\') done += '\\';
+      done += text[at];
+    }
+  }
+  return done;
+}
+
+// regsub(expression,replacement) as one argument of a converter, which has quotes of its own.
+std::string regsub(std::string_view expression, std::string_view by) {
+  auto quoted = [](std::string_view text) { return "\"" + escaped(text, "\"\\", '\\') + "\""; };
+  return "regsub(" + quoted(expression) + "," + quoted(by) + ")";
+}
+
+// ---- which requests
+
+std::string fetchOf(const Matcher& matcher) {
+  switch (matcher.kind) {
+    case Matcher::Kind::host:
+      return "var(txn.host)";
+    case Matcher::Kind::path:
+    case Matcher::Kind::pathPrefix:
+      return "path";
+    case Matcher::Kind::method:
+      return "method";
+    case Matcher::Kind::header:
+      return "req.fhdr(" + matcher.key + ")";
+    case Matcher::Kind::query:
+      return "url_param(" + matcher.key + "),url_dec";
+    case Matcher::Kind::client:
+      return "src";
+    case Matcher::Kind::serverName:
+      return "req.ssl_sni";
+  }
+  return {};
+}
+
+// Empty for one that always holds.
+std::string testOf(const Matcher& matcher) {
+  using Kind = Matcher::Kind;
+  if (matcher.kind == Kind::serverName && matcher.value == "*") return {};
+  std::string how = " -m str";
+  if (matcher.isRegex) how = " -m reg";
+  if (matcher.kind == Kind::pathPrefix) how = " -m beg";
+  if (matcher.kind == Kind::client) how = "";
+  // Hosts are in lower case by then, but for what an expression says.
+  if (matcher.kind == Kind::serverName || (matcher.kind == Kind::host && matcher.isRegex))
+    how += " -i";
+  bool isPresence = matcher.kind == Kind::query && matcher.value.empty();
+  std::string value = isPresence ? "" : " -- " + word(matcher.value);
+  if (isPresence) how = " -m found";
+  return (matcher.isNot ? "!{ " : "{ ") + fetchOf(matcher) + how + value + " }";
+}
+
+// ---- what is done to them
+
+void redirect(Writer& out, const std::string& where, bool isPermanent, const std::string& test) {
+  // Other methods than GET are to be kept (RFC 9110, 15.4.8 and 15.4.9).
+  const char* codes[2][2] = {{"302", "307"}, {"301", "308"}};
+  out.line(request + "redirect " + where + " code " + codes[isPermanent][0] + " if" + test +
+           " { method GET HEAD }");
+  out.line(request + "redirect " + where + " code " + codes[isPermanent][1] + " if" + test);
+}
+
+void redirectScheme(Writer& out, const Words& words) {
+  bool isTls = words[0] == "https";
+  // As the client has asked, also where a trusted proxy has ended its TLS.
+  std::string there =
+      std::string(isTls ? " !" : " ") + "{ req.hdr(X-Forwarded-Proto) -m str https }";
+  std::string where = "scheme " + word(words[0]);
+  if (!words[1].empty())
+    where = std::string("location ") + (isTls ? "https" : "http") +
+            "://%[var(txn.host)]:" + std::to_string(std::strtoul(words[1].c_str(), nullptr, 10)) +
+            "%[pathq]";
+  redirect(out, where, !words[2].empty(), there);
+}
+
+void redirectRegex(Writer& out, const Words& words) {
+  out.line(request + "set-var-fmt(txn.url) '%[ssl_fc,iif(https,http)]://%[req.hdr(host)]%[pathq]'");
+  out.line(request + "set-var(txn.to) " +
+           word("var(txn.url)," + regsub(words[0], replacement(words[1]))));
+  redirect(out, "location %[var(txn.to)]", !words[2].empty(),
+           " { var(txn.url) -m reg -- " + word(words[0]) + " }");
+}
+
+// The first that fits, once.
+void stripPrefixes(Writer& out, const Words& prefixes) {
+  for (const std::string& prefix : prefixes) {
+    std::string test = " if { path -m beg -- " + word(prefix) + " } !{ var(txn.cut) -m found }";
+    std::string expression = "^" + labels::quotedForRegex(prefix) + "/?(.*)$";
+    out.line(request + "set-header X-Forwarded-Prefix " + format(prefix) + test);
+    out.line(request + "set-var(txn.cutting) bool(1)" + test);
+    out.line(request + "replace-path " + word(expression) +
+             " '/\\1' if { var(txn.cutting) -m found } !{ var(txn.cut) -m found }");
+    out.line(request + "set-var(txn.cut) bool(1) if { var(txn.cutting) -m found }");
+  }
+}
+
+void authenticate(Writer& out, const Words& words, const std::string& users) {
+  out.line(request + "auth realm " + word(words[0]) + " unless { http_auth(" + users + ") }");
+  if (!words[1].empty()) out.line(request + "set-header " + word(words[1]) + " %[http_auth_user]");
+  if (words[2].empty()) out.line(request + "del-header Authorization");
+}
+
+void setHeader(Writer& out, const std::string& rules, const Words& words) {
+  out.line(words[1].empty() ? rules + "del-header " + word(words[0])
+                            : rules + "set-header " + word(words[0]) + " " + format(words[1]));
+}
+
+void askGuard(Writer& out, const Words& words) {
+  auto orNone = [](const std::string& names) { return word(names.empty() ? "-" : names); };
+  bool isUsual = words[2] == (words[0] == "https" ? "443" : "80");
+  std::string url = "http://" + words[1] + (isUsual ? "" : ":" + words[2]) + words[3];
+  out.line(request + "lua.ask-guard " + word(url) + " " + word(innerSocket(words[6])) + " " +
+           orNone(words[4]) + " " + orNone(words[5]));
+}
+
+}  // namespace
+
+std::string testOf(const Condition& condition) {
+  std::string text;
+  for (const Matcher& each : condition) {
+    std::string test = testOf(each);
+    if (!test.empty()) text.append(" ").append(test);
+  }
+  return text;
+}
+
+void write(Writer& out, const Step& step, const std::string& users) {
+  using Kind = Step::Kind;
+  const Words& words = step.words;
+  switch (step.kind) {
+    case Kind::redirectScheme:
+      return redirectScheme(out, words);
+    case Kind::redirectRegex:
+      return redirectRegex(out, words);
+    case Kind::stripPrefix:
+      return stripPrefixes(out, words);
+    case Kind::addPrefix:
+      return out.line(request + "replace-path '^(.*)$' " +
+                      format(escaped(words[0], "\\", '\\') + "\\1"));
+    case Kind::replacePath:
+      out.line(request + "set-header X-Replaced-Path %[path]");
+      return out.line(request + "set-path " + format(words[0]));
+    case Kind::replacePathRegex:
+      out.line(request + "set-header X-Replaced-Path %[path]");
+      return out.line(request + "replace-path " + word(words[0]) + " " +
+                      format(replacement(words[1])));
+    case Kind::requestHeader:
+      return setHeader(out, request, words);
+    case Kind::responseHeader:
+      return setHeader(out, "  http-after-response ", words);
+    case Kind::basicAuth:
+      return authenticate(out, words, users);
+    case Kind::allowFrom:
+      return out.line(request + "deny deny_status 403 unless { src --" + subnets(words) + " }");
+    case Kind::rateLimit: {
+      uint64_t most = std::stoull(words[0]) + std::stoull(words[2]);
+      out.line("  stick-table type ipv6 size 100k expire " + words[1] + "ms store http_req_rate(" +
+               words[1] + "ms)");
+      out.line(request + "track-sc0 src");
+      return out.line(request + "deny deny_status 429 if { sc0_http_req_rate gt " +
+                      std::to_string(most) + " }");
+    }
+    case Kind::forwardAuth:
+      return askGuard(out, words);
+    case Kind::maxBody:
+      // Bodies are not buffered, so one that does not tell its length could have any.
+      out.line(request +
+               "wait-for-body time 10s at-least 1 unless { req.hdr(content-length) -m found }");
+      out.line(request +
+               "return status 411 if { req.body_len gt 0 } !{ req.hdr(content-length) -m found }");
+      return out.line(request + "deny deny_status 413 if { req.hdr_val(content-length) gt " +
+                      words[0] + " }");
+    case Kind::compress:
+      out.line("  compression algo gzip");
+      return out.line(
+          "  compression type text/html text/plain text/css application/json "
+          "application/javascript image/svg+xml");
+    case Kind::retry:
+      return out.line("  retries " + std::to_string(std::stoull(words[0])));
+    case Kind::refuse:
+      return;
+  }
+}
+
+}  // namespace ingress::haproxy

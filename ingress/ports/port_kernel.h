@@ -1,0 +1,49 @@
+#pragma once
+
+// What the kernel of this host is to have for shared ports, and how it gets there. The calls block:
+// for base::offload.
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "base/loop.h"
+#include "ingress/ports/port_rules.h"
+#include "ingress/ports/published_ports.h"
+#include "ingress/ports/taken_ports.h"
+#include "ingress/ports/virtual_ips.h"
+
+namespace ingress {
+
+struct PortPlan {
+  SharedPorts ports;
+  PortHolders holders;
+  MeshHosts hosts;
+  OwnMeshPorts own;
+  VirtualNetworks virtualIps;
+  std::set<MeshTarget> ended;  // tasks, since the last one
+  cluster::NodeId self;
+  // Not all is known yet, as after a start: what is there already stays.
+  bool isPartial = false;
+  bool isDoubtful = false;  // others may have changed rules
+  base::Time now;
+};
+
+// What was done last, so that it is not done again, and what came of it.
+struct PortsDone {
+  std::string rules;  // that stand
+  PortHolders holders;
+  SharedPorts ports;
+  VirtualNetworks virtualIps;
+  TakenPorts taken;                 // which this host's own processes have
+  std::vector<std::string> faults;  // what could not be done, and why
+};
+
+struct PortKernel {
+  std::function<PortsDone(const PortPlan& plan, PortsDone before)> carryOut;
+  // Removes all that is ours.
+  std::function<PortsDone()> removeAll;
+};
+PortKernel hostPortKernel();
+
+}  // namespace ingress

@@ -1,0 +1,248 @@
+#include "ingress/ports/port_rules.h"
+
+#include <algorithm>
+#include <array>
+
+#include "ingress/ports/loopback_relay.h"
+#include "overlay/kernel/firewall.h"
+#include "overlay/kernel/mesh.h"
+
+namespace ingress {
+namespace {
+
+constexpr std::string_view userChain = "DOCKER-USER";
+
+std::string tableOf(int bits) {
+  return std::string("table ") + (bits == 32 ? "ip " : "ip6 ") + overlay::firewallTable;
+}
+
+std::optional<overlay::Address> addressOf(const cluster::NodeId& host, const MeshHosts& hosts,
+                                          int bits) {
+  auto found = hosts.find(host);
+  if (found == hosts.end()) return std::nullopt;
+  return bits == 32 ? found->second.v4 : found->second.v6;
+}
+
+std::string chainOf(const overlay::Address& host) {
+  std::string name = "to_" + host.text();
+  std::replace_if(
+      name.begin(), name.end(), [](char each) { return each == '.' || each == ':'; }, '_');
+  return name;
+}
+
+// A number for each new connection: below `count`, any as often as any other, or by its client's
+// address.
+std::string choice(const Targets& targets, int bits, uint64_t count) {
+  const char* client = bits == 32 ? "ip" : "ip6";
+  return targets.isChosenBySource
+             ? std::string("jhash ") + client + " saddr mod " + std::to_string(count) + " seed 0x1"
+             : "numgen random mod " + std::to_string(count);
+}
+
+// Where those who answer are our own engine's, the connection meets its rules.
+std::string spread(const Targets& targets, int bits, const std::vector<overlay::Address>& others) {
+  Spread all;
+  if (targets.here) all.add("return");
+  for (const overlay::Address& each : others) all.add("goto " + chainOf(each));
+  return choice(targets, bits, all.sum) + " vmap { " + all.map + " }\n";
+}
+
+// The same for tasks of a service, each of which may have another port.
+std::string spreadTasks(const Targets& targets, const std::string& protocol) {
+  Spread all;
+  for (const auto& [each, weight] : targets.tasks)
+    all.add(each.address.text() + " . " + std::to_string(each.port), weight);
+  return "ct mark set " + std::string(taskMark) + "\nmeta l4proto " + protocol + " dnat ip to " +
+         choice(targets, 32, all.sum) + " map { " + all.map + " }\n";
+}
+
+// Also for processes of this host. A container sees an address of the mesh as the source, because
+// servers trust their own subnet. Only a container without a default route sees its gateway.
+struct MeshPortRules {
+  std::string chain, jump, masquerade;
+};
+MeshPortRules rulesOf(const OwnMeshPorts& own) {
+  if (own.empty()) return {};
+  const std::string asked = own.address->text();
+  std::string elements;
+  for (const auto& [number, target] : own.ports)
+    elements.append(elements.empty() ? "" : ", ")
+        .append(std::to_string(number) + " : " + target.address.text() + " . " +
+                std::to_string(target.port));
+  std::string unrouted, masquerade;
+  for (const overlay::Address& each : own.unrouted)
+    unrouted.append(unrouted.empty() ? "" : ", ").append(each.text());
+  for (const std::string& ours :
+       {"ct original ip daddr " + asked, "ct mark " + std::string(taskMark)}) {
+    if (!unrouted.empty())
+      masquerade.append("ct status dnat ")
+          .append(ours)
+          .append(" ip daddr { ")
+          .append(unrouted)
+          .append(" } masquerade\n");
+  }
+  masquerade += "ct mark " + std::string(taskMark) + " snat ip to " + asked + "\n";
+  return {"chain mesh_ports {\nip daddr " + asked + " dnat ip to tcp dport map { " + elements +
+              " }\nip daddr " + asked + " dnat ip to udp dport map { " + elements + " }\n}\n",
+          "jump mesh_ports\n", masquerade};
+}
+
+std::string rulesOf(int bits, const SharedPorts& ports, const MeshHosts& hosts,
+                    const OwnMeshPorts& own, const VirtualRules& virtualIps) {
+  std::string chains;
+  std::map<std::string, std::string> byProtocol;  // elements of a map from port to chain
+  std::set<overlay::Address> used;
+  bool hasTasks = false;
+  for (const auto& [port, targets] : ports) {
+    if (port.bits != bits) continue;
+    std::vector<overlay::Address> others;
+    for (const cluster::NodeId& each : targets.others) {
+      if (std::optional<overlay::Address> address = addressOf(each, hosts, bits))
+        others.push_back(*address);
+    }
+    if (others.empty() && targets.tasks.empty()) continue;
+    hasTasks = hasTasks || !targets.tasks.empty();
+    if (targets.tasks.empty()) used.insert(others.begin(), others.end());
+    std::string number = std::to_string(port.number), name = port.protocol + "_" + number;
+    chains += "chain " + name + " {\n" +
+              (targets.tasks.empty() ? spread(targets, bits, others)
+                                     : spreadTasks(targets, port.protocol)) +
+              "}\n";
+    std::string& elements = byProtocol[port.protocol];
+    elements.append(elements.empty() ? "" : ", ").append(number).append(" : goto ").append(name);
+  }
+  const MeshPortRules mesh = rulesOf(own);
+  if (used.empty() && own.empty() && !hasTasks && virtualIps.chains.empty()) return {};
+  std::string rules = tableOf(bits) + " {\n" + mesh.chain + virtualIps.chains;
+  for (const overlay::Address& each : used)
+    rules += "chain " + chainOf(each) + " {\ndnat to " + each.text() + "\n}\n";
+  rules += chains + "chain ports {\n";
+  for (const auto& [protocol, elements] : byProtocol)
+    rules += protocol + " dport vmap { " + elements + " }\n";
+  // Before Docker's. What comes from another host is for a container of this one.
+  const std::string device = std::string("\"") + overlay::meshDevice + "\"";
+  const std::string local = "fib daddr type local jump ports\n}\n";
+  rules += "}\nchain prerouting {\ntype nat hook prerouting priority -110;\n" + virtualIps.jump;
+  if (!own.empty()) rules += "iifname " + device + " " + mesh.jump;
+  rules += "iifname " + device + " accept\n" + local;
+  rules += "chain output {\ntype nat hook output priority -110;\n" + virtualIps.jump + mesh.jump;
+  rules += local + "chain postrouting {\ntype nat hook postrouting priority 90;\n";
+  rules += virtualIps.source + mesh.masquerade;
+  if (hasTasks) rules += "ct mark " + std::string(taskMark) + " masquerade\n";
+  rules += "oifname " + device + " ct status dnat masquerade\n}\n";
+  // Processes of this host ask 127.0.0.1 for tasks, too, and nobody else asks it for anything.
+  if (hasTasks)
+    rules +=
+        "chain input {\ntype filter hook input priority -10;\n"
+        "iifname != \"lo\" ip daddr 127.0.0.0/8 ct state new counter drop\n}\n";
+  return rules + "}\n";
+}
+
+// What this host's processes ask of [::1] goes to loopback_relay.h, which asks 127.0.0.1.
+std::string loopbackRules(const SharedPorts& ports, const MeshHosts& hosts) {
+  std::string numbers;
+  for (const auto& [port, targets] : ports) {
+    const std::set<cluster::NodeId>& others = targets.others;
+    bool isAnswered = !targets.tasks.empty() ||
+                      std::any_of(others.begin(), others.end(), [&](const cluster::NodeId& each) {
+                        return addressOf(each, hosts, 32).has_value();
+                      });
+    if (isAnswered && port.bits == 32 && port.protocol == "tcp")
+      numbers.append(numbers.empty() ? "" : ", ").append(std::to_string(port.number));
+  }
+  if (numbers.empty()) return numbers;
+  return tableOf(128) + " {\nchain loopback {\ntype nat hook output priority -111;\n" +
+         "ip6 daddr ::1 tcp dport { " + numbers +
+         " } redirect to :" + std::to_string(loopbackRelayPort) + "\n}\n}\n";
+}
+
+using Rule = std::vector<std::string>;
+
+Rule accept(const char* direction) {
+  return {direction, overlay::meshDevice, "-j", "ACCEPT"};
+}
+
+Rule acceptTasks() {
+  return {"-m", "connmark", "--mark", std::string(taskMark), "-j", "ACCEPT"};
+}
+
+std::string textOf(const std::vector<std::string>& rule) {
+  std::string text = std::string("-A ").append(userChain);
+  for (const std::string& each : rule) text.append(" ").append(each);
+  return text;
+}
+
+std::vector<std::string_view> linesOf(std::string_view text) {
+  std::vector<std::string_view> lines;
+  while (!text.empty()) {
+    size_t end = std::min(text.find('\n'), text.size());
+    lines.push_back(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return lines;
+}
+
+// The calls that insert those of the rules that are not there.
+std::vector<Rule> missing(std::string_view listed, const std::vector<Rule>& rules) {
+  // Before a rule that ends the chain, such as older engines put there.
+  size_t place = 1;
+  std::vector<std::string_view> before;
+  for (std::string_view line : linesOf(listed)) {
+    if (!line.starts_with("-A ")) continue;
+    if (line == textOf({"-j", "RETURN"})) break;
+    before.push_back(line);
+    place++;
+  }
+  std::vector<Rule> calls;
+  for (const Rule& rule : rules) {
+    if (std::find(before.begin(), before.end(), textOf(rule)) != before.end()) continue;
+    Rule call{"-I", std::string(userChain), std::to_string(place++)};
+    call.insert(call.end(), rule.begin(), rule.end());
+    calls.push_back(std::move(call));
+  }
+  return calls;
+}
+
+}  // namespace
+
+void Spread::add(const std::string& element, uint32_t weight) {
+  map.append(map.empty() ? "" : ", ").append(std::to_string(sum));
+  if (weight > 1) map.append("-").append(std::to_string(sum + weight - 1));
+  map.append(" : ").append(element);
+  sum += weight;
+}
+
+std::string noPortRules() {
+  std::string rules;
+  // Added first, so that each is there to be deleted.
+  for (int bits : {32, 128}) rules += "add " + tableOf(bits) + "\ndelete " + tableOf(bits) + "\n";
+  return rules;
+}
+
+std::string portRules(const SharedPorts& ports, const MeshHosts& hosts, const OwnMeshPorts& own,
+                      const VirtualRules& virtualIps, const VirtualRules& virtualV6) {
+  return noPortRules() + rulesOf(32, ports, hosts, own, virtualIps) +
+         rulesOf(128, ports, hosts, {}, virtualV6) + loopbackRules(ports, hosts);
+}
+
+std::vector<std::vector<std::string>> missingAccepts(std::string_view listed) {
+  return missing(listed, {accept("-i"), accept("-o")});
+}
+
+std::vector<std::vector<std::string>> missingTaskAccepts(std::string_view listed) {
+  return missing(listed, {acceptTasks()});
+}
+
+std::vector<std::vector<std::string>> ownAccepts(std::string_view listed) {
+  std::vector<std::vector<std::string>> calls;
+  for (std::string_view line : linesOf(listed)) {
+    for (const Rule& rule : {accept("-i"), accept("-o"), acceptTasks()}) {
+      if (line != textOf(rule)) continue;
+      calls.push_back({"-D", std::string(userChain)});
+      calls.back().insert(calls.back().end(), rule.begin(), rule.end());
+    }
+  }
+  return calls;
+}
+
+}  // namespace ingress

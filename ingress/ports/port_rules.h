@@ -1,0 +1,71 @@
+#pragma once
+
+// What the kernel needs so that a host answers at ports that containers of other hosts publish:
+// tables of nftables, one for IPv4 and one for IPv6, which pass new connections on through the
+// mesh; and a rule within the chain that Docker leaves to others. Pure.
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ingress/ports/mesh_ports.h"
+#include "ingress/ports/published_ports.h"
+#include "overlay/model/address.h"
+
+namespace ingress {
+
+// Where a host is reached in the mesh: by IPv4, if it has such an address, and by IPv6.
+struct MeshHost {
+  std::optional<overlay::Address> v4;
+  overlay::Address v6;
+  bool operator==(const MeshHost&) const = default;
+};
+using MeshHosts = std::map<cluster::NodeId, MeshHost>;
+
+// What this host lets others reach of its containers, at its own address in the mesh.
+struct OwnMeshPorts {
+  std::optional<overlay::Address> address;  // without one there are none
+  MeshPorts ports;
+  // The targets without a default route, as on an internal network.
+  std::set<overlay::Address> unrouted = {};
+  bool empty() const { return !address || ports.empty(); }
+  bool operator==(const OwnMeshPorts&) const = default;
+};
+
+// Marks connections to tasks of services (conntrack's mark): "drvr".
+inline constexpr std::string_view taskMark = "0x64727672";
+
+// Who gets a new connection, by a number that is drawn for it: what stands between the braces of a
+// map of nftables, and the sum of the weights, below which the number is.
+struct Spread {
+  std::string map;
+  uint64_t sum = 0;
+  void add(const std::string& element, uint32_t weight = 1);
+};
+
+// What virtual addresses of services add to a table (virtual_ips.h): chains, what the
+// hooks of new connections begin with, and what the one for their source does.
+struct VirtualRules {
+  std::string chains, jump, source;
+};
+
+// For `nft -f`: both tables in the place of those that there are. Hosts that are not in `hosts` are
+// left out; where nobody is left there is no port.
+std::string portRules(const SharedPorts& ports, const MeshHosts& hosts, const OwnMeshPorts& own,
+                      const VirtualRules& virtualIps = {}, const VirtualRules& virtualV6 = {});
+// The same, to remove them.
+std::string noPortRules();
+
+// Docker has everything dropped that is forwarded between others' devices. What goes to and comes
+// from the mesh has to be let through in the chain that Docker leaves to its users, where their own
+// rules come first: what to tell iptables or ip6tables, call by call, if it has listed that chain
+// so (`-S DOCKER-USER`). Nothing if all is there.
+std::vector<std::vector<std::string>> missingAccepts(std::string_view listed);
+// The same for connections to tasks of services on this host, which our rules have marked.
+std::vector<std::vector<std::string>> missingTaskAccepts(std::string_view listed);
+// Likewise, to remove them.
+std::vector<std::vector<std::string>> ownAccepts(std::string_view listed);
+
+}  // namespace ingress

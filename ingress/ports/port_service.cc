@@ -1,0 +1,239 @@
+#include "ingress/ports/port_service.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/fault.h"
+#include "base/offload.h"
+#include "overlay/kernel/mesh.h"
+
+namespace ingress {
+namespace {
+
+// Records come in groups.
+constexpr base::milliseconds together(5);
+// Whether nodes are up, and whether all is known after a start, nobody tells us.
+constexpr base::milliseconds lookEvery(200);
+// Nor what others do on this host: on which ports processes listen, also one that kept us from a
+// port, and whether our rules stand.
+constexpr base::milliseconds listenersEvery(5'000), takersEvery(1'000), rulesEvery(30'000);
+
+}  // namespace
+
+PortService::PortService(Parts parts)
+    : parts_(std::move(parts)),
+      look_(parts_.loop),
+      work_(
+          parts_.loop, together, [this] { return carryOut(); },
+          base::tellFaults(parts_.log, "published ports")) {}
+
+void PortService::follow(catalog::RecordFeed& feed) {
+  if (!parts_.isOn) return;
+  feed.on(catalog::containerKind, {[this](const auto& record) {
+                                     learn(record);
+                                     learnTask(record);
+                                   },
+                                   [this](const cluster::NodeId& owner, const std::string& id) {
+                                     forget(owner, id);
+                                     forgetTask(owner, id);
+                                   }});
+  feed.on(reachKind, {[this](const auto& record) {
+                        services_.reach[record.name] = record.value;
+                        if (services_.tasks.contains(record.name)) work_.changed();
+                      },
+                      [this](const cluster::NodeId&, const std::string& id) {
+                        services_.reach.erase(id);
+                        if (services_.tasks.contains(id)) work_.changed();
+                      }});
+  feed.on(overlay::meshKind, {[this](const auto&) { work_.changed(); }});
+  feed.onMembership({[this](const cluster::Endpoint&) {
+                       isActive_ = true;
+                       look();
+                       work_.changed();
+                     },
+                     [this] {
+                       isActive_ = false;
+                       look_.stop();
+                       publications_.clear();
+                       meshPorts_.clear();
+                       services_ = {};
+                       work_.changed();
+                     }});
+  parts_.networks.onChange([this](const overlay::Network& network, bool) {
+    if (!network.virtualIps.empty() || !done_.virtualIps.empty()) work_.changed();
+  });
+  parts_.dataPath.onFlush([this] {
+    rulesSeenAt_ = {};
+    work_.changed();
+  });
+}
+
+void PortService::learn(const catalog::FedRecord<catalog::ContainerFacts>& record) {
+  Publication publication = publicationOf(record.name, record.value);
+  if (publication.ports.empty()) {
+    forget(record.owner, record.name);
+    return;
+  }
+  std::pair now(record.owner, std::move(publication));
+  auto& known = publications_[record.name];
+  if (known == now) return;
+  known = std::move(now);
+  work_.changed();
+}
+
+// One that has moved may be told of as gone when it is known to be elsewhere.
+void PortService::forget(const cluster::NodeId& owner, const std::string& id) {
+  auto known = publications_.find(id);
+  if (known == publications_.end() || known->second.first != owner) return;
+  publications_.erase(known);
+  work_.changed();
+}
+
+void PortService::learnTask(const catalog::FedRecord<catalog::ContainerFacts>& record) {
+  const catalog::ContainerFacts& facts = record.value;
+  const std::string* service = catalog::findLabel(facts.labels, overlay::serviceLabel);
+  if (!service) return;
+  if (facts.state != "running")
+    return forgetTask(record.owner, record.name, facts.state != "paused");
+  ServiceTask task{record.owner, *service, facts.health.empty() || facts.health == "healthy"};
+  const std::string* balance = catalog::findLabel(facts.labels, "io.drover.publish.balance");
+  task.isChosenBySource = balance && *balance == "source";
+  for (const catalog::Endpoint& each : facts.endpoints) {
+    for (const std::string* text : {&each.address, &each.addressV6}) {
+      if (std::optional<overlay::Address> address = overlay::Address::parse(*text))
+        task.addresses.emplace(each.network, *address);
+    }
+  }
+  ServiceTask& known = services_.tasks[record.name];
+  if (known == task) return;
+  known = std::move(task);
+  if (isServed(*service)) work_.changed();
+}
+
+void PortService::forgetTask(const cluster::NodeId& owner, const std::string& id, bool hasEnded) {
+  auto known = services_.tasks.find(id);
+  if (known == services_.tasks.end() || known->second.host != owner) return;
+  bool isAskedFor = isServed(known->second.service);
+  auto reach = services_.reach.find(id);
+  if (isAskedFor && hasEnded && reach != services_.reach.end())
+    ended_.merge(
+        targetsOf(known->second, reach->second, parts_.nodes.self(), meshHosts(), meshPorts_));
+  services_.tasks.erase(known);
+  if (isAskedFor) work_.changed();
+}
+
+bool PortService::serves(const std::string& container) const {
+  auto task = services_.tasks.find(container);
+  return task != services_.tasks.end() && isServed(task->second.service);
+}
+
+// Whether it is asked for at a port, or an address of its own.
+bool PortService::isServed(const std::string& service) const {
+  const overlay::NetworkDirectory::All& networks = parts_.networks.all();
+  return services_.ports.contains(service) ||
+         std::any_of(networks.begin(), networks.end(),
+                     [&](const auto& each) { return each.second.virtualIps.contains(service); }) ||
+         std::any_of(services_.answerers.begin(), services_.answerers.end(),
+                     [&](const auto& each) { return each.second.contains(service); });
+}
+
+void PortService::setServicePorts(ServicePorts ports, ServiceAnswerers answerers) {
+  if (ports == services_.ports && answerers == services_.answerers) return;
+  services_.ports = std::move(ports);
+  services_.answerers = std::move(answerers);
+  work_.changed();
+}
+
+void PortService::setRoutedPorts(RoutedPorts ports) {
+  if (ports == routedPorts_) return;
+  routedPorts_ = std::move(ports);
+  work_.changed();
+}
+
+void PortService::setMeshPorts(MeshPorts ports, std::set<overlay::Address> unrouted) {
+  if (ports == meshPorts_ && unrouted == unrouted_) return;
+  unrouted_ = std::move(unrouted);
+  meshPorts_ = std::move(ports);
+  work_.changed();
+}
+
+std::set<cluster::NodeId> PortService::nodesUp() const {
+  std::set<cluster::NodeId> up;
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    if (each.up) up.insert(each.id);
+  }
+  return up;
+}
+
+MeshHosts PortService::meshHosts() const {
+  MeshHosts hosts;
+  for (const auto& [id, facts] : parts_.dataPath.hosts())
+    hosts[id] = {facts.addressV4, overlay::meshAddress(parts_.nodes.clusterId(), id)};
+  return hosts;
+}
+
+std::string PortService::addressOf(const cluster::NodeId& host) const {
+  auto known = parts_.dataPath.hosts().find(host);
+  bool isThere = known != parts_.dataPath.hosts().end() && known->second.addressV4;
+  return isThere ? known->second.addressV4->text() : std::string();
+}
+
+void PortService::look() {
+  bool isCalm = taken_.empty() && !done_.taken.isDoubtful();
+  base::milliseconds often = isCalm ? listenersEvery : takersEvery;
+  bool isDue = parts_.loop.now() >= workedAt_ + often || (isPartial_ && parts_.dataPath.knowsAll());
+  bool hasAny = !publications_.empty() || !meshPorts_.empty() || !services_.ports.empty() ||
+                !routedPorts_.empty() || !done_.virtualIps.empty();
+  if (hasAny && (isDue || nodesUp() != up_)) work_.changed();
+  look_.start(lookEvery, [this] { look(); });
+}
+
+base::Task<> PortService::carryOut() {
+  std::function<PortsDone()> job = parts_.kernel.removeAll;
+  if (isActive_) {
+    up_ = nodesUp();
+    workedAt_ = parts_.loop.now();
+    isPartial_ = !parts_.dataPath.knowsAll();
+    PortPlan plan;
+    plan.ports = sharedPorts(publications_, parts_.nodes.self(), up_);
+    plan.holders = portHolders(publications_, up_);
+    plan.hosts = meshHosts();
+    addServicePorts(services_, parts_.nodes.self(), up_, plan.hosts, meshPorts_, plan.ports,
+                    plan.holders);
+    auto own = plan.hosts.find(parts_.nodes.self());
+    if (own != plan.hosts.end()) plan.own = {own->second.v4, meshPorts_, unrouted_};
+    addRoutedPorts(routedPorts_, plan.own, plan.ports);
+    plan.virtualIps = virtualNetworks(parts_.networks.all(), services_.tasks, parts_.nodes.self(),
+                                      up_, services_.answerers);
+    plan.ended = std::exchange(ended_, {});
+    plan.self = parts_.nodes.self();
+    plan.isPartial = isPartial_;
+    plan.now = workedAt_;
+    plan.isDoubtful = workedAt_ >= rulesSeenAt_ + rulesEvery;
+    if (plan.isDoubtful) rulesSeenAt_ = workedAt_;
+    shared_ = plan.ports.size();
+    job = [carryOut = parts_.kernel.carryOut, plan = std::move(plan), done = done_] {
+      return carryOut(plan, done);
+    };
+  }
+  done_ = co_await base::offload(parts_.loop, std::move(job));
+  tell(done_);
+}
+
+void PortService::tell(const PortsDone& done) {
+  for (const Port& each : done.taken.get()) {
+    if (!taken_.contains(each))
+      parts_.log.warn("cannot publish a routing mesh port on this node",
+                      {{"port", std::to_string(each.number) + "/" + each.protocol},
+                       {"reason", "another process on this host is listening on it"}});
+  }
+  taken_ = done.taken.get();
+  shared_ -= std::min(shared_, taken_.size());
+  std::string fault;
+  for (const std::string& each : done.faults) fault.append(fault.empty() ? "" : "; ").append(each);
+  if (fault != fault_ && !fault.empty())
+    parts_.log.warn("failed to configure the routing mesh ports", {{"reason", fault}});
+  fault_ = std::move(fault);
+}
+
+}  // namespace ingress

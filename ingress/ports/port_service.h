@@ -1,0 +1,93 @@
+#pragma once
+
+// Published ports that answer on every node: a host passes on to others what it is asked for and
+// does not have itself, and shares with them what containers of one service have in common. It
+// follows the records of all nodes. What is in the kernel works on while we are away.
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/debounced.h"
+#include "base/log.h"
+#include "base/loop.h"
+#include "catalog/record_feed.h"
+#include "cluster/nodes.h"
+#include "ingress/ports/port_kernel.h"
+#include "ingress/ports/published_ports.h"
+#include "ingress/ports/service_ports.h"
+#include "overlay/datapath/data_path.h"
+#include "overlay/model/settings.h"
+
+namespace ingress {
+
+class PortService {
+ public:
+  struct Parts {
+    base::Loop& loop;
+    const cluster::Nodes& nodes;
+    overlay::NetworkDirectory& networks;
+    overlay::DataPath& dataPath;  // its mesh is the way
+    base::Log& log;
+    bool isOn = false;
+    PortKernel kernel;
+  };
+  // All must outlive it.
+  explicit PortService(Parts parts);
+  PortService(const PortService&) = delete;
+  PortService& operator=(const PortService&) = delete;
+
+  // The feed must be closed before this goes.
+  void follow(catalog::RecordFeed& feed);
+  // Waits until all that is known now is in the kernel, or could not be put there.
+  base::Task<> settled() { return work_.settled(); }
+  // What other hosts reach of this one's containers beside published ports, from now on; see
+  // container_ports.h.
+  void setMeshPorts(MeshPorts ports, std::set<overlay::Address> unrouted);
+  // The ports of services that every node answers, and who answers for those that have clones, from
+  // now on.
+  void setServicePorts(ServicePorts ports, ServiceAnswerers answerers);
+  // Likewise those that the balancer has for UDP.
+  void setRoutedPorts(RoutedPorts ports);
+  // Whether hosts send connections to it as a task of a service.
+  bool serves(const std::string& container) const;
+  // The address of a host in the mesh; empty: none.
+  std::string addressOf(const cluster::NodeId& host) const;
+  // At how many ports others answer for this host.
+  size_t shared() const { return shared_; }
+  // What could not be put into the kernel, and why; empty if all is there.
+  const std::string& fault() const { return fault_; }
+
+ private:
+  void learn(const catalog::FedRecord<catalog::ContainerFacts>& record);
+  void forget(const cluster::NodeId& owner, const std::string& id);
+  bool isServed(const std::string& service) const;
+  void learnTask(const catalog::FedRecord<catalog::ContainerFacts>& record);
+  void forgetTask(const cluster::NodeId& owner, const std::string& id, bool hasEnded = true);
+  std::set<cluster::NodeId> nodesUp() const;
+  MeshHosts meshHosts() const;
+  void look();
+  base::Task<> carryOut();
+  void tell(const PortsDone& done);
+
+  Parts parts_;
+  bool isActive_ = false;
+  Publications publications_;
+  MeshPorts meshPorts_;
+  std::set<overlay::Address> unrouted_;  // OwnMeshPorts::unrouted
+  RoutedPorts routedPorts_;
+  ServiceWorld services_;
+  std::set<MeshTarget> ended_;    // tasks, connections to which are still to be removed
+  std::set<cluster::NodeId> up_;  // as it was when we last looked
+  PortsDone done_;
+  size_t shared_ = 0;
+  std::string fault_;
+  std::set<Port> taken_;  // that were told of
+  bool isPartial_ = false;
+  base::Time workedAt_, rulesSeenAt_;
+  base::Timer look_;
+  base::Debounced work_;
+};
+
+}  // namespace ingress

@@ -1,0 +1,73 @@
+#pragma once
+
+// The ports that containers publish, and who answers when a host is asked for one of them. Pure.
+//
+// A port is that of one service, or of one container that is of none: of whose was made first.
+// All containers of that service share it, on whichever hosts they run. A host whose own engine has
+// the port for somebody else leaves it to that one.
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "catalog/container_record.h"
+#include "cluster/types.h"
+#include "ingress/ports/mesh_ports.h"
+
+namespace ingress {
+
+struct Port {
+  int bits = 32;         // of the address that clients ask: IPv4, or 128 for IPv6
+  std::string protocol;  // "tcp" or "udp"
+  uint16_t number = 0;
+  auto operator<=>(const Port&) const = default;
+};
+
+// What a container publishes on all addresses of its host. What it publishes on one of them alone
+// stays there.
+struct Publication {
+  std::set<Port> ports;
+  std::string service;       // whose ports they are; of one that is of no service, its short id
+  int64_t created = 0;       // seconds since 1970
+  bool isWell = false;       // its healthcheck has passed, or it has none
+  bool isSuccessor = false;  // of one that is still there: its server may not listen yet
+  bool isPaused = false;
+  bool onHost = false;        // no other host is to answer
+  bool prefersLocal = false;  // a host that has one itself is to ask no other
+  bool isChosenBySource = false;
+  bool operator==(const Publication&) const = default;
+};
+// Without ports if there are none.
+Publication publicationOf(std::string_view id, const catalog::ContainerFacts& facts);
+
+// By the container's id.
+using Publications = std::map<std::string, std::pair<cluster::NodeId, Publication>>;
+
+// Who answers at a port of this host.
+struct Targets {
+  bool here = false;                 // a container of its own, as its engine has it
+  std::set<cluster::NodeId> others;  // hosts whose containers do
+  // Of a service's port: where its tasks are asked for, here or by the mesh, since no engine has
+  // it; and how often each is chosen, beside the others.
+  std::map<MeshTarget, uint32_t> tasks = {};
+  bool isChosenBySource = false;  // each client always meets the same one
+  bool operator==(const Targets&) const = default;
+};
+using SharedPorts = std::map<Port, Targets>;
+
+// For the host `self`, the ports at which others answer for it; `up` are the nodes that are there.
+// One that is down is asked where no other has the port.
+SharedPorts sharedPorts(const Publications& all, const cluster::NodeId& self,
+                        const std::set<cluster::NodeId>& up);
+
+// By port, the hosts that have it for a container, be it well or not. One that is down counts also
+// beside others, but for UDP: connections there may go on, as they do if only its droverd is away,
+// or will time out; who sends datagrams would never be sent elsewhere.
+using PortHolders = std::map<Port, std::set<cluster::NodeId>>;
+PortHolders portHolders(const Publications& all, const std::set<cluster::NodeId>& up);
+
+}  // namespace ingress

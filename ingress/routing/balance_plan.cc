@@ -1,0 +1,386 @@
+#include "ingress/routing/balance_plan.h"
+
+#include <algorithm>
+#include <cctype>
+#include <cstdio>
+#include <string_view>
+#include <tuple>
+#include <unordered_map>
+#include <utility>
+
+#include "base/hash.h"
+#include "ingress/routing/route_servers.h"
+
+namespace ingress {
+namespace {
+
+using labels::Matcher;
+using labels::Router;
+using labels::Step;
+
+constexpr int maxChain = 8;  // middlewares within each other
+
+using Container = std::pair<const std::string, Served>;
+
+// The best first, then the oldest.
+std::vector<const Container*> inOrder(const AllServed& all) {
+  // Those of one age stay in the order of their ids.
+  std::vector<std::tuple<bool, int64_t, size_t, const Container*>> ranked;
+  for (const Container& each : all) {
+    const Served& served = each.second;
+    if (served.share > 0)
+      ranked.emplace_back(served.standing == Served::Standing::out, served.created, ranked.size(),
+                          &each);
+  }
+  std::sort(ranked.begin(), ranked.end());
+  std::vector<const Container*> sorted;
+  for (const auto& each : ranked) sorted.push_back(std::get<const Container*>(each));
+  return sorted;
+}
+
+// What one thing is defined as, and by whom. `Shared`: the part of it that all have to agree on.
+template <class Thing, class Shared = Thing>
+class Definitions {
+ public:
+  Definitions(const char* kind, std::vector<std::string>& conflicts)
+      : kind_(kind), conflicts_(conflicts) {}
+
+  void add(const Thing& thing, const Container& by) {
+    auto [known, isNew] = all_.try_emplace(thing.name, &thing, &by);
+    const Shared &first = *known->second.first, &other = thing;
+    if (isNew || first == other || !told_.insert(thing.name).second) return;
+    conflicts_.push_back(std::string(kind_) + " " + thing.name + " is defined by container " +
+                         known->second.second->second.name + ", and differently by " +
+                         by.second.name +
+                         ", whose definition is ignored while the first container runs");
+  }
+  const Thing* find(const std::string& name) const {
+    auto known = all_.find(name);
+    return known == all_.end() ? nullptr : known->second.first;
+  }
+  // The container whose definition counts; there must be one.
+  const Served& definer(const std::string& name) const { return all_.at(name).second->second; }
+  const auto& all() const { return all_; }
+
+ private:
+  const char* kind_;
+  std::vector<std::string>& conflicts_;
+  std::unordered_map<std::string_view, std::pair<const Thing*, const Container*>> all_;
+  std::set<std::string> told_;
+};
+
+using Services = Definitions<labels::RoutedService, labels::ServiceOptions>;
+
+// In the order in which they are asked.
+std::vector<const Router*> byPriority(const Definitions<Router>& routers) {
+  std::vector<const Router*> all;
+  for (const auto& [name, definition] : routers.all()) all.push_back(definition.first);
+  std::sort(all.begin(), all.end(), [](const Router* one, const Router* other) {
+    return std::tie(other->priority, one->name) < std::tie(one->priority, other->name);
+  });
+  return all;
+}
+
+// Whether a container gets at another one by this name, as both are on a network.
+bool isKnownAs(const Served& asked, const std::string& name, const Served& by) {
+  if (!asked.facts || !by.facts) return false;
+  const catalog::ContainerFacts &its = *asked.facts, &own = *by.facts;
+  const std::string* service = catalog::findLabel(its.labels, "com.docker.swarm.service.name");
+  bool isOwnName = std::find(its.names.begin(), its.names.end(), name) != its.names.end() ||
+                   (service && *service == name);
+  return std::any_of(its.endpoints.begin(), its.endpoints.end(), [&](const auto& there) {
+    // On the default bridge there are no names.
+    bool isShared = there.network != "bridge" &&
+                    std::any_of(own.endpoints.begin(), own.endpoints.end(),
+                                [&](const auto& here) { return here.network == there.network; });
+    return isShared && (isOwnName || std::find(there.aliases.begin(), there.aliases.end(), name) !=
+                                         there.aliases.end());
+  });
+}
+
+// The order of steps is that of the names.
+void addSteps(const std::vector<std::string>& names,
+              const Definitions<labels::Middleware>& middlewares, int depth, Route& route) {
+  for (const std::string& name : names) {
+    const labels::Middleware* found = middlewares.find(name);
+    if (!found || depth > maxChain) {
+      route.problem = found ? "its middlewares refer to each other in a cycle"
+                            : "there is no middleware " + name;
+      if (name.ends_with("@file")) route.problem += "; define it with labels";
+      return;
+    }
+    for (const Step& each : found->steps) {
+      if (each.kind == Step::Kind::refuse) route.problem = each.words.front();
+      route.steps.push_back(each);
+      if (each.kind == Step::Kind::forwardAuth) route.steps.back().words.push_back(name);
+    }
+    addSteps(found->chained, middlewares, depth + 1, route);
+  }
+}
+
+// One that a label names by its port is added to `entries`, unless that port is there already.
+const Entry* entryNamed(std::vector<Entry>& entries, const std::string& name) {
+  auto found = std::find_if(entries.begin(), entries.end(),
+                            [&](const Entry& each) { return each.name == name; });
+  if (found != entries.end()) return &*found;
+  // Traefik has no fixed names, and files use these for the ports 80 and 443.
+  const bool isPlain = name == "web" || name == "http" || name == "web-insecure";
+  if (isPlain || name == "websecure" || name == "web-secure" || name == "https") {
+    const Entry::Kind kind = isPlain ? Entry::Kind::http : Entry::Kind::tls;
+    found = std::ranges::find(entries, kind, &Entry::kind);
+    // An entry that another route named by its port is not one of the configured ones.
+    return found == entries.end() || entryAtPort(found->name) ? nullptr : &*found;
+  }
+  std::optional<Entry> asked = entryAtPort(name);
+  if (!asked) return nullptr;
+  found = std::find_if(entries.begin(), entries.end(),
+                       [&](const Entry& each) { return each.collidesWith(*asked); });
+  return found == entries.end() ? &entries.emplace_back(*asked) : &*found;
+}
+
+bool fits(const Entry& entry, const Router& router) {
+  using enum Entry::Kind;
+  if (router.isUdp) return entry.kind == udp;
+  if (router.isTcp) return entry.kind == tcp || (entry.kind == tls && router.isTls);
+  // Clear text is no answer for who asks for https, but https is one for who does not.
+  return entry.kind == tls || (entry.kind == http && !router.isTls);
+}
+
+// `known`: those that are `configured`, and those that other routes have named by their ports.
+void chooseEntries(const std::vector<Entry>& configured, std::vector<Entry>& known,
+                   const std::set<uint16_t>& published, Route& route) {
+  const Router& router = route.router;
+  std::string why;
+  for (const std::string& name : router.entries) {
+    const Entry* entry = entryNamed(known, name);
+    if (!entry) why = "there is no entrypoint " + name + " (setting lb_entrypoints)";
+    if (entry && !fits(*entry, router)) why = "entrypoint " + name + " has a different protocol";
+    if (entry && fits(*entry, router) && std::ranges::count(route.entries, *entry) == 0)
+      route.entries.push_back(*entry);
+  }
+  if (router.entries.empty() && (router.isUdp || (router.isTcp && !router.isTls))) {
+    why = "a TCP or UDP router must specify its entrypoint";
+  } else if (router.entries.empty()) {
+    Entry::Kind wanted = router.isTls ? Entry::Kind::tls : Entry::Kind::http;
+    auto found = std::find_if(configured.begin(), configured.end(),
+                              [&](const Entry& each) { return each.kind == wanted; });
+    if (found != configured.end()) route.entries.push_back(*found);
+    why = router.isTls ? "there is no entrypoint for https" : "there is no entrypoint for http";
+  }
+  std::erase_if(route.entries, [&](const Entry& each) {
+    bool isTaken = !router.isUdp && published.contains(each.port);
+    if (isTaken)
+      why = "port " + std::to_string(each.port) + " is published by a container or service";
+    return isTaken;
+  });
+  if (route.entries.empty() && route.problem.empty()) route.problem = why;
+}
+
+// Its name as far as HAProxy takes that, for whoever reads its logs.
+std::string idOf(const std::string& name) {
+  constexpr size_t maxReadable = 40;
+  std::string id = name.substr(0, maxReadable);
+  for (char& each : id) {
+    if (!std::isalnum(static_cast<unsigned char>(each)) && each != '.' && each != '-') each = '_';
+  }
+  char hash[12];
+  std::snprintf(hash, sizeof hash, "_%08x", static_cast<unsigned>(base::hashOf(name) & UINT32_MAX));
+  return id + hash;
+}
+
+// Who is asked by a step: containers that the one that defines it knows by that name, or who serves
+// that host.
+Route guardOf(const Step& step, const Served& definer, const AllServed& all,
+              const Definitions<Router>& routers, const Services& services,
+              const Members& members) {
+  const std::string &host = step.words[1], &port = step.words[2];
+  Route guard;
+  guard.isGuard = true;
+  guard.router.name = "forwardauth " + step.words.back();
+  guard.id = idOf(guard.router.name);
+  guard.service.name = host + ":" + port;
+  guard.service.scheme = step.words[0];
+  std::vector<Member> asked;
+  for (const Container& each : all) {
+    const Served& served = each.second;
+    if (served.standing == Served::Standing::out || served.address.empty()) continue;
+    auto reach = served.reach.find(static_cast<uint16_t>(std::stoul(port)));
+    if (reach != served.reach.end() && isKnownAs(served, host, definer))
+      asked.push_back({&served,
+                       {each.first, served.address, reach->second, 1,
+                        served.standing == Served::Standing::stopping}});
+  }
+  // Names within a network have no dot, and are nobody else's to take.
+  bool isPublic = host.find('.') != host.npos;
+  for (const Router* listed : byPriority(routers)) {
+    if (!asked.empty() || !isPublic) break;
+    const Router& router = *listed;
+    bool isIts =
+        !router.isTcp && std::any_of(router.any.begin(), router.any.end(),
+                                     [&](const auto& each) { return exactHost(each) == host; });
+    const labels::RoutedService* service = services.find(router.service);
+    if (!isIts || !service) continue;
+    asked = members.of(*service);
+    guard.service.scheme = service->scheme;
+  }
+  if (asked.empty())
+    guard.problem =
+        "no container " + host + " is available on port " + port + " for forward authentication";
+  guard.servers = chooseServers(std::move(asked), labels::Locality::any);
+  return guard;
+}
+
+// A weighted service speaks to its servers as its parts do, which have to be alike in that.
+void takeService(const Services& services, Route& route) {
+  const labels::RoutedService* service = services.find(route.router.service);
+  if (!service) {
+    route.problem = "there is no service " + route.router.service;
+    return;
+  }
+  route.service = *service;
+  const labels::RoutedService* first = nullptr;
+  for (const auto& [name, weight] : service->weighted) {
+    const labels::RoutedService* part = services.find(name);
+    if (!part) continue;  // the others get its share
+    if (!first) first = part;
+    if (!part->weighted.empty() || part->scheme != first->scheme)
+      route.problem = "the members of weighted service " + service->name +
+                      " must use the same scheme and must not be weighted themselves";
+  }
+  if (!first) return;
+  route.service.scheme = first->scheme;
+  route.service.host = first->host;
+  route.service.check = first->check;
+  route.service.proxyProtocol = first->proxyProtocol;
+}
+
+// Of routers that ask for the same requests, only the first gets any.
+void tellOfShadowed(BalancePlan& plan) {
+  std::map<std::pair<std::string_view, std::string_view>, const Router*>
+      first;  // by entry and rule
+  for (const Route& route : plan.routes) {
+    for (const Entry& entry : route.entries) {
+      const Router* other =
+          first.try_emplace({entry.name, route.router.rule}, &route.router).first->second;
+      if (other->any == route.router.any && other->service != route.router.service)
+        plan.conflicts.push_back("router " + route.router.name +
+                                 " receives no requests on entrypoint " + entry.name + ": router " +
+                                 other->name + " has the same rule");
+    }
+  }
+}
+
+}  // namespace
+
+std::set<uint16_t> BalancePlan::ports() const {
+  std::set<uint16_t> ports;
+  for (const Entry& each : opened) ports.insert(each.port);
+  for (const Route& route : routes) {
+    for (const Entry& each : route.entries) ports.insert(each.port);
+  }
+  return ports;
+}
+
+std::string exactHost(const labels::Condition& condition) {
+  for (const Matcher& each : condition) {
+    bool isName = each.kind == Matcher::Kind::host || each.kind == Matcher::Kind::serverName;
+    bool isOne = isName && !each.isRegex && !each.isNot;
+    if (isOne) return each.value;
+  }
+  return {};
+}
+
+std::vector<std::string> whyNotServed(const labels::Routes& routes, const AllServed& all,
+                                      const std::vector<Entry>& entries,
+                                      const std::set<uint16_t>& published) {
+  if (routes.routers.empty()) return {};
+  std::vector<std::string> conflicts, warnings;
+  Services services("service", conflicts);
+  Definitions<labels::Middleware> middlewares("middleware", conflicts);
+  auto define = [&](const Container& container) {
+    for (const auto& each : container.second.routes.services) services.add(each, container);
+    for (const auto& each : container.second.routes.middlewares) middlewares.add(each, container);
+  };
+  Container own;
+  own.second.routes = routes;
+  define(own);
+  for (const Container& each : all) define(each);
+  for (const Router& router : routes.routers) {
+    Route route, unpublished;
+    route.router = unpublished.router = router;
+    std::vector<Entry> known = entries;
+    chooseEntries(entries, known, {}, unpublished);
+    chooseEntries(entries, known, published, route);
+    // The user's own proxy has the ports, and serves what drover cannot.
+    if (route.entries.empty() && !unpublished.entries.empty()) continue;
+    takeService(services, route);
+    addSteps(router.middlewares, middlewares, 0, route);
+    if (!route.problem.empty())
+      warnings.push_back("drover's load balancer does not serve router " + router.name + ": " +
+                         route.problem);
+    for (const std::string& name : router.entries) {
+      if (route.problem.empty() && !entryNamed(known, name))
+        warnings.push_back("router " + router.name + " is not served on " + name +
+                           ": no such entrypoint (setting lb_entrypoints)");
+    }
+  }
+  return warnings;
+}
+
+BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
+                        const std::set<uint16_t>& published,
+                        const std::function<bool(const std::string& host)>& hasCertificate,
+                        const HostAddresses& addresses) {
+  BalancePlan plan;
+  Definitions<Router> routers("router", plan.conflicts);
+  Services services("service", plan.conflicts);
+  Definitions<labels::Middleware> middlewares("middleware", plan.conflicts);
+  for (const Container* container : inOrder(all)) {
+    for (const std::string& each : container->second.routes.warnings)
+      plan.warnings.push_back("container " + container->second.name + ": " + each);
+    for (const Router& each : container->second.routes.routers) routers.add(each, *container);
+    for (const labels::RoutedService& each : container->second.routes.services)
+      services.add(each, *container);
+    for (const labels::Middleware& each : container->second.routes.middlewares)
+      middlewares.add(each, *container);
+  }
+  const Members members(all, addresses);
+  plan.externalHosts = members.externalHosts();
+  plan.routes.reserve(routers.all().size());
+  std::vector<Entry> known = entries;
+  std::map<std::string, Route> guards;  // by the name of the middleware
+  for (const Router* router : byPriority(routers)) {
+    Route route;
+    route.router = *router;
+    route.id = idOf(route.router.name);
+    takeService(services, route);
+    addSteps(route.router.middlewares, middlewares, 0, route);
+    chooseEntries(entries, known, published, route);
+    bool leadsToTls =
+        route.router.prefersTls &&
+        std::any_of(route.router.any.begin(), route.router.any.end(), [&](const auto& each) {
+          std::string host = exactHost(each);
+          return !route.router.certificate.empty() || (!host.empty() && hasCertificate(host));
+        });
+    if (leadsToTls)
+      route.steps.insert(route.steps.begin(),
+                         {Step::Kind::redirectScheme, {"https", "", "permanent"}});
+    for (Step& step : route.steps) {
+      if (step.kind != Step::Kind::forwardAuth) continue;
+      auto [guard, isNew] = guards.try_emplace(step.words.back());
+      if (isNew)
+        guard->second =
+            guardOf(step, middlewares.definer(guard->first), all, routers, services, members);
+      if (!guard->second.problem.empty()) route.problem = guard->second.problem;
+      step.words.back() = guard->second.id;
+    }
+    route.servers = chooseServers(members.of(route.service), route.service.locality);
+    (route.router.isUdp ? plan.udpRoutes : plan.routes).push_back(std::move(route));
+  }
+  tellOfShadowed(plan);
+  plan.hasGuards = !guards.empty();
+  for (auto& [name, guard] : guards) plan.routes.push_back(std::move(guard));
+  return plan;
+}
+
+}  // namespace ingress

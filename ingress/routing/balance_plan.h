@@ -1,0 +1,101 @@
+#pragma once
+
+// Which requests go to which containers, as the labels of all containers together ask. Pure: every
+// node comes to the same, but for services that prefer containers of the node that is asked.
+//
+// Several containers may define the same router, service or middleware, by name. The first one that
+// is well counts, by when it was made, so that a new definition takes over when the last container
+// with the old one has gone, and nothing is ever without one. That others differ is said.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "catalog/container_record.h"
+#include "ingress/ports/exposure.h"
+#include "ingress/routing/entry.h"
+#include "labels/routes.h"
+
+namespace ingress {
+
+// A container that takes requests.
+struct Served {
+  enum class Standing {
+    out,       // it does not run, or is not healthy
+    doubtful,  // its node is down, or its droverd alone: asked where there is no other
+    stopping,  // those who are with it may stay
+    ready,
+  };
+  std::string name;
+  int64_t created = 0;  // seconds since 1970
+  labels::Routes routes;
+  Standing standing = Standing::out;
+  std::string address;  // of its host in the mesh; empty: nowhere
+  Reach reach;
+  bool isHere = false;                             // on the node that makes the plan
+  const catalog::ContainerFacts* facts = nullptr;  // as the index has them; for who asks by name
+  // Of a service that answers beside others, whose containers together get so many of a hundred.
+  std::string service = {};
+  uint32_t share = 100;                    // with 0 its labels do not count either
+  std::optional<uint64_t> weight = {};     // in the place of those of its labels
+  std::vector<std::string> external = {};  // hosts that it stands for (io.drover.external)
+};
+using AllServed = std::map<std::string, Served>;  // by id
+
+struct Server {
+  std::string container;  // id; of one outside of the cluster ADDRESS:PORT
+  std::string address;
+  uint16_t port = 0;
+  uint64_t weight = 1;
+  bool isStopping = false;
+  bool operator==(const Server&) const = default;
+};
+
+struct Route {
+  std::string id;  // of letters and digits; another one if it is defined otherwise
+  labels::Router router;
+  labels::RoutedService service;
+  std::vector<labels::Step> steps;
+  std::vector<Entry> entries;  // where it is served
+  std::vector<Server> servers;
+  // No client gets there: its servers are asked whether requests of others may pass.
+  bool isGuard = false;
+  std::string problem;  // why it is not served; then the answer to its requests is 503
+};
+
+struct BalancePlan {
+  std::vector<Route> routes;     // in the order in which they are asked, and then the guards
+  std::vector<Route> udpRoutes;  // which the kernel serves, and not HAProxy
+  std::vector<std::string> conflicts;
+  std::vector<std::string> warnings;  // of labels that have no effect
+  std::vector<Entry> opened;          // also without a route
+  bool hasGuards = false;
+  std::set<std::string> externalHosts;  // whose addresses it needs
+
+  // That HAProxy is to listen on.
+  std::set<uint16_t> ports() const;
+};
+
+// Of hosts outside of the cluster, by name.
+using HostAddresses = std::map<std::string, std::vector<std::string>>;
+
+// The one host that a condition names; empty if it names none.
+std::string exactHost(const labels::Condition& condition);
+
+// Returns one warning for each router in `routes` that could not be served beside `all`.
+std::vector<std::string> whyNotServed(const labels::Routes& routes, const AllServed& all,
+                                      const std::vector<Entry>& entries,
+                                      const std::set<uint16_t>& published);
+
+// `published`: ports of hosts that containers publish, which are theirs. `hasCertificate`: whether
+// there is one for a host.
+BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
+                        const std::set<uint16_t>& published,
+                        const std::function<bool(const std::string& host)>& hasCertificate,
+                        const HostAddresses& addresses = {});
+
+}  // namespace ingress

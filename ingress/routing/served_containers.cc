@@ -1,0 +1,174 @@
+#include "ingress/routing/served_containers.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "catalog/moving_name.h"
+#include "labels/identity.h"
+#include "labels/words.h"
+#include "overlay/model/network.h"
+
+namespace ingress {
+namespace {
+
+constexpr std::string_view externalLabel = "io.drover.external";
+constexpr size_t maxExternal = 32;  // hosts that one container stands for
+
+// Of one that is to take another's place, that one's.
+std::string nameOf(const std::string& id, const catalog::ContainerFacts& facts) {
+  if (facts.names.empty()) return id;
+  std::optional<catalog::MovingName> moving = catalog::parseMovingName(facts.names.front());
+  return moving ? moving->name : facts.names.front();
+}
+
+std::string serviceIdOf(const catalog::ContainerFacts& facts) {
+  const std::string* service = catalog::findLabel(facts.labels, overlay::serviceLabel);
+  return service ? *service : std::string();
+}
+
+Served::Standing standingOf(const catalog::ContainerFacts& facts, bool isNodeUp) {
+  using enum Served::Standing;
+  if (facts.state != "running") return out;
+  if (facts.health == catalog::stoppingHealth) return stopping;
+  if (!facts.health.empty() && facts.health != "healthy") return out;
+  return isNodeUp ? ready : doubtful;
+}
+
+// A clone has none but what it is given by its own name.
+std::optional<uint64_t> weightOf(const Served& served, const Weights& weights) {
+  const catalog::LabelList& given = served.facts->labels;
+  if (auto own = weights.find(served.name); own != weights.end()) return own->second;
+  if (catalog::findLabel(given, labels::cloneLabel)) return 0;
+  if (weights.empty()) return std::nullopt;
+  auto shared = weights.find(labels::identityOf({given.begin(), given.end()}).fullService());
+  return shared == weights.end() ? std::nullopt : std::optional(shared->second);
+}
+
+}  // namespace
+
+void ServedContainers::follow(catalog::RecordFeed& feed) {
+  feed.on(catalog::containerKind,
+          {[this](const auto& record) { learn(record.name, record.value); },
+           [this](const cluster::NodeId&, const std::string& id) { forget(id); }});
+  feed.on(exposureKind, {[this](const auto& record) {
+                           sources_[record.name] = record.value.source;
+                           readRoutes(record.name);
+                         },
+                         [this](const cluster::NodeId&, const std::string& id) {
+                           if (sources_.erase(id)) readRoutes(id);
+                         }});
+  feed.on(reachKind, {[this](const auto& record) {
+                        all_[record.name].reach = record.value;
+                        readRoutes(record.name);
+                      },
+                      [this](const cluster::NodeId&, const std::string& id) {
+                        if (auto known = all_.find(id); known != all_.end())
+                          known->second.reach.clear();
+                        if (!index_.find(id).entry) forget(id);
+                        changed_();
+                      }});
+  feed.onMembership({nullptr, [this] {
+                       all_.clear();
+                       sources_.clear();
+                       published_.clear();
+                       servicePorts_.clear();
+                     }});
+}
+
+void ServedContainers::learn(const std::string& id, const catalog::ContainerFacts& facts) {
+  publishes(id, facts.reserves.ports);
+  bool isMeant = all_.contains(id) || sources_.contains(id) ||
+                 services_.contains(serviceIdOf(facts)) ||
+                 catalog::findLabel(facts.labels, externalLabel);
+  if (isMeant) readRoutes(id);
+}
+
+void ServedContainers::publishes(const std::string& container,
+                                 const std::vector<catalog::HostPort>& ports) {
+  for (const catalog::HostPort& each : ports) {
+    if (each.protocol == "tcp" && published_[container].insert(each.port).second) changed_();
+  }
+}
+
+void ServedContainers::forget(const std::string& id) {
+  if (all_.erase(id) + published_.erase(id) > 0) changed_();
+}
+
+// Its name may be a part of what it asks for. What is wrong was refused when it was created, if
+// that was done through us.
+void ServedContainers::readRoutes(const std::string& id) {
+  const catalog::ContainerIndex::Entry* entry = index_.find(id).entry;
+  if (!entry) return;
+  auto own = sources_.find(id);
+  labels::RouteSource source = own == sources_.end() ? labels::RouteSource() : own->second;
+  auto service = services_.find(serviceIdOf(entry->second));
+  if (service != services_.end())
+    source.labels.insert(service->second.begin(), service->second.end());
+  Served& served = all_[id];
+  served.name = source.name = nameOf(id, entry->second);
+  served.created = entry->second.created;
+  if (const std::string* external = catalog::findLabel(entry->second.labels, externalLabel)) {
+    served.external = labels::givenNames(*external);
+    served.external.resize(std::min(served.external.size(), maxExternal));
+  }
+  try {
+    served.routes = labels::routesOf(source);
+  } catch (const labels::Problem& problem) {
+    served.routes = {};
+    served.routes.warnings.push_back("the container receives no requests: " + problem.message());
+  }
+  changed_();
+}
+
+void ServedContainers::setServices(ServiceLabels services, Answerers shares) {
+  if (services == services_ && shares == shares_) return;
+  shares_ = std::move(shares);
+  const ServiceLabels before = std::exchange(services_, std::move(services));
+  for (const cluster::Node& node : nodes_.nodes()) {
+    for (const auto& [id, entry] : index_.of(node.id)) {
+      const std::string service = serviceIdOf(entry->second);
+      if (services_.contains(service) || before.contains(service)) readRoutes(entry->first);
+    }
+  }
+  changed_();
+}
+
+const AllServed& ServedContainers::all(
+    const Weights& weights, const std::function<std::string(const cluster::NodeId&)>& addressOf) {
+  std::map<cluster::NodeId, std::pair<bool, std::string>> hosts;  // whether it is up, and where
+  for (const cluster::Node& each : nodes_.nodes()) hosts[each.id] = {each.up, addressOf(each.id)};
+  for (auto& [id, served] : all_) {
+    const catalog::ContainerIndex::Entry* entry = index_.find(id).entry;
+    served.facts = entry ? &entry->second : nullptr;
+    served.service.clear();
+    served.share = entry ? 100 : 0;
+    served.standing = Served::Standing::out;
+    if (!entry) continue;
+    auto share = shares_.find(serviceIdOf(entry->second));
+    if (share != shares_.end()) std::tie(served.service, served.share) = *share;
+    const auto& [isUp, address] = hosts[entry->second.owner];
+    // One that stands for others need not run.
+    served.standing =
+        served.external.empty() ? standingOf(entry->second, isUp) : Served::Standing::ready;
+    served.isHere = entry->second.owner == nodes_.self();
+    served.address = address;
+    served.weight = weightOf(served, weights);
+  }
+  return all_;
+}
+
+bool ServedContainers::serves(const std::string& container) const {
+  auto known = all_.find(container);
+  return known != all_.end() && (!known->second.routes.empty() || !known->second.reach.empty());
+}
+
+std::set<uint16_t> ServedContainers::published() const {
+  std::set<uint16_t> all = servicePorts_;
+  for (const auto& [id, ports] : published_) {
+    if (!index_.wasRemoved(id)) all.insert(ports.begin(), ports.end());
+  }
+  return all;
+}
+
+}  // namespace ingress

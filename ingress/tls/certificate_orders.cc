@@ -1,0 +1,239 @@
+#include "ingress/tls/certificate_orders.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <ctime>
+#include <stdexcept>
+#include <utility>
+
+#include "base/digest.h"
+#include "base/fault.h"
+#include "base/json.h"
+#include "base/offload.h"
+#include "catalog/driver.h"
+#include "cluster/ca/draw.h"
+#include "ingress/tls/certificates.h"
+
+namespace ingress {
+namespace {
+
+using base::milliseconds;
+
+// The key of the account, which all nodes use. Of several, which two halves of a split have made,
+// the first one counts.
+constexpr std::string_view accountObjects = "acme/";
+
+constexpr std::string_view orderObjects = "order/";
+
+constexpr milliseconds lookForHosts(1'000), lookForChallenge(50);
+// In seconds. By then an order has ended, and what came of it is known everywhere.
+constexpr int64_t againAfter = 10 * 60;
+// Servers allow a few failures an hour.
+constexpr int64_t firstPause = 15 * 60, longestPause = 12 * 3'600;
+
+// A user may have uploaded another certificate under the host's name since.
+bool isResultOf(const CertificateOrders::Order::Issued& issued, const std::string& pem) {
+  if (!issued.digest.empty()) return issued.digest == base::sha256(pem);
+  constexpr int64_t sameOrderWithin = 2 * 3'600;  // servers backdate certificates by an hour
+  try {
+    return std::abs(parseCertificate(pem).since - issued.time) < sameOrderWithin;
+  } catch (const std::runtime_error&) {
+    return false;
+  }
+}
+
+}  // namespace
+
+CertificateOrders::CertificateOrders(Parts parts)
+    : parts_(std::move(parts)),
+      look_(parts_.loop),
+      tasks_(base::tellFaults(parts_.log, "certificates")) {}
+
+void CertificateOrders::follow(catalog::RecordFeed& feed) {
+  if (parts_.server.url.empty()) return;
+  feed.onObject(accountObjects, [this](const std::string&) { learnAccount(); });
+  feed.onObject(orderObjects, [this](const std::string& key) { learnOrder(key); });
+  feed.onMembership({[this](const cluster::Endpoint&) {
+                       learnAccount();
+                       parts_.objects.eachObject(
+                           orderObjects,
+                           [this](const std::string& key, const auto&) { learnOrder(key); });
+                       look();
+                     },
+                     [this] {
+                       look_.stop();
+                       tasks_.cancelAll();
+                       isBusy_ = false;
+                       orders_.clear();
+                       account_.clear();
+                       thumbprint_.clear();
+                     }});
+}
+
+void CertificateOrders::learnAccount() {
+  std::string account;
+  parts_.objects.eachObject(accountObjects,
+                            [&](const std::string&, const cluster::ObjectVersion& version) {
+                              if (account.empty()) account = version.value;
+                            });
+  if (account == account_) return;
+  account_ = std::move(account);
+  thumbprint_ = thumbprintOf(account_);
+  if (changed_) changed_();
+}
+
+void CertificateOrders::learnOrder(const std::string& key) {
+  const cluster::ObjectVersion* version = parts_.objects.findObject(key);
+  if (!version) return;
+  const rapidjson::Document json = base::parseJson(version->value);
+  auto text = [&](const char* name) { return std::string(base::text(json, name)); };
+  Order& order = orders_[key.substr(orderObjects.size())];
+  order = {text("State"),
+           text("Challenge"),
+           text("Reason"),
+           text("Shown"),
+           base::number(json, "Failures"),
+           static_cast<int64_t>(base::number(json, "NotBefore")),
+           version->index};
+  order.server = text("Server");
+  order.issued = {text("IssuedBy"), text("IssuedDigest"),
+                  static_cast<int64_t>(base::number(json, "IssuedAt"))};
+  // Earlier versions did not record the server, which may have been a staging server.
+  if (order.state == "valid" && order.issued.server.empty())
+    order.issued = {"unknown", "", order.notBefore - againAfter};
+  if (changed_) changed_();
+}
+
+// False if another node has written since, or too few answer.
+base::Task<bool> CertificateOrders::write(std::string host, Order& order) {
+  base::JsonWriter json;
+  json.object()
+      .member("State", order.state)
+      .member("Challenge", order.challenge)
+      .member("Reason", order.reason);
+  json.member("Shown", order.shown)
+      .member("Failures", order.failures)
+      .member("NotBefore", order.notBefore);
+  json.member("Server", order.server).member("IssuedBy", order.issued.server);
+  json.member("IssuedDigest", order.issued.digest).member("IssuedAt", order.issued.time);
+  std::string key = std::string(orderObjects) + host, value = json.endObject().text();
+  cluster::EditResult edited =
+      co_await parts_.objects.editObject(key, order.index, std::move(value));
+  if (edited.verdict != cluster::EditResult::Verdict::done) co_return false;
+  order.index = edited.index;
+  co_await parts_.spread.untilAllKnow(std::move(key), edited.index);
+  co_return true;
+}
+
+// Of the latest order: an earlier one may be left by a node that died.
+std::string CertificateOrders::challenge() const {
+  std::string shown;
+  int64_t latest = std::time(nullptr);
+  for (const auto& [host, each] : orders_) {
+    if (each.shown.empty() || each.notBefore < latest) continue;
+    latest = each.notBefore;
+    shown = each.shown;
+  }
+  return shown;
+}
+
+std::set<std::string> CertificateOrders::issuedByOtherServers() const {
+  std::set<std::string> candidates, hosts;
+  for (const auto& [host, order] : orders_) {
+    const std::string& server = order.issued.server;
+    if (!server.empty() && server != parts_.server.url) candidates.insert(host);
+  }
+  if (candidates.empty()) return hosts;
+  for (const auto& [id, shared] : parts_.certificates.all()) {
+    if (candidates.contains(shared.name) && isResultOf(orders_.at(shared.name).issued, shared.pem))
+      hosts.insert(shared.name);
+  }
+  return hosts;
+}
+
+void CertificateOrders::look() {
+  look_.start(lookForHosts, [this] { look(); });
+  if (isBusy_ || !catalog::drives(parts_.nodes)) return;
+  for (const std::string& host : parts_.wanted(issuedByOtherServers())) {
+    auto last = orders_.find(host);
+    // A pause applies only to the server that caused it.
+    bool isPaused = last != orders_.end() && std::time(nullptr) < last->second.notBefore &&
+                    (last->second.server.empty() || last->second.server == parts_.server.url);
+    if (isPaused) continue;
+    isBusy_ = true;
+    tasks_.spawn(order(host));
+    return;
+  }
+}
+
+base::Task<base::Status> CertificateOrders::makeAccount() {
+  std::string key = co_await base::offload(parts_.loop, makeAccountKey);
+  std::string object = std::string(accountObjects) + std::string(cluster::drawNodeId().text());
+  cluster::EditResult made =
+      co_await parts_.objects.createObject(std::move(object), std::move(key), true);
+  if (made.verdict != cluster::EditResult::Verdict::done)
+    co_return base::Status::failed("cannot store the ACME account: no quorum");
+  learnAccount();
+  co_return base::Status();
+}
+
+base::Task<> CertificateOrders::order(std::string host) {
+  const std::shared_ptr<bool> busy(&isBusy_, [](bool* flag) { *flag = false; });
+  Order order = orders_.contains(host) ? orders_.at(host) : Order();
+  if (std::exchange(order.server, parts_.server.url) != parts_.server.url) order.failures = 0;
+  order.state = "pending";
+  order.challenge = parts_.server.challenge();
+  order.shown.clear();
+  order.notBefore = std::time(nullptr) + againAfter;
+  bool isOurs = co_await write(host, order);
+  if (!isOurs) co_return;
+  const OrderOutcome outcome = co_await obtain(host, order);
+  order.shown.clear();
+  order.state = outcome.pem.empty() ? "invalid" : "valid";
+  order.reason = outcome.fault;
+  if (!outcome.pem.empty()) {
+    order.failures = 0;
+    order.issued = {order.server, base::sha256(outcome.pem), std::time(nullptr)};
+    parts_.log.info("certificate issued", {{"host", host}});
+  } else {
+    int64_t pause = std::min(firstPause << std::min<uint64_t>(order.failures++, 8), longestPause);
+    order.notBefore =
+        std::time(nullptr) + (outcome.retryAfter ? outcome.retryAfter->count() : pause);
+    parts_.log.warn("failed to obtain a certificate", {{"host", host}, {"reason", order.reason}});
+  }
+  co_await write(host, order);
+}
+
+base::Task<OrderOutcome> CertificateOrders::obtain(std::string host, Order& order) {
+  base::Status done;
+  if (account_.empty()) done = co_await makeAccount();
+  if (!done.ok()) co_return OrderOutcome{"", done.why()};
+  // Whichever node is asked has to know the account.
+  co_await parts_.settled();
+  base::Scope beside(base::tellFaults(parts_.log, "certificates"));
+  challengeIsShown(parts_.directory);  // what an order that was broken off has left
+  if (parts_.server.asksByTls) beside.spawn(showChallenge(host, order));
+  auto work = [server = parts_.server, account = account_, host, directory = parts_.directory] {
+    return orderCertificate(server, account, host, directory);
+  };
+  OrderOutcome outcome = co_await base::offload(parts_.loop, std::move(work));
+  if (outcome.pem.empty()) co_return outcome;
+  done = co_await parts_.certificates.put(host, outcome.pem);
+  if (!done.ok()) co_return OrderOutcome{"", done.why()};
+  co_return outcome;
+}
+
+// An order that is retried has a new challenge, so this runs until it is cancelled.
+base::Task<> CertificateOrders::showChallenge(std::string host, Order& order) {
+  for (;;) {
+    co_await base::sleepFor(parts_.loop, lookForChallenge);
+    std::string pending = pendingChallenge(parts_.directory);
+    if (pending.empty()) continue;
+    order.shown = std::move(pending);
+    co_await write(host, order);
+    co_await parts_.settled();
+    challengeIsShown(parts_.directory);
+  }
+}
+
+}  // namespace ingress

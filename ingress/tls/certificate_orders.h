@@ -1,0 +1,94 @@
+#pragma once
+
+// Orders certificates for the hosts that containers serve by HTTPS and for which there is none, and
+// new ones when a third of their life is left. One node does it for the cluster, one after the
+// other. The last order for each host is an object of the cluster, order/<host>: so all nodes can
+// tell of it, and pauses hold whichever node comes to order next.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+
+#include "base/log.h"
+#include "base/loop.h"
+#include "base/task.h"
+#include "catalog/object_spread.h"
+#include "catalog/record_feed.h"
+#include "cluster/nodes.h"
+#include "cluster/object_service.h"
+#include "ingress/tls/acme.h"
+#include "ingress/tls/cluster_certificates.h"
+
+namespace ingress {
+
+class CertificateOrders {
+ public:
+  struct Parts {
+    base::Loop& loop;
+    const cluster::Nodes& nodes;
+    cluster::ObjectService& objects;
+    catalog::ObjectSpread& spread;
+    ClusterCertificates& certificates;
+    base::Log& log;
+    AcmeServer server;      // without a url nothing is ordered
+    std::string directory;  // for files
+    // The hosts for which there is no certificate, or one that is to be renewed or is `outdated`.
+    std::function<std::set<std::string>(const std::set<std::string>& outdated)> wanted;
+    // Waits until all nodes act on what this one knows.
+    std::function<base::Task<>()> settled;
+  };
+  // All must outlive it.
+  explicit CertificateOrders(Parts parts);
+  CertificateOrders(const CertificateOrders&) = delete;
+  CertificateOrders& operator=(const CertificateOrders&) = delete;
+
+  // The feed must be closed before this goes.
+  void follow(catalog::RecordFeed& feed);
+  // By which servers know that hosts are ours; empty: there is no account yet. See acme.h.
+  const std::string& thumbprint() const { return thumbprint_; }
+  // What nodes are to show for TLS-ALPN-01 just now, PEM; mostly empty.
+  std::string challenge() const;
+  // Called when one of both has changed.
+  void onChange(std::function<void()> listener) { changed_ = std::move(listener); }
+
+  struct Order {
+    std::string state;        // "pending", "valid" or "invalid" (RFC 8555, section 7.1.6)
+    std::string challenge;    // its type
+    std::string reason;       // why it is invalid
+    std::string shown;        // see challenge()
+    uint64_t failures = 0;    // in a row
+    int64_t notBefore = 0;    // the next one; seconds since 1970
+    uint64_t index = 0;       // of its object
+    std::string server = {};  // the URL at which it was placed
+    // The last certificate that an order for this host produced.
+    struct Issued {
+      std::string server;  // empty: there is none
+      std::string digest;  // SHA-256 of the PEM; empty if an earlier version of droverd ordered it
+      int64_t time = 0;    // seconds since 1970
+    } issued = {};
+  };
+  const std::map<std::string, Order>& orders() const { return orders_; }  // by host
+
+ private:
+  void look();
+  std::set<std::string> issuedByOtherServers() const;
+  void learnAccount();
+  base::Task<> order(std::string host);
+  void learnOrder(const std::string& key);
+  base::Task<bool> write(std::string host, Order& order);
+  base::Task<OrderOutcome> obtain(std::string host, Order& order);
+  base::Task<> showChallenge(std::string host, Order& order);
+  base::Task<base::Status> makeAccount();
+
+  Parts parts_;
+  std::string account_, thumbprint_;
+  std::function<void()> changed_;
+  std::map<std::string, Order> orders_;
+  bool isBusy_ = false;
+  base::Timer look_;
+  base::Scope tasks_;
+};
+
+}  // namespace ingress

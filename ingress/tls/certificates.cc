@@ -1,0 +1,138 @@
+#include "ingress/tls/certificates.h"
+
+#include <openssl/bio.h>
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/x509v3.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <ctime>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <stdexcept>
+#include <utility>
+
+#include "base/digest.h"
+
+namespace ingress {
+namespace {
+
+constexpr size_t maxFiles = 10'000;
+
+std::vector<std::string> filesIn(const std::vector<std::string>& directories) {
+  std::vector<std::string> files;
+  std::error_code ignored;
+  for (const std::string& directory : directories) {
+    for (const auto& each : std::filesystem::directory_iterator(directory, ignored)) {
+      if (each.path().extension() == ".pem" && files.size() < maxFiles)
+        files.push_back(each.path().string());
+    }
+  }
+  std::sort(files.begin(), files.end());
+  return files;
+}
+
+std::string stateOf(const std::vector<std::string>& files) {
+  std::string state;
+  for (const std::string& each : files) {
+    struct stat found {};
+    if (::stat(each.c_str(), &found) != 0) continue;
+    state += each + " " + std::to_string(found.st_ino) + " " + std::to_string(found.st_size) + " " +
+             std::to_string(found.st_mtim.tv_sec) + "." + std::to_string(found.st_mtim.tv_nsec) +
+             "\n";
+  }
+  return state;
+}
+
+int64_t secondsOf(const ASN1_TIME* time) {
+  std::tm parts{};
+  ::ASN1_TIME_to_tm(time, &parts);
+  return ::timegm(&parts);
+}
+
+std::vector<std::string> hostsIn(const X509* certificate) {
+  std::vector<std::string> hosts;
+  auto* names = static_cast<GENERAL_NAMES*>(
+      ::X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr));
+  for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
+    const GENERAL_NAME* name = sk_GENERAL_NAME_value(names, i);
+    if (name->type != GEN_DNS) continue;
+    const ASN1_IA5STRING* text = name->d.dNSName;
+    hosts.emplace_back(reinterpret_cast<const char*>(::ASN1_STRING_get0_data(text)),
+                       static_cast<size_t>(::ASN1_STRING_length(text)));
+  }
+  ::GENERAL_NAMES_free(names);
+  return hosts;
+}
+
+}  // namespace
+
+Certificate parseCertificate(const std::string& pem) {
+  using Bio = std::unique_ptr<BIO, decltype(&::BIO_free)>;
+  auto read = [&] {
+    return Bio(::BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), ::BIO_free);
+  };
+  const Bio chain = read();
+  auto next = [&] {
+    return std::shared_ptr<X509>(::PEM_read_bio_X509(chain.get(), nullptr, nullptr, nullptr),
+                                 ::X509_free);
+  };
+  std::shared_ptr<X509> certificate = next(), issuer = next();
+  // Nobody is there to type a password.
+  char noPassword[] = "";
+  std::unique_ptr<EVP_PKEY, decltype(&::EVP_PKEY_free)> key(
+      ::PEM_read_bio_PrivateKey(read().get(), nullptr, nullptr, noPassword), ::EVP_PKEY_free);
+  bool isPair = certificate && key && ::X509_check_private_key(certificate.get(), key.get()) == 1;
+  ::ERR_clear_error();
+  if (!certificate) throw std::runtime_error("it contains no certificate");
+  if (!key)
+    throw std::runtime_error("it contains no private key, or the key is password-protected");
+  if (!isPair) throw std::runtime_error("the private key does not match the first certificate");
+  return {{},
+          secondsOf(::X509_get0_notBefore(certificate.get())),
+          secondsOf(::X509_get0_notAfter(certificate.get())),
+          hostsIn(certificate.get()),
+          std::move(certificate),
+          std::move(issuer),
+          base::sha256(pem),
+          {}};
+}
+
+bool Certificates::has(const std::string& asked, bool isFresh) const {
+  const std::string host = asked.starts_with("*.") ? "any" + asked.substr(1) : asked;
+  int64_t now = std::time(nullptr);
+  return std::any_of(all.begin(), all.end(), [&](const Certificate& each) {
+    int64_t end = isFresh ? each.until - (each.until - each.since) / 3 : each.until;
+    return end > now &&
+           ::X509_check_host(each.what.get(), host.data(), host.size(), 0, nullptr) == 1;
+  });
+}
+
+Certificates readCertificates(const std::vector<std::string>& directories,
+                              const Certificates& before) {
+  std::vector<std::string> files = filesIn(directories);
+  Certificates found;
+  found.state = stateOf(files);
+  if (found.state == before.state) return before;
+  for (const std::string& each : files) {
+    try {
+      found.all.push_back(parseCertificate(fileContent(each)));
+      found.all.back().file = each;
+      found.all.back().name = std::filesystem::path(each).stem();
+    } catch (const std::runtime_error& wrong) {
+      found.problems.push_back(each + ": " + wrong.what());
+    }
+  }
+  return found;
+}
+
+std::string fileContent(const std::string& path) {
+  std::ifstream file(path);
+  std::stringstream content;
+  content << file.rdbuf();
+  return content.str();
+}
+
+}  // namespace ingress

@@ -1,0 +1,143 @@
+// The rules of shared ports, as nft and iptables read them, and what they do to connections. Needs
+// root: each test has a network namespace of its own.
+
+#include "ingress/ports/port_rules.h"
+
+#include <criterion/criterion.h>
+#include <netinet/in.h>
+#include <sched.h>
+#include <sys/socket.h>
+
+#include <tuple>
+
+#include "base/command.h"
+#include "base/fd.h"
+#include "ingress/ports/flows.h"
+#include "test/node_id.h"
+#include "test/overlay/network_stage.h"
+
+using namespace ingress;
+using namespace test;
+
+namespace {
+
+const MeshHosts hosts{{node('b'), {address("169.254.200.2"), address("fd00::2")}},
+                      {node('c'), {address("169.254.200.3"), address("fd00::3")}}};
+
+std::string tables() {
+  return base::runCommand({"nft", "list", "ruleset"}).out;
+}
+
+bool has(const std::string& text, const char* part) {
+  return text.find(part) != text.npos;
+}
+
+}  // namespace
+
+Test(port_rules, are_put_in_the_place_of_those_before) {
+  cr_assert_eq(::unshare(CLONE_NEWNET), 0, "this test needs root");
+  base::runOrThrow({"nft", "-f", "-"}, "table inet others {}");
+  SharedPorts ports{{{32, "tcp", 80}, {true, {node('b'), node('c')}}},
+                    {{32, "udp", 53}, {false, {node('c')}}},
+                    {{128, "tcp", 80}, {false, {node('b')}}},
+                    {{32, "tcp", 90}, {true, {node('b')}, {}, true}},
+                    {{128, "tcp", 90}, {true, {node('b')}, {}, true}},
+                    // Nobody knows the way to this one.
+                    {{32, "tcp", 81}, {true, {node('d')}}}};
+  for (int twice = 0; twice < 2; twice++)
+    base::runOrThrow({"nft", "-f", "-"}, portRules(ports, hosts, {}));
+  std::string all = tables();
+  cr_expect(has(all, "numgen random mod 3 vmap { 0 : return, 1 : goto to_169_254_200_2"), "%s",
+            all.c_str());
+  for (const char* each : {"jhash ip saddr mod 2", "jhash ip6 saddr mod 2"})
+    cr_expect(has(all, each), "%s", all.c_str());
+  cr_expect(has(all, "dnat to 169.254.200.3") && has(all, "dnat to fd00::2") && !has(all, "81"));
+  base::runOrThrow({"nft", "-f", "-"}, portRules({}, hosts, {}));
+  cr_expect_eq(tables(), "table inet others {\n}\n");
+}
+
+Test(port_rules, the_chain_that_docker_leaves_to_others_lets_the_mesh_through) {
+  using Calls = std::vector<std::vector<std::string>>;
+  const std::string in = "-A DOCKER-USER -i drv-wg -j ACCEPT\n";
+  const std::string out = "-A DOCKER-USER -o drv-wg -j ACCEPT\n";
+  const std::string own = "-N DOCKER-USER\n-A DOCKER-USER -s 10.0.0.9/32 -j DROP\n";
+  auto insert = [](const char* place, const char* direction) {
+    return std::vector<std::string>{"-I",     "DOCKER-USER", place,   direction,
+                                    "drv-wg", "-j",          "ACCEPT"};
+  };
+  cr_expect(missingAccepts(own) == (Calls{insert("2", "-i"), insert("3", "-o")}));
+  cr_expect(missingAccepts(own + "-A DOCKER-USER -j RETURN\n") ==
+            (Calls{insert("2", "-i"), insert("3", "-o")}));
+  cr_expect(missingAccepts(own + in) == Calls{insert("3", "-o")});
+  cr_expect(missingAccepts(own + in + out).empty());
+  cr_expect_eq(ownAccepts(own + in + out + in).size(), 3);
+  cr_expect(ownAccepts(own).empty());
+}
+
+Test(port_rules, connections_to_who_is_gone_are_known) {
+  SharedPorts ports{{{32, "udp", 53}, {false, {node('c')}}}};
+  PortHolders holders{{{32, "udp", 53}, {node('b'), node('c')}}, {{32, "tcp", 80}, {node('c')}}};
+  auto stale = [&](const char* protocol, uint16_t port, const char* answers) {
+    return isStale({{32, protocol, port}, address(answers)}, ports, holders, hosts);
+  };
+  cr_expect_not(stale("udp", 53, "169.254.200.3"));
+  // One that is not well goes on with whom it has.
+  cr_expect_not(stale("udp", 53, "169.254.200.2"));
+  cr_expect(stale("udp", 53, "169.254.200.9"));
+  cr_expect(stale("tcp", 80, "169.254.200.2"));
+  cr_expect(stale("tcp", 81, "169.254.200.3"));
+  // It began when nobody else had the port.
+  cr_expect(stale("udp", 53, "10.0.0.1"));
+  cr_expect_not(stale("tcp", 80, "10.0.0.1"));
+}
+
+Test(port_rules, who_was_asked_in_vain_is_forgotten_when_others_answer) {
+  SharedPorts ports{{{32, "tcp", 80}, {false, {node('c')}}}};
+  PortHolders holders{{{32, "tcp", 80}, {node('b'), node('c')}}};
+  const Port web{32, "tcp", 80};
+  const overlay::Address gone = address("169.254.200.2"), there = address("169.254.200.3");
+  cr_expect(isStale({web, gone, false}, ports, holders, hosts));
+  cr_expect_not(isStale({web, gone, true}, ports, holders, hosts), "it may be its droverd alone");
+  cr_expect_not(isStale({web, there, false}, ports, holders, hosts));
+}
+
+Test(port_rules, who_asks_a_task_in_vain_is_sent_to_another_one) {
+  const Port web{32, "tcp", 80}, names{32, "udp", 53};
+  const overlay::Address host = address("169.254.200.3"), own = address("172.17.0.2");
+  const Targets tasks{true, {node('c')}, {{{host, 61'000}, 1}, {{own, 80}, 1}}};
+  const SharedPorts ports{{web, tasks}, {names, tasks}};
+  const PortHolders holders{{web, {node('c')}}, {names, {node('c')}}};
+  auto stale = [&](const Port& port, const overlay::Address& answers, uint16_t at,
+                   bool isAnswered) {
+    return isStale({port, answers, isAnswered, {}, at}, ports, holders, hosts);
+  };
+  for (const auto& [address, there, gone] :
+       {std::tuple(host, 61'000, 61'001), std::tuple(own, 80, 81)}) {
+    cr_expect_not(stale(web, address, there, false));
+    cr_expect(stale(web, address, gone, false));
+    cr_expect_not(stale(web, address, gone, true), "it goes on with whom it has");
+    cr_expect(stale(names, address, gone, true), "it may go on for ever");
+  }
+}
+
+Test(port_rules, connections_are_forgotten) {
+  cr_assert_eq(::unshare(CLONE_NEWNET), 0, "this test needs root");
+  base::runOrThrow({"ip", "link", "set", "lo", "up"});
+  // Rules that ask for them have connections noted.
+  base::runOrThrow(
+      {"nft", "-f", "-"},
+      "table ip t {\nchain c {\ntype filter hook output priority 0;\nct state new\n}\n}");
+  base::runOrThrow(
+      {"bash", "-c", "echo x >/dev/udp/127.0.0.1/5300; echo x >/dev/udp/127.0.0.1/5301"});
+  auto seen = [] {
+    std::set<uint16_t> ports;
+    dropFlows([&](const Flow& flow) {
+      cr_expect_eq(flow.port.protocol, "udp");
+      ports.insert(flow.port.number);
+      return flow.port.number == 5300;
+    });
+    return ports;
+  };
+  cr_expect(seen() == (std::set<uint16_t>{5300, 5301}));
+  cr_expect(seen() == std::set<uint16_t>{5301});
+}
