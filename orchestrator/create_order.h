@@ -10,10 +10,10 @@
 
 #include "base/http.h"
 #include "catalog/container_record.h"
+#include "catalog/held_claim.h"
 #include "docker/create_request.h"
 #include "docker/refusal.h"
 #include "labels/decode.h"
-#include "orchestrator/held_claim.h"
 
 namespace orchestrator {
 

@@ -7,12 +7,12 @@
 
 #include "base/fault.h"
 #include "catalog/container_spec.h"
+#include "catalog/held_claim.h"
 #include "catalog/moving_name.h"
 #include "catalog/offline_lists.h"
 #include "docker/short_id.h"
 #include "labels/decode.h"
 #include "orchestrator/fencing.h"
-#include "orchestrator/held_claim.h"
 #include "orchestrator/relocation.h"
 
 namespace orchestrator {
@@ -96,8 +96,8 @@ void Healing::look() {
   parts_.hosts.followMajority();
   auto driver =
       std::find_if(nodes.begin(), nodes.end(), [](const cluster::Node& each) { return each.up; });
-  bool drives =
-      driver != nodes.end() && driver->self && !hasNoMajority(parts_.nodes) && !hasJustBooted();
+  bool drives = driver != nodes.end() && driver->self && !catalog::hasNoMajority(parts_.nodes) &&
+                !hasJustBooted();
   std::set<cluster::NodeId> healedFrom;
   for (const Known& each : known()) {
     healedFrom.insert(each.healed.from);
@@ -227,7 +227,7 @@ base::Task<base::Status> Healing::heal(std::string container, cluster::Node from
   if (granted.verdict == Verdict::held)
     co_return base::Status::failed("node " + granted.holder + " is already rescheduling it");
   if (granted.verdict != Verdict::granted) co_return base::Status::failed("no quorum");
-  HeldClaim held(parts_.loop, parts_.nodes, parts_.claims, parts_.log);
+  catalog::HeldClaim held(parts_.loop, parts_.nodes, parts_.claims, parts_.log);
   held.granted(claim, holder);
   // By whoever had the claim before.
   if (parts_.objects.findObject(objectOf(container))) co_return base::Status();

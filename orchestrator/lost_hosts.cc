@@ -6,7 +6,7 @@
 #include "base/connection_refused.h"
 #include "base/fault.h"
 #include "base/stream.h"
-#include "orchestrator/held_claim.h"
+#include "catalog/held_claim.h"
 
 namespace orchestrator {
 namespace {
@@ -40,7 +40,7 @@ base::milliseconds LostHosts::downFor(const cluster::NodeId& node) const {
 }
 
 void LostHosts::followMajority() {
-  bool had = std::exchange(hadMajority_, !hasNoMajority(nodes_));
+  bool had = std::exchange(hadMajority_, !catalog::hasNoMajority(nodes_));
   if (hadMajority_ && !had) clear();
 }
 

@@ -129,12 +129,12 @@ base::Task<docker::Refusal> NameClaims::claim(std::string name, std::string hold
       // A container that we made and that went by itself, as those of docker run --rm do.
       if (bearing.isKnown && isClaimed(name, result.holder)) freed({name});
     } else {
-      if (hasNoMajority(nodes_)) {
+      if (catalog::hasNoMajority(nodes_)) {
         log_.warn("container name reserved without quorum", {{"name", name}});
         co_return docker::Refusal{};
       }
     }
-    if (loop_.now() >= began + (isHeld ? nameWait : patienceFor(result))) {
+    if (loop_.now() >= began + (isHeld ? nameWait : catalog::patienceFor(result))) {
       if (isHeld) co_return beingMade(name);
       docker::Refusal refusal{503, "cannot reserve the container name \"/" + name +
                                        "\": no quorum; see \"docker node ls\" and try again"};
@@ -151,16 +151,16 @@ base::Task<> NameClaims::watch(NameHolder bearer) {
   int absences = 0;
   for (int look = 0;; look++) {
     std::optional<cluster::Node> node = locator_.node(bearer.node);
-    bool mayChange = look < recordLooks || (node && node->up);
-    base::milliseconds pause = mayChange ? recordKnown : recordLate;
+    bool mayChange = look < catalog::recordLooks || (node && node->up);
+    base::milliseconds pause = mayChange ? catalog::recordKnown : catalog::recordLate;
     co_await base::sleepFor(loop_, pause);
     if (isRecorded(bearer)) break;
     bool gone = co_await isGone(bearer);
     absences = gone ? absences + 1 : 0;
-    if (absences >= (bearer.certain ? 1 : absencesOfUncertain)) break;
+    if (absences >= (bearer.certain ? 1 : catalog::absencesOfUncertain)) break;
     if (bearer.name.empty()) {
-      if (look >= recordLooks) break;
-    } else if (loop_.now() >= renewed + renewEvery) {
+      if (look >= catalog::recordLooks) break;
+    } else if (loop_.now() >= renewed + catalog::renewEvery) {
       renewed = loop_.now();
       // One that was lost is seen when it is looked for.
       [[maybe_unused]] base::Status kept = co_await keep(bearer.name, bearer.holder);

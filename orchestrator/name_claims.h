@@ -15,13 +15,13 @@
 #include "base/status.h"
 #include "base/task.h"
 #include "catalog/container_index.h"
+#include "catalog/held_claim.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "cluster/claim_service.h"
 #include "cluster/nodes.h"
 #include "docker/engine.h"
 #include "docker/refusal.h"
-#include "orchestrator/held_claim.h"
 #include "scheduler/scheduler.h"
 
 namespace orchestrator {
@@ -61,7 +61,7 @@ class NameClaims {
    private:
     NameClaims& owner_;
     std::string name_;
-    HeldClaim held_;
+    catalog::HeldClaim held_;
   };
 
   // A container with these names is gone, or renamed: they are free at once.

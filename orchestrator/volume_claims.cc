@@ -103,10 +103,11 @@ base::Task<VolumeClaims::Found> VolumeClaims::find(std::string name) {
   for (;;) {
     cluster::ClaimResult result = co_await service_.claim(volumeKey(name), holder);
     bool isHeld = result.verdict == Verdict::held;
-    bool isGiven = result.verdict == Verdict::granted || (!isHeld && hasNoMajority(nodes_));
-    std::unique_ptr<HeldClaim> claim;
+    bool isGiven =
+        result.verdict == Verdict::granted || (!isHeld && catalog::hasNoMajority(nodes_));
+    std::unique_ptr<catalog::HeldClaim> claim;
     if (isGiven) {
-      claim = std::make_unique<HeldClaim>(loop_, nodes_, service_, log_);
+      claim = std::make_unique<catalog::HeldClaim>(loop_, nodes_, service_, log_);
       claim->granted(volumeKey(name), holder);
     }
     // Who had it may have made it since we looked, and what was made behind our back has no record
@@ -127,7 +128,9 @@ base::Task<VolumeClaims::Found> VolumeClaims::find(std::string name) {
     if (isMaking) found.refusal = inDoubt(result.holder, name);
     if (isSettled(found)) co_return found;
     bool isMade = isMaking && !isLeftOver(result.holder);
-    base::milliseconds wait = isMade ? makingWait : isHeld ? staleRecordWait : patienceFor(result);
+    base::milliseconds wait = isMade   ? makingWait
+                              : isHeld ? staleRecordWait
+                                       : catalog::patienceFor(result);
     if (loop_.now() >= began + wait) {
       std::string why = isHeld
                             ? "volume " + name + " is being created or removed by another request"
@@ -192,7 +195,9 @@ base::Task<> VolumeClaims::watch(Claim claim, cluster::NodeId node, bool certain
   int absences = 0;
   for (int look = 0;; look++) {
     std::optional<cluster::Node> home = locator_.node(node);
-    base::milliseconds pause = home && !home->up ? recordLate : look ? recordKnown : recordSoon;
+    base::milliseconds pause = home && !home->up ? catalog::recordLate
+                               : look            ? catalog::recordKnown
+                                                 : recordSoon;
     co_await base::sleepFor(loop_, pause);
     bool over = !nodes_.clustered() || records_.find(node, volumeKey(claim.name));
     if (!over) home = locator_.node(node);
@@ -203,8 +208,8 @@ base::Task<> VolumeClaims::watch(Claim claim, cluster::NodeId node, bool certain
       catalog::NodeReply reply =
           co_await nodeClient_.get(std::move(*home), std::move(target), catalog::lookupTimeout);
       absences = reply.status == 404 ? absences + 1 : 0;
-      if (absences >= (certain ? 1 : absencesOfUncertain)) co_return;
-      if (reply.status == 200 && look >= recordLooks) co_return;
+      if (absences >= (certain ? 1 : catalog::absencesOfUncertain)) co_return;
+      if (reply.status == 200 && look >= catalog::recordLooks) co_return;
       isAway = catalog::isSilence(reply.status);
     }
     if (isAway && !doubt) doubt.emplace(records_, claim.name, node);
@@ -212,14 +217,14 @@ base::Task<> VolumeClaims::watch(Claim claim, cluster::NodeId node, bool certain
   }
 }
 
-base::Task<std::unique_ptr<HeldClaim>> VolumeClaims::claimOurs(std::string name) {
+base::Task<std::unique_ptr<catalog::HeldClaim>> VolumeClaims::claimOurs(std::string name) {
   // As our record's, so that it does not refuse us.
   std::string holder(nodes_.self().text());
-  std::unique_ptr<HeldClaim> claim;
+  std::unique_ptr<catalog::HeldClaim> claim;
   for (base::Time until = loop_.now() + ourWait;;) {
     cluster::ClaimResult result = co_await service_.claim(volumeKey(name), holder);
     if (result.verdict == Verdict::granted) {
-      claim = std::make_unique<HeldClaim>(loop_, nodes_, service_, log_);
+      claim = std::make_unique<catalog::HeldClaim>(loop_, nodes_, service_, log_);
       claim->granted(volumeKey(name), std::move(holder));
       co_return claim;
     }

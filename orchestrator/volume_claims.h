@@ -15,6 +15,7 @@
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/task.h"
+#include "catalog/held_claim.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "catalog/object_index.h"
@@ -22,7 +23,6 @@
 #include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "docker/refusal.h"
-#include "orchestrator/held_claim.h"
 
 namespace orchestrator {
 
@@ -38,7 +38,7 @@ class VolumeClaims {
   // A name that nobody had, and that is ours to give.
   struct Claim {
     std::string name;
-    std::unique_ptr<HeldClaim> held;
+    std::unique_ptr<catalog::HeldClaim> held;
   };
 
   // One of these.
@@ -54,7 +54,7 @@ class VolumeClaims {
   void made(std::vector<Claim> claims, const cluster::NodeId& node, bool certain);
 
   // Claims the name of a volume that this node is about to hand on; nothing if it is not granted.
-  base::Task<std::unique_ptr<HeldClaim>> claimOurs(std::string name);
+  base::Task<std::unique_ptr<catalog::HeldClaim>> claimOurs(std::string name);
 
  private:
   base::Task<Found> look(std::string name);

@@ -7,7 +7,7 @@
 
 #include "base/fault.h"
 #include "base/json.h"
-#include "orchestrator/held_claim.h"
+#include "catalog/held_claim.h"
 #include "services/places.h"
 
 namespace services {
@@ -54,8 +54,7 @@ void LocalRestarts::follow(catalog::RecordFeed& feed) {
 
 void LocalRestarts::look() {
   look_.start(restartsEvery, [this] { look(); });
-  if (!parts_.nodes.clustered() || !orchestrator::hasNoMajority(parts_.nodes))
-    return restarts_.clear();
+  if (!parts_.nodes.clustered() || !catalog::hasNoMajority(parts_.nodes)) return restarts_.clear();
   const cluster::NodeId& self = parts_.nodes.self();
   std::vector<Task> ended = endedTasks(std::string(self.text()), parts_.index.of(self),
                                        [this](const Task& task) { return isWanted(task); });
@@ -94,7 +93,7 @@ base::Task<> LocalRestarts::startAgain(Task task) {
   base::Status done =
       co_await parts_.files.send(*service, task, taskNode(parts_.nodes, task.node), here);
   // Somebody may drive services again.
-  if (!orchestrator::hasNoMajority(parts_.nodes)) co_return;
+  if (!catalog::hasNoMajority(parts_.nodes)) co_return;
   if (done.ok()) {
     catalog::NodeReply started =
         co_await parts_.nodeClient.start(std::move(here), std::string(task.container));

@@ -6,7 +6,7 @@
 
 #include "base/fault.h"
 #include "catalog/driver.h"
-#include "orchestrator/held_claim.h"
+#include "catalog/held_claim.h"
 
 namespace services {
 namespace {
@@ -75,7 +75,7 @@ void ServiceDriver::look() {
   look_.start(lookEvery, [this] { look(); });
   if (!parts_.nodes.clustered()) return;
   bool isNamed = parts_.directory.driver() == parts_.nodes.self();
-  bool hasMajority = !orchestrator::hasNoMajority(parts_.nodes);
+  bool hasMajority = !catalog::hasNoMajority(parts_.nodes);
   if (!hasMajority) inMinorityAt_ = parts_.loop.now();
   if (drives_ && (!isNamed || !hasMajority || hasClockJumped())) resign();
   if (!drives_ && hasMajority && mayTakeOver() && !isTakingOver_) {

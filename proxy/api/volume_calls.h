@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "base/task.h"
+#include "catalog/held_claim.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "docker/local_engine.h"
-#include "orchestrator/held_claim.h"
 #include "orchestrator/volume_claims.h"
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/object_calls.h"

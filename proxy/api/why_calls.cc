@@ -6,12 +6,12 @@
 
 #include "base/offload.h"
 #include "catalog/container_spec.h"
+#include "catalog/held_claim.h"
 #include "cluster/agent_error.h"
 #include "diagnosis/container_steps.h"
 #include "diagnosis/service_steps.h"
 #include "docker/query.h"
 #include "labels/decode.h"
-#include "orchestrator/held_claim.h"
 #include "proxy/http/respond.h"
 #include "services/dependencies.h"
 
@@ -125,7 +125,7 @@ base::Task<diagnosis::Explanation> WhyCalls::explainService(std::string id) {
   const services::Service& service = *parts_.services.service(id).object;
   diagnosis::ServiceFacts facts{service, parts_.services.tasksOf(id),
                                 services::awaitedBy(service, parts_.services),
-                                !orchestrator::hasNoMajority(parts_.nodes)};
+                                !catalog::hasNoMajority(parts_.nodes)};
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     facts.nodeNames.emplace(each.id.text(), each.name);
     if (!each.up) facts.downNodes.emplace(each.id.text());

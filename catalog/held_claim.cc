@@ -1,10 +1,10 @@
-#include "orchestrator/held_claim.h"
+#include "catalog/held_claim.h"
 
 #include <utility>
 
 #include "base/fault.h"
 
-namespace orchestrator {
+namespace catalog {
 
 bool hasNoMajority(const cluster::Nodes& nodes) {
   size_t up = 0, all = 0;
@@ -58,4 +58,4 @@ base::Task<> HeldClaim::renew() {
     log_.warn("claim lost during a create", {{"claim", key_}});
 }
 
-}  // namespace orchestrator
+}  // namespace catalog

@@ -12,7 +12,7 @@
 #include "cluster/claim_service.h"
 #include "cluster/nodes.h"
 
-namespace orchestrator {
+namespace catalog {
 
 // A claim is renewed this often, well within ClaimOptions::keepFor.
 inline constexpr base::milliseconds renewEvery(3'000);
@@ -63,4 +63,4 @@ class HeldClaim {
   base::Scope renewing_;
 };
 
-}  // namespace orchestrator
+}  // namespace catalog
