@@ -27,11 +27,11 @@
 #include "orchestrator/image_transfer.h"
 #include "orchestrator/local_create.h"
 #include "orchestrator/name_claims.h"
-#include "orchestrator/volume_claims.h"
-#include "orchestrator/volume_move.h"
 #include "overlay/network_parts.h"
 #include "overlay/network_service.h"
 #include "scheduler/scheduler.h"
+#include "volumes/volume_claims.h"
+#include "volumes/volume_move.h"
 
 namespace orchestrator {
 
@@ -41,10 +41,11 @@ class ContainerCreate {
   ContainerCreate(base::Loop& loop, docker::Engine& engine, docker::LocalEngine& local,
                   const cluster::Nodes& nodes, cluster::Causality& causality,
                   catalog::Locator& locator, catalog::ContainerIndex& index,
-                  scheduler::Scheduler& scheduler, NameClaims& names, VolumeClaims& volumes,
-                  VolumeMove& volumeMove, LocalCreate& here, CatchUp& catchUp,
-                  ImageTransfer& images, overlay::NetworkParts& networks,
-                  overlay::NetworkService& networkService, base::Log& log);
+                  scheduler::Scheduler& scheduler, NameClaims& names,
+                  volumes::VolumeClaims& volumes, volumes::VolumeMove& volumeMove,
+                  LocalCreate& here, CatchUp& catchUp, ImageTransfer& images,
+                  overlay::NetworkParts& networks, overlay::NetworkService& networkService,
+                  base::Log& log);
 
   // On the best node. `upstream` is the name of the server that was asked last, for messages; it
   // must outlive the task, and is right also if that throws since the server breaks off.
@@ -127,8 +128,8 @@ class ContainerCreate {
   catalog::ContainerIndex& index_;
   scheduler::Scheduler& scheduler_;
   NameClaims& names_;
-  VolumeClaims& volumes_;
-  VolumeMove& volumeMove_;
+  volumes::VolumeClaims& volumes_;
+  volumes::VolumeMove& volumeMove_;
   LocalCreate& here_;
   CatchUp& catchUp_;
   Dependencies dependencies_;

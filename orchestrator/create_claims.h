@@ -11,17 +11,17 @@
 #include "base/task.h"
 #include "docker/refusal.h"
 #include "orchestrator/name_claims.h"
-#include "orchestrator/volume_claims.h"
+#include "volumes/volume_claims.h"
 
 namespace orchestrator {
 
 class CreateClaims {
  public:
   // Both must outlive it.
-  CreateClaims(NameClaims& names, VolumeClaims& volumes) : name_(names), owner_(volumes) {}
+  CreateClaims(NameClaims& names, volumes::VolumeClaims& volumes) : name_(names), owner_(volumes) {}
 
   base::Task<docker::Refusal> takeName(std::string name) { return name_.take(std::move(name)); }
-  void add(VolumeClaims::Claim volume) { volumes_.push_back(std::move(volume)); }
+  void add(volumes::VolumeClaims::Claim volume) { volumes_.push_back(std::move(volume)); }
 
   // `container`, of that node, has come of it.
   void commit(const cluster::NodeId& node, const std::string& container) {
@@ -36,8 +36,8 @@ class CreateClaims {
 
  private:
   NameClaims::Claim name_;
-  VolumeClaims& owner_;
-  std::vector<VolumeClaims::Claim> volumes_;
+  volumes::VolumeClaims& owner_;
+  std::vector<volumes::VolumeClaims::Claim> volumes_;
 };
 
 }  // namespace orchestrator

@@ -80,7 +80,7 @@ base::Task<docker::Refusal> Dependencies::learnVolume(const std::string& volume,
     docker::Refusal refusal = co_await lookUp(catalog::Kind::volume, volume);
     co_return refusal;
   }
-  VolumeClaims::Found found = co_await volumes_.find(volume);
+  volumes::VolumeClaims::Found found = co_await volumes_.find(volume);
   if (found.homes.empty()) {
     scheduler_.missing(catalog::Kind::volume, volume);
   } else {

@@ -15,9 +15,9 @@
 #include "labels/policy.h"
 #include "orchestrator/catch_up.h"
 #include "orchestrator/create_claims.h"
-#include "orchestrator/volume_claims.h"
 #include "overlay/model/network_directory.h"
 #include "scheduler/scheduler.h"
+#include "volumes/volume_claims.h"
 
 namespace orchestrator {
 
@@ -26,7 +26,7 @@ class Dependencies {
   // All must outlive it.
   Dependencies(cluster::Causality& causality, CatchUp& catchUp, catalog::Locator& locator,
                const overlay::NetworkDirectory& networks, scheduler::Scheduler& scheduler,
-               VolumeClaims& volumes)
+               volumes::VolumeClaims& volumes)
       : causality_(causality),
         catchUp_(catchUp),
         locator_(locator),
@@ -59,7 +59,7 @@ class Dependencies {
   catalog::Locator& locator_;
   const overlay::NetworkDirectory& networks_;
   scheduler::Scheduler& scheduler_;
-  VolumeClaims& volumes_;
+  volumes::VolumeClaims& volumes_;
 };
 
 }  // namespace orchestrator

@@ -51,8 +51,8 @@ base::HttpCall createCall(const CreateOrder& order, std::string body) {
 LocalCreate::LocalCreate(base::Loop& loop, docker::Engine& engine, docker::LocalEngine& local,
                          const cluster::Nodes& nodes, cluster::Causality& causality,
                          catalog::Locator& locator, scheduler::Scheduler& scheduler,
-                         NameClaims& names, VolumeMove& volumeMove, overlay::NetworkParts& networks,
-                         PlacementLog& placements)
+                         NameClaims& names, volumes::VolumeMove& volumeMove,
+                         overlay::NetworkParts& networks, PlacementLog& placements)
     : loop_(loop),
       local_(local),
       nodes_(nodes),
@@ -95,7 +95,7 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
   const labels::Decoded& asked = order.asked;
   CreateAttempt made;
   co_await ownFactsKnown();
-  std::unique_ptr<VolumeMove::Use> use = volumeMove_.use(asked.policy.volumes);
+  std::unique_ptr<volumes::VolumeMove::Use> use = volumeMove_.use(asked.policy.volumes);
   if (!use) {
     made.refuse("volume", "a volume of this container is being moved to another node");
     co_return made;

@@ -22,9 +22,9 @@
 #include "orchestrator/image_digests.h"
 #include "orchestrator/name_claims.h"
 #include "orchestrator/placement_log.h"
-#include "orchestrator/volume_move.h"
 #include "overlay/network_parts.h"
 #include "scheduler/scheduler.h"
+#include "volumes/volume_move.h"
 
 namespace orchestrator {
 
@@ -62,7 +62,7 @@ class LocalCreate {
   // All must outlive it.
   LocalCreate(base::Loop& loop, docker::Engine& engine, docker::LocalEngine& local,
               const cluster::Nodes& nodes, cluster::Causality& causality, catalog::Locator& locator,
-              scheduler::Scheduler& scheduler, NameClaims& names, VolumeMove& volumeMove,
+              scheduler::Scheduler& scheduler, NameClaims& names, volumes::VolumeMove& volumeMove,
               overlay::NetworkParts& networks, PlacementLog& placements);
 
   // `order` must outlive the task. Throws StreamError if the engine breaks off.
@@ -91,7 +91,7 @@ class LocalCreate {
   catalog::Locator& locator_;
   scheduler::Scheduler& scheduler_;
   NameClaims& names_;
-  VolumeMove& volumeMove_;
+  volumes::VolumeMove& volumeMove_;
   overlay::NetworkParts& networks_;
   PlacementLog& placements_;
   ImageDigests digests_;

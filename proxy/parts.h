@@ -67,9 +67,6 @@
 #include "orchestrator/recovery.h"
 #include "orchestrator/relocation.h"
 #include "orchestrator/successors.h"
-#include "orchestrator/volume_claims.h"
-#include "orchestrator/volume_conflicts.h"
-#include "orchestrator/volume_move.h"
 #include "orchestrator/withdrawal.h"
 #include "overlay/datapath/container_sandboxes.h"
 #include "overlay/datapath/data_path.h"
@@ -109,6 +106,9 @@
 #include "services/template_watch.h"
 #include "services/virtual_ips.h"
 #include "services/webhooks.h"
+#include "volumes/volume_claims.h"
+#include "volumes/volume_conflicts.h"
+#include "volumes/volume_move.h"
 
 namespace proxy {
 
@@ -487,8 +487,8 @@ struct Parts {
   health::LocalHealth localHealth;
   scheduler::Scheduler scheduler;
   orchestrator::NameClaims names;
-  orchestrator::VolumeClaims volumes;
-  orchestrator::VolumeMove volumeMove;
+  volumes::VolumeClaims volumes;
+  volumes::VolumeMove volumeMove;
   orchestrator::CatchUp catchUp;
   orchestrator::PlacementLog placements;
   orchestrator::LocalCreate localCreate;
@@ -531,7 +531,7 @@ struct Parts {
   hooks::Runner hookRunner;
   hooks::Watch hookWatch;
   orchestrator::NameConflicts nameConflicts;
-  orchestrator::VolumeConflicts volumeConflicts;
+  volumes::VolumeConflicts volumeConflicts;
 
   // Handlers of requests.
   ObjectCalls objectCalls;

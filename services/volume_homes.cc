@@ -6,8 +6,8 @@
 
 #include "base/fault.h"
 #include "catalog/volume_record.h"
-#include "orchestrator/volume_conflicts.h"
 #include "services/spec_json.h"
+#include "volumes/volume_conflicts.h"
 
 namespace services {
 namespace {
@@ -73,7 +73,7 @@ std::vector<std::string> VolumeHomes::holdersOf(const std::string& volume) const
   for (const cluster::NodeId& node : nodes) {
     auto& [isInUse, created, id] = ranked.emplace_back(false, 0, node.text());
     if (nodes.size() == 1) break;
-    for (const auto* entry : orchestrator::usersOn(parts_.index, node, volume)) {
+    for (const auto* entry : volumes::usersOn(parts_.index, node, volume)) {
       isInUse = isInUse || entry->second.running;
       created = std::max(created, entry->second.created);
     }

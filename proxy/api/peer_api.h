@@ -14,12 +14,12 @@
 #include "ingress/ports/port_service.h"
 #include "orchestrator/image_transfer.h"
 #include "orchestrator/rebalancing.h"
-#include "orchestrator/volume_move.h"
 #include "overlay/network_addresses.h"
 #include "overlay/network_service.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
 #include "services/file_keeper.h"
+#include "volumes/volume_move.h"
 
 namespace proxy {
 
@@ -27,7 +27,7 @@ class PeerApi {
  public:
   // All must outlive it.
   PeerApi(cluster::Agent& agent, orchestrator::ImageTransfer& images,
-          orchestrator::Rebalancing& rebalancing, orchestrator::VolumeMove& volumes,
+          orchestrator::Rebalancing& rebalancing, volumes::VolumeMove& volumes,
           overlay::NetworkService& networks, overlay::NetworkAddresses& addresses,
           ingress::PortService& ports, ingress::Balancer& balancer, catalog::Publisher& publisher,
           catalog::ObjectSpread& spread, services::FileKeeper& files,
@@ -77,7 +77,7 @@ class PeerApi {
   cluster::Agent& agent_;
   orchestrator::ImageTransfer& images_;
   orchestrator::Rebalancing& rebalancing_;
-  orchestrator::VolumeMove& volumes_;
+  volumes::VolumeMove& volumes_;
   overlay::NetworkService& networks_;
   overlay::NetworkAddresses& addresses_;
   ingress::PortService& ports_;

@@ -11,13 +11,13 @@
 #include "docker/merge_json.h"
 #include "docker/protection.h"
 #include "labels/keys.h"
-#include "orchestrator/volume_conflicts.h"
 #include "proxy/api/event_stream.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/event_format.h"
 #include "proxy/merge/image_ids.h"
 #include "proxy/merge/merge_usage.h"
 #include "scheduler/placement_answers.h"
+#include "volumes/volume_conflicts.h"
 
 namespace proxy {
 
@@ -39,7 +39,7 @@ base::Task<> SystemCalls::info(Exchange& exchange, RouteMatch match) {
     if (object) object->set("Swarm", swarm);
     if (object) body = object->text();
     std::vector<std::string> warnings =
-        orchestrator::volumeWarnings(parts_.agent, parts_.agent, parts_.objects, parts_.index);
+        volumes::volumeWarnings(parts_.agent, parts_.agent, parts_.objects, parts_.index);
     for (const std::string& each : parts_.dataPath.warnings())
       warnings.push_back("WARNING: " + each);
     for (const std::string& each : parts_.balancer.warnings())

@@ -10,12 +10,12 @@
 #include "docker/heads.h"
 #include "labels/protection_labels.h"
 #include "orchestrator/node_name.h"
-#include "orchestrator/volume_conflicts.h"
-#include "orchestrator/volume_move.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/merge_lists.h"
+#include "volumes/volume_conflicts.h"
+#include "volumes/volume_move.h"
 
 namespace proxy {
 namespace {
@@ -35,8 +35,7 @@ std::string shownOn(const cluster::Node& node, std::string body) {
 // By its label; empty: wherever it is asked for.
 std::string nodeWanted(const rapidjson::Value& request) {
   const rapidjson::Value* labels = base::member(request, "Labels");
-  return labels ? std::string(base::text(*labels, orchestrator::volumeNodeLabel.data()))
-                : std::string();
+  return labels ? std::string(base::text(*labels, volumes::volumeNodeLabel.data())) : std::string();
 }
 
 }  // namespace
@@ -63,7 +62,7 @@ base::Task<> VolumeCalls::create(Exchange& exchange, RouteMatch) {
     body = orchestrator::withText(body, "Name", name);
     node = std::move(named->node);
   }
-  orchestrator::VolumeClaims::Found found;
+  volumes::VolumeClaims::Found found;
   if (!node) found.refusal = {409, "there is no node " + wanted + " for this volume"};
   // One without a name gets its own, and what is no name the engine refuses.
   if (node && !name.empty()) found = co_await claims_.find(name);
@@ -80,8 +79,8 @@ base::Task<> VolumeCalls::create(Exchange& exchange, RouteMatch) {
 }
 
 base::Task<> VolumeCalls::makeOn(Exchange& exchange, cluster::Node node, std::string body,
-                                 orchestrator::VolumeClaims::Claim claim) {
-  std::vector<orchestrator::VolumeClaims::Claim> claims;
+                                 volumes::VolumeClaims::Claim claim) {
+  std::vector<volumes::VolumeClaims::Claim> claims;
   if (claim.held) claims.push_back(std::move(claim));
   exchange.upstream = nodeClient_.clientFor(node).name();
   base::HttpCall call = passedOn(exchange.request(), std::move(body), createTimeout, maxBody_);
@@ -160,7 +159,7 @@ base::Task<bool> VolumeCalls::removePerNode(Exchange& exchange, std::string obje
   if (holders.down) refusal = {503, holders.fault};
   for (const cluster::Node& each : holders.up) {
     guardVolume(exchange, name, each, records_);
-    for (const auto* user : orchestrator::usersOn(index_, each.id, name))
+    for (const auto* user : volumes::usersOn(index_, each.id, name))
       refusal = {409, "remove " + name + ": volume is in use - [" + user->first + "]"};
   }
   if (refusal.status) {
@@ -192,9 +191,9 @@ base::Task<catalog::Located> VolumeCalls::holder(std::string object) {
     located.status = 409;
     std::vector<std::string> nodes;
     for (const cluster::Node& each : all) nodes.push_back(each.name);
-    located.body = docker::errorBody("volume " + name + " is on nodes " +
-                                     orchestrator::inWords(std::move(nodes)) +
-                                     "; specify the node, as in " + all.front().name + "/" + name);
+    located.body =
+        docker::errorBody("volume " + name + " is on nodes " + volumes::inWords(std::move(nodes)) +
+                          "; specify the node, as in " + all.front().name + "/" + name);
   }
   co_return located;
 }

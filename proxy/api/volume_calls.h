@@ -13,11 +13,11 @@
 #include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "docker/local_engine.h"
-#include "orchestrator/volume_claims.h"
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/object_calls.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
+#include "volumes/volume_claims.h"
 
 namespace proxy {
 
@@ -26,7 +26,7 @@ class VolumeCalls {
   // All must outlive it. Bodies may have `maxBody` bytes.
   VolumeCalls(docker::LocalEngine& local, const cluster::Nodes& nodes,
               const cluster::Records& records, const catalog::ContainerIndex& index,
-              catalog::Locator& locator, orchestrator::VolumeClaims& claims, ObjectCalls& objects,
+              catalog::Locator& locator, volumes::VolumeClaims& claims, ObjectCalls& objects,
               AllNodes& all, size_t maxBody)
       : local_(local),
         nodeClient_(local),
@@ -53,7 +53,7 @@ class VolumeCalls {
   base::Task<> inspectOn(Exchange& exchange, cluster::Node node);
   base::Task<catalog::Located> holder(std::string object);
   base::Task<> makeOn(Exchange& exchange, cluster::Node node, std::string body,
-                      orchestrator::VolumeClaims::Claim claim);
+                      volumes::VolumeClaims::Claim claim);
   base::Task<bool> removePerNode(Exchange& exchange, std::string object);
 
   docker::LocalEngine& local_;
@@ -62,7 +62,7 @@ class VolumeCalls {
   const cluster::Records& records_;
   const catalog::ContainerIndex& index_;
   catalog::Locator& locator_;
-  orchestrator::VolumeClaims& claims_;
+  volumes::VolumeClaims& claims_;
   ObjectCalls& objects_;
   AllNodes& all_;
   size_t maxBody_;

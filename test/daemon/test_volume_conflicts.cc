@@ -1,6 +1,6 @@
 // Volumes of one name on several nodes: which of them are one too many.
 
-#include "orchestrator/volume_conflicts.h"
+#include "volumes/volume_conflicts.h"
 
 #include <criterion/criterion.h>
 
@@ -20,8 +20,8 @@ Test(volume_conflicts, tells_of_those_that_are_not_meant_to_be_several) {
   cluster::NodeId one = hosts.one().agent().self(), two = hosts.two().agent().self();
   auto names = [&] {
     std::string all;
-    for (const orchestrator::VolumeConflict& each :
-         orchestrator::volumeConflicts(objects, hosts.one().agent(), index))
+    for (const volumes::VolumeConflict& each :
+         volumes::volumeConflicts(objects, hosts.one().agent(), index))
       all += each.name + " " + std::to_string(each.nodes.size()) + ";";
     return all;
   };

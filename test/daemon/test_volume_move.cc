@@ -1,6 +1,6 @@
 // Which volumes may be moved as long as nobody has used them.
 
-#include "orchestrator/volume_move.h"
+#include "volumes/volume_move.h"
 
 #include <criterion/criterion.h>
 
@@ -9,7 +9,7 @@
 
 #include "test/cluster_house.h"
 
-using namespace orchestrator;
+using volumes::movableContent;
 using namespace test;
 
 namespace {
@@ -24,7 +24,7 @@ struct Told {
   int status = 200;
   std::string why;
 };
-base::Task<Told> askToMove(VolumeMove& volumes, std::string request) {
+base::Task<Told> askToMove(volumes::VolumeMove& volumes, std::string request) {
   Told told;
   try {
     co_await volumes.move(std::move(request));
@@ -74,10 +74,10 @@ Test(volume_move, a_volume_goes_to_no_other_node_while_a_container_is_made_with_
                ? answerOf(R"({"Name":"v","Driver":"local","Mountpoint":")" + (content / "") + "\"}")
                : std::string();
   };
-  VolumeMove& volumes = hosts.one().droverd->volumeMove;
+  volumes::VolumeMove& volumes = hosts.one().droverd->volumeMove;
   const std::string request = R"({"name":"v","to":")" + hosts.two().id() + "\"}";
-  std::unique_ptr<VolumeMove::Use> use = volumes.use({"v", "w"});
-  std::unique_ptr<VolumeMove::Use> another = volumes.use({"v"});
+  std::unique_ptr<volumes::VolumeMove::Use> use = volumes.use({"v", "w"});
+  std::unique_ptr<volumes::VolumeMove::Use> another = volumes.use({"v"});
   use.reset();
   Told told = hosts.stage.run(askToMove(volumes, request));
   cr_expect(told.status == 409 && told.why.find("is being created") != std::string::npos, "%s",

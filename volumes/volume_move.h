@@ -23,10 +23,10 @@
 #include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "labels/policy.h"
-#include "orchestrator/volume_claims.h"
 #include "scheduler/scheduler.h"
+#include "volumes/volume_claims.h"
 
-namespace orchestrator {
+namespace volumes {
 
 // The label of a volume that says on which node it is.
 constexpr std::string_view volumeNodeLabel = "io.drover.node";
@@ -92,4 +92,4 @@ class VolumeMove {
   std::multiset<std::string> used_;  // by containers that are being made here
 };
 
-}  // namespace orchestrator
+}  // namespace volumes

@@ -1,4 +1,4 @@
-#include "orchestrator/volume_conflicts.h"
+#include "volumes/volume_conflicts.h"
 
 #include <algorithm>
 #include <map>
@@ -7,7 +7,7 @@
 #include "base/json.h"
 #include "catalog/volume_record.h"
 
-namespace orchestrator {
+namespace volumes {
 namespace {
 
 // A record of a volume may come before that of the container it was made for, and after that of the
@@ -136,4 +136,4 @@ void VolumeConflicts::tell() {
   told_ = std::move(present);
 }
 
-}  // namespace orchestrator
+}  // namespace volumes

@@ -1,4 +1,4 @@
-#include "orchestrator/volume_move.h"
+#include "volumes/volume_move.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -11,7 +11,7 @@
 #include "docker/heads.h"
 #include "docker/merge_json.h"
 
-namespace orchestrator {
+namespace volumes {
 namespace {
 
 // A create waits for it.
@@ -235,4 +235,4 @@ base::Task<base::Status> VolumeMove::makeHere(std::string request) {
   co_return base::Status();
 }
 
-}  // namespace orchestrator
+}  // namespace volumes

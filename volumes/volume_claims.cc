@@ -1,4 +1,4 @@
-#include "orchestrator/volume_claims.h"
+#include "volumes/volume_claims.h"
 
 #include <algorithm>
 
@@ -8,7 +8,7 @@
 #include "catalog/merge_errors.h"
 #include "cluster/ca/join_token.h"
 
-namespace orchestrator {
+namespace volumes {
 namespace {
 
 using Verdict = cluster::ClaimResult::Verdict;
@@ -233,4 +233,4 @@ base::Task<std::unique_ptr<catalog::HeldClaim>> VolumeClaims::claimOurs(std::str
   }
 }
 
-}  // namespace orchestrator
+}  // namespace volumes

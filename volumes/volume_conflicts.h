@@ -15,7 +15,7 @@
 #include "cluster/nodes.h"
 #include "cluster/records.h"
 
-namespace orchestrator {
+namespace volumes {
 
 struct VolumeConflict {
   std::string name;
@@ -73,4 +73,4 @@ class VolumeConflicts {
   base::Timer timer_;
 };
 
-}  // namespace orchestrator
+}  // namespace volumes

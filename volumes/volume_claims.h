@@ -24,7 +24,7 @@
 #include "cluster/records.h"
 #include "docker/refusal.h"
 
-namespace orchestrator {
+namespace volumes {
 
 class VolumeClaims {
  public:
@@ -74,4 +74,4 @@ class VolumeClaims {
   base::Scope tasks_;
 };
 
-}  // namespace orchestrator
+}  // namespace volumes
