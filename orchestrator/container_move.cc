@@ -9,8 +9,7 @@
 #include "docker/drawn_address.h"
 #include "docker/heads.h"
 #include "labels/decode.h"
-#include "orchestrator/fencing.h"
-#include "orchestrator/healed.h"
+#include "orchestrator/container_labels.h"
 #include "overlay/model/endpoint_config.h"
 
 namespace orchestrator {

@@ -8,7 +8,7 @@
 #include "base/fault.h"
 #include "catalog/driver.h"
 #include "labels/quantity.h"
-#include "orchestrator/healed.h"
+#include "orchestrator/container_labels.h"
 
 namespace orchestrator {
 namespace {

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/fault.h"
+#include "orchestrator/container_labels.h"
 #include "orchestrator/healed.h"
 
 namespace orchestrator {
@@ -26,11 +27,6 @@ bool isCutOff(const cluster::Nodes& nodes) {
 }
 
 }  // namespace
-
-bool isFenced(const catalog::LabelList& labels) {
-  const std::string* fence = catalog::findLabel(labels, "io.drover.fence");
-  return fence && *fence == "strict";
-}
 
 Fencing::Fencing(Parts parts)
     : parts_(parts), later_(parts.loop), tasks_(base::tellFaults(parts.log, "fencing")) {

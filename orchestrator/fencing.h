@@ -21,9 +21,6 @@
 
 namespace orchestrator {
 
-// Whether its labels ask for that; `labels` as the engine lists them.
-bool isFenced(const catalog::LabelList& labels);
-
 // For how long whoever makes such a container again waits after its node went down: until the node
 // has noticed, waited, and stopped it.
 inline base::milliseconds fencedWithin(const HealingSettings& settings) {

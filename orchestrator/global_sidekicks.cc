@@ -4,20 +4,10 @@
 #include <set>
 
 #include "labels/identity.h"
+#include "orchestrator/container_labels.h"
 
 namespace orchestrator {
 namespace {
-
-labels::Labels mapped(const catalog::LabelList& list) {
-  labels::Labels labels;
-  for (const auto& [key, value] : list) labels.emplace(key, value);
-  return labels;
-}
-
-std::string unitOf(const catalog::ContainerIndex::Entry& entry) {
-  labels::Identity identity = labels::identityOf(mapped(entry.second.labels));
-  return identity.unit(identity.service);
-}
 
 bool contains(const std::vector<std::string>& all, const std::string& one) {
   return std::find(all.begin(), all.end(), one) != all.end();
@@ -133,19 +123,6 @@ bool isBlocked(const GlobalStep& step, std::span<const std::string> used,
     if (steps[at].what == step.what) return true;
   }
   return step.what == GlobalStep::What::make && !ownMembers(used, groups, index, self);
-}
-
-std::string usedAlone(const labels::Policy& policy, const catalog::ContainerIndex& index) {
-  if (!policy.global) return {};
-  std::vector<std::string> units;
-  for (const std::string& each : policy.sidekicks) units.push_back(policy.identity.unit(each));
-  for (const std::string& name : policy.containers) {
-    const catalog::ContainerIndex::Entry* entry = index.find(name).entry;
-    bool isGlobal = entry && index.globals().contains(entry->first);
-    std::string unit = entry ? unitOf(*entry) : std::string();
-    if (!isGlobal && (unit.empty() || !contains(units, unit))) return name;
-  }
-  return {};
 }
 
 }  // namespace orchestrator

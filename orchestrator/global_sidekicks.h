@@ -37,8 +37,4 @@ bool isBlocked(const GlobalStep& step, std::span<const std::string> used,
                std::span<const GlobalGroup> groups, std::span<const GlobalStep> steps,
                const catalog::ContainerIndex& index, std::string_view self);
 
-// A container that a global one with this policy uses and that has no copies, since it is neither a
-// sidekick of it nor global; empty if there is none.
-std::string usedAlone(const labels::Policy& policy, const catalog::ContainerIndex& index);
-
 }  // namespace orchestrator

@@ -32,25 +32,6 @@ std::optional<Healed> decodeHealed(std::string_view json) {
   return healed;
 }
 
-bool isTask(const catalog::LabelList& labels) {
-  return catalog::findLabel(labels, "com.docker.swarm.task.id") != nullptr;
-}
-
-bool asksToBeHealed(const catalog::LabelList& labels, bool otherwise) {
-  if (isTask(labels)) return false;
-  labels::Labels asking;
-  for (const auto& [key, value] : labels) {
-    if (key.find("reschedule") != key.npos || labels::isAboutHealth(key))
-      asking.emplace(key, value);
-  }
-  if (asking.empty()) return otherwise;
-  labels::Decoded decoded = labels::decode(asking);
-  if (decoded.problem) return false;
-  const labels::Policy& policy = decoded.policy;
-  if (policy.reschedule) return *policy.reschedule == labels::Reschedule::onNodeFailure;
-  return otherwise || policy.unhealthyAction == labels::UnhealthyAction::recreate;
-}
-
 std::string tiedToHost(const docker::CreateRequest& spec, bool localVolumes) {
   if (localVolumes) return "it has a local volume on that node";
   if (!spec.directories().empty()) return "it has a bind mount on that node";

@@ -32,15 +32,6 @@ std::string encode(const Healed& healed);
 // Nothing for what is none.
 std::optional<Healed> decodeHealed(std::string_view json);
 
-// Whether it is a task of a service: whoever drives services sees to it, and nobody else moves it
-// or makes it again. `labels` as the engine lists them.
-bool isTask(const catalog::LabelList& labels);
-
-// Whether its labels ask for another one if its node fails. Who is to be made again when he is
-// unhealthy (io.drover.health.action=recreate) asks for it, too. `otherwise`: what counts for one
-// whose labels do not say.
-bool asksToBeHealed(const catalog::LabelList& labels, bool otherwise = false);
-
 // Why a container cannot be made again without its host, though it asks for it; empty if it can.
 // `spec`: what it was made of. `localVolumes`: whether it has volumes that are on its host alone.
 std::string tiedToHost(const docker::CreateRequest& spec, bool localVolumes);

@@ -12,6 +12,7 @@
 #include "catalog/offline_lists.h"
 #include "docker/short_id.h"
 #include "labels/decode.h"
+#include "orchestrator/container_labels.h"
 #include "orchestrator/fencing.h"
 #include "orchestrator/relocation.h"
 

@@ -9,7 +9,7 @@
 #include "catalog/container_spec.h"
 #include "docker/short_id.h"
 #include "labels/decode.h"
-#include "orchestrator/fencing.h"
+#include "orchestrator/container_labels.h"
 #include "orchestrator/relocation.h"
 
 namespace orchestrator {

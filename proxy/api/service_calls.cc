@@ -7,6 +7,7 @@
 #include "cluster/agent_error.h"
 #include "docker/query.h"
 #include "docker/request_types.h"
+#include "orchestrator/container_labels.h"
 #include "orchestrator/healed.h"
 #include "proxy/api/merged_logs.h"
 #include "proxy/api/protection_guard.h"

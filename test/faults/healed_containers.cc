@@ -4,6 +4,7 @@
 #include <chrono>
 #include <stdexcept>
 
+#include "orchestrator/container_labels.h"
 #include "orchestrator/healed.h"
 #include "test/faults/virtual_time.h"
 

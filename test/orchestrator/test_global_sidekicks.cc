@@ -10,6 +10,7 @@
 #include "test/container_records.h"
 
 #include "labels/decode.h"
+#include "orchestrator/container_labels.h"
 #include "test/orchestrator/global_letters.h"
 
 using namespace catalog;

@@ -1,5 +1,6 @@
 // What is remembered of containers whose host was lost, and which of them can be made again.
 
+#include "orchestrator/container_labels.h"
 #include "orchestrator/healed.h"
 
 #include <criterion/criterion.h>
