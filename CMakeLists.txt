@@ -167,7 +167,8 @@ drover_room(metadata USES dns)
 drover_room(ingress USES overlay WITH OpenSSL::SSL PkgConfig::NETLINK
             LAYERS "ports tls" routing haproxy .)
 drover_room(volumes USES scheduler)
-drover_room(orchestrator USES volumes overlay)
+drover_room(orchestrator USES volumes overlay
+            LAYERS "model names images" create "global move" failover .)
 drover_room(hooks USES orchestrator)
 drover_room(services USES orchestrator ingress)
 drover_room(diagnosis USES services WITH PkgConfig::RE2)

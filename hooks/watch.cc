@@ -10,8 +10,8 @@
 
 #include "base/json.h"
 #include "catalog/driver.h"
-#include "orchestrator/healed.h"
-#include "orchestrator/relocation.h"
+#include "orchestrator/model/healed.h"
+#include "orchestrator/move/relocation.h"
 
 namespace hooks {
 namespace {

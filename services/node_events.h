@@ -10,7 +10,7 @@
 #include "base/loop.h"
 #include "catalog/record_feed.h"
 #include "cluster/nodes.h"
-#include "orchestrator/draining.h"
+#include "orchestrator/move/draining.h"
 #include "services/service_events.h"
 
 namespace services {

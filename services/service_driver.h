@@ -21,7 +21,7 @@
 #include "catalog/record_feed.h"
 #include "cluster/nodes.h"
 #include "cluster/object_service.h"
-#include "orchestrator/lost_hosts.h"
+#include "orchestrator/failover/lost_hosts.h"
 #include "scheduler/scheduler.h"
 #include "services/plan.h"
 #include "services/service_directory.h"

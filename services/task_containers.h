@@ -7,7 +7,7 @@
 
 #include "base/task.h"
 #include "catalog/node_client.h"
-#include "orchestrator/container_create.h"
+#include "orchestrator/create/container_create.h"
 
 namespace services {
 

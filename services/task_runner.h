@@ -20,7 +20,7 @@
 #include "catalog/node_client.h"
 #include "cluster/nodes.h"
 #include "cluster/records.h"
-#include "orchestrator/container_create.h"
+#include "orchestrator/create/container_create.h"
 #include "overlay/model/network_directory.h"
 #include "scheduler/scheduler.h"
 #include "services/file_delivery.h"

@@ -8,7 +8,7 @@
 #include "cluster/agent_error.h"
 #include "docker/merge_json.h"
 #include "docker/query.h"
-#include "orchestrator/container_clone.h"
+#include "orchestrator/create/container_clone.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 

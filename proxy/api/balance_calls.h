@@ -9,7 +9,7 @@
 #include "catalog/node_client.h"
 #include "cluster/object_service.h"
 #include "ingress/balancer.h"
-#include "orchestrator/container_create.h"
+#include "orchestrator/create/container_create.h"
 #include "orchestrator/withdrawal.h"
 #include "proxy/api/local_api.h"
 #include "proxy/http/exchange.h"
@@ -39,8 +39,8 @@ class BalanceCalls {
   base::Task<> weights(Exchange& exchange, RouteMatch match);
   // POST to the same, with changes (ingress/routing/weights.h). Answers when all nodes go by them.
   base::Task<> setWeights(Exchange& exchange, RouteMatch match);
-  // POST /containers/{id}/clone?name=NAME, with changes (orchestrator/container_clone.h). Answers
-  // as a create does.
+  // POST /containers/{id}/clone?name=NAME, with changes (orchestrator/create/container_clone.h).
+  // Answers as a create does.
   base::Task<> clone(Exchange& exchange, RouteMatch match);
 
  private:

@@ -10,7 +10,7 @@
 #include "base/url.h"
 #include "docker/image_reference.h"
 #include "docker/query.h"
-#include "orchestrator/image_source.h"
+#include "orchestrator/images/image_source.h"
 #include "scheduler/build_placement.h"
 
 namespace proxy {

@@ -18,7 +18,7 @@
 #include "catalog/locator.h"
 #include "cluster/nodes.h"
 #include "docker/dockerfile_scanner.h"
-#include "orchestrator/image_transfer.h"
+#include "orchestrator/images/image_transfer.h"
 #include "proxy/api/local_api.h"
 #include "proxy/api/object_calls.h"
 #include "proxy/http/exchange.h"

@@ -12,7 +12,7 @@
 #include "docker/socket_mounts.h"
 #include "health/shown_health.h"
 #include "orchestrator/container_removal.h"
-#include "orchestrator/node_name.h"
+#include "orchestrator/names/node_name.h"
 #include "overlay/shown_networks.h"
 #include "proxy/api/commit_target.h"
 #include "proxy/api/protection_guard.h"

@@ -6,7 +6,7 @@
 
 #include "base/offload.h"
 #include "base/url.h"
-#include "orchestrator/create_headers.h"
+#include "orchestrator/create/create_headers.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "scheduler/placement_answers.h"

@@ -14,7 +14,7 @@
 #include "docker/heads.h"
 #include "docker/query.h"
 #include "docker/request_types.h"
-#include "orchestrator/node_name.h"
+#include "orchestrator/names/node_name.h"
 #include "overlay/model/endpoint_config.h"
 #include "overlay/model/network_request.h"
 #include "overlay/model/network_status.h"

@@ -10,7 +10,7 @@
 #include "catalog/container_index.h"
 #include "catalog/locator.h"
 #include "cluster/nodes.h"
-#include "orchestrator/successors.h"
+#include "orchestrator/move/successors.h"
 #include "proxy/api/local_api.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"

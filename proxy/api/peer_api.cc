@@ -58,7 +58,7 @@ base::Task<std::string> PeerApi::takeMessages(cluster::NodeId from, std::string 
   co_return std::string();
 }
 
-// orchestrator/catch_up.h
+// orchestrator/create/catch_up.h
 base::Task<std::string> PeerApi::published(cluster::NodeId, std::string) {
   co_await publisher_.published();
   base::JsonWriter json;

@@ -5,7 +5,7 @@
 #include "base/task.h"
 #include "catalog/container_index.h"
 #include "cluster/nodes.h"
-#include "orchestrator/name_claims.h"
+#include "orchestrator/names/name_claims.h"
 #include "proxy/api/local_api.h"
 #include "proxy/api/object_calls.h"
 #include "proxy/http/exchange.h"

@@ -11,7 +11,7 @@
 #include "catalog/node_client.h"
 #include "cluster/nodes.h"
 #include "ingress/balancer.h"
-#include "orchestrator/draining.h"
+#include "orchestrator/move/draining.h"
 #include "overlay/model/network_directory.h"
 #include "proxy/api/local_api.h"
 #include "proxy/http/exchange.h"

@@ -9,7 +9,7 @@
 #include "base/log.h"
 #include "base/task.h"
 #include "cluster/agent/agent.h"
-#include "orchestrator/draining.h"
+#include "orchestrator/move/draining.h"
 #include "proxy/api/local_api.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"

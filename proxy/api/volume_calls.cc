@@ -9,7 +9,7 @@
 #include "catalog/volume_record.h"
 #include "docker/heads.h"
 #include "labels/protection_labels.h"
-#include "orchestrator/node_name.h"
+#include "orchestrator/names/node_name.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"

@@ -5,7 +5,7 @@
 #include "diagnosis/explanation.h"
 #include "diagnosis/url_steps.h"
 #include "ingress/balancer.h"
-#include "orchestrator/placement_log.h"
+#include "orchestrator/create/placement_log.h"
 #include "proxy/api/container_calls.h"
 #include "services/task_runner.h"
 

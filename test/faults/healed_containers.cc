@@ -4,8 +4,8 @@
 #include <chrono>
 #include <stdexcept>
 
-#include "orchestrator/container_labels.h"
-#include "orchestrator/healed.h"
+#include "orchestrator/model/container_labels.h"
+#include "orchestrator/model/healed.h"
 #include "test/faults/virtual_time.h"
 
 namespace faults {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/container_labels.h"
+#include "orchestrator/model/container_labels.h"
 #include "test/faults/scenario.h"
 
 namespace faults {

@@ -11,7 +11,7 @@
 #include "cluster/node_record.h"
 #include "docker/merge_json.h"
 #include "labels/decode.h"
-#include "orchestrator/create_order.h"
+#include "orchestrator/create/create_order.h"
 #include "test/fuzz/feed.h"
 
 namespace {

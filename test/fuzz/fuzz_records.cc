@@ -16,7 +16,7 @@
 #include "docker/merge_json.h"
 #include "health/check.h"
 #include "health/target.h"
-#include "orchestrator/healed.h"
+#include "orchestrator/model/healed.h"
 #include "test/fuzz/feed.h"
 
 namespace {

@@ -9,7 +9,7 @@
 #include "ingress/routing/weights.h"
 #include "labels/problem.h"
 #include "labels/rancher_balancer.h"
-#include "orchestrator/container_clone.h"
+#include "orchestrator/create/container_clone.h"
 #include "test/fuzz/feed.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "cluster/causality.h"
-#include "orchestrator/create_headers.h"
+#include "orchestrator/create/create_headers.h"
 #include "proxy/api/routes.h"
 #include "test/golden.h"
 

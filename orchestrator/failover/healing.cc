@@ -1,0 +1,450 @@
+#include "orchestrator/failover/healing.h"
+
+#include <time.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/fault.h"
+#include "catalog/container_spec.h"
+#include "catalog/held_claim.h"
+#include "catalog/moving_name.h"
+#include "catalog/offline_lists.h"
+#include "docker/short_id.h"
+#include "labels/decode.h"
+#include "orchestrator/failover/fencing.h"
+#include "orchestrator/model/container_labels.h"
+#include "orchestrator/move/relocation.h"
+
+namespace orchestrator {
+namespace {
+
+using base::milliseconds;
+using Verdict = cluster::ClaimResult::Verdict;
+
+constexpr milliseconds lookForLost(500);
+// When something was done the next may have waited for it.
+constexpr milliseconds lookAfterWork(20);
+// Of what was made, until it has come.
+constexpr milliseconds toldWithin(2'000);
+// So many at a time: each goes where there is most room when its turn comes.
+constexpr size_t healedAtOnce = 8;
+// What was in vain is tried again after a pause that doubles.
+constexpr milliseconds firstPause(500), longestPause(4'000);
+// For so long after its boot a host sees nobody as lost: after a power failure others are on their
+// way.
+constexpr time_t bootsWithin = 120;  // seconds
+
+bool hasJustBooted() {
+  timespec sinceBoot{};
+  return ::clock_gettime(CLOCK_BOOTTIME, &sinceBoot) == 0 && sinceBoot.tv_sec < bootsWithin;
+}
+
+std::string objectOf(const std::string& container) {
+  return std::string(healedObjects) + container;
+}
+
+const std::string& holderOf(const Healed& healed, const std::string& lost) {
+  return healed.holder.empty() ? lost : healed.holder;
+}
+
+bool waitsForName(const catalog::ContainerIndex::Container& container) {
+  return !container.names.empty() && catalog::parseMovingName(container.names.front()).has_value();
+}
+
+}  // namespace
+
+Healing::Healing(Parts parts)
+    : parts_(parts),
+      rules_({parts.nodes, parts.records, parts.index, parts.locator, parts.scheduler,
+              parts.settings}),
+      later_(parts.loop),
+      tasks_(base::tellFaults(parts.log, "healing")) {}
+
+void Healing::follow(catalog::RecordFeed& feed) {
+  feed.onMembership({[this](const cluster::Endpoint&) {
+                       for (const Known& each : known()) learn(objectOf(each.id));
+                       look();
+                     },
+                     [this] {
+                       later_.stop();
+                       tasks_.cancelAll();
+                       parts_.hosts.clear();
+                       busy_.clear();
+                       troubles_.clear();
+                       stopped_.clear();
+                     }});
+  feed.onObject(healedObjects, [this](const std::string& key) { learn(key); });
+  auto lookNow = [this] { later_.start(milliseconds(0), [this] { look(); }); };
+  feed.onStatus(lookNow);
+  parts_.hosts.onSilence(lookNow);
+}
+
+// The lost one is not to be found any more, whatever its node's records say.
+void Healing::learn(const std::string& key) {
+  const cluster::ObjectVersion* version = parts_.objects.findObject(key);
+  std::optional<Healed> healed = version ? decodeHealed(version->value) : std::nullopt;
+  if (!healed) return;
+  const std::string lost = key.substr(healedObjects.size());
+  parts_.names.removed(healed->from, lost, {});
+  parts_.scheduler.containerReplaced(lost);
+}
+
+void Healing::look() {
+  later_.start(lookForLost, [this] { look(); });
+  if (!parts_.nodes.clustered()) return;
+  const std::vector<cluster::Node> nodes = parts_.nodes.nodes();
+  parts_.hosts.followMajority();
+  auto driver =
+      std::find_if(nodes.begin(), nodes.end(), [](const cluster::Node& each) { return each.up; });
+  bool drives = driver != nodes.end() && driver->self && !catalog::hasNoMajority(parts_.nodes) &&
+                !hasJustBooted();
+  std::set<cluster::NodeId> healedFrom;
+  for (const Known& each : known()) {
+    healedFrom.insert(each.healed.from);
+    bool wasOurs = each.healed.from == parts_.nodes.self();
+    if (wasOurs && isReplaced(each.healed)) {
+      begin(each.id, [this, each] { return removeOwn(each); });
+    } else if (wasOurs && runs(each.healed.successor) && !stopped_.contains(each.id)) {
+      begin(each.id, [this, each] { return stopOwn(each.id); });
+    } else if (drives && parts_.nodes.wasRemoved(each.healed.from)) {
+      begin(each.id, [this, each] { return forget(each.id, each.version); });
+    } else if (drives && !isComplete(each.healed)) {
+      begin(each.id, [this, each] { return complete(each.id, each.healed); });
+    }
+  }
+  // Suspects' hosts are asked by all: the driver's may be among them.
+  for (const cluster::Node& each : nodes) {
+    if ((each.up || drives) && parts_.hosts.isLost(each)) healAll(each);
+    if (!drives || !each.up || !healedFrom.contains(each.id)) continue;
+    for (const std::string& container : leftBehind(each.id)) healInTurn(container, each);
+  }
+  retractReasons(drives);
+}
+
+// Of containers that are elsewhere by now, whose host is back, or that another node sees to.
+void Healing::retractReasons(bool drives) {
+  std::vector<std::string> over;
+  parts_.records.eachOfOurs(catalog::unhealedRecords, [&](const std::string& key, const auto&) {
+    const catalog::ContainerIndex::Entry* entry =
+        parts_.index.find(key.substr(catalog::unhealedRecords.size())).entry;
+    std::optional<cluster::Node> home =
+        entry ? parts_.locator.node(entry->second.owner) : std::nullopt;
+    if (!drives || !home || home->up) over.push_back(key);
+  });
+  for (const std::string& each : over) parts_.records.erase(each);
+}
+
+std::vector<Healing::Known> Healing::known() const {
+  std::vector<Known> all;
+  parts_.objects.eachObject(
+      healedObjects, [&](const std::string& key, const cluster::ObjectVersion& version) {
+        std::optional<Healed> healed = decodeHealed(version.value);
+        if (healed)
+          all.push_back({key.substr(healedObjects.size()), std::move(*healed), version.index});
+      });
+  return all;
+}
+
+// The oldest first: what others use was made before them.
+void Healing::healAll(const cluster::Node& lost) {
+  bool areFencedStopped = parts_.hosts.downFor(lost.id) >= fencedWithin(parts_.settings);
+  std::vector<std::pair<int64_t, std::string>> asking;
+  for (const auto& [id, entry] : parts_.index.of(lost.id)) {
+    bool isCopy = parts_.index.globals().contains(id);
+    bool isHealed = parts_.objects.findObject(objectOf(entry->first));
+    if (isFenced(entry->second.labels) && !areFencedStopped) continue;
+    if (!isCopy && !isHealed && rules_.asks(*entry) && placeOf(*entry))
+      asking.emplace_back(entry->second.created, entry->first);
+  }
+  std::sort(asking.begin(), asking.end());
+  for (const auto& each : asking) healInTurn(each.second, lost);
+}
+
+// One of a unit at a time, so that the next one knows where to follow.
+void Healing::healInTurn(const std::string& container, const cluster::Node& from) {
+  if (busy_.size() >= healedAtOnce) return;
+  std::vector<const scheduler::Container*> unit = parts_.scheduler.restOfUnit(container);
+  auto isBusy = [this](const scheduler::Container* other) { return busy_.contains(other->id); };
+  if (std::none_of(unit.begin(), unit.end(), isBusy))
+    begin(container, [this, container, from] { return heal(container, from); });
+}
+
+// The rest of units that had begun to leave when their host came back.
+std::vector<std::string> Healing::leftBehind(const cluster::NodeId& node) const {
+  std::map<std::string, Healed> gone;
+  for (Known& each : known()) {
+    if (each.healed.from == node) gone.emplace(std::move(each.id), std::move(each.healed));
+  }
+  return gone.empty() ? std::vector<std::string>() : rules_.leftBehind(node, gone);
+}
+
+void Healing::begin(const std::string& container, std::function<base::Task<base::Status>()> work) {
+  auto trouble = troubles_.find(container);
+  bool mustWait = trouble != troubles_.end() && parts_.loop.now() < trouble->second.until;
+  if (mustWait || !busy_.insert(container).second) return;
+  tasks_.spawn(carryOut(container, std::move(work)));
+}
+
+// What is in the way for a moment is not worth a word.
+base::Task<> Healing::carryOut(std::string container,
+                               std::function<base::Task<base::Status>()> work) {
+  base::Status done;
+  try {
+    done = co_await work();
+  } catch (const std::exception& failed) {
+    done = base::Status::failed(failed.what());
+  }
+  busy_.erase(container);
+  later_.start(lookAfterWork, [this] { look(); });
+  if (done.ok()) {
+    troubles_.erase(container);
+    co_return;
+  }
+  Trouble& trouble = troubles_[container];
+  bool isNew = trouble.why != done.why();
+  if (!isNew && !trouble.isTold)
+    parts_.log.warn("cannot reschedule a container of a lost node yet",
+                    {{"container", container}, {"reason", done.why()}});
+  // It may quote the container's spec, so it is as confidential.
+  if (!isNew && parts_.index.find(container).entry)
+    parts_.records.put(std::string(catalog::unhealedRecords) + container, done.why(), true);
+  trouble.isTold = !isNew;
+  trouble.why = done.why();
+  trouble.pause = std::clamp(trouble.pause * 2, firstPause, longestPause);
+  trouble.until = parts_.loop.now() + trouble.pause;
+}
+
+std::string Healing::forecast(const std::optional<cluster::NodeId>& node) const {
+  return rules_.forecast(node);
+}
+
+base::Task<base::Status> Healing::heal(std::string container, cluster::Node from) {
+  std::string why = rules_.tied(container, from.id);
+  if (!why.empty()) co_return base::Status::failed(std::move(why));
+  std::string claim = cluster::leaseOf("heal/" + container);
+  std::string holder(parts_.nodes.self().text());
+  cluster::ClaimResult granted = co_await parts_.claims.claim(claim, holder);
+  if (granted.verdict == Verdict::held)
+    co_return base::Status::failed("node " + granted.holder + " is already rescheduling it");
+  if (granted.verdict != Verdict::granted) co_return base::Status::failed("no quorum");
+  catalog::HeldClaim held(parts_.loop, parts_.nodes, parts_.claims, parts_.log);
+  held.granted(claim, holder);
+  // By whoever had the claim before.
+  if (parts_.objects.findObject(objectOf(container))) co_return base::Status();
+
+  base::Result<Healed> made = co_await makeAgain(container, from);
+  if (!made.ok()) co_return made.status();
+  Healed healed = std::move(made.value());
+  std::optional<cluster::Node> to = parts_.locator.node(healed.to);
+  if (!to) co_return base::Status::failed("the node it was created on has left the cluster");
+  // Should that node and ours be lost now, others have to know what there was.
+  const std::string record = catalog::specRecordOf(healed.successor);
+  std::function<bool()> isKnown = [&] { return parts_.records.find(healed.to, record) != nullptr; };
+  bool cameInTime = co_await parts_.causality.untilRecords(std::move(isKnown), toldWithin);
+  if (!cameInTime) co_return base::Status::failed("its node has not reported it");
+  co_await parts_.spread.untilAllKnowRecords();
+  parts_.successors.inheritRestarts(container, healed.successor);
+
+  // Making it took its time. Now or never. The name is claimed as that of the lost one, for as long
+  // as its record stands for it.
+  granted = co_await parts_.claims.claim(claim, holder);
+  base::Status kept = co_await parts_.names.keep(healed.name, holderOf(healed, container));
+  std::optional<cluster::Node> now = parts_.locator.node(from.id);
+  // What was made then waits for a name that it will not get: ContainerMove::settle() removes it.
+  if (!now) co_return base::Status();
+  if (now->up) {
+    const std::vector<std::string> left = leftBehind(from.id);
+    if (std::find(left.begin(), left.end(), container) == left.end()) co_return base::Status();
+  }
+  if (granted.verdict != Verdict::granted) co_return base::Status::failed("no quorum");
+  if (!kept.ok()) co_return kept;
+  cluster::EditResult known =
+      co_await parts_.objects.createObject(objectOf(container), encode(healed), false);
+  if (known.verdict != cluster::EditResult::Verdict::done)
+    co_return base::Status::failed("the other nodes could not be notified");
+  parts_.log.info("container rescheduled after the loss of its node",
+                  {{"container", container},
+                   {"name", healed.name},
+                   {"from", from.name},
+                   {"to", to->name},
+                   {"successor", healed.successor}});
+  base::Status completed = co_await complete(std::move(container), std::move(healed));
+  co_return completed;
+}
+
+// Nothing if another one has it, or will: it was to replace one that is still there, or has itself
+// been replaced.
+std::optional<Healing::Place> Healing::placeOf(const catalog::ContainerIndex::Entry& lost) const {
+  const auto& [id, facts] = lost;
+  if (facts.names.empty()) return std::nullopt;
+  std::optional<catalog::MovingName> moving = catalog::parseMovingName(facts.names.front());
+  if (!moving) return Place{facts.names.front(), {}, facts.running};
+  for (const Known& each : known()) {
+    if (!each.id.starts_with(moving->shortId)) continue;
+    if (each.healed.successor != id) return std::nullopt;
+    return Place{each.healed.name, holderOf(each.healed, each.id), each.healed.ran};
+  }
+  bool isNeeded =
+      !parts_.index.find(moving->shortId).entry && parts_.index.named(moving->name).empty();
+  if (!isNeeded) return std::nullopt;
+  return Place{std::move(moving->name), {}, facts.running};
+}
+
+// What one before us made in its place, which has its name or still waits for it, if that is on a
+// node that is up.
+const catalog::ContainerIndex::Entry* Healing::leftFor(const catalog::ContainerIndex::Entry& lost,
+                                                       const std::string& name) const {
+  const catalog::MovingName waiting{name, std::string(docker::shortId(lost.first))};
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    if (!node.up || node.id == lost.second.owner) continue;
+    for (const auto& [id, entry] : parts_.index.of(node.id)) {
+      if (entry->second.names.empty()) continue;
+      const std::string& called = entry->second.names.front();
+      bool isNamed = called == name && entry->second.labels == lost.second.labels;
+      if (isNamed || catalog::parseMovingName(called) == waiting) return entry;
+    }
+  }
+  return nullptr;
+}
+
+// On the best node, under a name that says whose place it is to take. Not started.
+base::Task<base::Result<Healed>> Healing::makeAgain(std::string container, cluster::Node from) {
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(container).entry;
+  const cluster::Record* spec = parts_.records.find(from.id, catalog::specRecordOf(container));
+  std::optional<Place> place = entry ? placeOf(*entry) : std::nullopt;
+  if (!place || !spec) co_return base::Status::failed("its spec is not available");
+  Healed healed;
+  healed.name = std::move(place->name);
+  healed.holder = std::move(place->holder);
+  healed.from = from.id;
+  healed.ran = place->ran;
+  if (const catalog::ContainerIndex::Entry* left = leftFor(*entry, healed.name)) {
+    healed.successor = left->first;
+    healed.to = left->second.owner;
+    co_return healed;
+  }
+  // What one before us made may be on a host that is away as well, and keeps its name.
+  const cluster::NodeId self = parts_.nodes.self();
+  std::string waiting =
+      catalog::movingName(healed.name, container, self.text().substr(0, catalog::makerSize));
+
+  docker::CreateRequest request(spec->value);
+  request.dropPublishAddresses(parts_.scheduler.publishAddresses(std::string(from.id.text())));
+  std::map<std::string, std::string> successors;
+  for (const Known& each : known()) successors[each.id] = each.healed.successor;
+  // Whose host was lost, too, after the first one's.
+  for (auto& [lost, successor] : successors) {
+    auto next = successors.find(successor);
+    if (next != successors.end()) successor = next->second;
+  }
+  request.replaceContainers(successors);
+  for (const std::string& each : rules_.before(container, request)) {
+    const catalog::ContainerIndex::Entry* used = parts_.index.find(each).entry;
+    if (used && used->second.owner == from.id)
+      co_return base::Status::failed("it uses container " + each + ", which is on that node");
+  }
+  labels::Decoded asked = labels::decode(request);
+  if (asked.problem) co_return base::Status::failed(asked.problem->message());
+  asked.policy.replaces = container;
+  scheduler::Placement placement = parts_.scheduler.place(asked.policy, waiting);
+  std::string why = placement.why, body = request.body();
+  for (const scheduler::Candidate& each : placement.candidates) {
+    std::optional<cluster::NodeId> id = cluster::NodeId::parse(each.id);
+    std::optional<cluster::Node> node = id ? parts_.locator.node(*id) : std::nullopt;
+    if (!node || !node->up || node->id == from.id) continue;
+    docker::CreateRequest again(body);
+    std::string reason = "rescheduled after the loss of node " + from.name + "; " + each.reason;
+    base::Result<std::string> made = co_await parts_.creation.createInternal(
+        asked.policy, std::move(again), waiting, *node, std::move(reason));
+    if (made.ok()) {
+      healed.successor = std::move(made.value());
+      healed.to = node->id;
+      co_return healed;
+    }
+    why = made.why();
+  }
+  co_return base::Status::failed(std::move(why));
+}
+
+// Whether the new one has its name and was started.
+bool Healing::isComplete(const Healed& healed) const {
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(healed.successor).entry;
+  return !entry ||
+         (!waitsForName(entry->second) && !(healed.ran && entry->second.state == "created"));
+}
+
+base::Task<base::Status> Healing::complete(std::string container, Healed healed) {
+  std::optional<cluster::Node> to = parts_.locator.node(healed.to);
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(healed.successor).entry;
+  if (!to || !to->up || !entry) co_return base::Status();
+  const bool waits = waitsForName(entry->second);
+  // Its host may be back by now. If that cannot be asked, it stops its copy when it hears of ours.
+  std::optional<cluster::Node> from = parts_.locator.node(healed.from);
+  if (healed.ran && from && from->up) co_await parts_.nodeClient.stop(*from, container);
+  base::Status named;
+  if (waits) {
+    ContainerMove::Pair pair{healed.name, holderOf(healed, container), {}, healed.successor, *to};
+    pair.from.id = healed.from;
+    named = co_await parts_.moves.handName(std::move(pair));
+  }
+  if (healed.ran) {
+    catalog::NodeReply started = co_await parts_.nodeClient.start(*to, healed.successor);
+    if (!started.done) co_return started.outcome();
+  }
+  co_return named;
+}
+
+// Whether another one is in its place, or was: then it is gone for good. As long as that is not
+// known, ours stays.
+bool Healing::isReplaced(const Healed& healed) const {
+  if (parts_.objects.findObject(objectOf(healed.successor))) return true;
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(healed.successor).entry;
+  if (entry) return !waitsForName(entry->second);
+  std::optional<cluster::Node> node = parts_.locator.node(healed.to);
+  return !node || node->complete;
+}
+
+bool Healing::runs(const std::string& container) const {
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(container).entry;
+  return entry && entry->second.running;
+}
+
+// A successor runs before it has its name if too few nodes answer. Ours stays until then, stopped.
+base::Task<base::Status> Healing::stopOwn(std::string container) {
+  const cluster::Node here = catalog::NodeClient::here();
+  catalog::NodeReply stopped = co_await parts_.nodeClient.stop(here, container);
+  if (stopped.status != 404 && !stopped.done) co_return stopped.outcome();
+  stopped_.insert(std::move(container));
+  co_return base::Status();
+}
+
+// This host is back. Its volumes stay.
+base::Task<base::Status> Healing::removeOwn(Known known) {
+  cluster::Node here = catalog::NodeClient::here();
+  base::Status stopped = co_await stopOwn(known.id);
+  if (!stopped.ok()) co_return stopped;
+  catalog::NodeReply removed = co_await parts_.nodeClient.remove(here, known.id);
+  if (!removed.done) co_return removed.outcome();
+  stopped_.erase(known.id);
+  if (removed.status != 404)
+    parts_.log.info("container removed: it was rescheduled while this node was down",
+                    {{"container", known.id},
+                     {"name", known.healed.name},
+                     {"successor", known.healed.successor}});
+  // By the object the healer knows that they have to follow.
+  if (!rules_.leftBehind(known.healed.from, {{known.id, known.healed}}).empty())
+    co_return base::Status::failed(
+        "the containers that must run with it have not been rescheduled yet");
+  base::Status forgotten = co_await forget(std::move(known.id), known.version);
+  co_return forgotten;
+}
+
+base::Task<base::Status> Healing::forget(std::string container, uint64_t version) {
+  cluster::EditResult erased = co_await parts_.objects.eraseObject(objectOf(container), version);
+  if (erased.verdict == cluster::EditResult::Verdict::unreachable)
+    co_return base::Status::failed("no quorum");
+  co_return base::Status();
+}
+
+}  // namespace orchestrator

@@ -1,0 +1,125 @@
+#pragma once
+
+// Containers that outlive their host: what a host ran that is lost is made again on the others, if
+// its labels ask for that (io.drover.reschedule). How and why: docs/design/healing.md.
+//
+// The living member with the least id sees to it, and only while most nodes are up.
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/log.h"
+#include "base/loop.h"
+#include "base/status.h"
+#include "base/task.h"
+#include "catalog/container_index.h"
+#include "catalog/locator.h"
+#include "catalog/node_client.h"
+#include "catalog/object_spread.h"
+#include "catalog/record_feed.h"
+#include "cluster/causality.h"
+#include "cluster/claim_service.h"
+#include "cluster/nodes.h"
+#include "cluster/object_service.h"
+#include "cluster/records.h"
+#include "orchestrator/create/container_create.h"
+#include "orchestrator/failover/healing_rules.h"
+#include "orchestrator/failover/lost_hosts.h"
+#include "orchestrator/model/healed.h"
+#include "orchestrator/model/healing_settings.h"
+#include "orchestrator/move/container_move.h"
+#include "orchestrator/move/successors.h"
+#include "orchestrator/names/name_claims.h"
+#include "scheduler/scheduler.h"
+
+namespace orchestrator {
+
+class Healing {
+ public:
+  // What it is made of; all must outlive it.
+  struct Parts {
+    base::Loop& loop;
+    catalog::NodeClient nodeClient;
+    const cluster::Nodes& nodes;
+    cluster::Records& records;
+    cluster::ClaimService& claims;
+    cluster::ObjectService& objects;
+    const catalog::ContainerIndex& index;
+    const catalog::Locator& locator;
+    scheduler::Scheduler& scheduler;
+    NameClaims& names;
+    ContainerCreate& creation;
+    ContainerMove& moves;
+    Successors& successors;
+    LostHosts& hosts;
+    base::Log& log;
+    HealingSettings settings;
+    cluster::Causality& causality;
+    catalog::ObjectSpread& spread;
+  };
+  explicit Healing(Parts parts);
+
+  // The feed must be closed before this goes.
+  void follow(catalog::RecordFeed& feed);
+
+  // What would be made again elsewhere if a node was lost, and where, and why the rest would not:
+  // JSON. Of this node; of all if there is none.
+  std::string forecast(const std::optional<cluster::NodeId>& node) const;
+
+ private:
+  // Why something was not done, and when it is tried again.
+  struct Trouble {
+    std::string why;
+    bool isTold = false;
+    base::Time until;
+    base::milliseconds pause{0};
+  };
+  struct Known {
+    std::string id;  // of the lost one
+    Healed healed;
+    uint64_t version = 0;
+  };
+
+  void learn(const std::string& key);
+  void look();
+  void retractReasons(bool drives);
+  std::vector<Known> known() const;
+  void healAll(const cluster::Node& lost);
+  void healInTurn(const std::string& container, const cluster::Node& from);
+  std::vector<std::string> leftBehind(const cluster::NodeId& node) const;
+  bool runs(const std::string& container) const;
+  bool isComplete(const Healed& healed) const;
+  bool isReplaced(const Healed& healed) const;
+
+  // Does it for a container, unless something is being done for that or was in vain a moment ago.
+  void begin(const std::string& container, std::function<base::Task<base::Status>()> work);
+  base::Task<> carryOut(std::string container, std::function<base::Task<base::Status>()> work);
+  base::Task<base::Status> heal(std::string container, cluster::Node from);
+  // What is to be taken over when a host is lost.
+  struct Place {
+    std::string name;
+    std::string holder;  // as in Healed
+    bool ran = false;
+  };
+  std::optional<Place> placeOf(const catalog::ContainerIndex::Entry& lost) const;
+  const catalog::ContainerIndex::Entry* leftFor(const catalog::ContainerIndex::Entry& lost,
+                                                const std::string& name) const;
+  base::Task<base::Result<Healed>> makeAgain(std::string container, cluster::Node from);
+  base::Task<base::Status> complete(std::string container, Healed healed);
+  base::Task<base::Status> stopOwn(std::string container);
+  base::Task<base::Status> removeOwn(Known known);
+  base::Task<base::Status> forget(std::string container, uint64_t version);
+
+  Parts parts_;
+  HealingRules rules_;
+  std::set<std::string> busy_;               // containers for which something is being done
+  std::map<std::string, Trouble> troubles_;  // by container
+  std::set<std::string> stopped_;            // ours that were healed, until they are removed
+  base::Timer later_;
+  base::Scope tasks_;
+};
+
+}  // namespace orchestrator

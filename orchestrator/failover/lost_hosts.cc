@@ -1,0 +1,74 @@
+#include "orchestrator/failover/lost_hosts.h"
+
+#include <memory>
+#include <utility>
+
+#include "base/connection_refused.h"
+#include "base/fault.h"
+#include "base/stream.h"
+#include "catalog/held_claim.h"
+
+namespace orchestrator {
+namespace {
+
+constexpr base::milliseconds answersWithin(1'000), askAgainAfter(3'000);
+
+}  // namespace
+
+LostHosts::LostHosts(base::Loop& loop, const cluster::Nodes& nodes, base::Log& log)
+    : loop_(loop), nodes_(nodes), tasks_(base::tellFaults(log, "lost nodes")) {}
+
+bool LostHosts::isLost(const cluster::Node& node) {
+  if (node.up && !node.isSuspect) {
+    hosts_.erase(node.id);
+    return false;
+  }
+  followMajority();
+  Host& host = hosts_[node.id];
+  if (!node.up && !host.downSince) host.downSince = loop_.now();
+  if (!host.isAsked && loop_.now() >= host.askAt) {
+    host.isAsked = true;
+    tasks_.spawn(ask(node));
+  }
+  return !node.up && host.isLost;
+}
+
+base::milliseconds LostHosts::downFor(const cluster::NodeId& node) const {
+  auto known = hosts_.find(node);
+  bool isDown = known != hosts_.end() && known->second.downSince;
+  return isDown ? loop_.now() - *known->second.downSince : base::milliseconds(0);
+}
+
+void LostHosts::followMajority() {
+  bool had = std::exchange(hadMajority_, !catalog::hasNoMajority(nodes_));
+  if (hadMajority_ && !had) clear();
+}
+
+void LostHosts::clear() {
+  tasks_.cancelAll();
+  hosts_.clear();
+}
+
+base::Task<> LostHosts::ask(cluster::Node node) {
+  bool stands = true;
+  uint16_t port = 0;
+  for (const cluster::NodeView& each : nodes_.nodeViews()) {
+    if (each.id == node.id) port = each.api.port;
+  }
+  try {
+    std::unique_ptr<base::Stream> answered =
+        co_await base::Stream::connectTcp(loop_, node.address, port, answersWithin);
+  } catch (const base::ConnectionRefused&) {
+    stands = true;
+  } catch (const base::StreamError&) {
+    stands = false;
+  }
+  auto known = hosts_.find(node.id);
+  if (known == hosts_.end()) co_return;
+  known->second.isLost = !stands;
+  known->second.isAsked = false;
+  known->second.askAt = loop_.now() + askAgainAfter;
+  if (!stands && onSilence_) onSilence_();
+}
+
+}  // namespace orchestrator

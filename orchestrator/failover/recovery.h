@@ -1,0 +1,72 @@
+#pragma once
+
+// What follows when a container is unhealthy, be it by Docker's healthcheck or by that of nodes,
+// and its labels ask for something (io.drover.health.action): it is started anew, or another one
+// takes its place on another node.
+//
+// One of a service at a time, until it is well again or has failed: what makes all of them
+// unhealthy is not mended by stopping all of them.
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+
+#include "base/log.h"
+#include "base/loop.h"
+#include "base/status.h"
+#include "base/task.h"
+#include "catalog/container_index.h"
+#include "catalog/locator.h"
+#include "catalog/node_client.h"
+#include "cluster/nodes.h"
+#include "cluster/records.h"
+#include "orchestrator/move/relocation.h"
+
+namespace orchestrator {
+
+class Recovery {
+ public:
+  // What it is made of; all must outlive it.
+  struct Parts {
+    base::Loop& loop;
+    catalog::NodeClient nodeClient;
+    const cluster::Nodes& nodes;
+    cluster::Records& records;
+    const catalog::ContainerIndex& index;
+    const catalog::Locator& locator;
+    Relocation& relocation;
+    base::Log& log;
+  };
+  explicit Recovery(Parts parts);
+
+ private:
+  using Entry = catalog::ContainerIndex::Entry;
+  // Of a container, by its name: it may come back under another id.
+  struct Past {
+    base::Time actedAt;
+    base::Time notBefore;
+    base::milliseconds pause{0};
+  };
+
+  void look();
+  void consider(const Entry& container);
+  size_t healthyOf(const std::string& service) const;
+  base::Task<> recover(std::string container, std::string service, bool isToMove);
+  base::Task<base::Status> restart(const std::string& container);
+  base::Task<> awaitOutcome(const std::string& container);
+  // A line in the log, and an event on every node; see catalog::RecoveryStep.
+  void tell(const std::string& container, std::string action, std::string reason);
+  base::Task<> retractLater(std::string key);
+
+  Parts parts_;
+  uint64_t steps_ = 0;              // that were told
+  std::set<std::string> heldBack_;  // containers that were told to wait for a quorum
+  bool drives_ = false;             // at the last look
+  std::set<std::string> busy_;      // services
+  std::map<std::string, Past> past_;
+  base::Timer later_;
+  base::Scope tasks_;
+};
+
+}  // namespace orchestrator

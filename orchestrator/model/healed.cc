@@ -1,0 +1,42 @@
+#include "orchestrator/model/healed.h"
+
+#include <algorithm>
+
+#include "base/json.h"
+#include "labels/decode.h"
+#include "labels/health_labels.h"
+
+namespace orchestrator {
+
+std::string encode(const Healed& healed) {
+  base::JsonWriter json;
+  json.object().member("name", healed.name).member("from", healed.from.text());
+  json.member("successor", healed.successor).member("to", healed.to.text());
+  json.member("ran", healed.ran);
+  if (!healed.holder.empty()) json.member("holder", healed.holder);
+  return json.endObject().text();
+}
+
+std::optional<Healed> decodeHealed(std::string_view json) {
+  rapidjson::Document document = base::parseJson(json);
+  std::optional<cluster::NodeId> from = cluster::NodeId::parse(base::text(document, "from"));
+  std::optional<cluster::NodeId> to = cluster::NodeId::parse(base::text(document, "to"));
+  Healed healed;
+  healed.name = base::text(document, "name");
+  healed.successor = base::text(document, "successor");
+  if (!from || !to || healed.name.empty() || healed.successor.empty()) return std::nullopt;
+  healed.from = *from;
+  healed.to = *to;
+  healed.ran = base::isTrue(document, "ran");
+  healed.holder = base::text(document, "holder");
+  return healed;
+}
+
+std::string tiedToHost(const docker::CreateRequest& spec, bool localVolumes) {
+  if (localVolumes) return "it has a local volume on that node";
+  if (!spec.directories().empty()) return "it has a bind mount on that node";
+  if (spec.removesItself()) return "it is removed when it exits (--rm)";
+  return {};
+}
+
+}  // namespace orchestrator

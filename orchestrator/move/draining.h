@@ -1,0 +1,78 @@
+#pragma once
+
+// Empties nodes that are drained (docker node update --availability drain): containers whose labels
+// let them leave are moved to other nodes, one unit after the other, each without a gap
+// (container_move.h). The others go on where they are.
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "base/log.h"
+#include "base/loop.h"
+#include "base/task.h"
+#include "catalog/container_index.h"
+#include "cluster/nodes.h"
+#include "cluster/records.h"
+#include "orchestrator/model/healing_settings.h"
+#include "orchestrator/move/container_move.h"
+#include "orchestrator/move/relocation.h"
+
+namespace orchestrator {
+
+class Draining {
+ public:
+  // What it is made of; all must outlive it.
+  struct Parts {
+    base::Loop& loop;
+    const cluster::Nodes& nodes;
+    cluster::Records& records;
+    const catalog::ContainerIndex& index;
+    const scheduler::Scheduler& scheduler;
+    ContainerMove& moves;
+    Relocation& relocation;
+    base::Log& log;
+    HealingSettings settings;
+    // Returns an empty string for a task that leaves its drained node.
+    std::function<std::string(const catalog::ContainerIndex::Entry&)> whyTaskStays;
+  };
+  explicit Draining(Parts parts);
+
+  // A container that still runs on a drained node.
+  struct Remaining {
+    const catalog::ContainerIndex::Entry* container;  // valid until the index changes
+    std::string whyItStays;                           // empty: it is about to leave
+  };
+  // None for a node that is not drained. Global containers do not count.
+  std::vector<Remaining> remaining(const cluster::NodeId& node) const;
+  // The same in words; empty if there are none.
+  std::string report(const cluster::NodeId& node) const;
+
+ private:
+  using Entry = catalog::ContainerIndex::Entry;
+
+  void look();
+  base::Task<> drain(cluster::NodeId node, std::string name);
+  bool isDrained(const cluster::NodeId& node) const;
+  void forgetFailures();
+  bool mayLeave(const Entry& container) const;
+  // Why it does not leave, whatever the rest of its unit does; empty if it could.
+  std::string whyItStays(const Entry& container) const;
+  // Why the others of a unit do not leave if one stays; empty if none does.
+  std::string whyAllStay(const Unit& unit) const;
+  // Why its last move failed, by the word of whoever drives; empty if none did.
+  std::string failureOf(const std::string& container) const;
+  // Empty if nothing is to leave now.
+  Unit next(const cluster::NodeId& node) const;
+
+  Parts parts_;
+  bool drives_ = false;  // at the last look
+  bool busy_ = false;
+  std::map<std::string, base::Time> failedUntil_;   // by container
+  std::map<cluster::NodeId, std::string> reports_;  // that were logged
+  base::Timer later_;
+  base::Scope tasks_;
+};
+
+}  // namespace orchestrator
