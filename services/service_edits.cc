@@ -8,6 +8,7 @@
 #include "base/rfc3339.h"
 #include "cluster/agent_error.h"
 #include "labels/decode.h"
+#include "services/predefined_networks.h"
 #include "services/sidekicks.h"
 #include "services/spec_json.h"
 #include "services/task_files.h"

@@ -14,8 +14,8 @@
 #include "labels/quantity.h"
 #include "labels/text.h"
 #include "services/constraint.h"
+#include "services/predefined_networks.h"
 #include "services/spec_json.h"
-#include "services/swarm_networks.h"
 
 namespace services {
 namespace {

@@ -4,12 +4,12 @@
 #include <functional>
 #include <utility>
 
-#include "base/digest.h"
 #include "base/rfc3339.h"
 #include "cluster/agent_error.h"
 #include "docker/short_id.h"
 #include "overlay/kernel/mesh.h"
 #include "overlay/model/network_request.h"
+#include "services/predefined_networks.h"
 #include "services/spec_json.h"
 
 namespace services {
@@ -18,27 +18,7 @@ namespace {
 // {"Id":…,"Created":…,"Request":{…}} for a network that a client created, or {} after a removal.
 constexpr const char* ingressObject = "ingress-network";
 
-overlay::Network predefinedNetwork(const std::string& name, const std::string& driver) {
-  overlay::Network network;
-  network.id = base::sha256("drover network " + name);
-  network.name = name;
-  network.created = "1970-01-01T00:00:00Z";
-  network.driver = driver;
-  network.scope = "swarm";
-  return network;
-}
-
 }  // namespace
-
-std::optional<overlay::Network> nodeLocalNetwork(std::string_view reference) {
-  for (const char* name : {"host", "bridge"}) {
-    overlay::Network network = predefinedNetwork(name, name);
-    if (reference != name && reference != network.id) continue;
-    network.labels["com.docker.swarm.predefined"] = "true";
-    return network;
-  }
-  return std::nullopt;
-}
 
 std::optional<overlay::Network> SwarmNetworks::ingress() const {
   if (!parts_.hasIngress) return std::nullopt;

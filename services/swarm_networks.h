@@ -21,9 +21,6 @@
 
 namespace services {
 
-// Returns the swarm-scoped network host or bridge if `reference` is its name or ID. Pure.
-std::optional<overlay::Network> nodeLocalNetwork(std::string_view reference);
-
 class SwarmNetworks {
  public:
   struct Parts {

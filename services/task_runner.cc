@@ -10,6 +10,7 @@
 #include "labels/fields.h"
 #include "services/constraint.h"
 #include "services/dependencies.h"
+#include "services/predefined_networks.h"
 #include "services/sidekicks.h"
 #include "services/swarm_networks.h"
 #include "services/task_containers.h"

@@ -23,6 +23,7 @@
 #include "proxy/merge/merge_lists.h"
 #include "proxy/merge/merge_usage.h"
 #include "services/object_edits.h"
+#include "services/predefined_networks.h"
 #include "services/sidekicks.h"
 
 namespace proxy {
