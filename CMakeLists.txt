@@ -170,7 +170,7 @@ drover_room(volumes USES scheduler)
 drover_room(orchestrator USES volumes overlay
             LAYERS "model names images" create "global move" failover .)
 drover_room(hooks USES orchestrator)
-drover_room(services USES orchestrator ingress)
+drover_room(services USES orchestrator ingress LAYERS spec plan store "node webhooks" leader .)
 drover_room(diagnosis USES services WITH PkgConfig::RE2)
 drover_room(proxy USES cli diagnosis hooks metadata services health
             WITH prometheus-cpp::core PkgConfig::NGHTTP2 PkgConfig::SYSTEMD

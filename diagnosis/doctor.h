@@ -11,7 +11,7 @@
 #include "diagnosis/peer_checks.h"
 #include "ingress/balancer.h"
 #include "overlay/datapath/data_path.h"
-#include "services/volume_homes.h"
+#include "services/leader/volume_homes.h"
 
 namespace diagnosis {
 

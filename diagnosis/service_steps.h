@@ -8,14 +8,14 @@
 #include <string>
 
 #include "diagnosis/finding.h"
-#include "services/service_directory.h"
+#include "services/store/service_directory.h"
 
 namespace diagnosis {
 
 struct ServiceFacts {
   const services::Service& service;
   const services::ServiceDirectory::Tasks& tasks;
-  std::string awaited;  // services/dependencies.h
+  std::string awaited;  // services/store/dependencies.h
   bool hasQuorum = true;
   std::map<std::string, std::string> nodeNames = {};  // by ID
   std::set<std::string> downNodes = {};               // IDs

@@ -6,7 +6,7 @@
 #include "base/answer_server.h"
 #include "base/log.h"
 #include "proxy/listen_url.h"
-#include "services/webhooks.h"
+#include "services/webhooks/webhooks.h"
 
 namespace proxy {
 

@@ -48,7 +48,7 @@ struct Network {
   bool ipv6 = false;
   bool internal = false;
   bool attachable = false;
-  bool ingress = false;  // never true for a network object; see services/swarm_networks.h
+  bool ingress = false;  // never true for a network object; see services/store/swarm_networks.h
   std::map<std::string, std::string> labels;
   std::map<std::string, std::string> options;
   std::map<std::string, std::string> ipamOptions;

@@ -14,7 +14,7 @@
 #include "proxy/api/local_api.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
-#include "services/object_edits.h"
+#include "services/store/object_edits.h"
 
 namespace proxy {
 

@@ -14,7 +14,7 @@
 #include "orchestrator/create/local_create.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
-#include "services/service_directory.h"
+#include "services/store/service_directory.h"
 
 namespace proxy {
 

@@ -9,7 +9,7 @@
 #include "docker/request_types.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
-#include "services/shown.h"
+#include "services/store/shown.h"
 
 namespace proxy {
 namespace {

@@ -5,8 +5,8 @@
 #include "proxy/api/local_api.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
-#include "services/data_edits.h"
-#include "services/service_directory.h"
+#include "services/store/data_edits.h"
+#include "services/store/service_directory.h"
 
 namespace proxy {
 

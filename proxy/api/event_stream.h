@@ -18,7 +18,7 @@
 #include "overlay/model/network_directory.h"
 #include "proxy/http/exchange.h"
 #include "proxy/merge/merge_events.h"
-#include "services/service_events.h"
+#include "services/store/service_events.h"
 
 namespace proxy {
 

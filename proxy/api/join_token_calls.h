@@ -5,7 +5,7 @@
 #include "cluster/agent/agent.h"
 #include "docker/local_engine.h"
 #include "proxy/http/route.h"
-#include "services/object_edits.h"
+#include "services/store/object_edits.h"
 
 namespace proxy {
 

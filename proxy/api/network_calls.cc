@@ -22,9 +22,9 @@
 #include "proxy/http/respond.h"
 #include "proxy/merge/merge_lists.h"
 #include "proxy/merge/merge_usage.h"
-#include "services/object_edits.h"
-#include "services/predefined_networks.h"
-#include "services/sidekicks.h"
+#include "services/spec/predefined_networks.h"
+#include "services/spec/sidekicks.h"
+#include "services/store/object_edits.h"
 
 namespace proxy {
 namespace {

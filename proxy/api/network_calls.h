@@ -23,8 +23,8 @@
 #include "proxy/api/object_calls.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
-#include "services/service_directory.h"
-#include "services/swarm_networks.h"
+#include "services/store/service_directory.h"
+#include "services/store/swarm_networks.h"
 
 namespace proxy {
 

@@ -18,7 +18,7 @@
 #include "overlay/network_service.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
-#include "services/file_keeper.h"
+#include "services/node/file_keeper.h"
 #include "volumes/volume_move.h"
 
 namespace proxy {

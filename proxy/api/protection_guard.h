@@ -8,7 +8,7 @@
 #include "cluster/records.h"
 #include "docker/filtered_query.h"
 #include "proxy/http/route.h"
-#include "services/service.h"
+#include "services/spec/service.h"
 
 namespace proxy {
 

@@ -14,9 +14,9 @@
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "scheduler/placement_answers.h"
-#include "services/clone.h"
-#include "services/service_ingress.h"
-#include "services/volume_options.h"
+#include "services/node/service_ingress.h"
+#include "services/spec/volume_options.h"
+#include "services/store/clone.h"
 
 namespace proxy {
 namespace {

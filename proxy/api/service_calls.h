@@ -16,9 +16,9 @@
 #include "proxy/api/local_api.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
-#include "services/service_directory.h"
-#include "services/service_edits.h"
-#include "services/shown.h"
+#include "services/store/service_directory.h"
+#include "services/store/service_edits.h"
+#include "services/store/shown.h"
 
 namespace proxy {
 
@@ -45,7 +45,7 @@ class ServiceCalls {
   base::Task<> create(Exchange& exchange, RouteMatch match);
   base::Task<> inspect(Exchange& exchange, RouteMatch match);
   base::Task<> update(Exchange& exchange, RouteMatch match);
-  // The body: what is to be different (services/clone.h).
+  // The body: what is to be different (services/store/clone.h).
   base::Task<> clone(Exchange& exchange, RouteMatch match);
   base::Task<> remove(Exchange& exchange, RouteMatch match);
   base::Task<> logs(Exchange& exchange, RouteMatch match);

@@ -21,7 +21,7 @@
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "scheduler/placement_answers.h"
-#include "services/departure.h"
+#include "services/node/departure.h"
 
 namespace proxy {
 namespace {

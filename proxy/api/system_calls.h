@@ -27,7 +27,7 @@
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
 #include "proxy/merge/merge_info.h"
-#include "services/service_events.h"
+#include "services/store/service_events.h"
 
 namespace proxy {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// Webhooks of services (services/webhook.h): /drover/hooks.
+// Webhooks of services (services/webhooks/webhook.h): /drover/hooks.
 //
 //   GET     [{"ID": ..., "Action": "scale", "Service": "web", "By": 1, "Min": 1, "Max": 10, ...}]
 //   POST    {"Action": "update", "Service": "web"}  ->  {"ID": ..., "Token": ...}
@@ -16,8 +16,8 @@
 #include "proxy/api/local_api.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
-#include "services/service_directory.h"
-#include "services/webhooks.h"
+#include "services/store/service_directory.h"
+#include "services/webhooks/webhooks.h"
 
 namespace proxy {
 

@@ -13,7 +13,7 @@
 #include "docker/query.h"
 #include "labels/decode.h"
 #include "proxy/http/respond.h"
-#include "services/dependencies.h"
+#include "services/store/dependencies.h"
 
 namespace proxy {
 namespace {

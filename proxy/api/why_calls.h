@@ -7,7 +7,7 @@
 #include "ingress/balancer.h"
 #include "orchestrator/create/placement_log.h"
 #include "proxy/api/container_calls.h"
-#include "services/task_runner.h"
+#include "services/leader/task_runner.h"
 
 namespace proxy {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "services/plan.h"
+#include "services/plan/plan.h"
 
 namespace {
 

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "services/registry_lookup.h"
+#include "services/store/registry_lookup.h"
 #include "test/fuzz/feed.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "services/plan.h"
+#include "services/plan/plan.h"
 
 namespace test {
 

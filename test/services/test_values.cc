@@ -2,9 +2,9 @@
 
 #include <criterion/criterion.h>
 
-#include "services/data_object.h"
-#include "services/service.h"
-#include "services/task.h"
+#include "services/spec/data_object.h"
+#include "services/spec/service.h"
+#include "services/spec/task.h"
 #include "test/services/service_stage.h"
 
 using namespace services;

@@ -1,0 +1,70 @@
+#pragma once
+
+// Updates services when their registry has another image by the name that they ask for: the label
+// io.drover.image.watch says how often to look. Only the node that drives services does this. An
+// image whose update has failed is not tried again.
+//
+// Services with the same image and credentials share one check. After a failed check the interval
+// doubles, and after a 429 all checks at that registry pause.
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/log.h"
+#include "base/loop.h"
+#include "base/task.h"
+#include "catalog/record_feed.h"
+#include "services/leader/service_driver.h"
+#include "services/store/image_update.h"
+#include "services/store/service_directory.h"
+
+namespace services {
+
+class ImageWatch {
+ public:
+  struct Parts {
+    base::Loop& loop;
+    const ServiceDirectory& directory;
+    const ServiceDriver& driver;
+    ImageUpdate& images;
+    base::Log& log;
+  };
+  // All must outlive it.
+  explicit ImageWatch(Parts parts);
+  ImageWatch(const ImageWatch&) = delete;
+  ImageWatch& operator=(const ImageWatch&) = delete;
+
+  // The feed must be closed before this goes.
+  void follow(catalog::RecordFeed& feed);
+
+ private:
+  using Key = std::pair<std::string, std::string>;  // image name and credentials
+  struct Watchers {
+    docker::ImageReference image;
+    base::milliseconds interval{0};  // the shortest of these services
+    std::vector<std::string> services = {};
+  };
+  struct Check {
+    base::Time last;  // when it ended, or when the image was first watched
+    bool isRunning = false;
+    int failures = 0;        // in a row
+    std::string fault = {};  // the last one that was logged
+  };
+  std::map<Key, Watchers> watchers() const;
+  void look();
+  void reset();
+  base::Task<> check(Key key, Watchers watchers);
+  void record(const Key& key, const Watchers& watchers, const TagLookup& lookup);
+  base::Task<> apply(std::string service, docker::ImageReference image, std::string digest);
+
+  Parts parts_;
+  std::map<Key, Check> checksByImage_;
+  std::map<std::string, base::Time> pausedUntil_;  // by registry
+  std::map<std::string, std::string> applied_;     // by service, the digest of its last update
+  base::Timer look_;
+  base::Scope checks_;
+};
+
+}  // namespace services

@@ -1,0 +1,312 @@
+#include "services/leader/service_driver.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "base/fault.h"
+#include "catalog/driver.h"
+#include "catalog/held_claim.h"
+
+namespace services {
+namespace {
+
+constexpr base::milliseconds lookEvery(250), together(2);
+constexpr base::milliseconds allTellWithin(30'000);
+// A node that was away has all objects again by then.
+constexpr base::milliseconds knownWithin(10'000);
+// A node that was cut off finds the others again one by one, perhaps the driver last.
+constexpr base::milliseconds findsAllWithin(3'000);
+constexpr size_t servicesPerTurn = 50, ordersPerTurn = 200;
+constexpr int attempts = 20;  // to write a status that others write, too
+constexpr std::chrono::seconds leastJump(1);
+
+// It changes only when the wall clock is set.
+Instant bootedAt() {
+  return instantNow() - std::chrono::steady_clock::now().time_since_epoch();
+}
+
+}  // namespace
+
+ServiceDriver::ServiceDriver(Parts parts)
+    : parts_(parts),
+      look_(parts.loop),
+      work_(
+          parts.loop, together, [this] { return work(); }, base::tellFaults(parts.log, "services")),
+      tasks_(base::tellFaults(parts.log, "services")) {}
+
+void ServiceDriver::follow(catalog::RecordFeed& feed) {
+  feed.onMembership({[this](const cluster::Endpoint&) { look(); },
+                     [this] {
+                       look_.stop();
+                       tasks_.cancelAll();
+                       isTakingOver_ = false;
+                       writing_.clear();
+                       if (drives_) parts_.runner.giveUp(false);
+                       drives_ = false;
+                     }});
+  feed.on(catalog::containerKind,
+          {[this](const catalog::FedRecord<catalog::ContainerFacts>& record) {
+             if (drives_) parts_.runner.learn(record.owner, record.name, record.value);
+           },
+           [this](const cluster::NodeId& owner, const std::string& container) {
+             if (drives_) parts_.runner.forget(owner, container);
+           }});
+  parts_.directory.onChange([this](const ServiceDirectory::Change& change) {
+    if (!change.service) return;
+    if (change.what == ServiceDirectory::Change::What::remove) removed_.insert(change.service->id);
+    changed(change.service->id);
+  });
+}
+
+void ServiceDriver::changed(const std::string& service) {
+  if (!drives_) return;
+  changed_.insert(service);
+  work_.changed();
+}
+
+bool ServiceDriver::knowsServices() const {
+  return drives_ && parts_.loop.now() >= since_ + knownWithin;
+}
+
+// ---- who does it
+
+void ServiceDriver::look() {
+  look_.start(lookEvery, [this] { look(); });
+  if (!parts_.nodes.clustered()) return;
+  bool isNamed = parts_.directory.driver() == parts_.nodes.self();
+  bool hasMajority = !catalog::hasNoMajority(parts_.nodes);
+  if (!hasMajority) inMinorityAt_ = parts_.loop.now();
+  if (drives_ && (!isNamed || !hasMajority || hasClockJumped())) resign();
+  if (!drives_ && hasMajority && mayTakeOver() && !isTakingOver_) {
+    isTakingOver_ = true;
+    tasks_.spawn(takeOver());
+  }
+  if (!drives_) return;
+  std::map<cluster::NodeId, std::string> fleet;
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    bool isLost = parts_.hosts.isLost(each);
+    fleet[each.id] = each.up ? "up" : isLost ? "lost" : "down";
+  }
+  for (const cluster::NodeView& each : parts_.nodes.nodeViews()) {
+    auto known = fleet.find(each.id);
+    if (known == fleet.end()) continue;
+    known->second += each.record.availability;
+    for (const auto& [key, value] : each.record.labels) known->second += "\n" + key + "=" + value;
+  }
+  if (std::exchange(fleet_, fleet) != fleet) {
+    for (const auto& [id, service] : parts_.directory.services()) changed_.insert(id);
+  }
+  Instant now = instantNow();
+  for (const auto& [id, when] : due_) {
+    if (when <= now) changed_.insert(id);
+  }
+  parts_.runner.tryAgain();
+  if (!changed_.empty()) work_.changed();
+}
+
+// As long as there is nothing to drive nobody needs to.
+bool ServiceDriver::mayTakeOver() const {
+  if (parts_.directory.services().empty() && parts_.directory.term() == 0) return false;
+  const cluster::NodeId& driver = parts_.directory.driver();
+  if (driver == parts_.nodes.self()) return true;
+  if (parts_.loop.now() < inMinorityAt_ + findsAllWithin) return false;
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    if (each.id == driver && each.up) return false;
+  }
+  return catalog::drives(parts_.nodes);
+}
+
+base::Task<> ServiceDriver::takeOver() {
+  uint64_t term = parts_.directory.term();
+  std::string self(parts_.nodes.self().text());
+  cluster::EditResult taken = co_await parts_.objects.editObject(driverObject, term, self);
+  isTakingOver_ = false;
+  if (taken.verdict != cluster::EditResult::Verdict::done) co_return;
+  parts_.log.info("this node is now the leader for services",
+                  {{"term", std::to_string(taken.index)}});
+  drives_ = true;
+  knowsAll_ = false;
+  since_ = parts_.loop.now();
+  sinceByDate_ = instantNow();
+  bootedAt_ = bootedAt();
+  adoptAll();
+}
+
+// What the one before us has told; and containers that it may not have told of yet.
+void ServiceDriver::adoptAll() {
+  std::vector<Task> told;
+  std::vector<std::string> own;  // that we have told, be it long ago
+  const ServiceDirectory& directory = parts_.directory;
+  directory.eachTaskOf(directory.formerDriver(), [&](const Task& task) { told.push_back(task); });
+  directory.eachTaskOf(parts_.nodes.self(), [&](const Task& task) { own.push_back(task.id); });
+  std::sort(told.begin(), told.end(),
+            [](const Task& a, const Task& b) { return a.created < b.created; });
+  for (Task& each : told) parts_.runner.adopt(std::move(each));
+  parts_.runner.eraseUnknown(own);
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    std::vector<catalog::ContainerIndex::Entry> containers;
+    for (const auto& [id, entry] : parts_.index.of(node.id)) {
+      if (catalog::findLabel(entry->second.labels, label::revision)) containers.push_back(*entry);
+    }
+    for (const auto& [id, facts] : containers) parts_.runner.learn(node.id, id, facts);
+  }
+  ahead_.clear();
+  for (const auto& [id, service] : parts_.directory.services()) {
+    changed_.insert(id);
+    if (service.status.isUnderWay() && service.status.started > sinceByDate_) ahead_.insert(id);
+  }
+  for (const std::string& each : parts_.runner.tasks().services()) changed_.insert(each);
+  work_.changed();
+}
+
+// Another one has our records' place, or will have.
+void ServiceDriver::resign() {
+  parts_.log.info("this node is no longer the leader for services");
+  drives_ = false;
+  bool isReplaced = parts_.directory.driver() != parts_.nodes.self();
+  parts_.runner.giveUp(isReplaced);
+  changed_.clear();
+  due_.clear();
+  fleet_.clear();
+}
+
+// Plans go by the wall clock. When it is set we take over from ourselves, as from a node with
+// another clock.
+bool ServiceDriver::hasClockJumped() const {
+  return std::chrono::abs(bootedAt() - bootedAt_) > leastJump;
+}
+
+// Tasks belong to an update if they were made since it began, so that cannot lie ahead. Nothing if
+// it does not.
+std::optional<UpdateStatus> ServiceDriver::statusByOurClock(const Service& service) {
+  const Instant latest = ahead_.erase(service.id) ? sinceByDate_ : instantNow();
+  if (!service.status.isUnderWay() || service.status.started <= latest) return std::nullopt;
+  UpdateStatus status = service.status;
+  status.started = latest;
+  return status;
+}
+
+// ---- what is done
+
+// After all droverds were started anew, nodes have yet to tell of their containers: what nobody
+// knows of would be made once more.
+bool ServiceDriver::knowsAll() {
+  if (knowsAll_) return true;
+  bool isOver = parts_.loop.now() >= since_ + allTellWithin;
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    bool isAwaited = !each.complete && !parts_.hosts.isLost(each);
+    if (isAwaited && !isOver) return false;
+  }
+  knowsAll_ = true;
+  parts_.runner.forgetMissing();
+  return true;
+}
+
+base::Task<> ServiceDriver::work() {
+  if (!knowsAll()) co_return;
+  std::set<std::string> now = std::exchange(changed_, {});
+  size_t done = 0;
+  for (const std::string& each : now) {
+    co_await workOn(each);
+    if (++done % servicesPerTurn == 0) co_await parts_.loop.nextTurn();
+  }
+}
+
+// What a service of thousands of tasks needs takes several turns, in which others may change it:
+// then the rest is void, and it is planned anew.
+base::Task<> ServiceDriver::workOn(std::string id) {
+  if (!drives_ || hasClockJumped()) co_return;
+  const std::vector<Order> orders = ordersFor(id);
+  Service service;
+  service.id = id;
+  if (const Service* known = parts_.directory.service(id).object) service = *known;
+  for (size_t i = 0; i < orders.size(); i++) {
+    if (i > 0 && i % ordersPerTurn == 0) co_await parts_.loop.nextTurn();
+    const Service* now = parts_.directory.service(id).object;
+    if (!drives_ || (now ? now->index : 0) != service.index) co_return;
+    parts_.runner.carryOut(service, orders[i]);
+  }
+}
+
+std::vector<Order> ServiceDriver::ordersFor(const std::string& id) {
+  due_.erase(id);
+  const Service* service = parts_.directory.service(id).object;
+  if (!service) return removals(id);
+  if (writing_.contains(id)) return {};
+  std::vector<const Task*> tasks;
+  for (const auto& [task, each] : parts_.runner.tasks().tasksOf(id)) tasks.push_back(&each);
+  Plan next;
+  next.status = statusByOurClock(*service);
+  const bool staysWithData = parts_.homes.staysWithData(*service);
+  if (!next.status)
+    next = plan(*service, tasks, nodesFor(*service, staysWithData), instantNow(), parts_.kept(),
+                staysWithData);
+  if (next.next != Instant::max()) due_[id] = next.next;
+  if (!next.status) return std::move(next.orders);
+  // What it leads to is done when that is kept.
+  writing_.insert(id);
+  tasks_.spawn(keepStatus(id, service->written, std::move(*next.status), next.rollsBack));
+  return {};
+}
+
+// Its service is not there. As long as we have not seen it go, we may be who does not know of it.
+std::vector<Order> ServiceDriver::removals(const std::string& service) {
+  std::vector<Order> orders;
+  base::Time since = unknown_.try_emplace(service, parts_.loop.now()).first->second;
+  if (!removed_.contains(service) && parts_.loop.now() < since + knownWithin) {
+    due_[service] = instantNow() + knownWithin;
+    return orders;
+  }
+  for (const auto& [id, task] : parts_.runner.tasks().tasksOf(service))
+    orders.push_back({.what = Order::What::remove, .task = id});
+  if (orders.empty()) {
+    unknown_.erase(service);
+    removed_.erase(service);
+  }
+  return orders;
+}
+
+PlanNodes ServiceDriver::nodesFor(const Service& service, bool staysWithData) {
+  PlanNodes nodes;
+  scheduler::Scheduler::Fitting fitting =
+      parts_.scheduler.fitting(parts_.runner.policyOf(service, Task()));
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    std::string id(each.id.text());
+    PlanNode& node = nodes[id];
+    node.isLost = parts_.hosts.isLost(each);
+    node.keeps = fitting.keeping.contains(id);
+    node.takes = each.up && fitting.taking.contains(id);
+  }
+  for (const cluster::NodeView& each : parts_.nodes.nodeViews()) {
+    auto node = nodes.find(std::string(each.id.text()));
+    if (node != nodes.end() && each.record.availability == "drain")
+      node->second.keeps = node->second.keeps && staysWithData;
+  }
+  return nodes;
+}
+
+base::Task<> ServiceDriver::keepStatus(std::string id, uint64_t written, UpdateStatus status,
+                                       bool rollsBack) {
+  for (int attempt = 0; attempt < attempts; attempt++) {
+    const Service* known = parts_.directory.service(id).object;
+    // A client has written another spec meanwhile.
+    if (!known || known->written != written) break;
+    Service now = *known;
+    now.status = status;
+    if (rollsBack) {
+      setSpec(now, std::exchange(now.previous, {}));
+      now.auth = std::exchange(now.previousAuth, {});
+      keepPorts(now);
+      now.written = now.index + 1;
+    }
+    std::string key = std::string(serviceObjects) + id;
+    cluster::EditResult kept = co_await parts_.objects.editObject(key, now.index, encode(now));
+    if (kept.verdict == cluster::EditResult::Verdict::done) break;
+    co_await base::sleepFor(parts_.loop, base::milliseconds(5 << std::min(attempt, 6)));
+  }
+  writing_.erase(id);
+  changed(id);
+}
+
+}  // namespace services

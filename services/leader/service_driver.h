@@ -1,0 +1,96 @@
+#pragma once
+
+// Keeps services as their specs say. One node does that for the whole cluster: the one that the
+// object `service-driver` names, for as long as it sees a majority. When it fails, the living node
+// with the least id writes itself there instead, and goes on from what the other one has told and
+// from the containers that there are. Which of two that try comes first the object decides, so
+// there is never a second one with a majority.
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/debounced.h"
+#include "base/log.h"
+#include "base/loop.h"
+#include "base/task.h"
+#include "catalog/container_index.h"
+#include "catalog/record_feed.h"
+#include "cluster/nodes.h"
+#include "cluster/object_service.h"
+#include "orchestrator/failover/lost_hosts.h"
+#include "scheduler/scheduler.h"
+#include "services/leader/task_runner.h"
+#include "services/plan/plan.h"
+#include "services/store/service_directory.h"
+
+namespace services {
+
+class ServiceDriver {
+ public:
+  struct Parts {
+    base::Loop& loop;
+    const cluster::Nodes& nodes;
+    cluster::ObjectService& objects;
+    const catalog::ContainerIndex& index;
+    ServiceDirectory& directory;
+    scheduler::Scheduler& scheduler;
+    orchestrator::LostHosts& hosts;
+    TaskRunner& runner;
+    const VolumeHomes& homes;
+    base::Log& log;
+    std::function<uint64_t()> kept;  // tasks of each place that have ended
+  };
+  // All must outlive it.
+  explicit ServiceDriver(Parts parts);
+  ServiceDriver(const ServiceDriver&) = delete;
+  ServiceDriver& operator=(const ServiceDriver&) = delete;
+
+  // The directory must follow the feed before, and it be closed before this goes.
+  void follow(catalog::RecordFeed& feed);
+  // A task of the service has changed.
+  void changed(const std::string& service);
+  bool drives() const { return drives_; }
+  // Whether a service that we do not know is gone.
+  bool knowsServices() const;
+
+ private:
+  void look();
+  bool mayTakeOver() const;
+  base::Task<> takeOver();
+  void adoptAll();
+  void resign();
+  bool hasClockJumped() const;
+  std::optional<UpdateStatus> statusByOurClock(const Service& service);
+  bool knowsAll();
+  base::Task<> work();
+  base::Task<> workOn(std::string id);
+  std::vector<Order> ordersFor(const std::string& id);
+  std::vector<Order> removals(const std::string& service);
+  PlanNodes nodesFor(const Service& service, bool staysWithData);
+  base::Task<> keepStatus(std::string id, uint64_t written, UpdateStatus status, bool rollsBack);
+
+  Parts parts_;
+  bool drives_ = false;
+  bool isTakingOver_ = false;
+  bool knowsAll_ = false;                         // which tasks there are
+  base::Time since_;                              // when we began to drive
+  Instant sinceByDate_{0};                        // the same by the wall clock
+  Instant bootedAt_{0};                           // by the wall clock as it was then
+  std::set<std::string> ahead_;                   // services whose update began later than that
+  base::Time inMinorityAt_;                       // when we last saw no majority
+  std::set<std::string> changed_;                 // services to look at
+  std::map<std::string, Instant> due_;            // services, and when to look at them anyway
+  std::map<cluster::NodeId, std::string> fleet_;  // the nodes as they were when we looked last
+  std::set<std::string> writing_;                 // services whose status is being written
+  std::set<std::string> removed_;                 // services that were removed while we knew them
+  std::map<std::string, base::Time> unknown_;     // of whose tasks we know, and since when
+  base::Timer look_;
+  base::Debounced work_;
+  base::Scope tasks_;
+};
+
+}  // namespace services

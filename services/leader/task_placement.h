@@ -1,0 +1,51 @@
+#pragma once
+
+// Chooses the node of a task: the one that has its data, or else the scheduler's best one.
+
+#include <map>
+#include <string>
+
+#include "base/loop.h"
+#include "labels/policy.h"
+#include "scheduler/scheduler.h"
+#include "services/leader/task_book.h"
+#include "services/leader/volume_homes.h"
+#include "services/plan/rejections.h"
+
+namespace services {
+
+class TaskPlacement {
+ public:
+  // All must outlive it.
+  TaskPlacement(const base::Loop& loop, scheduler::Scheduler& scheduler, const VolumeHomes& homes,
+                TaskBook& tasks)
+      : loop_(loop), scheduler_(scheduler), homes_(homes), tasks_(tasks) {}
+
+  struct Choice {
+    std::string node;          // empty: the task stays pending
+    std::string why = {};      // in that case
+    bool holdsForAll = false;  // no other slot of the service finds a node either
+  };
+  Choice choose(const Service& service, const Task& task, const labels::Policy& policy);
+  // The task's node has failed to create or start it.
+  void rejected(const Task& task) { rejections_.add(task, loop_.now()); }
+
+ private:
+  Choice chooseAnyNode(const Service& service, const Task& task, const labels::Policy& policy);
+  Choice chooseHome(const Service& service, const Task& task, const labels::Policy& policy,
+                    const std::vector<std::string>& volumes);
+  scheduler::Placement placeOn(const Service& service, const Task& task,
+                               const labels::Policy& policy, const std::string& node);
+  const Task* previousOf(const Task& task) const;
+  std::string assignedNode(const std::string& volume) const;
+
+  const base::Loop& loop_;
+  scheduler::Scheduler& scheduler_;
+  const VolumeHomes& homes_;
+  TaskBook& tasks_;
+  Rejections rejections_;
+  // By volume, the task that was placed with it last. Its volume may not exist yet.
+  std::map<std::string, std::string> assigned_;
+};
+
+}  // namespace services

@@ -1,0 +1,556 @@
+#include "services/leader/task_runner.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/fault.h"
+#include "base/json.h"
+#include "cluster/ca/draw.h"
+#include "labels/decode.h"
+#include "labels/fields.h"
+#include "services/node/task_containers.h"
+#include "services/spec/constraint.h"
+#include "services/spec/predefined_networks.h"
+#include "services/spec/sidekicks.h"
+#include "services/spec/task_request.h"
+#include "services/store/dependencies.h"
+#include "services/store/swarm_networks.h"
+
+namespace services {
+namespace {
+
+// Engines make containers one after the other, more or less.
+constexpr size_t madeAtOnce = 16;
+constexpr base::milliseconds pauseAfterFailure(1'000);
+// For so long after its end a task's container may be said to run by who has not heard of it.
+constexpr base::milliseconds saidToRun(3'000);
+
+bool isToldToStop(const Task& task) {
+  return task.desired == Desired::shutdown || task.desired == Desired::remove;
+}
+
+}  // namespace
+
+TaskRunner::TaskRunner(Parts parts)
+    : parts_(std::move(parts)),
+      tasks_(parts_.records, parts_.changed),
+      placement_(parts_.loop, parts_.scheduler, parts_.homes, tasks_),
+      steps_(base::tellFaults(parts_.log, "service tasks")) {}
+
+// ---- what is known
+
+void TaskRunner::erase(std::string id) {
+  reserved_.erase(id);
+  pausedUntil_.erase(id);
+  missing_.erase(id);
+  unhealthy_.erase(id);
+  runAgain_.erase(id);
+  revived_.erase(id);
+  tasks_.erase(std::move(id));
+}
+
+void TaskRunner::adopt(Task task) {
+  // Whoever was making it has told of no container; if there is one it is found by its labels.
+  if (task.state == State::assigned || task.state == State::preparing) {
+    task.state = State::pending;
+    if (task.slot) task.node.clear();
+  }
+  // Whose clock may be another. Tasks keep their order, and deadlines begin anew.
+  Instant now = instantNow();
+  if (task.created > now && task.notBefore.count()) task.notBefore -= task.created - now;
+  if (task.created > now) task.created = std::max(now, latest_ + Instant(1));
+  task.changed = task.state < State::running ? now : std::min(task.changed, now);
+  task.ran = std::min(task.ran, now);
+  latest_ = std::max(latest_, task.created);
+  if (task.state == State::running && isWanted(task)) steps_.spawn(storeUnknownHomes(task));
+  advance(tasks_.add(std::move(task)).id);
+}
+
+void TaskRunner::giveUp(bool eraseRecords) {
+  steps_.cancelAll();
+  tasks_.clear(eraseRecords);
+  reserved_.clear();
+  busy_.clear();
+  missing_.clear();
+  unhealthy_.clear();
+  runAgain_.clear();
+  revived_.clear();
+  pausedUntil_.clear();
+  latest_ = Instant(0);
+  making_ = 0;
+  waiting_.clear();
+  nowhere_.clear();
+}
+
+// ---- what is wanted
+
+void TaskRunner::carryOut(const Service& service, const Order& order) {
+  using What = Order::What;
+  if (order.what == What::make) {
+    Task task;
+    task.id = std::string(cluster::drawNodeId().text());
+    task.service = service.id;
+    task.slot = order.slot;
+    task.node = order.node;
+    task.revision = service.revision;
+    task.iteration = service.iteration;
+    task.desired = order.waits ? Desired::ready : Desired::running;
+    task.notBefore = order.notBefore;
+    // Clients sort by it.
+    task.created = task.changed = latest_ = std::max(instantNow(), latest_ + Instant(1));
+    adopt(std::move(task));
+    return;
+  }
+  Task* task = tasks_.find(order.task);
+  if (!task) return;
+  if (order.what == What::revive) {
+    task->desired = order.waits ? Desired::ready : Desired::running;
+    task->created = latest_ = std::max(instantNow(), latest_ + Instant(1));
+    task->ran = Instant(0);
+    task->notBefore = order.notBefore;
+    runAgain_.erase(order.task);
+    revived_.insert(order.task);
+    tasks_.enter(*task, State::ready);
+    return advance(order.task);
+  }
+  Desired wanted = order.what == What::start  ? Desired::running
+                   : order.what == What::stop ? Desired::shutdown
+                                              : Desired::remove;
+  if (task->desired == wanted) return;
+  task->desired = wanted;
+  tasks_.put(*task);
+  advance(order.task);
+}
+
+void TaskRunner::forgetMissing() {
+  std::vector<const Task*> missing;
+  for (const Task* each : tasks_.withContainers()) {
+    if (!parts_.index.find(each->container).entry) missing.push_back(each);
+  }
+  for (const Task* each : missing) {
+    std::string id = each->id, container = each->container;
+    std::optional<cluster::NodeId> owner = cluster::NodeId::parse(each->node);
+    if (isLive(*each)) {
+      missing_.insert(id);
+      advance(id);
+    } else if (owner) {
+      forget(*owner, container);
+    }
+  }
+}
+
+void TaskRunner::tryAgain() {
+  nowhere_.clear();
+  std::erase_if(pausedUntil_, [this](auto& each) { return parts_.loop.now() >= each.second; });
+  for (const std::string& each : tasks_.tasks()) advance(each);
+}
+
+// ---- what is done
+
+TaskRunner::Step TaskRunner::nextStep(const Task& task) const {
+  std::optional<cluster::NodeId> id = cluster::NodeId::parse(task.node);
+  std::optional<cluster::Node> node = id ? parts_.locator.node(*id) : std::nullopt;
+  bool isReached = node && node->up;
+  if (task.desired == Desired::remove) {
+    // Of a node that is gone for good nothing comes back.
+    bool isGone = task.container.empty() || !node;
+    return isGone || isReached ? &TaskRunner::remove : nullptr;
+  }
+  if (isOver(task.state)) {
+    bool isLeft = runAgain_.contains(task.id) && instantNow() >= task.changed + saidToRun;
+    return isLeft && isReached ? &TaskRunner::stopAgain : nullptr;
+  }
+  if (task.desired == Desired::shutdown)
+    return task.container.empty() || isReached ? &TaskRunner::stop : nullptr;
+  if (missing_.contains(task.id)) return isReached || !node ? &TaskRunner::lookFor : nullptr;
+  if (unhealthy_.contains(task.id)) return isReached ? &TaskRunner::stop : nullptr;
+  if (task.state == State::assigned) return &TaskRunner::make;
+  bool isDue = task.desired == Desired::running && instantNow() >= task.notBefore;
+  return task.state == State::ready && isDue && isReached ? &TaskRunner::start : nullptr;
+}
+
+// Goes on with the task as far as it can go now.
+void TaskRunner::advance(const std::string& id) {
+  Task* task = tasks_.find(id);
+  if (!task || busy_.contains(id)) return;
+  auto paused = pausedUntil_.find(id);
+  if (paused != pausedUntil_.end() && parts_.loop.now() < paused->second) return;
+  if (task->state == State::pending && isWanted(*task) && !place(*task)) return;
+  if (!nextStep(*task)) return;
+  busy_.insert(id);
+  steps_.spawn(carry(id));
+}
+
+base::Task<> TaskRunner::carry(std::string id) {
+  for (;;) {
+    const Task* task = tasks_.find(id);
+    Step step = task ? nextStep(*task) : nullptr;
+    if (!step || pausedUntil_.contains(id)) break;
+    co_await (this->*step)(id);
+  }
+  busy_.erase(id);
+  // What was heard of its container meanwhile.
+  const Task* task = tasks_.find(id);
+  const catalog::ContainerIndex::Entry* entry =
+      task && !task->container.empty() ? parts_.index.find(task->container).entry : nullptr;
+  if (entry && entry->second.version > 0) {
+    const catalog::ContainerIndex::Entry container = *entry;
+    learn(container.second.owner, container.first, container.second);
+  }
+  while (!waiting_.empty() && making_ < madeAtOnce) {
+    std::string next = waiting_.begin()->second;
+    waiting_.erase(waiting_.begin());
+    advance(next);
+  }
+}
+
+std::string TaskRunner::networkName(const std::string& reference) const {
+  if (const overlay::Network* network = parts_.networks.find(reference)) return network->name;
+  std::optional<overlay::Network> local = nodeLocalNetwork(reference);
+  return local ? local->name : reference;
+}
+
+TaskRequest TaskRunner::request(const Service& service, const Task& task) const {
+  auto name = [this](const std::string& reference) { return networkName(reference); };
+  TaskNode node = taskNode(parts_.nodes, task.node);
+  TaskRequest request = requestOf(service, task, node, name, parts_.logDriver());
+  if (service.asked.protection == docker::Protection::none) return request;
+  docker::CreateRequest marked(request.body);
+  marked.setLabel(docker::protectionMarkLabel,
+                  docker::protectionMark(service.asked.protection, parts_.nodes.clusterId()));
+  request.body = marked.body();
+  return request;
+}
+
+labels::Policy TaskRunner::policyOf(const Service& service, const Task& task) const {
+  TaskRequest request = this->request(service, task);
+  labels::Policy policy = labels::decode(docker::CreateRequest(request.body)).policy;
+  policy.bind = labels::Bind::any;
+  if (policy.labels.contains(sidekicksLabel)) policy.containers.clear();  // they come with it
+  for (const std::string& each : service.asked.constraints)
+    policy.constraints.push_back(readConstraint(each).rule);
+  for (const std::string& each : service.asked.spreadOver) {
+    std::string label = spreadLabel(each);
+    if (label.empty()) continue;
+    policy.spreadBy = std::move(label);
+    break;
+  }
+  if (service.asked.maxPerNode) policy.maxPerNode = service.asked.maxPerNode;
+  for (const std::string& each : service.asked.platforms)
+    policy.platform += (policy.platform.empty() ? "" : ",") + each;
+  policy.reserve = service.asked.reserve;
+  // With io.drover.volumes=empty, the task still prefers the node that has its volume.
+  if (service.asked.replicas == 1) {
+    for (const std::string& each : policy.volumes)
+      policy.affinities.push_back({.field = std::string(labels::field::volume),
+                                   .values = {labels::Pattern::literal(each)},
+                                   .soft = true});
+  }
+  return policy;
+}
+
+// Whether there is a node; it is reserved there.
+bool TaskRunner::place(Task& task) {
+  const Service* service = parts_.directory.service(task.service).object;
+  if (!service) return false;
+  std::string awaited = awaitedBy(*service, parts_.directory);
+  if (!awaited.empty()) {
+    if (awaited != task.error) tasks_.enter(task, State::pending, std::move(awaited));
+    return false;
+  }
+  if (making_ >= madeAtOnce) {
+    waiting_.emplace(task.created, task.id);
+    return false;
+  }
+  auto known = nowhere_.find(task.service);
+  if (known != nowhere_.end() && task.node.empty()) {
+    if (known->second != task.error) tasks_.enter(task, State::pending, known->second);
+    return false;
+  }
+  labels::Policy policy = policyOf(*service, task);
+  TaskPlacement::Choice choice = placement_.choose(*service, task, policy);
+  if (choice.node.empty()) {
+    if (choice.holdsForAll) nowhere_[task.service] = choice.why;
+    if (choice.why != task.error) tasks_.enter(task, State::pending, std::move(choice.why));
+    return false;
+  }
+  reserved_[task.id] =
+      parts_.scheduler.reserve(choice.node, policy, nameOf(task, service->asked.name));
+  task.node = std::move(choice.node);
+  tasks_.enter(task, State::assigned);
+  making_++;
+  return true;
+}
+
+// Its container, on the node that was found.
+base::Task<> TaskRunner::make(std::string id) {
+  struct Done {
+    size_t& making;
+    ~Done() { making -= making > 0; }
+  } done{making_};
+  Task* task = tasks_.find(id);
+  const Service* service = parts_.directory.service(task->service).object;
+  std::optional<cluster::Node> node = parts_.locator.node(*cluster::NodeId::parse(task->node));
+  scheduler::Scheduler::Reservation reservation = std::move(reserved_[id]);
+  reserved_.erase(id);
+  if (!service || !node) {
+    tasks_.enter(*task, State::rejected, "its node has left the cluster");
+    co_return;
+  }
+  TaskRequest request = this->request(*service, *task);
+  task->image = request.image;
+  tasks_.enter(*task, State::preparing);
+  std::string auth = service->auth;
+  labels::Policy policy = policyOf(*service, *task);
+  std::string fault = std::move(request.fault);
+  if (fault.empty()) {
+    base::Status sent =
+        co_await parts_.files.send(*service, *task, taskNode(parts_.nodes, task->node), *node);
+    fault = sent.why();
+  }
+  orchestrator::CreateAttempt made;
+  if (fault.empty()) {
+    PlacedTask placed{std::move(request.body), std::move(policy), *node,
+                      std::move(reservation),  std::move(auth),   parts_.directory.term()};
+    made = co_await createContainers(parts_.creation, std::move(placed));
+    if (!made.isDone()) fault = made.why();
+  }
+  // By then it is known if the node is down, or that there is a container after all.
+  if (made.isNodesFault()) co_await base::sleepFor(parts_.loop, pauseAfterFailure);
+  task = tasks_.find(id);
+  if (!task) co_return;
+  if (!made.isDone()) {
+    if (!task->container.empty()) co_return;
+    // Another one follows at once, and to an update it is none that failed.
+    if (made.isNodesFault() && isWanted(*task)) task->desired = Desired::shutdown;
+    placement_.rejected(*task);
+    tasks_.enter(*task, State::rejected, std::move(fault));
+    co_return;
+  }
+  // Its record may have come before, or that of one which the driver before us had made.
+  if (task->container.empty()) tasks_.setContainer(*task, made.id());
+  if (task->state == State::preparing) tasks_.enter(*task, State::ready);
+}
+
+// Returns false if the task has volumes whose node could not be stored.
+base::Task<bool> TaskRunner::storeHomes(Task task, bool onlyUnknown) {
+  const Service* service = parts_.directory.service(task.service).object;
+  std::vector<std::string> volumes;
+  if (service) volumes = parts_.homes.localVolumesOf(*service, task).single;
+  if (onlyUnknown)
+    std::erase_if(volumes, [this](const std::string& each) { return parts_.homes.isStored(each); });
+  const bool isStored = co_await parts_.homes.store(std::move(volumes), task.node);
+  co_return isStored;
+}
+
+// For a task that an earlier version of droverd has started.
+base::Task<> TaskRunner::storeUnknownHomes(Task task) {
+  co_await storeHomes(std::move(task), true);
+}
+
+base::Task<> TaskRunner::start(std::string id) {
+  const bool isStored = co_await storeHomes(*tasks_.find(id), false);
+  if (!isStored) pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
+  const Task* task = tasks_.find(id);
+  if (!isStored || !task || nextStep(*task) != &TaskRunner::start) co_return;
+  std::string container = task->container;
+  std::optional<cluster::Node> node = parts_.locator.node(*cluster::NodeId::parse(task->node));
+  const Service* service = parts_.directory.service(task->service).object;
+  std::string asked = service ? request(*service, *task).body : "{}";
+  catalog::NodeReply reply =
+      co_await startContainers(parts_.nodeClient, std::move(*node), std::move(asked), container);
+  Task* now = tasks_.find(id);
+  if (!now || isOver(now->state)) co_return;
+  if (reply.done) {
+    if (now->state == State::ready) tasks_.enter(*now, State::starting);
+  } else if (reply.status == 0 || reply.outcomeUnknown()) {
+    pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
+  } else {
+    placement_.rejected(*now);
+    tasks_.enter(*now, State::failed, "starting container failed: " + reply.why());
+  }
+}
+
+base::Task<> TaskRunner::stop(std::string id) {
+  const Task* task = tasks_.find(id);
+  std::string container = task->container;
+  if (container.empty()) {
+    tasks_.enter(*tasks_.find(id), State::shutdown);
+    co_return;
+  }
+  std::optional<cluster::Node> node = parts_.locator.node(*cluster::NodeId::parse(task->node));
+  catalog::NodeReply reply = co_await parts_.nodeClient.stop(std::move(*node), container);
+  Task* now = tasks_.find(id);
+  if (!now || isOver(now->state)) co_return;
+  if (!reply.done && reply.status != 404) {
+    pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
+  } else if (isToldToStop(*now)) {
+    tasks_.enter(*now, State::shutdown);
+  } else {
+    co_await end(id);
+  }
+}
+
+// Nobody tells of its container: it was removed, or its node died before it could tell.
+base::Task<> TaskRunner::lookFor(std::string id) {
+  const Task* task = tasks_.find(id);
+  std::optional<cluster::NodeId> home = cluster::NodeId::parse(task->node);
+  std::optional<cluster::Node> node = home ? parts_.locator.node(*home) : std::nullopt;
+  int status = 404;
+  if (node) {
+    std::string container = task->container;
+    catalog::NodeReply reply =
+        co_await parts_.nodeClient.inspect(std::move(*node), std::move(container));
+    status = reply.status;
+  }
+  Task* now = tasks_.find(id);
+  if (!now || !missing_.contains(id)) co_return;
+  if (status != 200 && status != 404) {
+    pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
+    co_return;
+  }
+  missing_.erase(id);
+  if (status == 404 && isLive(*now)) tasks_.enter(*now, State::failed, "its container was removed");
+}
+
+// A host that was cut off starts what has ended there (local_restarts.h), and did not know that
+// this was to end.
+base::Task<> TaskRunner::stopAgain(std::string id) {
+  const Task* task = tasks_.find(id);
+  std::optional<cluster::Node> node = parts_.locator.node(*cluster::NodeId::parse(task->node));
+  catalog::NodeReply reply =
+      co_await parts_.nodeClient.stop(std::move(*node), std::string(task->container));
+  if (reply.done || reply.status == 404) runAgain_.erase(id);
+  if (runAgain_.contains(id)) pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
+}
+
+base::Task<> TaskRunner::remove(std::string id) {
+  const Task* task = tasks_.find(id);
+  std::optional<cluster::NodeId> home = cluster::NodeId::parse(task->node);
+  std::optional<cluster::Node> node = home ? parts_.locator.node(*home) : std::nullopt;
+  std::string container = task->container;
+  if (node && !container.empty()) {
+    if (!isOver(task->state)) co_await parts_.nodeClient.stop(*node, container);
+    catalog::NodeReply reply =
+        co_await parts_.nodeClient.removeWithVolumes(std::move(*node), container);
+    if (!reply.done) {
+      pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
+      co_return;
+    }
+    parts_.index.remove(*home, container);
+  }
+  erase(id);
+}
+
+// How it ended only its engine can tell.
+base::Task<> TaskRunner::end(std::string id) {
+  const Task* task = tasks_.find(id);
+  std::optional<cluster::Node> node = parts_.locator.node(*cluster::NodeId::parse(task->node));
+  if (!node) co_return;
+  catalog::NodeReply reply =
+      co_await parts_.nodeClient.inspect(std::move(*node), std::string(task->container));
+  Task* now = tasks_.find(id);
+  if (!now || isOver(now->state)) co_return;
+  const rapidjson::Document json = base::parseJson(reply.body);
+  const rapidjson::Value* state = base::member(json, "State");
+  bool runsAgain = state && base::isTrue(*state, "Running") && !unhealthy_.contains(id);
+  if (runsAgain) co_return;
+  bool wasUnhealthy = unhealthy_.erase(id) > 0;
+  now->exitCode = state ? static_cast<int>(base::number(*state, "ExitCode")) : 0;
+  std::string why(state ? base::text(*state, "Error") : "its container was removed");
+  if (wasUnhealthy) why = "dockerexec: unhealthy container";
+  if (state && base::isTrue(*state, "OOMKilled")) why = "out of memory";
+  if (isToldToStop(*now)) {
+    tasks_.enter(*now, State::shutdown);
+  } else if (now->exitCode == 0 && why.empty()) {
+    tasks_.enter(*now, State::complete);
+  } else {
+    std::string error = "task: non-zero exit (" + std::to_string(now->exitCode) + ")";
+    tasks_.enter(*now, State::failed, why.empty() ? error : error + ": " + why);
+  }
+}
+
+// ---- what is heard of containers
+
+void TaskRunner::learn(const cluster::NodeId& owner, const std::string& container,
+                       const catalog::ContainerFacts& facts) {
+  const std::string* id = catalog::findLabel(facts.labels, label::taskId);
+  bool isOurs = id && catalog::findLabel(facts.labels, label::revision);
+  if (!isOurs || parts_.index.wasRemoved(container)) return;
+  // A host may have been in another cluster before.
+  const std::string* node = catalog::findLabel(facts.labels, label::nodeId);
+  bool isOfHere = node && *node == owner.text();
+  Task* task = tasks_.find(*id);
+  if (!task) {
+    std::optional<Task> found = taskOf(container, facts, std::string(owner.text()));
+    if (!isOfHere || !found) return;
+    adopt(std::move(*found));
+    task = tasks_.find(*id);
+  }
+  if (task->container.empty()) {
+    tasks_.setContainer(*task, container);
+    task->node = owner.text();
+    if (task->state < State::ready) tasks_.enter(*task, State::ready);
+    // One of which nobody heard that it was made goes with its task.
+    if (isOver(task->state)) tasks_.put(*task);
+  }
+  if (task->container != container) {
+    bool isDuplicate = isOfHere && task->node != owner.text();
+    if (isDuplicate) steps_.spawn(removeDuplicate(owner, container));
+    return;
+  }
+  missing_.erase(*id);
+  if (isOver(task->state)) {
+    if (facts.running) runAgain_.insert(*id);
+    if (!facts.running) runAgain_.erase(*id);
+    return;
+  }
+  if (task->state == State::ready && revived_.contains(*id)) return;
+  bool hasEnded = !facts.running && facts.state != "created" && task->state >= State::ready;
+  if (hasEnded) {
+    if (busy_.insert(*id).second) steps_.spawn(endAlone(*id));
+    return;
+  }
+  if (facts.state != "running") return;
+  if (facts.health == "unhealthy" && !isToldToStop(*task)) {
+    unhealthy_.insert(*id);
+    advance(*id);
+  } else if (facts.health == "starting") {
+    if (task->state < State::starting) tasks_.enter(*task, State::starting);
+  } else if (task->state < State::running && facts.health != catalog::stoppingHealth) {
+    tasks_.enter(*task, State::running);
+  }
+}
+
+// Two drivers in turn have each made a container for one task. The first that was heard of stays.
+base::Task<> TaskRunner::removeDuplicate(cluster::NodeId owner, std::string container) {
+  for (;;) {
+    std::optional<cluster::Node> node = parts_.locator.node(owner);
+    if (!node || tasks_.ofContainer(container)) co_return;
+    co_await parts_.nodeClient.stop(*node, container);
+    catalog::NodeReply reply =
+        co_await parts_.nodeClient.removeWithVolumes(std::move(*node), container);
+    if (reply.done) break;
+    co_await base::sleepFor(parts_.loop, pauseAfterFailure);
+  }
+  parts_.index.remove(owner, container);
+  parts_.log.info("removed a duplicate container of a task", {{"container", container}});
+}
+
+base::Task<> TaskRunner::endAlone(std::string id) {
+  co_await end(id);
+  busy_.erase(id);
+  advance(id);
+}
+
+void TaskRunner::forget(const cluster::NodeId& owner, const std::string& container) {
+  Task* task = tasks_.ofContainer(container);
+  if (!task || task->node != owner.text()) return;
+  if (!isOver(task->state) && !isToldToStop(*task) && !busy_.contains(task->id)) {
+    tasks_.enter(*task, State::failed, "its container was removed");
+  } else if (task->desired == Desired::shutdown && !busy_.contains(task->id)) {
+    erase(task->id);
+  }
+}
+
+}  // namespace services

@@ -1,0 +1,105 @@
+#include "services/leader/template_watch.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/fault.h"
+#include "catalog/container_spec.h"
+#include "catalog/driver.h"
+#include "cluster/agent_error.h"
+#include "services/spec/container_template.h"
+
+namespace services {
+namespace {
+
+constexpr base::milliseconds templatesEvery(500), pauseAfterRefusal(30'000);
+// The record of its successor, on another node, may come a moment later.
+constexpr base::milliseconds removedAfter(1'000);
+
+}  // namespace
+
+TemplateWatch::TemplateWatch(Parts parts)
+    : parts_(parts), look_(parts.loop), edits_(base::tellFaults(parts.log, "service templates")) {}
+
+void TemplateWatch::follow(catalog::RecordFeed& feed) {
+  feed.on(catalog::containerKind,
+          {[this](const auto& record) {
+             if (std::string name = serviceMadeOf(record.value); !name.empty())
+               templates_[record.name] = std::move(name);
+           },
+           [this](const cluster::NodeId&, const std::string& id) { templates_.erase(id); }});
+  feed.onMembership({[this](const cluster::Endpoint&) { look(); },
+                     [this] {
+                       look_.stop();
+                       edits_.cancelAll();
+                       templates_.clear();
+                     }});
+}
+
+// Whether its template would be known if it was still there.
+bool TemplateWatch::isHeardOf(const Service& service) const {
+  const std::vector<cluster::Node> nodes = parts_.nodes.nodes();
+  return std::any_of(nodes.begin(), nodes.end(), [&](const cluster::Node& each) {
+    return each.up && each.complete && service.asked.madeOf.starts_with(each.id.text());
+  });
+}
+
+void TemplateWatch::look() {
+  look_.start(templatesEvery, [this] { look(); });
+  // No node leads the services until the first one exists, and a template may be that one.
+  const bool isFirst = parts_.directory.term() == 0 && catalog::drives(parts_.nodes);
+  if (!(parts_.driver.drives() || isFirst) || !edits_.empty()) return;
+  const base::Time now = parts_.loop.now();
+  std::erase_if(pausedUntil_, [&](const auto& each) { return now >= each.second; });
+  // By service, the newest that runs; nullptr if none does.
+  std::map<std::string, const catalog::ContainerIndex::Entry*> newest;
+  for (const auto& [id, name] : templates_) {
+    const catalog::ContainerIndex::Entry *entry = parts_.index.find(id).entry,
+                                         *&known = newest[name];
+    if (entry && entry->second.running && (!known || known->second.created < entry->second.created))
+      known = entry;
+  }
+  std::map<std::string, std::string> specs;  // to apply
+  for (const auto& [name, entry] : newest) {
+    if (!entry) continue;
+    const std::string origin = std::string(entry->second.owner.text()) + "/" + entry->first;
+    const Service* service = parts_.directory.service(name).object;
+    const cluster::Record* spec =
+        parts_.records.find(entry->second.owner, catalog::specRecordOf(entry->first));
+    if (spec && (!service || service->asked.madeOf != origin))
+      specs[name] = specFromTemplate(spec->value, name, origin);
+  }
+  const std::map<std::string, base::Time> before = std::exchange(goneSince_, {});
+  for (const auto& [id, service] : parts_.directory.services()) {
+    const std::string& name = service.asked.name;
+    if (service.asked.madeOf.empty() || newest.contains(name) || !isHeardOf(service)) continue;
+    goneSince_[name] = before.contains(name) ? before.at(name) : now;
+    if (now >= goneSince_[name] + removedAfter) specs[name] = "";
+  }
+  for (auto& [name, spec] : specs) {
+    if (!pausedUntil_.contains(name)) edits_.spawn(apply(name, std::move(spec)));
+  }
+}
+
+// Without a spec it is removed. A service that somebody else has made is never changed.
+base::Task<> TemplateWatch::apply(std::string name, std::string spec) {
+  const Service* service = parts_.directory.service(name).object;
+  const bool isOurs = service && service->asked.name == name && !service->asked.madeOf.empty();
+  try {
+    if (spec.empty()) {
+      co_await parts_.edits.removeService(name);
+    } else if (isOurs) {
+      ServiceEdits::Update update{service->index};
+      co_await parts_.edits.updateService(name, std::move(spec), std::move(update));
+    } else {
+      std::string noAuth;
+      co_await parts_.edits.createService(std::move(spec), std::move(noAuth));
+    }
+  } catch (const cluster::AgentError& refused) {
+    pausedUntil_[name] = parts_.loop.now() + pauseAfterRefusal;
+    parts_.log.warn("failed to update a service from its template container",
+                    {{"service", name}, {"reason", refused.what()}});
+  }
+}
+
+}  // namespace services

@@ -1,0 +1,79 @@
+#include "services/leader/virtual_ips.h"
+
+#include <functional>
+#include <utility>
+#include <vector>
+
+#include "base/fault.h"
+#include "overlay/model/allocation.h"
+
+namespace services {
+namespace {
+
+// Services come in groups; nodes come and go without a word to us.
+constexpr base::milliseconds addressesTogether(2), nodesEvery(1'000);
+
+}  // namespace
+
+VirtualIps::VirtualIps(Parts parts)
+    : parts_(parts),
+      look_(parts.loop),
+      work_(
+          parts.loop, addressesTogether, [this] { return keep(); },
+          base::tellFaults(parts.log, "services")) {}
+
+void VirtualIps::follow(catalog::RecordFeed& feed) {
+  if (!parts_.isOn) return;
+  feed.onMembership({[this](const cluster::Endpoint&) { look(); }, [this] { look_.stop(); }});
+  parts_.directory.onChange([this](const ServiceDirectory::Change& change) {
+    if (change.service) work_.changed();
+  });
+  parts_.networks.onChange([this](const overlay::Network&, bool) { work_.changed(); });
+}
+
+void VirtualIps::look() {
+  look_.start(nodesEvery, [this] { look(); });
+  work_.changed();
+}
+
+std::map<std::string, VirtualIps::Wanted> VirtualIps::wanted() const {
+  std::map<std::string, Wanted> all;
+  for (const auto& [id, network] : parts_.networks.all()) {
+    Wanted& wanted = all[id];
+    if (parts_.driver.knowsServices()) continue;
+    // Services and nodes that we do not know of yet keep what they have.
+    for (const auto& [service, address] : network.virtualIps) wanted.services.insert(service);
+    for (const auto& [host, address] : network.hostIps) wanted.hosts.insert(host);
+  }
+  for (const auto& [id, service] : parts_.directory.services()) {
+    if (!service.asked.hasVirtualIps) continue;
+    for (const ServiceNetwork& each : service.asked.networks) {
+      if (const overlay::Network* network = parts_.networks.find(each.target))
+        all[network->id].services.insert(id);
+    }
+  }
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    for (auto& [id, wanted] : all) wanted.hosts.insert(node.id);
+  }
+  return all;
+}
+
+base::Task<> VirtualIps::keep() {
+  if (!parts_.driver.drives()) co_return;
+  std::map<std::string, Wanted> all = wanted();
+  for (const auto& each : all) {
+    const Wanted& wanted = each.second;
+    const overlay::Network* network = parts_.networks.find(each.first);
+    if (!network || (wanted.services.empty() && network->hostIps.empty())) continue;
+    std::function<bool(overlay::Network&)> give = [&wanted](overlay::Network& now) {
+      return overlay::giveVirtualIps(now, wanted.services, wanted.hosts);
+    };
+    overlay::Network trial = *network;
+    if (!give(trial)) continue;
+    std::string changed = each.first;
+    base::Status given = co_await parts_.edits.edit(std::move(changed), std::move(give));
+    if (!given.ok()) parts_.log.debug("failed to allocate virtual IPs", {{"reason", given.why()}});
+  }
+}
+
+}  // namespace services

@@ -1,0 +1,81 @@
+#pragma once
+
+// Keeps tasks on the node that has their volumes.
+//
+// Records show which nodes have a volume, but a node that is down when the cluster starts has no
+// records. The leader therefore stores each volume's node in the object `volume-homes` before a
+// task starts with it.
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "base/debounced.h"
+#include "base/log.h"
+#include "catalog/container_index.h"
+#include "catalog/object_index.h"
+#include "cluster/nodes.h"
+#include "cluster/object_service.h"
+#include "cluster/records.h"
+#include "services/spec/task_volumes.h"
+#include "services/store/object_edits.h"
+#include "services/store/service_directory.h"
+
+namespace services {
+
+class VolumeHomes {
+ public:
+  struct Parts {
+    base::Loop& loop;
+    const cluster::Nodes& nodes;
+    const cluster::Records& records;
+    const cluster::ObjectService& objects;
+    ObjectEdits& edits;
+    const catalog::ObjectIndex& held;
+    const catalog::ContainerIndex& index;
+    const ServiceDirectory& directory;
+    base::Log& log;
+  };
+  // All parts must outlive it.
+  explicit VolumeHomes(Parts parts);
+
+  // Returns volumesOf() without the existing volumes whose data is not on one node.
+  TaskVolumes localVolumesOf(const Service& service, const Task& task) const;
+  // Whether the service's tasks stay on a drained node and wait for a lost one.
+  bool staysWithData(const Service& service) const;
+  // Returns why a task's container stays on its drained node, or an empty string.
+  std::string whyItStays(const catalog::ContainerIndex::Entry& container) const;
+
+  struct Home {
+    std::string volume, node, nodeName;  // node is empty for a new volume
+    bool isSilent = false;               // the node has not reported its containers
+  };
+  // `previous` and `assigned` are as in VolumeEvidence.
+  Home find(const std::string& volume, const Task* previous, std::string assigned) const;
+
+  bool isStored(const std::string& volume) const { return stored().contains(volume); }
+  // Returns false if the homes could not be stored, as without a quorum.
+  base::Task<bool> store(std::vector<std::string> volumes, std::string node);
+
+ private:
+  using Homes = std::map<std::string, StoredHome>;  // by volume
+
+  const Homes& stored() const;
+  std::vector<std::string> holdersOf(const std::string& volume) const;
+  VolumeEvidence::Node stateOf(const std::string& node) const;
+  std::string nameOf(const std::string& node) const;
+  base::Task<> write();
+
+  Parts parts_;
+  mutable Homes decoded_;
+  mutable uint64_t decodedEdit_ = 0;
+  Homes unwritten_;
+  base::Debounced writes_;
+};
+
+// Returns the message for a task that cannot run on its volume's node. `obstacle` completes the
+// sentence "The node ...".
+std::string whyPendingAt(const VolumeHomes::Home& home, const std::string& obstacle);
+
+}  // namespace services

@@ -1,0 +1,64 @@
+#pragma once
+
+// While the cluster has no majority nobody drives services. Then each node starts its own tasks
+// again that have ended, in the containers that they have. None is moved or replaced, so there is
+// never one more than before.
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "base/log.h"
+#include "base/loop.h"
+#include "base/task.h"
+#include "catalog/container_index.h"
+#include "catalog/node_client.h"
+#include "cluster/nodes.h"
+#include "services/node/file_delivery.h"
+#include "services/spec/task.h"
+#include "services/store/service_directory.h"
+
+namespace services {
+
+// Of one node's containers the tasks that have ended and are the last ones of their places there.
+// `isWanted`: whether a task is to run, as far as is known.
+std::vector<Task> endedTasks(const std::string& node,
+                             const catalog::ContainerIndex::Owned& containers,
+                             const std::function<bool(const Task&)>& isWanted);
+
+class LocalRestarts {
+ public:
+  struct Parts {
+    base::Loop& loop;
+    catalog::NodeClient nodeClient;
+    const cluster::Nodes& nodes;
+    const catalog::ContainerIndex& index;
+    const ServiceDirectory& directory;
+    FileDelivery& files;
+    base::Log& log;
+  };
+  // All must outlive it.
+  explicit LocalRestarts(Parts parts);
+  LocalRestarts(const LocalRestarts&) = delete;
+  LocalRestarts& operator=(const LocalRestarts&) = delete;
+
+  // The feed must be closed before this goes.
+  void follow(catalog::RecordFeed& feed);
+
+ private:
+  struct Restarts {
+    base::Time notBefore;
+    uint64_t count = 0;
+  };
+  void look();
+  bool isWanted(const Task& task) const;
+  base::Task<> startAgain(Task task);
+
+  Parts parts_;
+  std::map<std::string, Restarts> restarts_;  // by container, since there is no majority
+  base::Timer look_;
+  base::Scope tasks_;
+};
+
+}  // namespace services

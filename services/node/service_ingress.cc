@@ -1,0 +1,113 @@
+#include "services/node/service_ingress.h"
+
+#include <set>
+#include <utility>
+
+#include "labels/problem.h"
+#include "labels/routes.h"
+#include "services/spec/spec_json.h"
+#include "services/store/clone.h"
+
+namespace services {
+namespace {
+
+// As a label of its containers says.
+bool isChosenBySource(const std::string& spec) {
+  constexpr const char* label = "io.drover.publish.balance";
+  if (spec.find(label) == spec.npos) return false;
+  const rapidjson::Document json = base::parseJson(spec);
+  const rapidjson::Value& container = part(part(json, "TaskTemplate"), "ContainerSpec");
+  return base::text(part(container, "Labels"), label) == "source";
+}
+
+ingress::ServicePorts portsOf(const ServiceDirectory& directory) {
+  ingress::ServicePorts all;
+  for (const auto& [id, service] : directory.services()) {
+    bool bySource = isChosenBySource(service.spec);
+    for (const ServicePort& each : service.ports) {
+      bool isShared = !each.onHost && each.published && each.protocol != "sctp";
+      if (isShared) all[id].push_back({{32, each.protocol, each.published}, each.target, bySource});
+    }
+  }
+  return all;
+}
+
+// Of those whose labels may ask for requests.
+ingress::ServiceLabels labelsOf(const ServiceDirectory& directory) {
+  ingress::ServiceLabels all;
+  for (const auto& [id, service] : directory.services()) {
+    if (!labels::mayAskForRoutes(service.spec)) continue;
+    const rapidjson::Document spec = base::parseJson(service.spec);
+    for (const auto& given : part(spec, "Labels").GetObject()) {
+      if (given.value.IsString())
+        all[id].emplace(base::asText(given.name), base::asText(given.value));
+    }
+  }
+  return all;
+}
+
+// Those of the containers to which requests are sent.
+std::set<uint16_t> routedPorts(const labels::Labels& labels) {
+  std::set<uint16_t> ports;
+  try {
+    for (const labels::RoutedService& each : labels::routesOf({labels, {}, {}, {}}).services)
+      ports.insert(each.port);
+  } catch (const labels::Problem&) {
+    ports.clear();
+  }
+  return ports;
+}
+
+}  // namespace
+
+std::vector<std::string> routeWarnings(const std::string& spec, const ingress::Balancer& balancer) {
+  if (!labels::mayAskForRoutes(spec) || !balancer.hasEntries()) return {};
+  const rapidjson::Document json = base::parseJson(spec);
+  labels::RouteSource source;
+  source.name = base::text(json, "Name");
+  for (const rapidjson::Value* owner : std::initializer_list<const rapidjson::Value*>{
+           &part(part(json, "TaskTemplate"), "ContainerSpec"), &json}) {
+    for (const auto& each : part(*owner, "Labels").GetObject()) {
+      if (each.value.IsString())
+        source.labels.emplace(base::asText(each.name), base::asText(each.value));
+    }
+  }
+  try {
+    labels::Routes routes = labels::routesOf(source);
+    for (std::string& each : balancer.warningsFor(routes))
+      routes.warnings.push_back(std::move(each));
+    return std::move(routes.warnings);
+  } catch (const labels::Problem& problem) {
+    return {"drover's load balancer does not serve this service: " + problem.message()};
+  }
+}
+
+void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
+                   ingress::ContainerPorts& containerPorts, ingress::Balancer& balancer) {
+  directory.onChange([&](const ServiceDirectory::Change& change) {
+    if (!change.service) return;
+    ingress::ServicePorts published = portsOf(directory);
+    ingress::ServiceLabels labels = labelsOf(directory);
+    std::map<std::string, std::set<uint16_t>> reached;
+    std::set<uint16_t> tcpPorts;
+    for (const auto& [service, all] : published) {
+      for (const ingress::ServicePort& each : all) {
+        reached[service].insert(each.target);
+        if (each.port.protocol == "tcp") tcpPorts.insert(each.port.number);
+      }
+    }
+    for (const auto& [service, given] : labels) reached[service].merge(routedPorts(given));
+    ingress::ServiceAnswerers answering = answerers(directory.services());
+    // Before they answer, so that there is no gap.
+    for (const auto& [service, each] : answering) {
+      const std::set<uint16_t> own = reached[service];
+      for (const auto& [other, share] : each) reached[other].insert(own.begin(), own.end());
+    }
+    containerPorts.setServicePorts(std::move(reached));
+    balancer.setServicePorts(std::move(tcpPorts));
+    balancer.setServices(std::move(labels), sharesOf(answering));
+    ports.setServicePorts(std::move(published), std::move(answering));
+  });
+}
+
+}  // namespace services

@@ -1,0 +1,21 @@
+#pragma once
+
+// Has the ports that services publish answered on every node (ingress/ports/service_ports.h), and
+// requests sent to their tasks that their own labels ask for (ingress/balancer.h): files for swarm
+// mode have Traefik's labels there, and not on containers.
+
+#include "ingress/balancer.h"
+#include "ingress/ports/container_ports.h"
+#include "ingress/ports/port_service.h"
+#include "services/store/service_directory.h"
+
+namespace services {
+
+// From now on. All must outlive the directory's feed.
+void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
+                   ingress::ContainerPorts& containerPorts, ingress::Balancer& balancer);
+
+// Returns what the load balancer would ignore or not serve of the labels in a ServiceSpec.
+std::vector<std::string> routeWarnings(const std::string& spec, const ingress::Balancer& balancer);
+
+}  // namespace services

@@ -1,0 +1,78 @@
+#include "services/plan/places.h"
+
+#include <algorithm>
+
+namespace services {
+namespace {
+
+// The next plan goes by what has become of the last ones.
+constexpr uint64_t leastKept = 2;
+constexpr Instant shortestBackoff = std::chrono::seconds(1),
+                  longestBackoff = std::chrono::minutes(1);
+
+}  // namespace
+
+Places placesOf(const Service& service, std::span<const Task* const> tasks) {
+  Places places;
+  for (const Task* each : tasks) {
+    if (each->desired == Desired::remove) continue;
+    bool isGlobalOne = isGlobal(service.asked.mode);
+    PlaceKey key(isGlobalOne ? 0 : each->slot, isGlobalOne ? each->node : std::string());
+    places[key].tasks.push_back(each);
+  }
+  for (auto& [key, place] : places) {
+    std::sort(place.tasks.begin(), place.tasks.end(), [](const Task* one, const Task* other) {
+      return std::pair(one->created, one->id) > std::pair(other->created, other->id);
+    });
+  }
+  return places;
+}
+
+bool isFollowed(const RestartPolicy& policy, bool isOfJob, bool hasFailed, uint64_t attempts) {
+  using Condition = RestartPolicy::Condition;
+  bool onlyFailed = isOfJob || policy.condition == Condition::onFailure;
+  bool isOften = policy.maxAttempts > 0 && attempts > policy.maxAttempts;
+  return policy.condition != Condition::none && !isOften && (hasFailed || !onlyFailed);
+}
+
+std::optional<Instant> restartOf(const RestartPolicy& policy, const Place& place, bool isOfJob) {
+  const Task& last = *place.tasks.front();
+  auto attempts = std::count_if(place.tasks.begin(), place.tasks.end(), [&](const Task* each) {
+    bool isRecent = policy.window.count() == 0 || each->created + policy.window >= last.changed;
+    return each->revision == last.revision && each->iteration == last.iteration && isRecent;
+  });
+  bool hasFailed = last.state != State::complete;
+  if (!isFollowed(policy, isOfJob, hasFailed, static_cast<uint64_t>(attempts))) return std::nullopt;
+  return last.changed + policy.delay;
+}
+
+Instant creationTime(const Service& service, const Place& place) {
+  auto isRejected = [&](size_t age) {
+    const Task* task = age < place.tasks.size() ? place.tasks[age] : nullptr;
+    return task && task->state == State::rejected && isWanted(*task) &&
+           task->revision == service.revision && task->iteration == service.iteration;
+  };
+  if (!isRejected(0)) return Instant(0);
+  const Task& last = *place.tasks[0];
+  // The history is too short to count the rejections, but it shows the previous pause.
+  Instant previous = isRejected(1) ? last.created - place.tasks[1]->changed : Instant(0);
+  Instant backoff = std::clamp(2 * previous, shortestBackoff, longestBackoff);
+  return last.changed + std::max(backoff, service.asked.restart.delay);
+}
+
+void forgetOld(const Service& service, const Places& places, uint64_t kept,
+               std::vector<Order>& orders) {
+  uint64_t most = std::max({kept, leastKept, service.asked.restart.maxAttempts + 1});
+  for (const auto& [key, place] : places) {
+    uint64_t ended = 0;
+    for (const Task* each : place.tasks) {
+      bool isForRollback = service.asked.keepsOld && each->state == State::shutdown &&
+                           each->revision != service.revision;
+      bool isKept =
+          isForRollback || !isOver(each->state) || each->state == State::complete || ended++ < most;
+      if (!isKept) orders.push_back({.what = Order::What::remove, .task = each->id});
+    }
+  }
+}
+
+}  // namespace services

@@ -1,0 +1,48 @@
+#pragma once
+
+// The places of a service, and who is and was there. Pure.
+
+#include <map>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "services/plan/plan.h"
+
+namespace services {
+
+struct Place {
+  std::vector<const Task*> tasks;  // the latest first; none that is to be forgotten
+};
+// By slot, or by node if the service is global.
+using PlaceKey = std::pair<uint64_t, std::string>;
+using Places = std::map<PlaceKey, Place>;
+
+Places placesOf(const Service& service, std::span<const Task* const> tasks);
+
+// Whether one is that has ended so, if the place had as many `attempts` with it.
+bool isFollowed(const RestartPolicy& policy, bool isOfJob, bool hasFailed, uint64_t attempts);
+
+// When a task that has ended by itself is followed by another one: nothing if it is not. `place`:
+// where it was the latest.
+std::optional<Instant> restartOf(const RestartPolicy& policy, const Place& place, bool isOfJob);
+
+// Returns when the next task of this revision may be created in `place`. A task is created at once
+// and only started after the restart delay, unless its predecessor was rejected: then creating it
+// is the step that fails, and the pause doubles with each rejection in a row.
+Instant creationTime(const Service& service, const Place& place);
+
+// Orders to forget what is too old to be shown: all but the last `kept` that ended in each place.
+void forgetOld(const Service& service, const Places& places, uint64_t kept,
+               std::vector<Order>& orders);
+
+// Of a service that asks to be rebalanced and is at rest: orders one task to relieve another on a
+// node that has at least two more, or says when to look again.
+void planMove(const Service& service, const Places& places, const PlanNodes& nodes, Instant now,
+              Plan& plan);
+
+Plan planJob(const Service& service, const Places& places, const PlanNodes& nodes, Instant now,
+             uint64_t kept);
+
+}  // namespace services

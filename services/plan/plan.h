@@ -1,0 +1,70 @@
+#pragma once
+
+// What has to be done next so that the tasks of a service become what its spec says: scaled,
+// restarted, replaced step by step in an update, sent back when that fails. Pure: the service, its
+// tasks, its nodes and the time in, orders out. Nothing is remembered from one plan to the next, so
+// that any node can go on where another one stopped.
+//
+// Each service has places: the slots 1, 2, 3, ... or, if it is global, the nodes that it may use.
+// In each place there is one task that counts, those that it replaces until they have ended, and a
+// few that were there before.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "services/spec/service.h"
+#include "services/spec/task.h"
+
+namespace services {
+
+// What a node is for a service.
+struct PlanNode {
+  bool isLost = false;  // with all that ran there
+  bool keeps = true;    // what is there may stay
+  bool takes = true;    // one of each global service
+};
+using PlanNodes = std::map<std::string, PlanNode>;  // by id
+
+struct Order {
+  enum class What {
+    make,    // a new task in this place
+    revive,  // one that an update has stopped, as if it was new
+    start,   // one that was made and waits for this
+    stop,    // and keep it as history
+    remove,  // and forget it
+  };
+  What what = What::make;
+  std::string task = {};  // that it is about; of a new one none
+  uint64_t slot = 0;
+  std::string node = {};  // of a new one: only there; empty: anywhere
+  Instant notBefore{0};   // a new one is started
+  bool waits = false;     // a new one, for a start
+  bool operator==(const Order&) const = default;
+};
+
+struct Plan {
+  std::vector<Order> orders;
+  std::optional<UpdateStatus> status;  // that is to be kept from now on
+  bool rollsBack = false;              // the spec becomes the one before
+  Instant next = Instant::max();       // when to look again, though nothing has changed
+};
+
+// Of tasks that have ended, in each place: swarm mode's TaskHistoryRetentionLimit.
+inline constexpr uint64_t usuallyKept = 5;
+
+// `tasks`: of this service alone. `staysWithData`: a slot's tasks all run on the node of its
+// volume.
+Plan plan(const Service& service, std::span<const Task* const> tasks, const PlanNodes& nodes,
+          Instant now, uint64_t kept = usuallyKept, bool staysWithData = false);
+
+// How many of its tasks run, how many should, and how many of a job's are complete.
+struct Progress {
+  uint64_t running = 0, desired = 0, completed = 0;
+};
+Progress progressOf(const Service& service, std::span<const Task* const> tasks);
+
+}  // namespace services

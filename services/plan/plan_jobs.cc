@@ -1,0 +1,71 @@
+// Jobs: every place is to have one task that ends well, once for each version of the service.
+
+#include <algorithm>
+
+#include "services/plan/places.h"
+
+namespace services {
+
+Plan planJob(const Service& service, const Places& all, const PlanNodes& nodes, Instant now,
+             uint64_t kept) {
+  using What = Order::What;
+  Plan plan;
+  Places places = all;
+  if (isGlobal(service.asked.mode)) {
+    for (const auto& [id, node] : nodes) {
+      if (node.takes) places.try_emplace({0, id});
+    }
+  } else {
+    for (uint64_t slot = 1; slot <= service.asked.replicas; slot++) places.try_emplace({slot, ""});
+  }
+  uint64_t under = 0, most = isGlobal(service.asked.mode) ? UINT64_MAX : service.asked.concurrency;
+  std::vector<PlaceKey> open;
+  for (auto& [key, place] : places) {
+    auto isOfNow = [&](const Task* task) { return task->iteration == service.iteration; };
+    auto isLost = [&](const Task* task) {
+      auto node = nodes.find(task->node);
+      return !task->node.empty() && (node == nodes.end() || node->second.isLost);
+    };
+    Place latest;
+    for (const Task* each : place.tasks) {
+      if (!isOfNow(each) || key.first > service.asked.replicas) {
+        plan.orders.push_back({.what = What::remove, .task = each->id});
+      } else if (isLive(*each) && isLost(each)) {
+        plan.orders.push_back({.what = What::stop, .task = each->id});
+      } else {
+        latest.tasks.push_back(each);
+      }
+    }
+    if (key.first > service.asked.replicas) continue;
+    auto is = [&](auto fits) {
+      return std::any_of(latest.tasks.begin(), latest.tasks.end(), fits);
+    };
+    if (is([](const Task* task) { return task->state == State::complete; })) continue;
+    if (is([](const Task* task) { return isLive(*task); })) {
+      under++;
+      continue;
+    }
+    bool hasEnded = !latest.tasks.empty() && isWanted(*latest.tasks.front());
+    if (!hasEnded) {
+      open.push_back(key);
+      continue;
+    }
+    std::optional<Instant> again = restartOf(service.asked.restart, latest, true);
+    if (!again) continue;
+    under++;
+    if (Instant due = creationTime(service, latest); now < due) {
+      plan.next = std::min(plan.next, due);
+      continue;
+    }
+    plan.orders.push_back({What::make, "", key.first, key.second, *again, false});
+    if (*again > now) plan.next = std::min(plan.next, *again);
+  }
+  for (const PlaceKey& key : open) {
+    if (under++ >= most) break;
+    plan.orders.push_back({What::make, "", key.first, key.second, Instant(0), false});
+  }
+  forgetOld(service, all, kept, plan.orders);
+  return plan;
+}
+
+}  // namespace services

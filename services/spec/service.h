@@ -1,0 +1,93 @@
+#pragma once
+
+// A service as the cluster keeps it: an object of the cluster as a whole (cluster/object_service.h)
+// under the key service/<id>, whose value is JSON. Who drives services writes how an update goes;
+// all else comes from clients. A value; pure.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "services/spec/spec.h"
+#include "services/spec/task.h"
+
+namespace services {
+
+inline constexpr std::string_view serviceObjects = "service/";
+
+// How the last update, or rollback, goes.
+struct UpdateStatus {
+  enum class State {
+    none,
+    updating,
+    paused,
+    completed,
+    rollbackStarted,
+    rollbackPaused,
+    rollbackCompleted
+  };
+  State state = State::none;
+  Instant started{0};
+  Instant completed{0};
+  std::string message;
+  uint64_t places = 0;  // whose tasks it replaces
+  bool operator==(const UpdateStatus&) const = default;
+
+  bool isRollback() const { return state >= State::rollbackStarted; }
+  // Tasks are replaced.
+  bool isUnderWay() const { return state == State::updating || state == State::rollbackStarted; }
+  bool isPaused() const { return state == State::paused || state == State::rollbackPaused; }
+};
+// As the API has it: "rollback_started"; empty for none.
+std::string_view nameOf(UpdateStatus::State state);
+
+// The TaskTemplate of a revision, JSON.
+struct Template {
+  std::string revision;
+  std::string json;
+  bool operator==(const Template&) const = default;
+};
+
+struct Service {
+  std::string id;
+  uint64_t index = 0;  // of the object's version
+
+  // ---- kept
+  std::string spec;      // ServiceSpec, JSON
+  std::string previous;  // the one before; empty: there is none to go back to
+  std::string created;   // RFC 3339
+  std::string updated;
+  // Of the version with which a client last wrote the spec: who has seen that one may write.
+  uint64_t written = 0;
+  UpdateStatus status;
+  uint64_t iteration = 0;  // of a job, from 0 on
+  std::string executed;    // a job, last; RFC 3339
+  // X-Registry-Auth of whoever wrote the spec, and the one before. Nobody is shown them.
+  std::string auth;
+  std::string previousAuth;
+  std::vector<ServicePort> ports;   // those of the spec, with the numbers that they were given
+  std::vector<Template> templates;  // of tasks that there may still be, the latest first
+
+  // ---- read of the spec
+  Spec asked;
+  std::string revision;
+
+  // JSON; that of its spec if the revision is not known any more.
+  std::string_view templateOf(std::string_view revision) const;
+  bool operator==(const Service&) const = default;
+};
+
+// With this spec, JSON, and what is read of it. The template joins the others, of which only as
+// many are kept as there is room for.
+void setSpec(Service& service, std::string spec);
+
+// The ports of its spec, with the numbers that they had already.
+void keepPorts(Service& service);
+
+std::string encode(const Service& service);
+// Nothing for what is no such value.
+std::optional<Service> decodeService(std::string_view id, uint64_t index, std::string_view value);
+
+}  // namespace services

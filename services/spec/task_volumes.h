@@ -1,0 +1,50 @@
+#pragma once
+
+// Which named volumes hold a task's data, and which node has that data. Pure.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/json.h"
+#include "services/spec/service.h"
+#include "services/spec/task.h"
+#include "services/spec/task_request.h"
+
+namespace services {
+
+enum class VolumeScope : uint8_t {
+  none,     // no named volume, or one whose name differs for each task or node
+  perNode,  // each node has its own: replicas share the name, or it only mounts a device
+  single,   // it exists once, and its data is on one node
+};
+// `mount` is an element of ContainerSpec.Mounts, with its templates not expanded.
+VolumeScope scopeOf(const rapidjson::Value& mount, const Spec& spec);
+
+struct TaskVolumes {
+  std::vector<std::string> single;  // their names
+  bool hasPerNode = false;
+  bool mayStartEmpty = false;  // io.drover.volumes=empty
+};
+TaskVolumes volumesOf(const Service& service, const Task& task);
+
+// The node on which a task last started with a volume.
+struct StoredHome {
+  std::string node, nodeName;
+  Instant since{0};
+};
+
+// What is known of one volume.
+struct VolumeEvidence {
+  enum class Node : uint8_t { reporting, silent, removed };
+
+  std::vector<std::string> holders;  // the nodes that have it, the most recent user first
+  const Task* previous = nullptr;    // the latest task of this slot that was started
+  std::string assigned = {};         // the node of another live task that mounts it
+  StoredHome stored = {};
+  Node storedNode = Node::reporting;
+};
+// Returns the ID of the node that has the volume's data, or an empty string for a new volume.
+std::string homeOf(const VolumeEvidence& evidence);
+
+}  // namespace services

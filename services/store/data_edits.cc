@@ -1,0 +1,166 @@
+#include "services/store/data_edits.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "base/json.h"
+#include "base/rfc3339.h"
+#include "cluster/agent_error.h"
+#include "labels/quantity.h"
+#include "services/spec/spec_json.h"
+
+namespace services {
+namespace {
+
+using cluster::AgentError;
+
+std::string withLabels(const std::string& spec) {
+  rapidjson::Document json = base::parseJson(spec);
+  if (!base::member(json, "Labels"))
+    json.AddMember("Labels", rapidjson::Value(rapidjson::kObjectType), json.GetAllocator());
+  return textOf(json);
+}
+
+// Whether it asks for other data, and its labels allow that.
+bool asksForRotation(const DataObject& now, const std::string& spec) {
+  const rapidjson::Document next = base::parseJson(spec), before = base::parseJson(now.spec);
+  std::string_view data = base::text(next, "Data");
+  bool isOther = !data.empty() && data != base::text(before, "Data");
+  return isOther && base::text(next, "Name") == now.name &&
+         labels::parseBoolean(base::text(part(next, "Labels"), "io.drover.rotate")) == true;
+}
+
+}  // namespace
+
+const DataObject& DataEdits::find(DataKind kind, std::string_view reference) const {
+  auto found = directory_.data(kind, reference);
+  std::string what = std::string(nameOf(kind)) + " " + std::string(reference);
+  if (found.matches > 1)
+    throw AgentError(400,
+                     what + " is ambiguous (" + std::to_string(found.matches) + " matches found)");
+  if (!found.object) throw AgentError(404, what + " not found");
+  return *found.object;
+}
+
+base::Task<std::string> DataEdits::create(DataKind kind, std::string spec) {
+  std::string fault = dataFault(kind, spec);
+  if (!fault.empty()) refuse(400, "InvalidArgument", fault);
+  std::string id = drawnId();
+  DataObject object;
+  object.created = object.updated = base::rfc3339Now();
+  object.spec = withLabels(spec);
+  std::string name(base::text(base::parseJson(object.spec), "Name"));
+  std::function<base::Task<>()> work = [&]() -> base::Task<> {
+    return make(kind, id, name, encode(object));
+  };
+  std::string action = "create " + std::string(nameOf(kind)) + " " + name;
+  co_await objects_.claimed(std::string(nameOf(kind)) + "-name/" + name, std::move(action),
+                            std::move(work));
+  co_return id;
+}
+
+base::Task<> DataEdits::make(DataKind kind, std::string id, std::string name, std::string value) {
+  auto known = directory_.data(kind, name);
+  if (known.object && known.object->name == name)
+    refuse(409, "AlreadyExists", std::string(nameOf(kind)) + " " + name + " already exists");
+  co_await objects_.create(prefixOf(kind) + id, std::move(value));
+}
+
+base::Task<> DataEdits::update(DataKind kind, std::string reference, uint64_t version,
+                               std::string spec) {
+  std::string id = find(kind, reference).id;
+  if (asksForRotation(find(kind, id), spec)) {
+    co_await rotate(kind, std::move(id), version, std::move(spec));
+    co_return;
+  }
+  std::function<uint64_t()> index = [this, kind, id] { return find(kind, id).index; };
+  ObjectEdits::Change change = [this, kind, id, version, &spec] {
+    DataObject now = find(kind, id);
+    if (version != now.index) refuse(500, "Unknown", "update out of sequence");
+    rapidjson::Document next = base::parseJson(spec), before = base::parseJson(now.spec);
+    if (!next.IsObject()) refuse(400, "InvalidArgument", "invalid JSON");
+    // Data may be left out, since of a secret nobody reads it.
+    bool isSameData =
+        base::text(next, "Data").empty() || base::text(next, "Data") == base::text(before, "Data");
+    if (!isSameData || base::text(next, "Name") != now.name)
+      refuse(400, "InvalidArgument", "only updates to Labels are allowed");
+    before.RemoveMember("Labels");
+    rapidjson::Value labels(rapidjson::kObjectType);
+    if (const rapidjson::Value* given = base::member(next, "Labels"); given && given->IsObject())
+      labels.CopyFrom(*given, before.GetAllocator());
+    before.AddMember("Labels", labels, before.GetAllocator());
+    now.spec = textOf(before);
+    now.updated = base::rfc3339Now();
+    return encode(now);
+  };
+  co_await objects_.edit(prefixOf(kind) + id, std::move(index), std::move(change));
+}
+
+// The old one stays without a name, so that a rollback brings back what was in it.
+base::Task<> DataEdits::rotate(DataKind kind, std::string id, uint64_t version, std::string spec) {
+  std::string fault = dataFault(kind, spec);
+  if (!fault.empty()) refuse(400, "InvalidArgument", fault);
+  std::string successor = drawnId();
+  DataObject next;
+  next.created = next.updated = base::rfc3339Now();
+  next.spec = std::move(spec);
+  std::string name = find(kind, id).name;
+  std::function<base::Task<>()> work = [&]() -> base::Task<> {
+    return replace(kind, id, version, successor, encode(next));
+  };
+  std::string action = "update " + std::string(nameOf(kind)) + " " + name;
+  co_await objects_.claimed(std::string(nameOf(kind)) + "-name/" + name, std::move(action),
+                            std::move(work));
+  co_await services_.replaceData(std::move(id), std::move(successor));
+  co_await eraseUnused(kind);
+}
+
+base::Task<> DataEdits::replace(DataKind kind, std::string id, uint64_t version,
+                                std::string successor, std::string value) {
+  std::function<uint64_t()> index = [this, kind, id] {
+    auto known = directory_.all(kind).find(id);
+    return known == directory_.all(kind).end() ? 0 : known->second.index;
+  };
+  ObjectEdits::Change change = [this, kind, id, version, &successor] {
+    DataObject now = find(kind, id);
+    if (version != now.index || now.id != id) refuse(500, "Unknown", "update out of sequence");
+    now.successor = successor;
+    return encode(now);
+  };
+  co_await objects_.edit(prefixOf(kind) + id, std::move(index), std::move(change));
+  co_await objects_.create(prefixOf(kind) + successor, std::move(value));
+}
+
+// Of those that were replaced, to which no service can go back any more.
+base::Task<> DataEdits::eraseUnused(DataKind kind) {
+  std::vector<std::string> unused;
+  for (const auto& [id, each] : directory_.all(kind)) {
+    auto mayUse = [&id = id](const auto& service) {
+      return encode(service.second).find(id) != std::string::npos;
+    };
+    const ServiceDirectory::Services& all = directory_.services();
+    bool isUsed = each.successor.empty() || std::any_of(all.begin(), all.end(), mayUse);
+    if (!isUsed) unused.push_back(id);
+  }
+  for (const std::string& each : unused) co_await objects_.erase(prefixOf(kind) + each);
+}
+
+base::Task<> DataEdits::remove(DataKind kind, std::string reference) {
+  const DataObject& known = find(kind, reference);
+  std::string id = known.id, users;
+  size_t count = 0;
+  for (const auto& [service, each] : directory_.services()) {
+    if (each.spec.find(id) == std::string::npos) continue;
+    users.append(users.empty() ? "" : ", ").append(each.asked.name);
+    count++;
+  }
+  if (!users.empty())
+    refuse(400, "InvalidArgument",
+           std::string(nameOf(kind)) + " '" + known.name + "' is in use by the following service" +
+               (count > 1 ? "s" : "") + ": " + users);
+  co_await objects_.erase(prefixOf(kind) + id);
+  co_await eraseUnused(kind);
+}
+
+}  // namespace services

@@ -1,0 +1,47 @@
+#pragma once
+
+// What clients change of secrets and configs, on whichever node they ask.
+//
+// All of them throw cluster::AgentError, in dockerd's words.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "base/task.h"
+#include "services/store/object_edits.h"
+#include "services/store/service_directory.h"
+#include "services/store/service_edits.h"
+
+namespace services {
+
+class DataEdits {
+ public:
+  // All must outlive it.
+  DataEdits(ObjectEdits& objects, ServiceEdits& services, const ServiceDirectory& directory)
+      : objects_(objects), services_(services), directory_(directory) {}
+
+  // `spec`: SecretSpec or ConfigSpec, JSON. The new one's id.
+  base::Task<std::string> create(DataKind kind, std::string spec);
+  // `version`: that the client has seen. Labels can be changed, and with io.drover.rotate=true the
+  // data: services that use it are updated.
+  base::Task<> update(DataKind kind, std::string object, uint64_t version, std::string spec);
+  base::Task<> remove(DataKind kind, std::string object);
+
+  // Of what clients name. Throws AgentError if there is none, or several.
+  const DataObject& find(DataKind kind, std::string_view reference) const;
+
+ private:
+  base::Task<> make(DataKind kind, std::string id, std::string name, std::string value);
+
+  base::Task<> rotate(DataKind kind, std::string id, uint64_t version, std::string spec);
+  base::Task<> replace(DataKind kind, std::string id, uint64_t version, std::string successor,
+                       std::string value);
+  base::Task<> eraseUnused(DataKind kind);
+
+  ObjectEdits& objects_;
+  ServiceEdits& services_;
+  const ServiceDirectory& directory_;
+};
+
+}  // namespace services

@@ -1,0 +1,61 @@
+#include "services/store/dependencies.h"
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+#include <vector>
+
+#include "services/plan/plan.h"
+#include "services/spec/spec_json.h"
+
+namespace services {
+namespace {
+
+// The one of the same stack, if it has such a one.
+const Service* dependencyOf(const Service& service, const std::string& name,
+                            const ServiceDirectory& directory) {
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  std::string stack(base::text(part(spec, "Labels"), "com.docker.stack.namespace"));
+  const Service* own = stack.empty() ? nullptr : directory.service(stack + "_" + name).object;
+  return own ? own : directory.service(name).object;
+}
+
+bool isReady(const Service& service, const ServiceDirectory& directory) {
+  std::vector<const Task*> tasks;
+  for (const auto& [id, task] : directory.tasksOf(service.id)) tasks.push_back(&task);
+  Progress progress = progressOf(service, tasks);
+  if (isJob(service.asked.mode))
+    return progress.completed >= std::max<uint64_t>(service.asked.replicas, 1);
+  return progress.running > 0 || service.asked.replicas == 0;
+}
+
+bool leadsTo(const Service& from, const std::string& id, const ServiceDirectory& directory,
+             std::set<std::string>& seen) {
+  return std::any_of(from.asked.dependsOn.begin(), from.asked.dependsOn.end(),
+                     [&](const std::string& name) {
+                       const Service* next = dependencyOf(from, name, directory);
+                       if (!next || !seen.insert(next->id).second) return false;
+                       return next->id == id || leadsTo(*next, id, directory, seen);
+                     });
+}
+
+}  // namespace
+
+std::string awaitedBy(const Service& service, const ServiceDirectory& directory) {
+  if (service.asked.dependsOn.empty()) return {};
+  const ServiceDirectory::Tasks& tasks = directory.tasksOf(service.id);
+  if (std::any_of(tasks.begin(), tasks.end(),
+                  [](const auto& each) { return each.second.ran.count() > 0; }))
+    return {};
+  std::set<std::string> seen;
+  if (leadsTo(service, service.id, directory, seen))
+    return "io.drover.depends-on has a dependency cycle that includes this service";
+  for (const std::string& name : service.asked.dependsOn) {
+    const Service* other = dependencyOf(service, name, directory);
+    if (!other) return "waiting for service " + name + ", which does not exist";
+    if (!isReady(*other, directory)) return "waiting for service " + other->asked.name;
+  }
+  return {};
+}
+
+}  // namespace services

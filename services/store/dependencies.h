@@ -1,0 +1,16 @@
+#pragma once
+
+// In which order services start for the first time, where the label io.drover.depends-on asks for
+// one. Pure.
+
+#include <string>
+
+#include "services/store/service_directory.h"
+
+namespace services {
+
+// What the first tasks of the service wait for, as `docker service ps` shows it; empty if they need
+// not. Services that have run once wait for nobody.
+std::string awaitedBy(const Service& service, const ServiceDirectory& directory);
+
+}  // namespace services

@@ -1,0 +1,165 @@
+#include "services/store/service_directory.h"
+
+#include <utility>
+
+namespace services {
+namespace {
+
+using Happened = ServiceDirectory::Change::What;
+
+template <class Object, class Name>
+ServiceDirectory::Found<Object> lookUp(const std::map<std::string, Object, std::less<>>& all,
+                                       std::string_view reference, Name nameOf) {
+  ServiceDirectory::Found<Object> found;
+  if (reference.empty()) return found;
+  auto exact = all.find(reference);
+  if (exact != all.end()) return {&exact->second, 1};
+  for (const auto& [id, object] : all) {
+    if (nameOf(object) == reference) return {&object, 1};
+  }
+  for (auto at = all.lower_bound(reference); at != all.end() && at->first.starts_with(reference);
+       ++at) {
+    found.object = &at->second;
+    found.matches++;
+  }
+  return found;
+}
+
+}  // namespace
+
+void ServiceDirectory::follow(catalog::RecordFeed& feed) {
+  feed.onMembership({[this](const cluster::Endpoint&) {
+                       // What the disk has kept.
+                       auto learn = [this](std::string_view prefix, auto changed) {
+                         std::vector<std::string> ids;
+                         objects_.eachObject(prefix, [&](const std::string& key, const auto&) {
+                           ids.push_back(key.substr(prefix.size()));
+                         });
+                         for (const std::string& each : ids) changed(each);
+                       };
+                       for (DataKind kind : {DataKind::secret, DataKind::config})
+                         learn(prefixOf(kind), [&](const auto& id) { dataChanged(kind, id); });
+                       learn(serviceObjects, [this](const auto& id) { serviceChanged(id); });
+                       driverChanged();
+                     },
+                     [this] {
+                       services_.clear();
+                       secrets_.clear();
+                       configs_.clear();
+                       told_.clear();
+                       serviceOf_.clear();
+                       driver_ = former_ = {};
+                       term_ = 0;
+                     }});
+  feed.onObject(serviceObjects, [this](const std::string& key) {
+    serviceChanged(key.substr(serviceObjects.size()));
+  });
+  for (DataKind kind : {DataKind::secret, DataKind::config}) {
+    std::string prefix = prefixOf(kind);
+    feed.onObject(prefix, [this, kind, size = prefix.size()](const std::string& key) {
+      dataChanged(kind, key.substr(size));
+    });
+  }
+  feed.onObject(driverObject, [this](const std::string&) { driverChanged(); });
+  feed.on(taskKind,
+          {[this](const catalog::FedRecord<Task>& record) {
+             const std::string& service = record.value.service;
+             told_[record.owner][service][record.name] = record.value;
+             serviceOf_[{record.owner, record.name}] = service;
+             if (record.owner == driver_) tellTasks(service);
+           },
+           [this](const cluster::NodeId& owner, const std::string& id) { forgetTask(owner, id); }});
+}
+
+void ServiceDirectory::forgetTask(const cluster::NodeId& owner, const std::string& id) {
+  auto known = serviceOf_.extract({owner, id});
+  if (!known) return;
+  auto tasks = told_[owner].find(known.mapped());
+  tasks->second.erase(id);
+  if (tasks->second.empty()) told_[owner].erase(tasks);
+  if (owner == driver_) tellTasks(known.mapped());
+}
+
+void ServiceDirectory::serviceChanged(const std::string& id) {
+  const cluster::ObjectVersion* version = objects_.findObject(std::string(serviceObjects) + id);
+  std::optional<Service> now =
+      version ? decodeService(id, version->index, version->value) : std::nullopt;
+  auto known = services_.find(id);
+  if (!now) {
+    if (known == services_.end()) return;
+    Service gone = std::move(known->second);
+    services_.erase(known);
+    tell({.what = Happened::remove, .service = &gone});
+  } else if (known == services_.end()) {
+    Service& made = services_[id] = std::move(*now);
+    tell({.what = Happened::create, .service = &made});
+  } else if (known->second != *now) {
+    Service before = std::exchange(known->second, std::move(*now));
+    tell({.what = Happened::update, .service = &known->second, .before = &before});
+  }
+}
+
+void ServiceDirectory::dataChanged(DataKind kind, const std::string& id) {
+  Data& all = kind == DataKind::secret ? secrets_ : configs_;
+  const cluster::ObjectVersion* version = objects_.findObject(prefixOf(kind) + id);
+  std::optional<DataObject> now =
+      version ? decodeData(id, version->index, version->value) : std::nullopt;
+  auto known = all.find(id);
+  if (!now) {
+    if (known == all.end()) return;
+    DataObject gone = std::move(known->second);
+    all.erase(known);
+    tell({.what = Happened::remove, .data = &gone, .kind = kind});
+    return;
+  }
+  Happened what = known == all.end() ? Happened::create : Happened::update;
+  if (what == Happened::update && known->second == *now) return;
+  DataObject& kept = all[id] = std::move(*now);
+  tell({.what = what, .data = &kept, .kind = kind});
+}
+
+void ServiceDirectory::driverChanged() {
+  const cluster::ObjectVersion* version = objects_.findObject(driverObject);
+  std::optional<cluster::NodeId> node =
+      version ? cluster::NodeId::parse(version->value) : std::nullopt;
+  cluster::NodeId now = node.value_or(cluster::NodeId());
+  uint64_t term = version ? version->index : 0;
+  if (std::exchange(term_, term) != term) former_ = std::exchange(driver_, now);
+  for (const auto& [id, service] : services_) tellTasks(id);
+}
+
+ServiceDirectory::Found<Service> ServiceDirectory::service(std::string_view reference) const {
+  return lookUp(services_, reference, [](const Service& each) { return each.asked.name; });
+}
+
+ServiceDirectory::Found<DataObject> ServiceDirectory::data(DataKind kind,
+                                                           std::string_view reference) const {
+  Found<DataObject> found = lookUp(all(kind), reference, [](const DataObject& each) {
+    return each.successor.empty() ? each.name : std::string();
+  });
+  // Who has seen one that was replaced means the one in its place.
+  for (size_t steps = all(kind).size(); found.object && steps > 0; steps--) {
+    auto next = all(kind).find(found.object->successor);
+    if (next == all(kind).end()) break;
+    found.object = &next->second;
+  }
+  return found;
+}
+
+const ServiceDirectory::Tasks& ServiceDirectory::tasksOf(std::string_view service) const {
+  static const Tasks none;
+  auto told = told_.find(driver_);
+  if (told == told_.end()) return none;
+  auto tasks = told->second.find(service);
+  return tasks == told->second.end() ? none : tasks->second;
+}
+
+void ServiceDirectory::tell(const Change& change) const {
+  for (const Listener& each : listeners_) each(change);
+}
+
+void ServiceDirectory::tellTasks(const std::string& service) const {
+  for (const auto& each : taskListeners_) each(service);
+}
+
+}  // namespace services

@@ -1,0 +1,108 @@
+#pragma once
+
+// The services, secrets and configs of the cluster, and the tasks of services, as this node knows
+// them. Of tasks the node tells that drives services: its records count, and nobody else's.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "catalog/record_feed.h"
+#include "cluster/object_service.h"
+#include "services/spec/data_object.h"
+#include "services/spec/service.h"
+#include "services/spec/task.h"
+
+namespace services {
+
+// Which node drives services: an object whose value is its id. Each change of it is a new term.
+inline constexpr const char* driverObject = "service-driver";
+
+class ServiceDirectory {
+ public:
+  // `objects` must outlive it.
+  explicit ServiceDirectory(const cluster::ObjectService& objects) : objects_(objects) {}
+  ServiceDirectory(const ServiceDirectory&) = delete;
+  ServiceDirectory& operator=(const ServiceDirectory&) = delete;
+
+  // Must outlive the feed, or the feed be closed before.
+  void follow(catalog::RecordFeed& feed);
+
+  // What became different; of what is gone, with what it was.
+  struct Change {
+    enum class What { create, update, remove };
+    What what = What::create;
+    const Service* service = nullptr;  // as it is now, or was
+    const Service* before = nullptr;   // of an update
+    const DataObject* data = nullptr;
+    DataKind kind = DataKind::secret;
+  };
+  using Listener = std::function<void(const Change& change)>;
+  void onChange(Listener listener) { listeners_.push_back(std::move(listener)); }
+  // The tasks of a service, by its id.
+  void onTasks(std::function<void(const std::string& service)> listener) {
+    taskListeners_.push_back(std::move(listener));
+  }
+
+  // As dockerd looks them up: by id, by name, then by the beginning of an id. All pointers are
+  // valid until the next change.
+  template <class Object>
+  struct Found {
+    const Object* object = nullptr;
+    size_t matches = 0;  // of a beginning; more than one: ambiguous
+  };
+  Found<Service> service(std::string_view reference) const;
+  Found<DataObject> data(DataKind kind, std::string_view reference) const;
+
+  using Services = std::map<std::string, Service, std::less<>>;  // by id
+  const Services& services() const { return services_; }
+  using Data = std::map<std::string, DataObject, std::less<>>;
+  const Data& all(DataKind kind) const { return kind == DataKind::secret ? secrets_ : configs_; }
+
+  using Tasks = std::map<std::string, Task, std::less<>>;  // by id
+  const Tasks& tasksOf(std::string_view service) const;
+  template <class Visit>
+  void eachTask(Visit visit) const {
+    eachTaskOf(driver_, visit);
+  }
+  // As that driver told them last, be it one of an earlier term.
+  template <class Visit>
+  void eachTaskOf(const cluster::NodeId& driver, Visit visit) const {
+    auto told = told_.find(driver);
+    if (told == told_.end()) return;
+    for (const auto& [service, tasks] : told->second) {
+      for (const auto& [id, task] : tasks) visit(task);
+    }
+  }
+
+  // Nobody as long as there never was one.
+  const cluster::NodeId& driver() const { return driver_; }
+  // Who was it in the term before; it may be the same.
+  const cluster::NodeId& formerDriver() const { return former_; }
+  uint64_t term() const { return term_; }
+
+ private:
+  void serviceChanged(const std::string& id);
+  void dataChanged(DataKind kind, const std::string& id);
+  void driverChanged();
+  void tell(const Change& change) const;
+  void tellTasks(const std::string& service) const;
+  void forgetTask(const cluster::NodeId& owner, const std::string& id);
+
+  const cluster::ObjectService& objects_;
+  Services services_;
+  Data secrets_, configs_;
+  std::map<cluster::NodeId, std::map<std::string, Tasks, std::less<>>>
+      told_;  // by who tells, service
+  std::map<std::pair<cluster::NodeId, std::string>, std::string> serviceOf_;  // of tasks told
+  cluster::NodeId driver_, former_;
+  uint64_t term_ = 0;
+  std::vector<Listener> listeners_;
+  std::vector<std::function<void(const std::string&)>> taskListeners_;
+};
+
+}  // namespace services

@@ -1,0 +1,321 @@
+#include "services/store/service_edits.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "base/json.h"
+#include "base/rfc3339.h"
+#include "cluster/agent_error.h"
+#include "labels/decode.h"
+#include "services/spec/predefined_networks.h"
+#include "services/spec/sidekicks.h"
+#include "services/spec/spec_json.h"
+#include "services/spec/task_files.h"
+#include "services/spec/task_request.h"
+
+namespace services {
+namespace {
+
+using cluster::AgentError;
+
+// Those that nobody asks for by number; as in swarm mode.
+constexpr uint16_t firstPort = 30'000, lastPort = 32'767;
+
+// Some of them dockerd finds before it asks its managers.
+void refuseFault(const std::string& fault) {
+  if (fault.starts_with("mismatched") || fault.starts_with("must specify"))
+    throw AgentError(400, fault);
+  if (fault.starts_with("constraint expected")) refuse(400, "Unknown", fault);
+  if (!fault.empty()) refuse(400, "InvalidArgument", fault);
+}
+
+bool isSame(const std::string& one, const std::string& other) {
+  return base::parseJson(one) == base::parseJson(other);
+}
+
+std::string withName(const std::string& spec, const std::string& name) {
+  rapidjson::Document json = base::parseJson(spec);
+  if (json.HasMember("Name")) json.RemoveMember("Name");
+  json.AddMember("Name", rapidjson::Value(name.c_str(), json.GetAllocator()), json.GetAllocator());
+  return textOf(json);
+}
+
+// `spec` with the Mode of `from`.
+std::string withModeOf(const std::string& spec, const std::string& from) {
+  rapidjson::Document json = base::parseJson(spec), other = base::parseJson(from);
+  if (!json.IsObject() || !base::member(other, "Mode")) return spec;
+  json.RemoveMember("Mode");
+  json.AddMember("Mode", rapidjson::Value(other["Mode"], json.GetAllocator()), json.GetAllocator());
+  return textOf(json);
+}
+
+std::string withReplicas(const std::string& spec, uint64_t replicas) {
+  rapidjson::Document json = base::parseJson(spec);
+  rapidjson::Value mode(rapidjson::kObjectType), replicated(rapidjson::kObjectType);
+  replicated.AddMember("Replicas", replicas, json.GetAllocator());
+  mode.AddMember("Replicated", replicated, json.GetAllocator());
+  json.RemoveMember("Mode");
+  json.AddMember("Mode", mode, json.GetAllocator());
+  return textOf(json);
+}
+
+}  // namespace
+
+const Service& ServiceEdits::service(std::string_view reference) const {
+  auto found = parts_.directory.service(reference);
+  if (found.matches > 1)
+    throw AgentError(400, "service " + std::string(reference) + " is ambiguous (" +
+                              std::to_string(found.matches) + " matches found)");
+  if (!found.object) throw AgentError(404, "service " + std::string(reference) + " not found");
+  return *found.object;
+}
+
+// ---- services
+
+std::string ServiceEdits::networkId(const std::string& reference) const {
+  if (std::optional<overlay::Network> local = nodeLocalNetwork(reference)) return local->id;
+  if (const overlay::Network* network = parts_.networks.find(reference)) return network->id;
+  if (std::optional<overlay::Network> ingress = parts_.swarmNetworks.findIngress(reference))
+    refuse(
+        400, "InvalidArgument",
+        "Service cannot be explicitly attached to the ingress network \"" + ingress->name + "\"");
+  throw AgentError(404, "network " + reference + " not found");
+}
+
+// With the ids of its networks, as reads have them.
+std::string ServiceEdits::resolved(const std::string& spec) const {
+  rapidjson::Document json = base::parseJson(spec);
+  eachAttachment(json, [&](rapidjson::Value& attachment) {
+    std::string id = networkId(std::string(base::text(attachment, "Target")));
+    attachment["Target"].SetString(id.c_str(), json.GetAllocator());
+  });
+  return textOf(json);
+}
+
+void ServiceEdits::requireData(const std::string& spec) const {
+  const rapidjson::Document json = base::parseJson(spec);
+  const rapidjson::Value* task = base::member(json, "TaskTemplate");
+  const rapidjson::Value* container = task ? base::member(*task, "ContainerSpec") : nullptr;
+  if (!container) return;
+  for (const TaskFile& file : filesOf(*container)) {
+    DataKind kind = file.kind == "secret" ? DataKind::secret : DataKind::config;
+    if (!parts_.directory.all(kind).contains(file.object))
+      refuse(400, "InvalidArgument", file.kind + " not found: " + file.object);
+  }
+}
+
+// What would only be found out when the first container is made: templates and labels that nobody
+// understands.
+void ServiceEdits::tryContainer(const Service& service) const {
+  Task task;
+  task.id = std::string(parts_.nodes.self().text());
+  task.slot = 1;
+  TaskRequest request = requestOf(service, task, {"node", "node", "linux", "x86_64"},
+                                  [](const std::string& network) { return network; });
+  if (!request.fault.empty()) refuse(400, "InvalidArgument", request.fault);
+  base::Result<std::vector<UnitMember>> unit = unitOf(request.body);
+  if (!unit.ok()) throw AgentError(400, unit.why());
+  for (const UnitMember& each : unit.value()) {
+    if (auto problem = labels::decode(each.request).problem)
+      throw AgentError(400, problem->message());
+  }
+}
+
+// Whose tasks are to answer for it (clone.h). Its name is its own tasks', without which nobody
+// would find the others.
+void ServiceEdits::tryAnswerer(const Service& service) const {
+  const std::string& by = service.asked.answeredBy;
+  if (by.empty() || by == service.asked.name || by == service.id) return;
+  const Service* clone = parts_.directory.service(by).object;
+  bool isThere = clone && (clone->asked.name == by || clone->id == by);
+  const std::string original = isThere ? clone->asked.cloneOf : std::string();
+  if (original.empty() || (original != service.asked.name && original != service.id))
+    refuse(400, "InvalidArgument",
+           "service " + by + " has no label io.drover.clone-of=" + service.asked.name +
+               ", so traffic cannot be routed to it");
+  if (service.asked.mode == Mode::replicated && service.asked.replicas == 0)
+    refuse(400, "InvalidArgument",
+           "service " + service.asked.name +
+               " must keep at least one task while its traffic is routed to " + by +
+               " (label io.drover.route-to)");
+}
+
+// Those that every node answers are one service's each.
+void ServiceEdits::choosePorts(Service& service) const {
+  keepPorts(service);
+  std::set<std::pair<std::string, uint16_t>> taken;
+  for (const auto& [id, other] : parts_.directory.services()) {
+    if (id == service.id) continue;
+    for (const ServicePort& each : other.ports) {
+      if (each.onHost) continue;
+      taken.emplace(each.protocol, each.published);
+      auto isIt = [&](const ServicePort& port) {
+        return !port.onHost && port.protocol == each.protocol && port.published == each.published;
+      };
+      bool isWanted = std::any_of(service.ports.begin(), service.ports.end(), isIt);
+      if (isWanted)
+        refuse(400, "InvalidArgument",
+               "port '" + std::to_string(each.published) + "' is already in use by service '" +
+                   other.asked.name + "' (" + id + ") as an ingress port");
+    }
+  }
+  for (const ServicePort& each : service.ports) taken.emplace(each.protocol, each.published);
+  for (ServicePort& port : service.ports) {
+    if (port.published != 0 || port.onHost) continue;
+    for (uint16_t number = firstPort; port.published == 0 && number <= lastPort; number++) {
+      if (!taken.contains({port.protocol, number})) port.published = number;
+    }
+    if (port.published == 0) refuse(400, "InvalidArgument", "no free port is available to publish");
+    taken.emplace(port.protocol, port.published);
+  }
+}
+
+base::Task<std::string> ServiceEdits::createService(std::string spec, std::string auth) {
+  std::string fault = specFault(spec);
+  refuseFault(fault);
+  Service service;
+  service.id = drawnId();
+  service.created = service.updated = base::rfc3339Now();
+  service.executed = service.created;
+  service.written = 1;
+  service.auth = std::move(auth);
+  setSpec(service, resolved(normalizedSpec(spec)));
+  if (service.asked.name.empty())
+    setSpec(service, withName(service.spec, service.id.substr(0, 12)));
+  requireData(service.spec);
+  tryContainer(service);
+  std::function<base::Task<>()> make = [this, &service]() -> base::Task<> {
+    return makeService(service);
+  };
+  std::string action = "create service " + service.asked.name;
+  co_await parts_.objects.claimed("service-edit", std::move(action), std::move(make));
+  parts_.log.info("service created", {{"service", service.id}, {"name", service.asked.name}});
+  co_return service.id;
+}
+
+base::Task<> ServiceEdits::makeService(Service& service) {
+  auto known = parts_.directory.service(service.asked.name);
+  if (known.object && known.object->asked.name == service.asked.name)
+    refuse(409, "AlreadyExists",
+           "name conflicts with an existing object: service " + service.asked.name +
+               " already exists");
+  choosePorts(service);
+  co_await parts_.objects.create(std::string(serviceObjects) + service.id, encode(service));
+}
+
+void ServiceEdits::takeSpec(Service& service, std::string spec, const Update& update) const {
+  Mode mode = service.asked.mode;
+  std::string name = service.asked.name, before = service.spec;
+  std::string auth = update.keepsPreviousAuth ? service.previousAuth : service.auth;
+  if (!update.auth.empty()) auth = update.auth;
+  service.previousAuth = std::exchange(service.auth, std::move(auth));
+  if (isSame(before, spec)) {
+    if (service.status.isPaused()) service.status = {};  // it goes on
+    return;
+  }
+  setSpec(service, std::move(spec));
+  tryContainer(service);
+  if (service.asked.name != name)
+    refuse(501, "Unimplemented", "renaming services is not supported");
+  if (service.asked.mode != mode)
+    refuse(501, "Unimplemented", "service mode change is not allowed");
+  tryAnswerer(service);
+  service.previous = std::move(before);
+  service.status = {};
+}
+
+// Only the number of tasks stays, unless nothing else was changed.
+void ServiceEdits::goBack(Service& service) const {
+  if (service.previous.empty())
+    refuse(400, "FailedPrecondition", "service " + service.id + " does not have a previous spec");
+  std::string before = std::move(service.spec);
+  std::string next = withModeOf(service.previous, before);
+  if (isSame(next, before)) next = std::move(service.previous);
+  setSpec(service, std::move(next));
+  service.previous = std::move(before);
+  std::swap(service.auth, service.previousAuth);
+  service.status = {UpdateStatus::State::rollbackStarted, instantNow(), Instant(0),
+                    "manually requested rollback", 0};
+}
+
+base::Task<> ServiceEdits::updateService(std::string reference, std::string spec, Update update) {
+  std::string fault = specFault(spec);
+  refuseFault(fault);
+  std::string id = service(reference).id;
+  std::string next = resolved(normalizedSpec(spec));
+  requireData(next);
+  std::function<uint64_t()> index = [this, id] { return service(id).index; };
+  ObjectEdits::Change change = [this, id, &next, &update] {
+    Service now = service(id);
+    // An update's progress is written, too, of which its client need not have heard.
+    if (update.version < now.written || update.version > now.index)
+      refuse(500, "Unknown", "update out of sequence");
+    if (update.rollsBack) {
+      goBack(now);
+    } else {
+      takeSpec(now, next, update);
+    }
+    choosePorts(now);
+    if (isJob(now.asked.mode)) {
+      now.iteration++;
+      now.executed = base::rfc3339Now();
+    }
+    now.updated = base::rfc3339Now();
+    now.written = now.index + 1;
+    return encode(now);
+  };
+  std::function<base::Task<>()> work = [this, id, &index, &change]() -> base::Task<> {
+    return parts_.objects.edit(std::string(serviceObjects) + id, index, change);
+  };
+  std::string action = "update service " + service(id).asked.name;
+  co_await parts_.objects.claimed("service-edit", std::move(action), std::move(work));
+}
+
+base::Task<> ServiceEdits::scaleService(std::string id, Count count) {
+  std::function<uint64_t()> index = [this, id] { return service(id).index; };
+  ObjectEdits::Change change = [this, id, &count] {
+    Service now = service(id);
+    setSpec(now, withReplicas(now.spec, count(now.asked.replicas)));
+    tryAnswerer(now);
+    now.updated = base::rfc3339Now();
+    return encode(now);
+  };
+  std::string key = std::string(serviceObjects) + id;
+  co_await parts_.objects.edit(std::move(key), std::move(index), std::move(change));
+}
+
+base::Task<> ServiceEdits::replaceData(std::string before, std::string next) {
+  std::vector<std::string> users;
+  for (const auto& [id, each] : parts_.directory.services()) {
+    if (each.spec.find(before) != std::string::npos) users.push_back(id);
+  }
+  for (const std::string& id : users) {
+    std::function<uint64_t()> index = [this, &id] { return service(id).index; };
+    ObjectEdits::Change change = [this, &id, &before, &next] {
+      Service now = service(id);
+      std::string spec = now.spec;
+      for (size_t at = 0; (at = spec.find(before, at)) != std::string::npos; at += next.size())
+        spec.replace(at, before.size(), next);
+      takeSpec(now, std::move(spec), Update());
+      now.updated = base::rfc3339Now();
+      now.written = now.index + 1;
+      return encode(now);
+    };
+    try {
+      co_await parts_.objects.edit(std::string(serviceObjects) + id, index, change);
+    } catch (const AgentError& refused) {
+      // It was removed meanwhile.
+      if (refused.status() != 404) throw;
+    }
+  }
+}
+
+base::Task<> ServiceEdits::removeService(std::string reference) {
+  const Service& known = service(reference);
+  std::string id = known.id, name = known.asked.name;
+  co_await parts_.objects.erase(std::string(serviceObjects) + id);
+  parts_.log.info("service removed", {{"service", id}, {"name", name}});
+}
+
+}  // namespace services

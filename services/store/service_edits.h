@@ -1,0 +1,70 @@
+#pragma once
+
+// What clients change of services, on whichever node they ask. An edit names the version that its
+// client has seen, and of two that come at once one is refused.
+//
+// All of them throw cluster::AgentError, in dockerd's words.
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "base/log.h"
+#include "base/task.h"
+#include "cluster/nodes.h"
+#include "overlay/model/network_directory.h"
+#include "services/store/object_edits.h"
+#include "services/store/service_directory.h"
+#include "services/store/swarm_networks.h"
+
+namespace services {
+
+class ServiceEdits {
+ public:
+  struct Parts {
+    const cluster::Nodes& nodes;
+    ObjectEdits& objects;
+    const ServiceDirectory& directory;
+    const overlay::NetworkDirectory& networks;
+    const SwarmNetworks& swarmNetworks;
+    base::Log& log;
+  };
+  // All must outlive it.
+  explicit ServiceEdits(Parts parts) : parts_(parts) {}
+
+  // `spec`: ServiceSpec, JSON. `auth`: X-Registry-Auth, may be empty. The new one's id.
+  base::Task<std::string> createService(std::string spec, std::string auth);
+  struct Update {
+    uint64_t version = 0;  // that the client has seen
+    bool rollsBack = false;
+    bool keepsPreviousAuth = false;  // registryAuthFrom=previous-spec
+    std::string auth = {};           // empty: the one that there is
+  };
+  base::Task<> updateService(std::string service, std::string spec, Update update);
+  // As many tasks as `count` makes of how many there are to be, of a replicated one. The spec
+  // before stays the one to go back to.
+  using Count = std::function<uint64_t(uint64_t present)>;
+  base::Task<> scaleService(std::string service, Count count);
+  base::Task<> removeService(std::string service);
+  // Has services that use the secret or config `before` use `next`, by updates as they ask for.
+  // Both are ids.
+  base::Task<> replaceData(std::string before, std::string next);
+
+  // Of what clients name. Throws AgentError if there is none, or several.
+  const Service& service(std::string_view reference) const;
+
+ private:
+  std::string networkId(const std::string& reference) const;
+  std::string resolved(const std::string& spec) const;
+  void requireData(const std::string& spec) const;
+  void tryContainer(const Service& service) const;
+  void tryAnswerer(const Service& service) const;
+  void choosePorts(Service& service) const;
+  void takeSpec(Service& service, std::string spec, const Update& update) const;
+  void goBack(Service& service) const;
+  base::Task<> makeService(Service& service);
+
+  Parts parts_;
+};
+
+}  // namespace services

@@ -1,0 +1,128 @@
+#include "services/webhooks/webhooks.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "base/fault.h"
+#include "base/rfc3339.h"
+#include "cluster/agent_error.h"
+#include "cluster/ca/join_token.h"
+#include "services/webhooks/push_notice.h"
+
+namespace services {
+namespace {
+
+using cluster::AgentError;
+using Verdict = cluster::EditResult::Verdict;
+
+// CNCF Distribution tells of a push before it moves the tag.
+constexpr base::milliseconds tagMovesWithin(2'000);
+
+[[noreturn]] void refuseUnkept() {
+  throw AgentError(503, "cannot update webhooks: no quorum; see \"docker node ls\"");
+}
+
+}  // namespace
+
+Webhooks::Webhooks(Parts parts) : parts_(parts), tasks_(base::tellFaults(parts.log, "webhooks")) {}
+
+base::Task<std::string> Webhooks::create(std::string request) {
+  std::string fault = webhookFault(request);
+  if (!fault.empty()) throw AgentError(400, fault);
+  std::string token(cluster::makeTokenSecret().reveal());
+  Webhook hook = *decodeWebhook(webhookId(token), request);
+  hook.created = base::rfc3339Now();
+  if (!hook.service.empty()) {
+    const Service& service = parts_.edits.service(hook.service);
+    if (hook.action == Webhook::Action::scale && service.asked.mode != Mode::replicated)
+      throw AgentError(400, "scale can only be used with replicated mode");
+    hook.service = service.id;
+  }
+  std::string key = std::string(webhookObjects) + hook.id;
+  cluster::EditResult made = co_await parts_.objects.createObject(key, encode(hook), false);
+  if (made.verdict != Verdict::done) refuseUnkept();
+  co_await parts_.spread.untilAllKnow(std::move(key), made.index);
+  co_return token;
+}
+
+base::Task<> Webhooks::remove(std::string id) {
+  std::string key = std::string(webhookObjects) + id;
+  const cluster::ObjectVersion* version = parts_.objects.findObject(key);
+  if (!version) throw AgentError(404, "no such webhook");
+  cluster::EditResult erased = co_await parts_.objects.eraseObject(key, version->index);
+  if (erased.verdict != Verdict::done) refuseUnkept();
+  co_await parts_.spread.untilAllKnow(std::move(key), 0);
+}
+
+std::vector<Webhook> Webhooks::all() const {
+  std::vector<Webhook> found;
+  parts_.objects.eachObject(webhookObjects, [&](const std::string& key,
+                                                const cluster::ObjectVersion& version) {
+    std::optional<Webhook> hook = decodeWebhook(key.substr(webhookObjects.size()), version.value);
+    if (hook) found.push_back(std::move(*hook));
+  });
+  return found;
+}
+
+base::Task<Webhooks::Done> Webhooks::call(std::string id, std::string body) {
+  const cluster::ObjectVersion* version =
+      parts_.objects.findObject(std::string(webhookObjects) + id);
+  std::optional<Webhook> hook = version ? decodeWebhook(id, version->value) : std::nullopt;
+  if (!hook) throw AgentError(404, "no such webhook");
+  if (hook->action == Webhook::Action::update) co_return beginUpdates(*hook, body);
+  std::optional<uint64_t> asked = replicasIn(body);
+  if (hook->by == 0 && !asked)
+    throw AgentError(400, "the number of tasks is required, such as {\"Replicas\": 3}");
+  Done done = co_await scale(std::move(*hook), asked.value_or(0));
+  co_return done;
+}
+
+base::Task<Webhooks::Done> Webhooks::scale(Webhook hook, uint64_t asked) {
+  const Service& service = parts_.edits.service(hook.service);
+  std::string name = service.asked.name;
+  uint64_t before = service.asked.replicas;
+  Done done{{name}, true, hook.scaled(before, asked)};
+  if (done.replicas == before) co_return done;
+  ServiceEdits::Count count = [&](uint64_t present) {
+    return done.replicas = hook.scaled(present, asked);
+  };
+  co_await parts_.edits.scaleService(std::move(hook.service), std::move(count));
+  parts_.log.info(
+      "service scaled by a webhook",
+      {{"service", name}, {"webhook", hook.id}, {"from", before}, {"to", done.replicas}});
+  co_return done;
+}
+
+Webhooks::Done Webhooks::beginUpdates(const Webhook& hook, std::string_view notice) {
+  std::optional<std::vector<docker::ImageReference>> pushed = pushedImages(notice);
+  Done done;
+  for (const auto& [id, service] : parts_.directory.services()) {
+    std::optional<docker::ImageReference> image = imageAskedFor(service);
+    bool isMeant = hook.service.empty() ? pushed.has_value() : hook.service == id;
+    if (!image || !isMeant) continue;
+    if (pushed && std::find(pushed->begin(), pushed->end(), *image) == pushed->end()) continue;
+    done.services.push_back(service.asked.name);
+    auto [updating, isNew] = updating_.try_emplace(id, true);
+    updating->second = true;
+    if (isNew) tasks_.spawn(update(id));
+  }
+  return done;
+}
+
+// What is pushed while the registry is asked may come too late for the answer.
+base::Task<> Webhooks::update(std::string service) {
+  while (std::exchange(updating_[service], false)) {
+    base::Result<ImageUpdate::Found> found = co_await parts_.images.update(service);
+    if (found.ok() && !found.value().isUpdated) {
+      co_await base::sleepFor(parts_.loop, tagMovesWithin);
+      found = co_await parts_.images.update(service);
+    }
+    if (!found.ok())
+      parts_.log.warn("webhook failed to update a service",
+                      {{"service", service}, {"reason", found.why()}});
+  }
+  updating_.erase(service);
+}
+
+}  // namespace services

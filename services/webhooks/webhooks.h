@@ -1,0 +1,62 @@
+#pragma once
+
+// Makes webhooks (webhook.h), and does what they are for when they are called, on whichever node.
+// All throw cluster::AgentError.
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "base/log.h"
+#include "base/loop.h"
+#include "base/task.h"
+#include "catalog/object_spread.h"
+#include "cluster/object_service.h"
+#include "services/store/image_update.h"
+#include "services/store/service_directory.h"
+#include "services/store/service_edits.h"
+#include "services/webhooks/webhook.h"
+
+namespace services {
+
+class Webhooks {
+ public:
+  struct Parts {
+    base::Loop& loop;
+    cluster::ObjectService& objects;
+    catalog::ObjectSpread& spread;
+    const ServiceDirectory& directory;
+    ServiceEdits& edits;
+    ImageUpdate& images;
+    base::Log& log;
+  };
+  // All must outlive it.
+  explicit Webhooks(Parts parts);
+  Webhooks(const Webhooks&) = delete;
+  Webhooks& operator=(const Webhooks&) = delete;
+
+  // By a request as webhookFault() has it. Its token, which nobody can be told again.
+  base::Task<std::string> create(std::string request);
+  base::Task<> remove(std::string id);
+  std::vector<Webhook> all() const;
+
+  struct Done {
+    std::vector<std::string> services = {};  // by name
+    bool isScaled = false;                   // one was, to so many tasks
+    uint64_t replicas = 0;
+  };
+  // `body`: what the caller sent. Services are updated afterwards, which the log tells of:
+  // registries wait for a fraction of a second.
+  base::Task<Done> call(std::string id, std::string body);
+
+ private:
+  base::Task<Done> scale(Webhook hook, uint64_t asked);
+  Done beginUpdates(const Webhook& hook, std::string_view notice);
+  base::Task<> update(std::string service);
+
+  Parts parts_;
+  std::map<std::string, bool> updating_;  // services, and whether there was another call since
+  base::Scope tasks_;
+};
+
+}  // namespace services
