@@ -15,18 +15,13 @@
 #include <string_view>
 #include <vector>
 
+#include "base/api_error.h"
+
 namespace base {
 
 // A message that breaks the rules or a limit; `status` is the answer it deserves.
-class HttpError : public std::exception {
- public:
-  HttpError(int status, std::string why) : status_(status), why_(std::move(why)) {}
-  int status() const { return status_; }
-  const char* what() const noexcept override { return why_.c_str(); }
-
- private:
-  int status_;
-  std::string why_;
+struct HttpError : ApiError {
+  using ApiError::ApiError;
 };
 
 struct HttpLimits {

@@ -44,7 +44,7 @@ class ClaimService {
  public:
   virtual ~ClaimService() = default;
   // Asks for `key` in the name of `holder`; the same holder may ask again and is granted again. A
-  // grant that no record will stand for soon must be renewed by claiming again. Throws AgentError
+  // grant that no record will stand for soon must be renewed by claiming again. Throws ApiError
   // while this node is in no cluster.
   virtual base::Task<ClaimResult> claim(std::string key, std::string holder) = 0;
   // Gives it back. Nothing happens while this node is in no cluster.

@@ -52,12 +52,12 @@ class Nodes {
   virtual bool clustered() const = 0;
   // Whether this node was removed from the cluster, so that nothing it asks for is done.
   virtual bool wasRemoved(const NodeId& id) const = 0;
-  // All members, by id, also those that have left. Throws AgentError while we are in no cluster.
+  // All members, by id, also those that have left. Throws ApiError while we are in no cluster.
   virtual std::vector<NodeView> nodeViews() const = 0;
   // Another number whenever nodes() or nodeViews() tell something else than before, round trips
   // aside; for those who look again and again.
   virtual uint64_t revision() const = 0;
-  // The cluster's id. Throws AgentError while we are in none.
+  // The cluster's id. Throws ApiError while we are in none.
   virtual std::string clusterId() const = 0;
 };
 

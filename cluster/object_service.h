@@ -40,7 +40,7 @@ class ObjectService {
  public:
   virtual ~ObjectService() = default;
 
-  // ---- throw AgentError while this node is in no cluster
+  // ---- throw ApiError while this node is in no cluster
   // A new object under a key that is used for no other, ever. Without a majority it is made all the
   // same, and told to the others as they come back; the result then names the silent ones.
   virtual base::Task<EditResult> createObject(std::string key, std::string value,

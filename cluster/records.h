@@ -29,7 +29,7 @@ class Records {
   virtual void put(const std::string& key, std::string value, bool confidential = false) = 0;
   virtual void erase(const std::string& key) = 0;
 
-  // ---- of all nodes; throw AgentError while this node is in no cluster
+  // ---- of all nodes; throw ApiError while this node is in no cluster
   // Nothing if there is no such record. Valid until the next change of any record.
   virtual const Record* find(const NodeId& owner, const std::string& key) const = 0;
   // For each of that node's whose key begins with `prefix`, by key.

@@ -31,7 +31,7 @@ base::Task<std::string> Doctor::report(std::string only) {
   const cluster::Agent& agent = parts_.agent;
   const std::vector<cluster::Node> nodes = agent.nodes();
   const std::optional<cluster::Node> wanted = catalog::nodeCalled(agent, only);
-  if (!only.empty() && !wanted) throw cluster::AgentError(404, "node " + only + " not found");
+  if (!only.empty() && !wanted) throw base::ApiError(404, "node " + only + " not found");
   std::vector<MemberFacts> members(nodes.size());
   std::vector<Findings> reported(nodes.size());
   Parallel collecting;

@@ -34,7 +34,7 @@ class Doctor {
   explicit Doctor(Parts parts) : parts_(std::move(parts)) {}
 
   // Returns the JSON for GET /drover/doctor. `only` is a node's name or ID, or empty for all nodes.
-  // Throws cluster::AgentError if there is no such node.
+  // Throws base::ApiError if there is no such node.
   base::Task<std::string> report(std::string only);
   // Returns this node's part of it, for the node that compares.
   base::Task<std::string> nodeReport();

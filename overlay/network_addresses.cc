@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "catalog/node_client.h"
-#include "cluster/agent_error.h"
 #include "overlay/kernel/sources.h"
 #include "overlay/model/allocation.h"
 
@@ -164,13 +164,13 @@ base::Task<> NetworkAddresses::lend(cluster::NodeId asking, std::string request)
   rapidjson::Document json = base::parseJson(request);
   const Network* network = parts_.directory.find(base::text(json, "network"));
   std::optional<Address> asked = Address::parse(base::text(json, "address"));
-  if (!network || !asked) throw cluster::AgentError(400, "a network and an address are required");
+  if (!network || !asked) throw base::ApiError(400, "a network and an address are required");
   cluster::NodeId self = parts_.nodes.self();
   cluster::NodeId to = cluster::NodeId::parse(base::text(json, "to")).value_or(asking);
   if (network->ownerOf(*asked) == to) co_return;
   std::set<Address> taken = takenOf(*network, base::text(json, "container"));
   if (network->ownerOf(*asked) != self || taken.contains(*asked))
-    throw cluster::AgentError(inUse.status, inUse.message);
+    throw base::ApiError(inUse.status, inUse.message);
   hold(*network, *asked);
   // A container that moves also takes along the IPv6 address that came with its IPv4 address.
   std::optional<Address> v6 = network->v6Beside(*asked);
@@ -184,7 +184,7 @@ base::Task<> NetworkAddresses::lend(cluster::NodeId asking, std::string request)
     return isOurs;
   };
   base::Status noted = co_await parts_.edits.edit(network->id, std::move(note));
-  if (!noted.ok()) throw cluster::AgentError(503, noted.why());
+  if (!noted.ok()) throw base::ApiError(503, noted.why());
 }
 
 std::set<Address> NetworkAddresses::takenOf(const Network& network, std::string_view except) {

@@ -58,7 +58,7 @@ class NetworkAddresses {
   void hold(const Network& network, const Address& address);
   // {"network":<id or name>,"address":...}: notes for another node that one of its containers has
   // asked for this address, of which we decide. With "container" one of ours gives it up, which
-  // does not run, and with "to" it is for that node, not for who asks. Throws AgentError if it is
+  // does not run, and with "to" it is for that node, not for who asks. Throws ApiError if it is
   // taken.
   base::Task<> lend(cluster::NodeId asking, std::string request);
 

@@ -5,10 +5,10 @@
 #include <charconv>
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "catalog/fan_out.h"
-#include "cluster/agent_error.h"
 #include "cluster/secret.h"
 #include "docker/heads.h"
 #include "overlay/model/allocation.h"
@@ -305,7 +305,7 @@ base::Task<> NetworkService::removePart(std::string request) {
   if (!network) co_return;
   Network removed = *network;
   docker::Refusal refusal = co_await parts_.here.remove(removed);
-  if (refusal.status) throw cluster::AgentError(refusal.status, refusal.message);
+  if (refusal.status) throw base::ApiError(refusal.status, refusal.message);
 }
 
 }  // namespace overlay

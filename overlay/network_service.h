@@ -67,7 +67,7 @@ class NetworkService {
   // The refusal is an engine's on which a container uses it.
   base::Task<docker::Refusal> remove(std::string id);
 
-  // ---- what nodes ask of each other; throw AgentError
+  // ---- what nodes ask of each other; throw ApiError
   // {"network":<id>}: removes our engine's part.
   base::Task<> removePart(std::string request);
 

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "base/acceptor.h"
+#include "base/api_error.h"
 #include "base/tunnel.h"
 #include "catalog/merge.h"
-#include "cluster/agent_error.h"
 #include "docker/query.h"
 #include "proxy/http/gate.h"
 #include "proxy/http/grpc_guard.h"
@@ -289,13 +289,10 @@ base::Task<> Connection::answerRequest() {
   } catch (const base::Unreachable& down) {
     status = 503;
     record.fault = down.what();
-  } catch (const base::HttpError& malformed) {
-    status = malformed.status();
-    record.fault = malformed.what();
-  } catch (const cluster::AgentError& refused) {
-    status = refused.status();
-    record.fault = refused.what();
-    record.isRefusal = status < 500;
+  } catch (const base::ApiError& error) {
+    status = error.status();
+    record.fault = error.what();
+    record.isRefusal = status < 500 && !dynamic_cast<const base::HttpError*>(&error);
   } catch (const base::StreamError& broken) {
     status = 503;
     record.fault = client_.upstream + ": " + broken.what();

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/acceptor.h"
-#include "cluster/agent_error.h"
+#include "base/api_error.h"
 #include "docker/heads.h"
 #include "proxy/api/webhook_calls.h"
 
@@ -33,12 +33,12 @@ base::Task<base::AnswerServer::Answer> WebhookServer::answer(
   try {
     const std::string_view prefix = path.starts_with(webhookAlias) ? webhookAlias : webhookPath;
     if (question.method != "POST" || !path.starts_with(prefix))
-      throw cluster::AgentError(404, "only POST /drover/webhooks/TOKEN is served here");
+      throw base::ApiError(404, "only POST /drover/webhooks/TOKEN is served here");
     std::string id = services::webhookId(path.substr(prefix.size()));
     services::Webhooks::Done done =
         co_await webhooks_.call(std::move(id), std::move(question.body));
     answer.body = shown(done);
-  } catch (const cluster::AgentError& refused) {
+  } catch (const base::ApiError& refused) {
     answer.status = refused.status();
     answer.body = docker::errorBody(refused.what());
   }

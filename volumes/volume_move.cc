@@ -5,9 +5,9 @@
 #include <system_error>
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "cluster/agent_error.h"
 #include "docker/heads.h"
 #include "docker/merge_json.h"
 
@@ -157,14 +157,14 @@ base::Task<> VolumeMove::move(std::string request) {
   std::optional<cluster::NodeId> id = cluster::NodeId::parse(base::text(json, "to"));
   std::optional<cluster::Node> to = id ? parts_.locator.node(*id) : std::nullopt;
   if (name.empty() || !to || to->self)
-    throw cluster::AgentError(400, "a volume and a target node other than this one are required");
+    throw base::ApiError(400, "a volume and a target node other than this one are required");
   base::Status handed = co_await handOn(std::move(name), std::move(*to));
-  if (!handed.ok()) throw cluster::AgentError(409, handed.why());
+  if (!handed.ok()) throw base::ApiError(409, handed.why());
 }
 
 base::Task<> VolumeMove::take(std::string request) {
   base::Status made = co_await makeHere(std::move(request));
-  if (!made.ok()) throw cluster::AgentError(409, made.why());
+  if (!made.ok()) throw base::ApiError(409, made.why());
 }
 
 base::Task<base::Status> VolumeMove::handOn(std::string name, cluster::Node to) {

@@ -75,9 +75,9 @@ class VolumeMove {
   std::unique_ptr<Use> use(const std::vector<std::string>& names);
 
   // ---- what nodes ask of each other
-  // {"name":...,"to":<id of a node>}: hands on one of ours. Throws AgentError.
+  // {"name":...,"to":<id of a node>}: hands on one of ours. Throws ApiError.
   base::Task<> move(std::string request);
-  // {"name":...,"labels":{...}}: makes here what another node handed on. Throws AgentError.
+  // {"name":...,"labels":{...}}: makes here what another node handed on. Throws ApiError.
   base::Task<> take(std::string request);
 
  private:

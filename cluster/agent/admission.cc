@@ -1,8 +1,8 @@
 #include "cluster/agent/admission.h"
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "cluster/agent/limited_token.h"
-#include "cluster/agent_error.h"
 #include "cluster/ca/certificates.h"
 #include "cluster/wire_version.h"
 
@@ -62,15 +62,15 @@ std::string decodeCluster(std::string_view json, const std::string& remote) {
   rapidjson::Document document = base::parseJson(json);
   std::string id(base::text(document, "id"));
   if (!NodeId::parse(id))
-    throw AgentError(503, remote + " did not respond like droverd; check the address and port");
+    throw base::ApiError(503, remote + " did not respond like droverd; check the address and port");
   std::string versions = versionsOf(document);
   switch (fitOf(document)) {
     case WireFit::tooNew:
-      throw AgentError(400, remote + " runs a newer, incompatible droverd (" + versions +
-                                "); install the same release on this node");
+      throw base::ApiError(400, remote + " runs a newer, incompatible droverd (" + versions +
+                                    "); install the same release on this node");
     case WireFit::tooOld:
-      throw AgentError(400, remote + " runs an older, incompatible droverd (" + versions +
-                                "); upgrade the cluster's nodes first");
+      throw base::ApiError(400, remote + " runs an older, incompatible droverd (" + versions +
+                                    "); upgrade the cluster's nodes first");
     case WireFit::good:
       break;
   }
@@ -133,24 +133,24 @@ Member joinerOf(std::string_view request, const ClusterConfig& config,
   bool invited = !presented.empty() &&
                  (presented.equals(config.workerSecret) || presented.equals(config.managerSecret));
   if (!invited && !hasLimitedToken)
-    throw AgentError(403,
-                     "the join token is invalid or no longer valid; get the current one with "
-                     "\"docker swarm join-token worker\" on a node of the cluster");
+    throw base::ApiError(403,
+                         "the join token is invalid or no longer valid; get the current one with "
+                         "\"docker swarm join-token worker\" on a node of the cluster");
   std::optional<Member> joiner = takeMember(json);
-  if (!joiner) throw AgentError(400, "cannot parse the join request");
+  if (!joiner) throw base::ApiError(400, "cannot parse the join request");
   switch (fitOf(json)) {
     case WireFit::tooOld:
-      throw AgentError(400, "the cluster's droverd is too new for the joining node (" +
-                                versionsOf(json) +
-                                "); install the same release on the joining node");
+      throw base::ApiError(400, "the cluster's droverd is too new for the joining node (" +
+                                    versionsOf(json) +
+                                    "); install the same release on the joining node");
     case WireFit::tooNew:
-      throw AgentError(400, "the cluster's droverd is too old for the joining node (" +
-                                versionsOf(json) + "); upgrade the cluster's nodes first");
+      throw base::ApiError(400, "the cluster's droverd is too old for the joining node (" +
+                                    versionsOf(json) + "); upgrade the cluster's nodes first");
     case WireFit::good:
       break;
   }
   if (removed.contains(joiner->id))
-    throw AgentError(403, "node " + std::string(joiner->id.text()) + " was removed");
+    throw base::ApiError(403, "node " + std::string(joiner->id.text()) + " was removed");
   return std::move(*joiner);
 }
 
@@ -167,7 +167,7 @@ std::string certify(std::string_view request, const Member& joiner, const Cluste
   try {
     return signRequest(std::string(base::text(json, "certificateRequest")), authority, terms);
   } catch (const CertificateError& wrong) {
-    throw AgentError(400, wrong.what());
+    throw base::ApiError(400, wrong.what());
   }
 }
 

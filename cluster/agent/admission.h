@@ -20,7 +20,7 @@ namespace cluster {
 
 // What a node tells those who want to join: GET /drover/v1/cluster.
 std::string encodeCluster(const std::string& id);
-// The id of the cluster of the node at `remote` that tells this. Throws AgentError if it is no such
+// The id of the cluster of the node at `remote` that tells this. Throws ApiError if it is no such
 // answer, or if its droverd and ours would not understand each other.
 std::string decodeCluster(std::string_view json, const std::string& remote);
 
@@ -46,11 +46,11 @@ std::optional<Admission> decodeAdmission(std::string_view json, const std::strin
 
 // Returns the ID of the request's join token (limited_token.h).
 std::string presentedTokenId(std::string_view request);
-// Returns the joining node if it may join, and throws AgentError otherwise. With `hasLimitedToken`,
+// Returns the joining node if it may join, and throws ApiError otherwise. With `hasLimitedToken`,
 // the caller checks the token.
 Member joinerOf(std::string_view request, const ClusterConfig& config,
                 const std::set<NodeId>& removed, bool hasLimitedToken = false);
-// The certificate that it asks for. Throws AgentError.
+// The certificate that it asks for. Throws ApiError.
 std::string certify(std::string_view request, const Member& joiner, const ClusterConfig& config,
                     WallTime now);
 

@@ -19,9 +19,9 @@ Agent::~Agent() = default;
 Agent::Running& Agent::running() const {
   refuseWhileWaiting();
   if (!running_)
-    throw AgentError(503,
-                     "This node is not a swarm manager. Use \"docker swarm init\" or \"docker "
-                     "swarm join\" to connect this node to swarm and try again.");
+    throw base::ApiError(503,
+                         "This node is not a swarm manager. Use \"docker swarm init\" or \"docker "
+                         "swarm join\" to connect this node to swarm and try again.");
   return *running_;
 }
 
@@ -92,10 +92,11 @@ void Agent::release(const std::string& key, const std::string& holder) {
 void Agent::receiveBatch(const NodeId& sender, std::string_view body) {
   Running& run = running();
   std::optional<wire::Batch> batch = PeerNetwork::decodeBatch(body);
-  if (!batch) throw AgentError(400, "cannot parse a batch of messages");
+  if (!batch) throw base::ApiError(400, "cannot parse a batch of messages");
   for (const wire::Message& message : batch->messages()) {
     if (message.sender() != sender.text())
-      throw AgentError(403, "node " + std::string(sender.text()) + " claims to be another node");
+      throw base::ApiError(403,
+                           "node " + std::string(sender.text()) + " claims to be another node");
     run.receive(sender, std::nullopt, message);
   }
   run.runDeferred();

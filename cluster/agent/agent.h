@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "base/api_error.h"
 #include "base/http_client.h"
 #include "base/log.h"
 #include "base/loop.h"
@@ -20,7 +21,6 @@
 #include "cluster/agent/node_addresses.h"
 #include "cluster/agent/saving.h"
 #include "cluster/agent/store.h"
-#include "cluster/agent_error.h"
 #include "cluster/agent_listener.h"
 #include "cluster/ca/certificates.h"
 #include "cluster/ca/cluster_config.h"
@@ -76,7 +76,7 @@ class Agent : public Nodes,
   // The value of --data-path-addr, or an empty string.
   std::string dataPathAddress() const;
 
-  // ---- forming the cluster; throw AgentError
+  // ---- forming the cluster; throw ApiError
   // A new cluster of just ourselves. Returns our id.
   NodeId init(NodeAddresses addresses, ClusterOptions options, const std::string& availability);
   // Joins by way of one of `remotes` ("host:port" each), which are tried in turn.
@@ -91,11 +91,11 @@ class Agent : public Nodes,
   // Why we do not know yet whether we are in a cluster, or must not say so: the store cannot be
   // written, or is locked. Empty if it could be used at the start.
   const std::string& waitsForStore() const { return waitsForStore_; }
-  // Throws AgentError then.
+  // Throws ApiError then.
   void refuseWhileWaiting() const;
   // Whether it is that the state has to be unlocked.
   bool isLocked() const { return isLocked_; }
-  // With the cluster's unlock key; this node then comes back into its cluster. Throws AgentError.
+  // With the cluster's unlock key; this node then comes back into its cluster. Throws ApiError.
   void unlock(std::string_view key);
   // Whether the disk has all that it was to take.
   bool saved() const { return saving_.why().empty() && waitsForStore_.empty(); }
@@ -110,7 +110,7 @@ class Agent : public Nodes,
 
   // ---- the cluster; only while clustered()
   const ClusterConfig& config() const;
-  // Publishes a changed configuration; `change` edits it. Throws AgentError.
+  // Publishes a changed configuration; `change` edits it. Throws ApiError.
   void changeConfig(const std::function<void(ClusterConfig&)>& change);
   std::string workerToken() const;
   std::string managerToken() const;
@@ -119,7 +119,7 @@ class Agent : public Nodes,
   void rotateAuthority();
   const base::TlsContext& tlsForPeers() const;
 
-  // A certificate with which a client may speak to the Docker API of every node. Throws AgentError.
+  // A certificate with which a client may speak to the Docker API of every node. Throws ApiError.
   Credentials issueClient(const std::string& name, std::chrono::seconds life);
   // The authorities that clients should trust, PEM.
   std::string authorities() const;
@@ -130,10 +130,10 @@ class Agent : public Nodes,
   std::string clusterId() const override { return config().id; }
   void setFacts(NodeRecord facts) override;
   void setEngineError(const std::string& why) override;
-  // On any node; waits for it. Throws AgentError.
+  // On any node; waits for it. Throws ApiError.
   base::Task<> updateNode(NodeId id, std::string availability,
                           std::map<std::string, std::string> labels);
-  // Ends a node that is down. With `force`, also one that is not. Throws AgentError.
+  // Ends a node that is down. With `force`, also one that is not. Throws ApiError.
   void removeNode(const NodeId& id, bool force);
 
   // ---- state and claims
@@ -173,7 +173,7 @@ class Agent : public Nodes,
   void answerFreshness(Look look);
   const Questions::Counts& freshnessCounts() const { return questions_.counts(); }
 
-  // ---- what peers ask of us over HTTP; throw AgentError
+  // ---- what peers ask of us over HTTP; throw ApiError
   void receiveBatch(const NodeId& sender, std::string_view body);
   std::string describe() const;                        // GET cluster: JSON
   base::Task<std::string> admit(std::string request);  // POST join: JSON in and out

@@ -28,7 +28,7 @@ void Agent::checkJoinToken(std::string_view id) const {
   const ObjectVersion* stored = findObject(joinTokenKey(id));
   const std::string why =
       whyUnusable(stored ? decodeLimitedToken(stored->value) : std::nullopt, wallSeconds());
-  if (!why.empty()) throw AgentError(410, why);
+  if (!why.empty()) throw base::ApiError(410, why);
 }
 
 // The compare-and-set keeps two nodes from spending the same use, so it needs a quorum.
@@ -37,16 +37,17 @@ base::Task<std::map<std::string, std::string>> Agent::useJoinToken(std::string i
     const ObjectVersion* stored = findObject(joinTokenKey(id));
     std::optional<LimitedToken> token = stored ? decodeLimitedToken(stored->value) : std::nullopt;
     const std::string why = whyUnusable(token, wallSeconds());
-    if (!why.empty()) throw AgentError(403, why);
+    if (!why.empty()) throw base::ApiError(403, why);
     token->usesLeft--;
     const EditResult used = co_await editObject(joinTokenKey(id), stored->index, encode(*token));
     if (used.verdict == EditResult::Verdict::done) co_return std::move(token->labels);
     if (used.verdict != EditResult::Verdict::conflict) break;
     co_await base::sleepFor(loop_, tokenRetryDelay);
   }
-  throw AgentError(503,
-                   "cannot use the join token: the cluster has no quorum; restore or remove the "
-                   "nodes that \"docker node ls\" shows as down");
+  throw base::ApiError(
+      503,
+      "cannot use the join token: the cluster has no quorum; restore or remove the "
+      "nodes that \"docker node ls\" shows as down");
 }
 
 base::Task<std::string> Agent::admit(std::string request) {

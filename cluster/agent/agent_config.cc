@@ -36,7 +36,7 @@ Credentials Agent::issueClient(const std::string& name, std::chrono::seconds lif
               {{"name", name}, {"valid_for_s", static_cast<int64_t>(life.count())}});
     return made;
   } catch (const CertificateError& wrong) {
-    throw AgentError(400, wrong.what());
+    throw base::ApiError(400, wrong.what());
   }
 }
 
@@ -69,7 +69,7 @@ void Agent::changeConfig(const std::function<void(ClusterConfig&)>& change) {
     fresh.unlockKey = Secret::random(valueKeySize).reveal();
   }
   std::string bundle = encode(fresh);
-  if (!decodeConfig(bundle)) throw AgentError(400, "the swarm's specification is too large");
+  if (!decodeConfig(bundle)) throw base::ApiError(400, "the swarm's specification is too large");
   run.put(std::string(configKey), std::move(bundle), true);
   adopt(fresh);
   run.runDeferred();
@@ -105,7 +105,7 @@ void Agent::adopt(const ClusterConfig& config) {
 void Agent::rotateAuthority() {
   Running& run = running();
   if (run.config.authorities.size() > 1)
-    throw AgentError(503, "a CA rotation is already in progress");
+    throw base::ApiError(503, "a CA rotation is already in progress");
   ClusterConfig begun = beginRotation(run.config, wallNow());
   changeConfig([&begun](ClusterConfig& config) { config = std::move(begun); });
 }

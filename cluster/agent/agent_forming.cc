@@ -67,16 +67,17 @@ void Agent::comeBackNow() {
 }
 
 void Agent::refuseWhileWaiting() const {
-  if (isLocked_) throw AgentError(503, waitsForStore_);
+  if (isLocked_) throw base::ApiError(503, waitsForStore_);
   if (!waitsForStore_.empty())
-    throw AgentError(
+    throw base::ApiError(
         503, waitsForStore_ +
                  "; this host is not part of a swarm until the state directory is writable");
 }
 
 void Agent::unlock(std::string_view key) {
-  if (!isLocked_) throw AgentError(409, "swarm is not locked");
-  if (!store_.unlock(key)) throw AgentError(401, "swarm cannot be unlocked: invalid key provided");
+  if (!isLocked_) throw base::ApiError(409, "swarm is not locked");
+  if (!store_.unlock(key))
+    throw base::ApiError(401, "swarm cannot be unlocked: invalid key provided");
   comeBackNow();
 }
 
@@ -184,10 +185,10 @@ NodeId Agent::init(NodeAddresses addresses, ClusterOptions options,
                    const std::string& availability) {
   refuseWhileWaiting();
   if (running_)
-    throw AgentError(503,
-                     "This node is already part of a swarm. Use \"docker swarm leave\" to "
-                     "leave this swarm and join another one.");
-  if (busy_) throw AgentError(503, "This node is already joining a swarm.");
+    throw base::ApiError(503,
+                         "This node is already part of a swarm. Use \"docker swarm leave\" to "
+                         "leave this swarm and join another one.");
+  if (busy_) throw base::ApiError(503, "This node is already joining a swarm.");
   NodeId self = drawNodeId();
   ClusterConfig config;
   config.id = drawNodeId().text();
@@ -224,13 +225,13 @@ base::Task<> Agent::join(NodeAddresses addresses, std::vector<std::string> remot
                          std::string token, std::string availability) {
   refuseWhileWaiting();
   if (running_)
-    throw AgentError(503,
-                     "This node is already part of a swarm. Use \"docker swarm leave\" to "
-                     "leave this swarm and join another one.");
-  if (busy_) throw AgentError(503, "This node is already joining a swarm.");
+    throw base::ApiError(503,
+                         "This node is already part of a swarm. Use \"docker swarm leave\" to "
+                         "leave this swarm and join another one.");
+  if (busy_) throw base::ApiError(503, "This node is already joining a swarm.");
   ParsedToken parsed = parseJoinToken(token);
-  if (!parsed.token) throw AgentError(400, "invalid join token: " + parsed.why);
-  if (remotes.empty()) throw AgentError(400, "at least one RemoteAddr is required to join");
+  if (!parsed.token) throw base::ApiError(400, "invalid join token: " + parsed.why);
+  if (remotes.empty()) throw base::ApiError(400, "at least one RemoteAddr is required to join");
   Busy busy(busy_);
   std::string why;
   int status = 503;
@@ -238,14 +239,14 @@ base::Task<> Agent::join(NodeAddresses addresses, std::vector<std::string> remot
     try {
       co_await joinBy(addresses, remote, token, availability);
       co_return;
-    } catch (const AgentError& refused) {
+    } catch (const base::ApiError& refused) {
       why = refused.what();
       status = refused.status();
     } catch (const std::exception& failed) {
       why = remote + ": " + failed.what();
     }
   }
-  throw AgentError(status, why);
+  throw base::ApiError(status, why);
 }
 
 base::Task<> Agent::joinBy(const NodeAddresses& addresses, const std::string& remote,
@@ -289,7 +290,7 @@ base::Task<> Agent::leave() {
     co_return;
   }
   Running& run = running();
-  if (busy_) throw AgentError(503, "This node is already leaving the swarm.");
+  if (busy_) throw base::ApiError(503, "This node is already leaving the swarm.");
   busy_ = true;
   co_await stopCounting();
   run.membership.leave(run.now());

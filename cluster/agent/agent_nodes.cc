@@ -111,9 +111,9 @@ base::Task<> Agent::updateNode(NodeId id, std::string availability,
   }
   std::shared_ptr<base::HttpClient> peer = run.clientFor(id);
   const Member* member = run.membership.find(id);
-  if (!peer) throw AgentError(404, "node " + std::string(id.text()) + " not found");
+  if (!peer) throw base::ApiError(404, "node " + std::string(id.text()) + " not found");
   if (member->status == Status::failed || member->status == Status::left)
-    throw AgentError(503, "node " + member->name + " is down and cannot be updated");
+    throw base::ApiError(503, "node " + member->name + " is down and cannot be updated");
   base::HttpCall call;
   call.method = "POST";
   call.target = "/drover/v1/node";
@@ -128,13 +128,13 @@ base::Task<> Agent::updateNode(NodeId id, std::string availability,
   } catch (const std::exception& failed) {
     why = failed.what();
   }
-  throw AgentError(status, why);
+  throw base::ApiError(status, why);
 }
 
 void Agent::takeNodeUpdate(const std::string& request) {
   Running& run = running();
   rapidjson::Document json = base::parseJson(request);
-  if (!json.IsObject()) throw AgentError(400, "a node update must be a JSON object");
+  if (!json.IsObject()) throw base::ApiError(400, "a node update must be a JSON object");
   std::optional<NodeRecord> asked = decodeNode(request);
   Store::Change change;
   change.availability = asked->availability;
@@ -142,7 +142,7 @@ void Agent::takeNodeUpdate(const std::string& request) {
   try {
     store_.save(change);
   } catch (const StoreError& failed) {
-    throw AgentError(503, failed.what());
+    throw base::ApiError(503, failed.what());
   }
   record_.availability = asked->availability;
   record_.labels = asked->labels;
@@ -154,15 +154,16 @@ void Agent::removeNode(const NodeId& id, bool force) {
   Running& run = running();
   const Member* member = run.membership.find(id);
   std::string text(id.text());
-  if (!member) throw AgentError(404, "node " + text + " not found");
+  if (!member) throw base::ApiError(404, "node " + text + " not found");
   if (id == run.self)
-    throw AgentError(400, "node " + text +
-                              " is the current node; run \"docker swarm leave\" on it, or remove "
-                              "it from another node");
+    throw base::ApiError(400,
+                         "node " + text +
+                             " is the current node; run \"docker swarm leave\" on it, or remove "
+                             "it from another node");
   bool down = member->status == Status::failed || member->status == Status::left;
   if (!down && !force)
-    throw AgentError(400, "rpc error: code = FailedPrecondition desc = node " + text +
-                              " is not down and can't be removed");
+    throw base::ApiError(400, "rpc error: code = FailedPrecondition desc = node " + text +
+                                  " is not down and can't be removed");
   run.put(std::string(removedRecords) + text, base::rfc3339Now());
   run.takeRemoval(id);
   run.runDeferred();

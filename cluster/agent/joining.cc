@@ -1,7 +1,7 @@
 #include "cluster/agent/joining.h"
 
+#include "base/api_error.h"
 #include "base/http_client.h"
-#include "cluster/agent_error.h"
 #include "cluster/ca/certificates.h"
 #include "cluster/ca/draw.h"
 #include "cluster/ca/join_token.h"
@@ -45,7 +45,8 @@ base::Task<Joined> askToJoin(base::Loop& loop, JoinAttempt attempt) {
   client.giveBack(std::move(connection));
   base::HttpReply described =
       co_await client.call(base::httpGet("/drover/v1/cluster", joinTimeout, maxAnswer));
-  if (described.status != 200) throw AgentError(503, attempt.remote + ": " + refusalOf(described));
+  if (described.status != 200)
+    throw base::ApiError(503, attempt.remote + ": " + refusalOf(described));
   std::string id = decodeCluster(described.body, attempt.remote);
 
   joined.self = drawNodeId();
@@ -64,12 +65,12 @@ base::Task<Joined> askToJoin(base::Loop& loop, JoinAttempt attempt) {
   call.timeout = joinTimeout;
   call.maxAnswer = maxAnswer;
   base::HttpReply reply = co_await client.call(std::move(call));
-  if (reply.status != 200) throw AgentError(reply.status, refusalOf(reply));
+  if (reply.status != 200) throw base::ApiError(reply.status, refusalOf(reply));
 
   std::optional<Admission> admission = decodeAdmission(reply.body, id);
   if (!admission)
-    throw AgentError(503,
-                     attempt.remote + " did not respond like droverd; check the address and port");
+    throw base::ApiError(
+        503, attempt.remote + " did not respond like droverd; check the address and port");
   joined.admission = std::move(*admission);
   co_return joined;
 }

@@ -28,7 +28,7 @@ struct Joined {
   Admission admission;
 };
 
-// Throws AgentError with what the node says against it, and StreamError or Unreachable if it cannot
+// Throws ApiError with what the node says against it, and StreamError or Unreachable if it cannot
 // be asked. `loop` must outlive it.
 base::Task<Joined> askToJoin(base::Loop& loop, JoinAttempt attempt);
 

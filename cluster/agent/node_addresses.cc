@@ -6,8 +6,8 @@
 #include <charconv>
 #include <cstring>
 
+#include "base/api_error.h"
 #include "base/json.h"
-#include "cluster/agent_error.h"
 
 namespace cluster {
 namespace {
@@ -55,7 +55,7 @@ std::pair<std::string, uint16_t> splitHostPort(const std::string& text) {
     const char* end = text.data() + text.size();
     auto [stopped, error] = std::from_chars(text.data() + colon + 1, end, port);
     if (error != std::errc() || stopped != end || port == 0)
-      throw AgentError(400, "\"" + text + "\" has no valid port");
+      throw base::ApiError(400, "\"" + text + "\" has no valid port");
   }
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
   return {host, port};

@@ -26,7 +26,7 @@ std::optional<NodeAddresses> decodeNodeAddresses(std::string_view json);
 bool isUnspecified(const Endpoint& endpoint);
 
 // "10.0.0.1:2377" or "10.0.0.1" or "[fd00::1]:2377" or a name with or without a port, which is 2377
-// then. Throws AgentError.
+// then. Throws ApiError.
 std::pair<std::string, uint16_t> splitHostPort(const std::string& text);
 
 // Under which of our addresses the other side of this connection knows us.

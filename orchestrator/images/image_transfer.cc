@@ -1,11 +1,11 @@
 #include "orchestrator/images/image_transfer.h"
 
+#include "base/api_error.h"
 #include "base/fault.h"
 #include "base/json.h"
 #include "base/transfer.h"
 #include "base/url.h"
 #include "catalog/image_record.h"
-#include "cluster/agent_error.h"
 #include "docker/heads.h"
 #include "docker/image_reference.h"
 
@@ -67,14 +67,14 @@ base::Task<> ImageTransfer::fetch(std::string request) {
     if (each.id.text() == fromId && each.http) from = std::move(each);
   }
   if (image.empty() || !from)
-    throw cluster::AgentError(400, "an image and a source node other than this one are required");
+    throw base::ApiError(400, "an image and a source node other than this one are required");
   std::shared_ptr<Transfer> transfer = running_[image];
   if (!transfer) {
     transfer = running_[image] = std::make_shared<Transfer>();
     tasks_.spawn(run(image, std::move(*from), transfer));
   }
   while (!transfer->done) co_await transfer->ended.wait();
-  if (!transfer->fault.empty()) throw cluster::AgentError(500, transfer->fault);
+  if (!transfer->fault.empty()) throw base::ApiError(500, transfer->fault);
 }
 
 // Beside those who wait for it, of whom each may go away.
@@ -142,7 +142,7 @@ base::Task<> ImageTransfer::send(std::string image, cluster::Node from, cluster:
   catalog::NodeReply reply = co_await catalog::postToPeer(
       causality_, std::move(to), "/drover/v1/images/fetch", std::move(request), transferTimeout);
   reply.throwFault();
-  if (!reply.done) throw cluster::AgentError(reply.status, reply.why());
+  if (!reply.done) throw base::ApiError(reply.status, reply.why());
 }
 
 }  // namespace orchestrator

@@ -27,7 +27,7 @@ class ImageTransfer {
 
   // Fetches an image from another node into our engine; `request` is {"image": ..., "from": node
   // id}. Those who ask for the same image meanwhile wait for the same transfer. Throws
-  // cluster::AgentError with the reason.
+  // base::ApiError with the reason.
   base::Task<> fetch(std::string request);
 
   // Has the image fetched by `to` from `from`. Throws as fetch() does.

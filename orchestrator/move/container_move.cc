@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "catalog/container_spec.h"
-#include "cluster/agent_error.h"
 #include "docker/drawn_address.h"
 #include "docker/heads.h"
 #include "labels/decode.h"
@@ -340,12 +340,12 @@ base::Task<> ContainerMove::takeName(std::string request) {
   std::string gone(base::text(json, "gone"));
   std::optional<cluster::NodeId> node = cluster::NodeId::parse(base::text(json, "node"));
   if (container.empty() || name.empty() || gone.empty() || !node)
-    throw cluster::AgentError(
+    throw base::ApiError(
         400, "the container, its name, and the previous container and node are required");
   // Else it would be the younger one of two that have the name, and give way.
   parts_.index.remove(*node, gone);
   base::Status renamed = co_await parts_.renames.renameLocal(container, name, gone);
-  if (!renamed.ok()) throw cluster::AgentError(409, renamed.why());
+  if (!renamed.ok()) throw base::ApiError(409, renamed.why());
 }
 
 // ---- what is left

@@ -89,7 +89,7 @@ class ContainerMove {
 
   // Asked by who drives a move: a container of ours takes the name of one that is gone. `request`:
   // {"container": id, "name": ..., "gone": id, "node": id of the node that had it}. Throws
-  // cluster::AgentError with the reason.
+  // base::ApiError with the reason.
   base::Task<> takeName(std::string request);
 
   // A container and the one that takes its place.

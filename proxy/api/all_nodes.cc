@@ -4,9 +4,9 @@
 #include <iterator>
 #include <utility>
 
+#include "base/api_error.h"
 #include "catalog/merge_errors.h"
 #include "catalog/offline_lists.h"
-#include "cluster/agent_error.h"
 #include "docker/heads.h"
 #include "proxy/api/chosen_answer.h"
 #include "proxy/http/respond.h"
@@ -48,7 +48,7 @@ base::Task<> AllNodes::answer(Exchange& exchange, RouteMatch match, Options opti
   for (const cluster::Node& node : nodes) {
     std::string why =
         options.takesNodeFilter ? apiVersions_.whyNotServed(match.version, &node.id) : "";
-    if (!why.empty()) throw cluster::AgentError(400, why);
+    if (!why.empty()) throw base::ApiError(400, why);
   }
   docker::ContainerListCache::Change change(lists_, match.route().effect, match.object);
   std::vector<catalog::NodeReply> replies =

@@ -2,10 +2,10 @@
 
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "base/url.h"
 #include "catalog/container_spec.h"
-#include "cluster/agent_error.h"
 #include "docker/merge_json.h"
 #include "docker/query.h"
 #include "orchestrator/create/container_clone.h"
@@ -17,7 +17,7 @@ namespace {
 
 constexpr size_t maxChanges = 64 * 1024;  // bytes
 
-// Throws cluster::AgentError.
+// Throws base::ApiError.
 orchestrator::CreateOrder cloneOrder(const std::string& inspection, std::string_view query,
                                      std::string_view changes) {
   const rapidjson::Document inspected = base::parseJson(inspection);
@@ -26,8 +26,7 @@ orchestrator::CreateOrder cloneOrder(const std::string& inspection, std::string_
   std::optional<std::string> body = orchestrator::cloneRequest(
       catalog::specOf(base::text(inspected, "Id"), inspection).value_or(""), original, changes);
   if (!body)
-    throw cluster::AgentError(400,
-                              R"(the changes must be a JSON object, such as {"Image": "web:2"})");
+    throw base::ApiError(400, R"(the changes must be a JSON object, such as {"Image": "web:2"})");
   orchestrator::CreateOrder order;
   order.name = docker::parseQuery(query).value("name");
   if (order.name.empty()) order.name = original + "-clone";
@@ -36,7 +35,7 @@ orchestrator::CreateOrder cloneOrder(const std::string& inspection, std::string_
   order.balances = true;
   order = orchestrator::withBody(std::move(order), *body);
   if (order.asked.policy.isTask)
-    throw cluster::AgentError(
+    throw base::ApiError(
         409, "container " + original +
                  " is a service task; clone its service with \"docker drover service clone\"");
   return order;
@@ -63,7 +62,7 @@ base::Task<> BalanceCalls::changeWeights(std::string changes) {
   };
   services::ObjectEdits::Change change = [&] {
     base::Result<ingress::Weights> changed = ingress::withChanges(present(), changes);
-    if (!changed.ok()) throw cluster::AgentError(400, changed.why());
+    if (!changed.ok()) throw base::ApiError(400, changed.why());
     return ingress::encode(changed.value());
   };
   co_await parts_.edits.edit(key, std::move(index), std::move(change));
@@ -94,14 +93,12 @@ base::Task<> BalanceCalls::clone(Exchange& exchange, RouteMatch match) {
   std::string original = base::decodePath(object).value_or(object);
   catalog::NodeReply inspected =
       co_await parts_.nodeClient.inspect(*located.node, std::move(original));
-  if (!inspected.done)
-    throw cluster::AgentError(catalog::refusalOf(inspected).status, inspected.why());
+  if (!inspected.done) throw base::ApiError(catalog::refusalOf(inspected).status, inspected.why());
   orchestrator::CreateOrder order = cloneOrder(inspected.body, match.query, changes);
   const std::string name = order.name;
   orchestrator::ContainerCreate::Created created =
       co_await parts_.creation.create(std::move(order), exchange.upstream);
-  if (created.refusal.status)
-    throw cluster::AgentError(created.refusal.status, created.refusal.message);
+  if (created.refusal.status) throw base::ApiError(created.refusal.status, created.refusal.message);
   // An earlier container of that name may have left its weight.
   if (created.reply.status == 201 && present().contains(name)) {
     std::string none = "{" + docker::jsonString(name) + ":null}";

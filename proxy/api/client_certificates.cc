@@ -6,7 +6,7 @@
 namespace proxy {
 namespace {
 
-using cluster::AgentError;
+using base::ApiError;
 
 constexpr size_t maxBody = 4 * 1024;
 constexpr size_t maxName = 64;
@@ -30,16 +30,15 @@ std::string encode(const CertificateRequest& asked) {
 
 CertificateRequest decodeCertificateRequest(std::string_view text) {
   rapidjson::Document json = base::parseJson(text);
-  if (!json.IsObject()) throw AgentError(400, "the request must be a JSON object");
+  if (!json.IsObject()) throw ApiError(400, "the request must be a JSON object");
   CertificateRequest asked;
   asked.name = base::text(json, "name");
   if (!isName(asked.name))
-    throw AgentError(400, "a client name must have 1 to 64 printable ASCII characters");
+    throw ApiError(400, "a client name must have 1 to 64 printable ASCII characters");
   uint64_t seconds = base::number(json, "validForSeconds");
   uint64_t most = static_cast<uint64_t>(std::chrono::seconds(longestValidity).count());
   if (seconds < static_cast<uint64_t>(shortestValidity.count()) || seconds > most)
-    throw AgentError(400,
-                     "a client certificate must be valid for between one second and ten years");
+    throw ApiError(400, "a client certificate must be valid for between one second and ten years");
   asked.validFor = std::chrono::seconds(seconds);
   return asked;
 }
@@ -69,7 +68,7 @@ base::Task<> ClientCertificates::handle(Exchange& exchange, RouteMatch) {
     CertificateRequest asked = decodeCertificateRequest(body);
     cluster::Credentials made = agent_.issueClient(asked.name, asked.validFor);
     text = encode(IssuedCertificate{agent_.authorities(), made.certificate, std::move(made.key)});
-  } catch (const AgentError& refused) {
+  } catch (const ApiError& refused) {
     status = refused.status();
     text = refused.what();
   }

@@ -35,7 +35,7 @@ struct IssuedCertificate {
 };
 
 std::string encode(const CertificateRequest& asked);
-// Throws cluster::AgentError that says what is wrong with it.
+// Throws base::ApiError that says what is wrong with it.
 CertificateRequest decodeCertificateRequest(std::string_view json);
 std::string encode(const IssuedCertificate& issued);
 // Nothing for what is none.

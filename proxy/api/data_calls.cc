@@ -2,9 +2,9 @@
 
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "cluster/agent_error.h"
 #include "docker/filtered_query.h"
 #include "docker/request_types.h"
 #include "proxy/http/json_body.h"
@@ -30,7 +30,7 @@ std::string nameIn(const RouteMatch& match) {
 
 base::Task<> DataCalls::list(Exchange& exchange, RouteMatch match) {
   std::optional<docker::FilteredQuery> query = docker::parseFilteredQuery(match.query);
-  if (!query) throw cluster::AgentError(400, "invalid filters");
+  if (!query) throw base::ApiError(400, "invalid filters");
   services::checkFilters(*query, {"id", "name", "names", "label"});
   base::JsonWriter json;
   json.list();
@@ -61,8 +61,8 @@ base::Task<> DataCalls::update(Exchange& exchange, RouteMatch match) {
   docker::Query query = docker::parseQuery(match.query);
   std::optional<int64_t> version = query.number("version");
   if (!query.has("version") || !version || *version < 0)
-    throw cluster::AgentError(
-        400, "invalid " + std::string(services::nameOf(kindOf(match))) + " version");
+    throw base::ApiError(400,
+                         "invalid " + std::string(services::nameOf(kindOf(match))) + " version");
   std::string name = nameIn(match);
   std::string body = co_await readBody(exchange, maxDataBody);
   std::string spec = understoodObject(body, docker::dataSpecType);

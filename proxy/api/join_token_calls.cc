@@ -20,7 +20,7 @@ constexpr int64_t expiredTokensKept = 7 * 24 * 3600;
 cluster::LimitedToken requestedToken(std::string_view body, int64_t now) {
   const rapidjson::Document json = base::parseJson(body.empty() ? "{}" : body);
   auto reject = [](const std::string& why) {
-    throw cluster::AgentError(400, "cannot create the join token: " + why);
+    throw base::ApiError(400, "cannot create the join token: " + why);
   };
   if (!json.IsObject()) reject("the body must be a JSON object");
   const std::optional<base::milliseconds> life =
@@ -66,9 +66,9 @@ base::Task<> JoinTokenCalls::create(Exchange& exchange, RouteMatch) {
   const int64_t now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
   const cluster::LimitedToken token = requestedToken(request, now);
   if (catalog::hasNoMajority(agent_))
-    throw cluster::AgentError(503,
-                              "cannot create the join token: the cluster has no quorum; restore or "
-                              "remove the nodes that \"docker node ls\" shows as down");
+    throw base::ApiError(503,
+                         "cannot create the join token: the cluster has no quorum; restore or "
+                         "remove the nodes that \"docker node ls\" shows as down");
   co_await eraseExpired(now);
   const cluster::Secret secret = cluster::makeTokenSecret();
   const std::string id = cluster::joinTokenId(secret.reveal());
@@ -111,9 +111,9 @@ base::Task<> JoinTokenCalls::remove(Exchange& exchange, RouteMatch match) {
   for (const auto& [id, token] : storedTokens(agent_)) {
     if (id.starts_with(prefix)) matches.push_back(id);
   }
-  if (matches.empty()) throw cluster::AgentError(404, "No such join token: " + prefix);
+  if (matches.empty()) throw base::ApiError(404, "No such join token: " + prefix);
   if (matches.size() > 1)
-    throw cluster::AgentError(400, "join token " + prefix + " is ambiguous; use more of its ID");
+    throw base::ApiError(400, "join token " + prefix + " is ambiguous; use more of its ID");
   co_await edits_.erase(cluster::joinTokenKey(matches.front()));
   co_await sendBare(exchange, 204);
 }

@@ -1,7 +1,7 @@
 #include "proxy/api/log_calls.h"
 
+#include "base/api_error.h"
 #include "base/url.h"
-#include "cluster/agent_error.h"
 #include "labels/quantity.h"
 
 namespace proxy {
@@ -35,19 +35,18 @@ std::vector<LogSource> LogCalls::select(const LogSelection& selection,
 
 base::Task<> LogCalls::logs(Exchange& exchange, RouteMatch match) {
   std::optional<docker::FilteredQuery> filtered = docker::parseFilteredQuery(match.query);
-  if (!filtered) throw cluster::AgentError(400, "invalid filters");
+  if (!filtered) throw base::ApiError(400, "invalid filters");
   const base::Result<LogSelection> selection = LogSelection::parse(*filtered);
-  if (!selection.ok()) throw cluster::AgentError(400, selection.why());
+  if (!selection.ok()) throw base::ApiError(400, selection.why());
   docker::Query query = std::move(filtered->query);
   // An engine would reject these for each container, and the client would see an empty log.
   if (query.value("tail") != "all" && !query.number("tail"))
-    throw cluster::AgentError(400, "the parameter tail must be a number or \"all\"");
+    throw base::ApiError(400, "the parameter tail must be a number or \"all\"");
   if (query.has("since")) {
     const std::optional<int64_t> since =
         labels::parseTime(query.value("since"), std::time(nullptr));
     if (!since)
-      throw cluster::AgentError(400,
-                                "the parameter since must be a time or a duration, such as 30m");
+      throw base::ApiError(400, "the parameter since must be a time or a duration, such as 30m");
     query.erase("since");
     query.add("since", std::to_string(std::max<int64_t>(*since, 0)));
   }
@@ -58,11 +57,11 @@ base::Task<> LogCalls::logs(Exchange& exchange, RouteMatch match) {
   std::set<std::string> down;
   const size_t count = select(selection.value(), down).size();
   if (count == 0 && !query.flag("follow"))
-    throw cluster::AgentError(404,
-                              "no container matches the selection; see \"docker ps -a\", or "
-                              "\"docker drover why\" for a service without containers");
+    throw base::ApiError(404,
+                         "no container matches the selection; see \"docker ps -a\", or "
+                         "\"docker drover why\" for a service without containers");
   if (count > maxLogSources)
-    throw cluster::AgentError(400, "more than 1000 containers match the selection; add a filter");
+    throw base::ApiError(400, "more than 1000 containers match the selection; add a filter");
   std::string headers = local_.commonHeaders();
   for (const std::string& each : down)
     headers.append("Drover-Unreachable: ").append(each).append("\r\n");

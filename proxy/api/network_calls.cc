@@ -4,13 +4,13 @@
 #include <optional>
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "base/url.h"
 #include "catalog/fan_out.h"
 #include "catalog/merge_errors.h"
 #include "catalog/network_record.h"
 #include "catalog/object_filters.h"
-#include "cluster/agent_error.h"
 #include "docker/heads.h"
 #include "docker/query.h"
 #include "docker/request_types.h"
@@ -208,7 +208,7 @@ base::Task<> NetworkCalls::create(Exchange& exchange, RouteMatch match) {
   if (parts_.local.isBefore(match.version, ipv4OptionSince)) asked->ipv4 = true;
   if (std::string why = overlay::whyNotSpanning(*asked); !why.empty()) {
     if (asked->scope == "swarm")
-      throw cluster::AgentError(
+      throw base::ApiError(
           400, asked->ipv4 ? "network " + asked->name + " cannot be an overlay network: " + why
                            : "IPv4 cannot be disabled in a Swarm scoped network");
     std::string warning = "network " + asked->name +
@@ -286,8 +286,8 @@ base::Task<> NetworkCalls::inspect(Exchange& exchange, RouteMatch match) {
   }
   // Services can use every cluster network, and the CLI looks those up with scope=swarm.
   if (!scope.empty() && scope != found->scope && scope != "swarm")
-    throw cluster::AgentError(
-        404, "network " + base::decodePath(match.object).value_or("") + " not found");
+    throw base::ApiError(404,
+                         "network " + base::decodePath(match.object).value_or("") + " not found");
   overlay::Network network = *found;
   Members members = co_await membersOf(network);
   std::string shown = overlay::shown(network, members.containers, members.peers);
@@ -343,8 +343,8 @@ base::Task<> NetworkCalls::remove(Exchange& exchange, RouteMatch match) {
   if (std::optional<overlay::Network> predefined = findSwarmNetwork(match.object, "");
       predefined && !network) {
     if (!predefined->ingress)
-      throw cluster::AgentError(
-          403, predefined->name + " is a pre-defined network and cannot be removed");
+      throw base::ApiError(403,
+                           predefined->name + " is a pre-defined network and cannot be removed");
     co_await parts_.swarmNetworks.removeIngress();
     co_await sendJson(exchange, 204, parts_.local.commonHeaders(), "");
     co_return;

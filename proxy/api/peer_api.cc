@@ -29,7 +29,7 @@ base::Task<> sendText(Exchange& exchange, const std::string& text) {
 base::Task<> PeerApi::answerNode(Exchange& exchange, Action action) {
   std::string body = co_await bodyOf(exchange);
   std::optional<cluster::NodeId> from = cluster::NodeId::parse(exchange.nodeId);
-  if (!from) throw cluster::AgentError(403, "this endpoint is only available to cluster nodes");
+  if (!from) throw base::ApiError(403, "this endpoint is only available to cluster nodes");
   std::string text = co_await (this->*action)(*from, std::move(body));
   co_await sendText(exchange, text);
 }

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "base/url.h"
 #include "catalog/volume_record.h"
-#include "cluster/agent_error.h"
 #include "docker/protection.h"
 
 namespace proxy {
@@ -16,7 +16,7 @@ void guardObject(const Exchange& exchange, std::string_view action, std::string_
   const docker::Protection least =
       action == "remove" ? docker::Protection::locked : docker::Protection::system;
   if (protection >= least && !liftsProtection(exchange))
-    throw cluster::AgentError(409, docker::whyProtected(action, kind, name, protection));
+    throw base::ApiError(409, docker::whyProtected(action, kind, name, protection));
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ bool liftsProtection(const Exchange& exchange);
 // Whether a list with these filters leaves out system objects.
 bool hidesSystemObjects(const Exchange& exchange, const docker::FilteredQuery& query);
 
-// Each of these throws cluster::AgentError with status 409.
+// Each of these throws base::ApiError with status 409.
 // `match` is a call on one container, after its name has been resolved (ObjectCalls::owner).
 // `inspection` is used for a container that is too new to be in the index.
 void guardContainer(const Exchange& exchange, const RouteMatch& match, std::string_view inspection,

@@ -2,11 +2,11 @@
 
 #include <ctime>
 
+#include "base/api_error.h"
 #include "base/fault.h"
 #include "base/json.h"
 #include "base/url.h"
 #include "catalog/volume_record.h"
-#include "cluster/agent_error.h"
 #include "docker/protection.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/http/respond.h"
@@ -40,13 +40,13 @@ base::Task<> PruneCalls::volumes(Exchange& exchange, RouteMatch match) {
 base::Task<> PruneCalls::pruneUnlocked(Exchange& exchange, RouteMatch match,
                                        std::string_view kind) {
   std::optional<docker::FilteredQuery> query = docker::parseFilteredQuery(match.query);
-  if (!query) throw cluster::AgentError(400, "invalid filter");
+  if (!query) throw base::ApiError(400, "invalid filter");
   std::vector<std::string> wanted = docker::takeNodeFilter(*query);
   if (exchange.seesOneNode) wanted = {std::string(parts_.nodes.self().text())};
   const std::string_view version =
       match.version.empty() ? parts_.local.engineVersion() : match.version;
   base::Result<PruneRules> rules = pruneRules(*query, kind, version, std::time(nullptr));
-  if (!rules.ok()) throw cluster::AgentError(400, rules.why());
+  if (!rules.ok()) throw base::ApiError(400, rules.why());
   rules.value().clusterId = parts_.nodes.clusterId();
 
   std::vector<Prunable> removed;

@@ -2,9 +2,9 @@
 
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "cluster/agent_error.h"
 #include "docker/query.h"
 #include "docker/request_types.h"
 #include "orchestrator/model/container_labels.h"
@@ -21,7 +21,7 @@
 namespace proxy {
 namespace {
 
-using cluster::AgentError;
+using base::ApiError;
 using services::Service;
 using services::Task;
 
@@ -29,7 +29,7 @@ constexpr size_t maxSpec = 2 * 1024 * 1024;  // bytes; what is kept of it has it
 
 docker::FilteredQuery filtersOf(const RouteMatch& match) {
   std::optional<docker::FilteredQuery> query = docker::parseFilteredQuery(match.query);
-  if (!query) throw AgentError(400, "invalid filters");
+  if (!query) throw ApiError(400, "invalid filters");
   return std::move(*query);
 }
 
@@ -105,14 +105,14 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
   docker::Query query = docker::parseQuery(match.query);
   std::optional<int64_t> version = query.number("version");
   if (!query.has("version") || !version || *version < 0)
-    throw AgentError(400, "invalid service version '" + query.value("version") +
-                              "': strconv.ParseUint: parsing \"" + query.value("version") +
-                              "\": invalid syntax");
+    throw ApiError(400, "invalid service version '" + query.value("version") +
+                            "': strconv.ParseUint: parsing \"" + query.value("version") +
+                            "\": invalid syntax");
   std::string rollback = query.value("rollback"), authFrom = query.value("registryAuthFrom");
   if (!rollback.empty() && rollback != "none" && rollback != "previous")
-    throw AgentError(400, "unrecognized rollback option " + rollback);
+    throw ApiError(400, "unrecognized rollback option " + rollback);
   if (!authFrom.empty() && authFrom != "spec" && authFrom != "previous-spec")
-    throw AgentError(400, "unsupported registryAuthFrom value");
+    throw ApiError(400, "unsupported registryAuthFrom value");
   services::ServiceEdits::Update update;
   update.version = static_cast<uint64_t>(*version);
   update.rollsBack = rollback == "previous";
@@ -168,10 +168,10 @@ const Task& ServiceCalls::task(std::string_view reference) const {
     matches = isIt ? 1 : matches + 1;
   });
   if (matches > 1)
-    throw AgentError(400, "task " + std::string(reference) + " is ambiguous (" +
-                              std::to_string(matches) + " matches found)");
+    throw ApiError(400, "task " + std::string(reference) + " is ambiguous (" +
+                            std::to_string(matches) + " matches found)");
   if (!found || reference.empty())
-    throw AgentError(404, "task " + std::string(reference) + " not found");
+    throw ApiError(404, "task " + std::string(reference) + " not found");
   return *found;
 }
 
@@ -319,7 +319,7 @@ base::Task<> ServiceCalls::sendLogs(Exchange& exchange, RouteMatch match, std::s
                                     std::string task) {
   docker::Query query = docker::parseQuery(match.query);
   if (!query.flag("stdout") && !query.flag("stderr"))
-    throw AgentError(400, "Bad parameters: you must choose at least one stream");
+    throw ApiError(400, "Bad parameters: you must choose at least one stream");
   const Service* known = parts_.directory.service(service).object;
   const rapidjson::Document template_ =
       base::parseJson(known ? known->templateOf(known->revision) : std::string_view("{}"));

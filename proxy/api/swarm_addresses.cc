@@ -1,6 +1,6 @@
 #include "proxy/api/swarm_addresses.h"
 
-#include "cluster/agent_error.h"
+#include "base/api_error.h"
 
 #include <ifaddrs.h>
 #include <netinet/in.h>
@@ -14,7 +14,7 @@
 namespace proxy {
 namespace {
 
-using cluster::AgentError;
+using base::ApiError;
 using cluster::Endpoint;
 
 constexpr uint16_t usualPort = 2377;
@@ -49,7 +49,7 @@ std::vector<std::string> addressesOf(const std::string& interface) {
   return v4;
 }
 
-// "10.0.0.1", "10.0.0.1:2377", "eth0", "eth0:2377", ":2377", "[fd00::1]:2377". Throws AgentError.
+// "10.0.0.1", "10.0.0.1:2377", "eth0", "eth0:2377", ":2377", "[fd00::1]:2377". Throws ApiError.
 Endpoint parseAddress(std::string text, uint16_t port, const char* flag) {
   size_t colon = text.rfind(':');
   bool bracketed = text.starts_with('[');
@@ -59,7 +59,7 @@ Endpoint parseAddress(std::string text, uint16_t port, const char* flag) {
     const char* end = text.data() + text.size();
     auto [stopped, error] = std::from_chars(text.data() + colon + 1, end, port);
     if (error != std::errc() || stopped != end || port == 0)
-      throw AgentError(400, std::string(flag) + ": \"" + text + "\" has no valid port");
+      throw ApiError(400, std::string(flag) + ": \"" + text + "\" has no valid port");
     text.resize(colon);
   }
   if (bracketed && text.ends_with(']')) text = text.substr(1, text.size() - 2);
@@ -67,9 +67,9 @@ Endpoint parseAddress(std::string text, uint16_t port, const char* flag) {
   if (std::optional<Endpoint> numeric = Endpoint::parse(text, port)) return *numeric;
   std::vector<std::string> found = addressesOf(text);
   if (found.empty())
-    throw AgentError(400,
-                     std::string(flag) + ": \"" + text +
-                         "\" is neither an IP address nor a network interface with an IP address");
+    throw ApiError(400,
+                   std::string(flag) + ": \"" + text +
+                       "\" is neither an IP address nor a network interface with an IP address");
   return *Endpoint::parse(found.front(), port);
 }
 
@@ -96,16 +96,16 @@ cluster::NodeAddresses placeOf(const std::string& listen, const std::string& adv
   }
   std::string all;
   for (const std::string& each : found) all += (all.empty() ? "" : ", ") + each;
-  throw AgentError(400, "could not choose an IP address to advertise since this system has " +
-                            std::string(found.empty() ? "none" : "several (" + all + ")") +
-                            " - specify one with --advertise-addr");
+  throw ApiError(400, "could not choose an IP address to advertise since this system has " +
+                          std::string(found.empty() ? "none" : "several (" + all + ")") +
+                          " - specify one with --advertise-addr");
 }
 
 std::string dataPathAddressOf(const rapidjson::Value& request) {
   std::string given(base::text(request, "DataPathAddr"));
   if (given.empty()) return given;
   const Endpoint address = parseAddress(given, usualPort, "--data-path-addr");
-  if (isAny(address)) throw AgentError(400, "--data-path-addr must be a non-zero IP address");
+  if (isAny(address)) throw ApiError(400, "--data-path-addr must be a non-zero IP address");
   return address.host();
 }
 

@@ -11,11 +11,11 @@
 namespace proxy {
 
 // `mustKnow`: the address to advertise, now; a joiner can learn it from whom it joins. Throws
-// AgentError.
+// ApiError.
 cluster::NodeAddresses placeOf(const std::string& listen, const std::string& advertise,
                                bool mustKnow);
 
-// Returns the IP address that DataPathAddr names, or an empty string. Throws AgentError.
+// Returns the IP address that DataPathAddr names, or an empty string. Throws ApiError.
 std::string dataPathAddressOf(const rapidjson::Value& request);
 
 }  // namespace proxy

@@ -26,7 +26,7 @@
 namespace proxy {
 namespace {
 
-using cluster::AgentError;
+using base::ApiError;
 using cluster::Endpoint;
 using cluster::NodeView;
 using cluster::Status;
@@ -34,7 +34,7 @@ using cluster::Status;
 std::string availabilityOf(std::string_view given) {
   if (given.empty()) return "active";
   if (given == "active" || given == "pause" || given == "drain") return std::string(given);
-  throw AgentError(400, "invalid Availability: \"" + std::string(given) + "\"");
+  throw ApiError(400, "invalid Availability: \"" + std::string(given) + "\"");
 }
 
 // Of an update of the swarm, whose flags are read by strconv.ParseBool.
@@ -43,7 +43,7 @@ bool rotates(const docker::Query& query, const std::string& name) {
   static const std::set<std::string> no = {"", "0", "f", "F", "FALSE", "false", "False"};
   std::string value = query.value(name);
   if (!yes.contains(value) && !no.contains(value))
-    throw AgentError(400, "invalid value for " + name + ": " + value);
+    throw ApiError(400, "invalid value for " + name + ": " + value);
   return yes.contains(value);
 }
 
@@ -232,7 +232,7 @@ base::Task<> SwarmApi::answer(Exchange& exchange, RouteMatch match, When when, A
   try {
     reply = co_await (this->*action)(match, std::move(body));
   } catch (const base::StreamError& broken) {
-    throw AgentError(503, broken.what());  // with another node
+    throw ApiError(503, broken.what());  // with another node
   }
   co_await sendJson(exchange, reply.status, local_.commonHeaders(), reply.body);
 }
@@ -245,21 +245,21 @@ base::Task<> SwarmApi::refuseSwarmEngine() {
   const rapidjson::Value* swarm = base::member(json, "Swarm");
   std::string_view state = swarm ? base::text(*swarm, "LocalNodeState") : "";
   if (!state.empty() && state != "inactive")
-    throw AgentError(503, "this host's Docker Engine is in swarm mode (" + std::string(state) +
-                              "), which drover replaces; run \"docker -H " + engine_.url() +
-                              " swarm leave --force\" first");
+    throw ApiError(503, "this host's Docker Engine is in swarm mode (" + std::string(state) +
+                            "), which drover replaces; run \"docker -H " + engine_.url() +
+                            " swarm leave --force\" first");
 }
 
 base::Task<SwarmApi::Reply> SwarmApi::init(RouteMatch, std::string body) {
   rapidjson::Document json = base::parseJson(understoodObject(body, docker::swarmInitType));
   if (agent_.clustered() && base::isTrue(json, "ForceNewCluster"))
-    throw AgentError(400,
-                     "--force-new-cluster is not supported; to restore quorum, remove the lost "
-                     "nodes with \"docker node rm --force\"");
+    throw ApiError(400,
+                   "--force-new-cluster is not supported; to restore quorum, remove the lost "
+                   "nodes with \"docker node rm --force\"");
   if (agent_.clustered())
-    throw AgentError(503,
-                     "This node is already part of a swarm. Use \"docker swarm leave\" to "
-                     "leave this swarm and join another one.");
+    throw ApiError(503,
+                   "This node is already part of a swarm. Use \"docker swarm leave\" to "
+                   "leave this swarm and join another one.");
   cluster::NodeAddresses place = placeOf(std::string(base::text(json, "ListenAddr")),
                                          std::string(base::text(json, "AdvertiseAddr")), true);
   place.dataPath = dataPathAddressOf(json);
@@ -301,7 +301,7 @@ base::Task<SwarmApi::Reply> SwarmApi::update(RouteMatch match, std::string body)
   };
   bool rotate = force(spec) != force(present);
   if (rotate && agent_.config().authorities.size() > 1)
-    throw AgentError(503, "a CA rotation is already in progress");
+    throw ApiError(503, "a CA rotation is already in progress");
   std::string merged = mergedSpec(spec, agent_.config().options.spec);
   bool worker = rotates(docker::parseQuery(match.query), "rotateWorkerToken");
   bool manager = rotates(docker::parseQuery(match.query), "rotateManagerToken");
@@ -319,14 +319,14 @@ base::Task<SwarmApi::Reply> SwarmApi::update(RouteMatch match, std::string body)
 base::Task<SwarmApi::Reply> SwarmApi::leave(RouteMatch match, std::string) {
   bool isForced = docker::parseQuery(match.query).flag("force");
   if (agent_.isLocked() && !isForced)
-    throw AgentError(503,
-                     "Swarm is encrypted and locked. Please unlock it first or use `--force` to "
-                     "ignore this message.");
+    throw ApiError(503,
+                   "Swarm is encrypted and locked. Please unlock it first or use `--force` to "
+                   "ignore this message.");
   bool last = agent_.nodes().size() == 1;
   if (last && !isForced)
-    throw AgentError(503,
-                     "You are attempting to leave the swarm on its last node. Leaving erases all "
-                     "current state of the swarm. Use `--force` to ignore this message.");
+    throw ApiError(503,
+                   "You are attempting to leave the swarm on its last node. Leaving erases all "
+                   "current state of the swarm. Use `--force` to ignore this message.");
   co_await agent_.leave();
   co_await services::removeTasksAndNetworks(catalog::NodeClient(local_), log_);
   co_return Reply();
@@ -354,11 +354,11 @@ std::string SwarmApi::messageOf(const NodeView& view) const {
 
 base::Task<SwarmApi::Reply> SwarmApi::nodeList(RouteMatch match, std::string) {
   std::optional<docker::FilteredQuery> parsed = docker::parseFilteredQuery(match.query);
-  if (!parsed) throw AgentError(400, "invalid filters");
+  if (!parsed) throw ApiError(400, "invalid filters");
   for (const docker::ListFilter& filter : parsed->filters) {
     static const std::set<std::string> known = {"id",         "name",  "role",
                                                 "membership", "label", "node.label"};
-    if (!known.contains(filter.name)) throw AgentError(400, "invalid filter '" + filter.name + "'");
+    if (!known.contains(filter.name)) throw ApiError(400, "invalid filter '" + filter.name + "'");
   }
   base::JsonWriter json;
   json.list();
@@ -393,10 +393,10 @@ NodeView SwarmApi::findNode(std::string_view object) const {
   for (std::vector<NodeView>* found : {&named, &prefixed}) {
     if (found->size() == 1) return found->front();
     if (found->size() > 1)
-      throw AgentError(400, "node " + std::string(object) + " is ambiguous (" +
-                                std::to_string(found->size()) + " matches found)");
+      throw ApiError(400, "node " + std::string(object) + " is ambiguous (" +
+                              std::to_string(found->size()) + " matches found)");
   }
-  throw AgentError(404, "node " + std::string(object) + " not found");
+  throw ApiError(404, "node " + std::string(object) + " not found");
 }
 
 base::Task<SwarmApi::Reply> SwarmApi::updateNode(RouteMatch match, std::string body) {
@@ -404,7 +404,7 @@ base::Task<SwarmApi::Reply> SwarmApi::updateNode(RouteMatch match, std::string b
   rapidjson::Document spec = base::parseJson(understoodObject(body, docker::nodeSpecType));
   std::string_view role = base::text(spec, "Role");
   if (!role.empty() && role != "manager" && role != "worker")
-    throw AgentError(400, "invalid Role: \"" + std::string(role) + "\"");
+    throw ApiError(400, "invalid Role: \"" + std::string(role) + "\"");
   std::string availability = availabilityOf(base::text(spec, "Availability"));
   std::map<std::string, std::string> labels;
   const rapidjson::Value* given = base::member(spec, "Labels");
@@ -418,7 +418,7 @@ base::Task<SwarmApi::Reply> SwarmApi::updateNode(RouteMatch match, std::string b
     auto present = view.record.labels.find(key);
     if (present != view.record.labels.end() && present->second == value) continue;
     std::optional<labels::Problem> problem = labels::problemOfNodeLabel(key, value);
-    if (problem) throw AgentError(400, problem->message());
+    if (problem) throw ApiError(400, problem->message());
   }
   // It says where tasks may be; every node answers as a manager all the same.
   std::string_view before = roleOf(view);
@@ -429,10 +429,10 @@ base::Task<SwarmApi::Reply> SwarmApi::updateNode(RouteMatch match, std::string b
 }
 
 base::Task<SwarmApi::Reply> SwarmApi::unlock(RouteMatch, std::string body) {
-  if (!agent_.isLocked()) throw AgentError(409, "swarm is not locked");
+  if (!agent_.isLocked()) throw ApiError(409, "swarm is not locked");
   rapidjson::Document json = base::parseJson(understoodObject(body, docker::swarmUnlockType));
   std::optional<std::string> key = cluster::parseUnlockKey(base::text(json, "UnlockKey"));
-  if (!key) throw AgentError(400, "invalid key string");
+  if (!key) throw ApiError(400, "invalid key string");
   agent_.unlock(*key);
   co_return Reply();
 }

@@ -33,7 +33,7 @@ class SwarmApi {
     int status = 200;
     std::string body;
   };
-  // What is done upon a call, with its body. Throws cluster::AgentError.
+  // What is done upon a call, with its body. Throws base::ApiError.
   using Action = base::Task<Reply> (SwarmApi::*)(RouteMatch match, std::string body);
   // Of which hosts a call is not its engine's to answer.
   enum class When {
@@ -66,7 +66,7 @@ class SwarmApi {
   // The member Swarm of GET /info, JSON.
   std::string infoSection() const;
 
-  // Joins as `docker swarm join` does; for set-up without a client. Throws cluster::AgentError.
+  // Joins as `docker swarm join` does; for set-up without a client. Throws base::ApiError.
   base::Task<> join(std::string listen, std::string advertise, std::vector<std::string> remotes,
                     std::string token);
 

@@ -1,6 +1,6 @@
 #include "proxy/api/swarm_spec.h"
 
-#include "cluster/agent_error.h"
+#include "base/api_error.h"
 #include "cluster/types.h"
 
 #include <charconv>
@@ -9,7 +9,7 @@
 namespace proxy {
 namespace {
 
-using cluster::AgentError;
+using base::ApiError;
 using rapidjson::Value;
 
 // What Docker's own managers say of themselves; there is nothing behind most of it here.
@@ -65,16 +65,16 @@ class Merging {
 
 void refuseCa(const Value& ca) {
   if (isFilled(ca, "ExternalCAs"))
-    throw AgentError(400,
-                     "--external-ca is not supported: every node of a drover cluster signs "
-                     "certificates itself");
+    throw ApiError(400,
+                   "--external-ca is not supported: every node of a drover cluster signs "
+                   "certificates itself");
   if (isFilled(ca, "SigningCACert") || isFilled(ca, "SigningCAKey"))
-    throw AgentError(400,
-                     "--ca-cert and --ca-key are not supported: drover generates the cluster's CA; "
-                     "omit them, and use \"docker swarm ca --rotate\" to replace the CA");
+    throw ApiError(400,
+                   "--ca-cert and --ca-key are not supported: drover generates the cluster's CA; "
+                   "omit them, and use \"docker swarm ca --rotate\" to replace the CA");
   uint64_t expiry = base::number(ca, "NodeCertExpiry");
   if (expiry > 0 && expiry < leastExpiry)
-    throw AgentError(400, "minimum certificate expiry time is: 1h0m0s");
+    throw ApiError(400, "minimum certificate expiry time is: 1h0m0s");
 }
 
 void checkPool(const std::string& pool, uint64_t subnetSize) {
@@ -88,10 +88,10 @@ void checkPool(const std::string& pool, uint64_t subnetSize) {
     isWhole = error == std::errc() && stopped == end;
   }
   if (!base || !isWhole || bits > 32 || pool.find(':') != pool.npos)
-    throw AgentError(400, "invalid base pool " + pool + ": invalid CIDR address: " + pool);
+    throw ApiError(400, "invalid base pool " + pool + ": invalid CIDR address: " + pool);
   if (bits > subnetSize)
-    throw AgentError(400, "invalid CIDR: \"" + pool + "\". Subnet size is too small for pool: " +
-                              std::to_string(subnetSize));
+    throw ApiError(400, "invalid CIDR: \"" + pool +
+                            "\". Subnet size is too small for pool: " + std::to_string(subnetSize));
 }
 
 }  // namespace
@@ -99,7 +99,7 @@ void checkPool(const std::string& pool, uint64_t subnetSize) {
 std::string mergedSpec(const Value& given, const std::string& present) {
   std::string_view name = base::text(given, "Name");
   if (!name.empty() && name != "default")
-    throw AgentError(400, "swarm spec must be named \"default\"");
+    throw ApiError(400, "swarm spec must be named \"default\"");
   if (const Value* ca = base::member(given, "CAConfig")) refuseCa(*ca);
   rapidjson::Document before = base::parseJson(present.empty() ? defaultSpec : present);
 
@@ -150,16 +150,16 @@ cluster::ClusterOptions clusterOptionsOf(const Value& request) {
   }
   if (uint64_t size = base::number(request, "SubnetSize")) options.subnetSize = size;
   if (options.subnetSize > largestSubnetSize)
-    throw AgentError(400, "subnet size is out of range: " + std::to_string(options.subnetSize));
+    throw ApiError(400, "subnet size is out of range: " + std::to_string(options.subnetSize));
   std::vector<std::string> pools = base::texts(request, "DefaultAddrPool");
   if (pools.size() > maxPools)
-    throw AgentError(400, "more than " + std::to_string(maxPools) + " default address pools");
+    throw ApiError(400, "more than " + std::to_string(maxPools) + " default address pools");
   for (const std::string& each : pools) checkPool(each, options.subnetSize);
   if (!pools.empty()) options.addressPools = std::move(pools);
   uint64_t port = base::number(request, "DataPathPort");
   if (port > 0 && (port < leastDataPathPort || port > lastDataPathPort))
-    throw AgentError(400, "Datapath port number " + std::to_string(port) +
-                              " is not in valid range (1024-49151)");
+    throw ApiError(400, "Datapath port number " + std::to_string(port) +
+                            " is not in valid range (1024-49151)");
   if (port > 0) options.dataPathPort = port;
   return options;
 }

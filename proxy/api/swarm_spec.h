@@ -12,7 +12,7 @@
 namespace proxy {
 
 // Docker's SwarmSpec as `present` has it (empty: with Docker's defaults) with what is given of
-// another one. Throws AgentError for what cannot be honoured.
+// another one. Throws ApiError for what cannot be honoured.
 std::string mergedSpec(const rapidjson::Value& given, const std::string& present);
 
 // How many tasks of each place of a service are kept when they have ended.
@@ -21,7 +21,7 @@ uint64_t taskHistoryLimit(const std::string& spec);
 // JSON.
 std::string defaultLogDriver(const std::string& spec);
 
-// The options of a request to init that are for the whole cluster. Throws AgentError.
+// The options of a request to init that are for the whole cluster. Throws ApiError.
 cluster::ClusterOptions clusterOptionsOf(const rapidjson::Value& request);
 
 }  // namespace proxy

@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "base/api_error.h"
 #include "catalog/locator.h"
-#include "cluster/agent_error.h"
 #include "docker/filtered_query.h"
 #include "docker/merge_json.h"
 #include "docker/protection.h"
@@ -115,7 +115,7 @@ base::Task<> SystemCalls::version(Exchange& exchange, RouteMatch match) {
 
 base::Task<> SystemCalls::events(Exchange& exchange, RouteMatch match) {
   if (std::string why = parts_.apiVersions.whyNotServed(match.version); !why.empty())
-    throw cluster::AgentError(400, why);
+    throw base::ApiError(400, why);
   // A query that we cannot read goes to all as it is: they refuse it, or understand more than we
   // do.
   std::optional<docker::FilteredQuery> query = docker::parseFilteredQuery(match.query);
@@ -157,9 +157,9 @@ base::Task<> SystemCalls::heal(Exchange& exchange, RouteMatch match) {
   std::string name = query.value("node");
   std::optional<cluster::Node> node;
   if (!name.empty()) node = catalog::nodeCalled(parts_.agent, name);
-  if (!name.empty() && !node) throw cluster::AgentError(404, "node " + name + " not found");
+  if (!name.empty() && !node) throw base::ApiError(404, "node " + name + " not found");
   if (!query.has("dry-run"))
-    throw cluster::AgentError(
+    throw base::ApiError(
         400,
         "the dry-run parameter is required: containers of a lost node are rescheduled "
         "automatically; use \"docker drover heal\" for a preview");
@@ -170,10 +170,10 @@ base::Task<> SystemCalls::heal(Exchange& exchange, RouteMatch match) {
 
 base::Task<> SystemCalls::testHook(Exchange& exchange, RouteMatch) {
   if (!parts_.hookRunner.isOn())
-    throw cluster::AgentError(400, "this node has no hooks; add one to the hooks setting");
+    throw base::ApiError(400, "this node has no hooks; add one to the hooks setting");
   hooks::Event event = parts_.hookWatch.test();
   base::Status done = co_await parts_.hookRunner.test(std::move(event));
-  if (!done.ok()) throw cluster::AgentError(502, done.why());
+  if (!done.ok()) throw base::ApiError(502, done.why());
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), "{}");
 }
 

@@ -52,7 +52,7 @@ base::Task<> VolumeCalls::create(Exchange& exchange, RouteMatch) {
     throw base::HttpError(400, fault.empty() ? "the request body is not valid JSON" : fault);
   }
   if (std::string fault = labels::protectionFault(base::parseJson(body)); !fault.empty())
-    throw cluster::AgentError(400, fault);
+    throw base::ApiError(400, fault);
   std::string name = std::move(*asked);
   std::string wanted = nodeWanted(base::parseJson(body));
   std::optional<cluster::Node> node =

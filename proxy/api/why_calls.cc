@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
+#include "base/api_error.h"
 #include "base/offload.h"
 #include "catalog/container_spec.h"
 #include "catalog/held_claim.h"
-#include "cluster/agent_error.h"
 #include "diagnosis/container_steps.h"
 #include "diagnosis/service_steps.h"
 #include "docker/query.h"
@@ -42,24 +42,22 @@ std::vector<std::string> addressesOfHost(const std::string& host) {
 base::Task<> WhyCalls::explain(Exchange& exchange, RouteMatch match) {
   const std::string target = docker::parseQuery(match.query).value("target");
   if (target.empty())
-    throw cluster::AgentError(400,
-                              "the parameter target must name a container, a service or a URL");
+    throw base::ApiError(400, "the parameter target must name a container, a service or a URL");
   const services::Service* service = parts_.services.service(target).object;
   const catalog::ContainerIndex::Entry* container = parts_.index.find(target).entry;
   const bool isContainerName = !parts_.index.named(target).empty();
   Explanation explanation;
   if (target.find("://") != target.npos) {
     std::optional<diagnosis::Url> url = diagnosis::parseUrl(target);
-    if (!url)
-      throw cluster::AgentError(400, "invalid URL; use the form https://HOST[:PORT][/PATH]");
+    if (!url) throw base::ApiError(400, "invalid URL; use the form https://HOST[:PORT][/PATH]");
     explanation = co_await explainUrl(std::move(*url));
   } else if (service && (service->asked.name == target || !isContainerName)) {
     explanation = co_await explainService(service->id);
   } else if (container) {
     explanation = co_await explainContainer(container->first);
   } else {
-    throw cluster::AgentError(404, "No such container or service: " + target +
-                                       "; a URL must start with http:// or https://");
+    throw base::ApiError(404, "No such container or service: " + target +
+                                  "; a URL must start with http:// or https://");
   }
   const std::string body = encode(explanation);
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);

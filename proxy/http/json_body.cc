@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "cluster/agent_error.h"
+#include "base/api_error.h"
 #include "labels/text.h"
 #include "proxy/http/respond.h"
 
@@ -34,14 +34,13 @@ bool isSaidToBeJson(const base::Head& request, std::string_view body) {
 
 std::string understoodObject(std::string_view body, const base::GoType& type) {
   base::GoReading reading = base::readAsGo(body, type);
-  if (!reading.fault.empty()) throw cluster::AgentError(400, "invalid JSON: " + reading.fault);
-  if (!reading.text.starts_with('{'))
-    throw cluster::AgentError(400, "invalid JSON: expected an object");
+  if (!reading.fault.empty()) throw base::ApiError(400, "invalid JSON: " + reading.fault);
+  if (!reading.text.starts_with('{')) throw base::ApiError(400, "invalid JSON: expected an object");
   if (const base::GoNode* wrong = reading.misfit()) {
     std::string_view text = reading.text;
-    throw cluster::AgentError(
-        400, "invalid JSON: " + std::string(text.substr(wrong->name, wrong->nameSize)) +
-                 " has a value of the wrong type");
+    throw base::ApiError(400,
+                         "invalid JSON: " + std::string(text.substr(wrong->name, wrong->nameSize)) +
+                             " has a value of the wrong type");
   }
   return std::move(reading.text);
 }

@@ -23,7 +23,7 @@ std::string contentTypeOf(const base::Head& request);
 bool isSaidToBeJson(const base::Head& request, std::string_view body);
 
 // A body as an engine reads it into this type: an object, all of whose known members have values
-// of their types. Throws cluster::AgentError (400) for anything else.
+// of their types. Throws base::ApiError (400) for anything else.
 std::string understoodObject(std::string_view body, const base::GoType& type);
 
 // Whether the parameters of its type can be read, as engines ask for (mime.ParseMediaType in Go).

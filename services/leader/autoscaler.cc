@@ -5,9 +5,9 @@
 #include <cmath>
 #include <optional>
 
+#include "base/api_error.h"
 #include "base/fault.h"
 #include "base/json.h"
-#include "cluster/agent_error.h"
 #include "services/spec/spec_json.h"
 
 namespace services {
@@ -152,7 +152,7 @@ base::Task<> Autoscaler::scale(std::string id, uint64_t replicas) {
   try {
     ServiceEdits::Count count = [replicas](uint64_t) { return replicas; };
     co_await parts_.edits.scaleService(id, std::move(count));
-  } catch (const cluster::AgentError& refused) {
+  } catch (const base::ApiError& refused) {
     parts_.log.warn("failed to autoscale service", {{"service", id}, {"reason", refused.what()}});
   }
 }

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/fault.h"
 #include "catalog/container_spec.h"
 #include "catalog/driver.h"
-#include "cluster/agent_error.h"
 #include "services/spec/container_template.h"
 
 namespace services {
@@ -95,7 +95,7 @@ base::Task<> TemplateWatch::apply(std::string name, std::string spec) {
       std::string noAuth;
       co_await parts_.edits.createService(std::move(spec), std::move(noAuth));
     }
-  } catch (const cluster::AgentError& refused) {
+  } catch (const base::ApiError& refused) {
     pausedUntil_[name] = parts_.loop.now() + pauseAfterRefusal;
     parts_.log.warn("failed to update a service from its template container",
                     {{"service", name}, {"reason", refused.what()}});

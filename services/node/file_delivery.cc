@@ -3,9 +3,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "catalog/node_client.h"
-#include "cluster/agent_error.h"
 
 namespace services {
 
@@ -40,7 +40,7 @@ base::Task<base::Status> FileDelivery::send(const Service& service, const Task& 
     if (node.self) {
       try {
         co_await here_.keep(std::move(request));
-      } catch (const cluster::AgentError& refused) {
+      } catch (const base::ApiError& refused) {
         co_return base::Status::failed(refused.what());
       }
       continue;

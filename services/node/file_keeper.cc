@@ -10,10 +10,10 @@
 #include <system_error>
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/base64.h"
 #include "base/fd.h"
 #include "base/json.h"
-#include "cluster/agent_error.h"
 #include "services/spec/sidekicks.h"
 #include "services/spec/task.h"
 
@@ -23,7 +23,7 @@ namespace {
 constexpr base::milliseconds tidyEvery(60'000);
 
 [[noreturn]] void refuseFile(const std::string& why) {
-  throw cluster::AgentError(500, "cannot store secrets and configs on this node: " + why);
+  throw base::ApiError(500, "cannot store secrets and configs on this node: " + why);
 }
 
 void check(int result, const std::string& path) {
@@ -100,7 +100,7 @@ base::Task<> FileKeeper::keep(std::string request) {
   const rapidjson::Document json = base::parseJson(request);
   std::string task(base::text(json, "task"));
   std::optional<std::string> data = base::fromBase64(base::text(json, "data"));
-  if (!cluster::NodeId::parse(task) || !data) throw cluster::AgentError(400, "invalid task file");
+  if (!cluster::NodeId::parse(task) || !data) throw base::ApiError(400, "invalid task file");
   std::error_code failed;
   std::filesystem::create_directories(directory_ / task, failed);
   if (failed) refuseFile((directory_ / task).string() + ": " + failed.message());

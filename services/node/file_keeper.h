@@ -29,7 +29,7 @@ class FileKeeper {
   void follow(catalog::RecordFeed& feed);
 
   // {"task":<id>,"number":0,"owner":0,"group":0,"mode":292,"data":<base64>}. Throws
-  // cluster::AgentError if it cannot be kept in memory.
+  // base::ApiError if it cannot be kept in memory.
   base::Task<> keep(std::string request);
 
  private:

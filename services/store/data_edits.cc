@@ -4,16 +4,16 @@
 #include <utility>
 #include <vector>
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
-#include "cluster/agent_error.h"
 #include "labels/quantity.h"
 #include "services/spec/spec_json.h"
 
 namespace services {
 namespace {
 
-using cluster::AgentError;
+using base::ApiError;
 
 std::string withLabels(const std::string& spec) {
   rapidjson::Document json = base::parseJson(spec);
@@ -37,9 +37,9 @@ const DataObject& DataEdits::find(DataKind kind, std::string_view reference) con
   auto found = directory_.data(kind, reference);
   std::string what = std::string(nameOf(kind)) + " " + std::string(reference);
   if (found.matches > 1)
-    throw AgentError(400,
-                     what + " is ambiguous (" + std::to_string(found.matches) + " matches found)");
-  if (!found.object) throw AgentError(404, what + " not found");
+    throw ApiError(400,
+                   what + " is ambiguous (" + std::to_string(found.matches) + " matches found)");
+  if (!found.object) throw ApiError(404, what + " not found");
   return *found.object;
 }
 

@@ -2,7 +2,7 @@
 
 // What clients change of secrets and configs, on whichever node they ask.
 //
-// All of them throw cluster::AgentError, in dockerd's words.
+// All of them throw base::ApiError, in dockerd's words.
 
 #include <cstdint>
 #include <string>
@@ -28,7 +28,7 @@ class DataEdits {
   base::Task<> update(DataKind kind, std::string object, uint64_t version, std::string spec);
   base::Task<> remove(DataKind kind, std::string object);
 
-  // Of what clients name. Throws AgentError if there is none, or several.
+  // Of what clients name. Throws ApiError if there is none, or several.
   const DataObject& find(DataKind kind, std::string_view reference) const;
 
  private:

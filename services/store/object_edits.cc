@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/agent_error.h"
+#include "base/api_error.h"
 #include "cluster/ca/draw.h"
 
 namespace services {
 namespace {
 
-using cluster::AgentError;
+using base::ApiError;
 using ClaimVerdict = cluster::ClaimResult::Verdict;
 using EditVerdict = cluster::EditResult::Verdict;
 
@@ -24,7 +24,7 @@ std::string objectInWords(std::string key) {
 }  // namespace
 
 void refuse(int status, const char* code, const std::string& why) {
-  throw AgentError(status, std::string("rpc error: code = ") + code + " desc = " + why);
+  throw ApiError(status, std::string("rpc error: code = ") + code + " desc = " + why);
 }
 
 std::string drawnId() {
@@ -40,7 +40,7 @@ void ObjectEdits::throwNoQuorum(const std::string& action,
   }
   std::string why = "cannot " + action + ": no quorum";
   if (!names.empty()) why += " (" + names + " unreachable)";
-  throw AgentError(503, why + "; see \"docker node ls\"");
+  throw ApiError(503, why + "; see \"docker node ls\"");
 }
 
 base::Task<> ObjectEdits::claimed(std::string what, std::string action,
@@ -51,7 +51,7 @@ base::Task<> ObjectEdits::claimed(std::string what, std::string action,
     if (claim.verdict == ClaimVerdict::granted) break;
     if (loop_.now() >= until) {
       if (claim.verdict == ClaimVerdict::unreachable) throwNoQuorum(action, {});
-      throw AgentError(503, "cannot " + action + ": another change is in progress; try again");
+      throw ApiError(503, "cannot " + action + ": another change is in progress; try again");
     }
     co_await base::sleepFor(loop_, retryAfter);
   }

@@ -4,7 +4,7 @@
 // faster, and who was answered finds what he did on every node. A new name, or published port, is
 // claimed until all nodes know of it.
 //
-// All of them throw cluster::AgentError, in dockerd's words.
+// All of them throw base::ApiError, in dockerd's words.
 
 #include <cstdint>
 #include <functional>

@@ -4,9 +4,9 @@
 #include <set>
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
-#include "cluster/agent_error.h"
 #include "labels/decode.h"
 #include "services/spec/predefined_networks.h"
 #include "services/spec/sidekicks.h"
@@ -17,7 +17,7 @@
 namespace services {
 namespace {
 
-using cluster::AgentError;
+using base::ApiError;
 
 // Those that nobody asks for by number; as in swarm mode.
 constexpr uint16_t firstPort = 30'000, lastPort = 32'767;
@@ -25,7 +25,7 @@ constexpr uint16_t firstPort = 30'000, lastPort = 32'767;
 // Some of them dockerd finds before it asks its managers.
 void refuseFault(const std::string& fault) {
   if (fault.starts_with("mismatched") || fault.starts_with("must specify"))
-    throw AgentError(400, fault);
+    throw ApiError(400, fault);
   if (fault.starts_with("constraint expected")) refuse(400, "Unknown", fault);
   if (!fault.empty()) refuse(400, "InvalidArgument", fault);
 }
@@ -65,9 +65,9 @@ std::string withReplicas(const std::string& spec, uint64_t replicas) {
 const Service& ServiceEdits::service(std::string_view reference) const {
   auto found = parts_.directory.service(reference);
   if (found.matches > 1)
-    throw AgentError(400, "service " + std::string(reference) + " is ambiguous (" +
-                              std::to_string(found.matches) + " matches found)");
-  if (!found.object) throw AgentError(404, "service " + std::string(reference) + " not found");
+    throw ApiError(400, "service " + std::string(reference) + " is ambiguous (" +
+                            std::to_string(found.matches) + " matches found)");
+  if (!found.object) throw ApiError(404, "service " + std::string(reference) + " not found");
   return *found.object;
 }
 
@@ -80,7 +80,7 @@ std::string ServiceEdits::networkId(const std::string& reference) const {
     refuse(
         400, "InvalidArgument",
         "Service cannot be explicitly attached to the ingress network \"" + ingress->name + "\"");
-  throw AgentError(404, "network " + reference + " not found");
+  throw ApiError(404, "network " + reference + " not found");
 }
 
 // With the ids of its networks, as reads have them.
@@ -115,10 +115,10 @@ void ServiceEdits::tryContainer(const Service& service) const {
                                   [](const std::string& network) { return network; });
   if (!request.fault.empty()) refuse(400, "InvalidArgument", request.fault);
   base::Result<std::vector<UnitMember>> unit = unitOf(request.body);
-  if (!unit.ok()) throw AgentError(400, unit.why());
+  if (!unit.ok()) throw ApiError(400, unit.why());
   for (const UnitMember& each : unit.value()) {
     if (auto problem = labels::decode(each.request).problem)
-      throw AgentError(400, problem->message());
+      throw ApiError(400, problem->message());
   }
 }
 
@@ -304,7 +304,7 @@ base::Task<> ServiceEdits::replaceData(std::string before, std::string next) {
     };
     try {
       co_await parts_.objects.edit(std::string(serviceObjects) + id, index, change);
-    } catch (const AgentError& refused) {
+    } catch (const ApiError& refused) {
       // It was removed meanwhile.
       if (refused.status() != 404) throw;
     }

@@ -3,7 +3,7 @@
 // What clients change of services, on whichever node they ask. An edit names the version that its
 // client has seen, and of two that come at once one is refused.
 //
-// All of them throw cluster::AgentError, in dockerd's words.
+// All of them throw base::ApiError, in dockerd's words.
 
 #include <cstdint>
 #include <functional>
@@ -50,7 +50,7 @@ class ServiceEdits {
   // Both are ids.
   base::Task<> replaceData(std::string before, std::string next);
 
-  // Of what clients name. Throws AgentError if there is none, or several.
+  // Of what clients name. Throws ApiError if there is none, or several.
   const Service& service(std::string_view reference) const;
 
  private:

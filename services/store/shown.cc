@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <ctime>
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
-#include "cluster/agent_error.h"
 #include "docker/merge_json.h"
 
 namespace services {
@@ -213,7 +213,7 @@ void checkFilters(const docker::FilteredQuery& query,
                   std::initializer_list<std::string_view> known) {
   for (const docker::ListFilter& each : query.filters) {
     if (std::find(known.begin(), known.end(), each.name) == known.end())
-      throw cluster::AgentError(400, "invalid filter '" + each.name + "'");
+      throw base::ApiError(400, "invalid filter '" + each.name + "'");
   }
 }
 

@@ -32,7 +32,7 @@ struct Attachment {
 std::string shown(const Task& task, const Service* service,
                   const std::vector<Attachment>& attachments, uint64_t pid = 0);
 
-// Throw cluster::AgentError for a filter that there is not.
+// Throw base::ApiError for a filter that there is not.
 void checkFilters(const docker::FilteredQuery& query,
                   std::initializer_list<std::string_view> known);
 bool passes(const docker::FilteredQuery& query, const Service& service);

@@ -4,8 +4,8 @@
 #include <functional>
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/rfc3339.h"
-#include "cluster/agent_error.h"
 #include "docker/short_id.h"
 #include "overlay/kernel/mesh.h"
 #include "overlay/model/network_request.h"
@@ -53,7 +53,7 @@ base::Task<std::string> SwarmNetworks::createIngress(std::string request) {
       refuse(409, "AlreadyExists", "ingress network (" + present->id + ") is already present");
     std::string name(base::text(base::parseJson(request), "Name"));
     if (parts_.networks.countOf(name) > 0)
-      throw cluster::AgentError(409, "network with name " + name + " already exists");
+      throw base::ApiError(409, "network with name " + name + " already exists");
     base::JsonWriter json;
     json.object().member("Id", id).member("Created", base::rfc3339Now());
     return json.raw("Request", request).endObject().text();

@@ -39,7 +39,7 @@ class SwarmNetworks {
   // The same if `reference` is its name, its ID or a short ID.
   std::optional<overlay::Network> findIngress(std::string_view reference) const;
 
-  // Both throw cluster::AgentError. `request` is the body of POST /networks/create. Returns the ID.
+  // Both throw base::ApiError. `request` is the body of POST /networks/create. Returns the ID.
   base::Task<std::string> createIngress(std::string request);
   base::Task<> removeIngress();
 

@@ -4,23 +4,23 @@
 #include <optional>
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/fault.h"
 #include "base/rfc3339.h"
-#include "cluster/agent_error.h"
 #include "cluster/ca/join_token.h"
 #include "services/webhooks/push_notice.h"
 
 namespace services {
 namespace {
 
-using cluster::AgentError;
+using base::ApiError;
 using Verdict = cluster::EditResult::Verdict;
 
 // CNCF Distribution tells of a push before it moves the tag.
 constexpr base::milliseconds tagMovesWithin(2'000);
 
 [[noreturn]] void refuseUnkept() {
-  throw AgentError(503, "cannot update webhooks: no quorum; see \"docker node ls\"");
+  throw ApiError(503, "cannot update webhooks: no quorum; see \"docker node ls\"");
 }
 
 }  // namespace
@@ -29,14 +29,14 @@ Webhooks::Webhooks(Parts parts) : parts_(parts), tasks_(base::tellFaults(parts.l
 
 base::Task<std::string> Webhooks::create(std::string request) {
   std::string fault = webhookFault(request);
-  if (!fault.empty()) throw AgentError(400, fault);
+  if (!fault.empty()) throw ApiError(400, fault);
   std::string token(cluster::makeTokenSecret().reveal());
   Webhook hook = *decodeWebhook(webhookId(token), request);
   hook.created = base::rfc3339Now();
   if (!hook.service.empty()) {
     const Service& service = parts_.edits.service(hook.service);
     if (hook.action == Webhook::Action::scale && service.asked.mode != Mode::replicated)
-      throw AgentError(400, "scale can only be used with replicated mode");
+      throw ApiError(400, "scale can only be used with replicated mode");
     hook.service = service.id;
   }
   std::string key = std::string(webhookObjects) + hook.id;
@@ -49,7 +49,7 @@ base::Task<std::string> Webhooks::create(std::string request) {
 base::Task<> Webhooks::remove(std::string id) {
   std::string key = std::string(webhookObjects) + id;
   const cluster::ObjectVersion* version = parts_.objects.findObject(key);
-  if (!version) throw AgentError(404, "no such webhook");
+  if (!version) throw ApiError(404, "no such webhook");
   cluster::EditResult erased = co_await parts_.objects.eraseObject(key, version->index);
   if (erased.verdict != Verdict::done) refuseUnkept();
   co_await parts_.spread.untilAllKnow(std::move(key), 0);
@@ -69,11 +69,11 @@ base::Task<Webhooks::Done> Webhooks::call(std::string id, std::string body) {
   const cluster::ObjectVersion* version =
       parts_.objects.findObject(std::string(webhookObjects) + id);
   std::optional<Webhook> hook = version ? decodeWebhook(id, version->value) : std::nullopt;
-  if (!hook) throw AgentError(404, "no such webhook");
+  if (!hook) throw ApiError(404, "no such webhook");
   if (hook->action == Webhook::Action::update) co_return beginUpdates(*hook, body);
   std::optional<uint64_t> asked = replicasIn(body);
   if (hook->by == 0 && !asked)
-    throw AgentError(400, "the number of tasks is required, such as {\"Replicas\": 3}");
+    throw ApiError(400, "the number of tasks is required, such as {\"Replicas\": 3}");
   Done done = co_await scale(std::move(*hook), asked.value_or(0));
   co_return done;
 }

@@ -1,7 +1,7 @@
 #pragma once
 
 // Makes webhooks (webhook.h), and does what they are for when they are called, on whichever node.
-// All throw cluster::AgentError.
+// All throw base::ApiError.
 
 #include <map>
 #include <string>

@@ -69,7 +69,7 @@ Test(agent, init_makes_a_cluster_of_one) {
   try {
     agent.init(hosts.one().place(), {"{}"}, "active");
     cr_expect_fail("a second cluster was made");
-  } catch (const AgentError& refused) {
+  } catch (const base::ApiError& refused) {
     cr_expect_eq(refused.status(), 503);
     cr_expect(holds(refused.what(), "already part of a swarm"), "%s", refused.what());
   }
@@ -85,7 +85,7 @@ Test(agent, who_is_in_no_cluster_says_how_to_get_into_one) {
     try {
       question();
       cr_expect_fail("there is an answer");
-    } catch (const AgentError& refused) {
+    } catch (const base::ApiError& refused) {
       cr_expect_eq(refused.status(), 503);
       cr_expect(holds(refused.what(), "docker swarm init"), "%s", refused.what());
     }
@@ -164,7 +164,7 @@ Test(agent, no_cluster_is_made_while_another_is_being_joined) {
   hosts.stage.start(two.join(hosts.two().place(), {hosts.one().api()}, token, "active"));
   try {
     two.init(hosts.two().place(), {"{}"}, "active");
-  } catch (const AgentError& refused) {
+  } catch (const base::ApiError& refused) {
     made = refused.what();
   }
   cr_expect(holds(made, "joining"), "%s", made.c_str());
@@ -239,7 +239,7 @@ Test(agent, a_removed_node_is_refused_for_good) {
   try {
     hosts.one().agent().removeNode(gone, false);
     cr_expect_fail("it was removed");
-  } catch (const AgentError& refused) {
+  } catch (const base::ApiError& refused) {
     cr_expect_eq(refused.status(), 400);
     cr_expect(holds(refused.what(), "is not down and can't be removed"), "%s", refused.what());
   }
@@ -272,7 +272,7 @@ Test(agent, nobody_removes_himself_or_whom_he_does_not_know) {
     try {
       hosts.one().agent().removeNode(id, true);
       cr_expect_fail("it was removed");
-    } catch (const AgentError& refused) {
+    } catch (const base::ApiError& refused) {
       cr_expect_eq(refused.status(), status);
     }
   }
@@ -346,7 +346,7 @@ Test(agent, a_configuration_that_nobody_could_read_is_not_taken) {
       config.options.spec = "{\"Name\":\"" + std::string(300'000, 'x') + "\"}";
     });
     cr_expect_fail("it was taken");
-  } catch (const AgentError& refused) {
+  } catch (const base::ApiError& refused) {
     cr_expect_eq(refused.status(), 400);
   }
   cr_expect_eq(agent.config().serial, 1);

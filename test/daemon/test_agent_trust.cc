@@ -90,7 +90,7 @@ Test(agent, a_rotation_of_the_authority_completes) {
   std::string why;
   try {
     hosts.two().agent().rotateAuthority();
-  } catch (const AgentError& refused) {
+  } catch (const base::ApiError& refused) {
     why = refused.what();
   }
   cr_expect(holds(why, "already in progress"), "%s", why.c_str());

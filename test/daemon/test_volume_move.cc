@@ -28,7 +28,7 @@ base::Task<Told> askToMove(volumes::VolumeMove& volumes, std::string request) {
   Told told;
   try {
     co_await volumes.move(std::move(request));
-  } catch (const cluster::AgentError& refused) {
+  } catch (const base::ApiError& refused) {
     told.status = refused.status();
     told.why = refused.what();
   }

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/api_error.h"
 #include "catalog/container_index.h"
 #include "catalog/record_feed.h"
-#include "cluster/agent_error.h"
 #include "cluster/nodes.h"
 #include "cluster/object_service.h"
 #include "overlay/model/network_directory.h"
@@ -53,13 +53,13 @@ class KeptObjects : public cluster::ObjectService {
   std::map<std::string, cluster::ObjectVersion> all;
 
   base::Task<cluster::EditResult> createObject(std::string, std::string, bool) override {
-    throw cluster::AgentError(503, "not in this test");
+    throw base::ApiError(503, "not in this test");
   }
   base::Task<cluster::EditResult> editObject(std::string, uint64_t, std::string) override {
-    throw cluster::AgentError(503, "not in this test");
+    throw base::ApiError(503, "not in this test");
   }
   base::Task<cluster::EditResult> eraseObject(std::string, uint64_t) override {
-    throw cluster::AgentError(503, "not in this test");
+    throw base::ApiError(503, "not in this test");
   }
   const cluster::ObjectVersion* findObject(const std::string& key) const override {
     auto found = all.find(key);

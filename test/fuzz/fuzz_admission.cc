@@ -1,8 +1,8 @@
 // What a joiner says, and what it is answered: any text is refused, or is written and read the same
 // again.
 
+#include "base/api_error.h"
 #include "cluster/agent/admission.h"
-#include "cluster/agent_error.h"
 #include "test/fuzz/feed.h"
 
 namespace {
@@ -24,12 +24,12 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   try {
     static const cluster::ClusterConfig ours = config();
     cluster::joinerOf(text, ours, {});
-  } catch (const cluster::AgentError& refused) {
+  } catch (const base::ApiError& refused) {
     fuzz::require(refused.status() == 400 || refused.status() == 403);
   }
   try {
     fuzz::require(cluster::decodeCluster(text, "there").size() == cluster::NodeId::length);
-  } catch (const cluster::AgentError& refused) {
+  } catch (const base::ApiError& refused) {
     fuzz::require(refused.status() == 400 || refused.status() == 503);
   }
   std::optional<cluster::Admission> admission = cluster::decodeAdmission(text, clusterId);

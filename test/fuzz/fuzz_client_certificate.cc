@@ -10,7 +10,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     proxy::CertificateRequest wish = proxy::decodeCertificateRequest(text);
     proxy::CertificateRequest again = proxy::decodeCertificateRequest(encode(wish));
     fuzz::require(again.name == wish.name && again.validFor == wish.validFor);
-  } catch (const cluster::AgentError& refused) {
+  } catch (const base::ApiError& refused) {
     fuzz::require(refused.status() == 400 && *refused.what() != '\0');
   }
   std::optional<proxy::IssuedCertificate> issued = proxy::decodeIssuedCertificate(text);

@@ -6,8 +6,8 @@
 
 #include <string>
 
+#include "base/api_error.h"
 #include "base/json.h"
-#include "cluster/agent_error.h"
 #include "cluster/ca/certificates.h"
 #include "cluster/wire_version.h"
 #include "test/cluster/certificate_time.h"
@@ -35,7 +35,7 @@ struct Cluster {
   int statusFor(const std::string& request, const std::set<NodeId>& removed = {}) {
     try {
       certify(request, joinerOf(request, config, removed), config, certificateTime);
-    } catch (const AgentError& refused) {
+    } catch (const base::ApiError& refused) {
       return refused.status();
     }
     return 200;
@@ -112,7 +112,7 @@ Test(admission, who_would_not_be_understood_is_told_which_side_to_update) {
   auto refusal = [&cluster](const std::string& request) -> std::string {
     try {
       joinerOf(request, cluster.config, {});
-    } catch (const AgentError& refused) {
+    } catch (const base::ApiError& refused) {
       return refused.what();
     }
     return "";
@@ -138,7 +138,7 @@ Test(admission, who_joins_sees_first_whether_it_would_be_understood) {
   auto decoded = [](const std::string& json) -> std::string {
     try {
       return decodeCluster(json, "10.0.0.1:2377");
-    } catch (const AgentError& refused) {
+    } catch (const base::ApiError& refused) {
       return refused.what();
     }
   };

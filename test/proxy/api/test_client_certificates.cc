@@ -15,7 +15,7 @@
 #include "test/cluster_checks.h"
 
 using namespace test;
-using cluster::AgentError;
+using base::ApiError;
 using proxy::CertificateRequest;
 
 namespace {
@@ -112,7 +112,7 @@ Test(client_certificates, wishes_go_there_and_back_and_nonsense_is_refused) {
     std::string why;
     try {
       proxy::decodeCertificateRequest(each.body);
-    } catch (const AgentError& refused) {
+    } catch (const ApiError& refused) {
       cr_expect_eq(refused.status(), 400);
       why = refused.what();
     }
