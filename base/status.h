@@ -14,30 +14,43 @@
 #include <string>
 #include <utility>
 
+#include "base/api_error.h"
+#include "base/task.h"
+
 namespace base {
 
-// Done, or why not. A value: copies and compares.
+// Success, or a failure with an HTTP status code and a message that can be understood alone.
 class [[nodiscard]] Status {
  public:
-  // It is done.
   Status() = default;
-  // It is not, and `why` can be understood alone. It may be empty, if nobody says why.
-  static Status failed(std::string why) {
-    Status status;
-    status.ok_ = false;
-    status.why_ = std::move(why);
-    return status;
-  }
+  // A failure; `code` is not 0.
+  Status(int code, std::string why) : code_(code), why_(std::move(why)) {}
+  // A failure whose code does not matter. `why` may be empty if the cause is unknown.
+  static Status failed(std::string why) { return {500, std::move(why)}; }
 
-  bool ok() const { return ok_; }
-  // Empty if it is done. Valid as long as the status.
+  bool ok() const { return code_ == 0; }
+  int code() const { return code_; }
+  // Empty on success.
   const std::string& why() const { return why_; }
+  void throwIfFailed() const {
+    if (!ok()) throw ApiError(code_, why_);
+  }
   bool operator==(const Status&) const = default;
 
  private:
-  bool ok_ = true;
+  int code_ = 0;
   std::string why_;
 };
+
+// Runs `task`, and returns the ApiError that it throws as a value.
+inline Task<Status> statusOf(Task<> task) {
+  try {
+    co_await task;
+  } catch (const ApiError& error) {
+    co_return Status(error.status(), error.what());
+  }
+  co_return Status();
+}
 
 // What was asked for, or why it is not to be had.
 template <class T>

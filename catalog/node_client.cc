@@ -19,7 +19,7 @@ std::string NodeReply::why() const {
   return status ? docker::errorMessage(body) : fault;
 }
 
-docker::Refusal refusalOf(const NodeReply& reply) {
+base::Status refusalOf(const NodeReply& reply) {
   return {reply.status ? reply.status : 503, reply.why()};
 }
 

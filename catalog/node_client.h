@@ -17,7 +17,6 @@
 #include "cluster/nodes.h"
 #include "docker/effect.h"
 #include "docker/local_engine.h"
-#include "docker/refusal.h"
 
 namespace catalog {
 
@@ -72,7 +71,7 @@ struct NodeReply {
 };
 
 // What a client is told of a call that was not done.
-docker::Refusal refusalOf(const NodeReply& reply);
+base::Status refusalOf(const NodeReply& reply);
 
 // The client of this node's API: our engine, or its droverd. For answers that are streams.
 base::HttpClient& clientFor(docker::Engine& engine, const cluster::Node& node);

@@ -16,7 +16,7 @@ namespace {
 constexpr base::milliseconds heldFor(30'000);
 constexpr base::milliseconds lendTimeout(60'000);
 
-const docker::Refusal inUse{403, "Address already in use"};
+const base::Status inUse{403, "Address already in use"};
 
 // Whether this container of that node does.
 bool hasAddress(const catalog::ContainerIndex& index, const std::string& container,
@@ -50,8 +50,8 @@ base::Task<base::Result<uint64_t>> NetworkAddresses::takeAny(std::string id,
     bool isOurs = isOfIt && network->ownerOf(*address) == parts_.nodes.self();
     if (!isOfIt || (isOurs && takenOf(*network).contains(*address))) continue;
     uint64_t place = network->pools.front().subnet.placeOf(*address);
-    docker::Refusal refusal = co_await take(id, *address);
-    if (refusal.status == 0) co_return place;
+    base::Status refusal = co_await take(id, *address);
+    if (refusal.ok()) co_return place;
   }
   base::Result<uint64_t> any = co_await freePlaceOf(std::move(id));
   co_return any;
@@ -85,11 +85,11 @@ base::Task<base::Result<uint64_t>> NetworkAddresses::freePlaceOf(std::string id)
 }
 
 // The node whose block it is in decides, so that it is not given to two.
-base::Task<docker::Refusal> NetworkAddresses::take(std::string id, Address asked,
-                                                   std::string replaced) {
+base::Task<base::Status> NetworkAddresses::take(std::string id, Address asked,
+                                                std::string replaced) {
   const Network* network = parts_.directory.find(id);
   const Pool* pool = network ? network->pool(asked.bits) : nullptr;
-  docker::Refusal refusal;
+  base::Status refusal;
   if (!pool || !pool->subnet.contains(asked)) co_return refusal;  // for the engine to refuse
   if (isReserved(*pool, asked) || network->isVirtual(asked)) co_return inUse;
   cluster::NodeId self = parts_.nodes.self();
@@ -106,15 +106,15 @@ base::Task<docker::Refusal> NetworkAddresses::take(std::string id, Address asked
   bool isReplaced = owner && hasAddress(parts_.index, replaced, *owner, *network, asked);
   if (isReplaced && !isDown) co_return refusal;
   if (!owner || isReplaced) {
-    docker::Refusal noted = co_await note(std::move(id), asked, owner);
+    base::Status noted = co_await note(std::move(id), asked, owner);
     co_return noted;
   }
   if (network->fixed.contains(asked)) co_return inUse;
   if (isDown)
-    co_return docker::Refusal{503,
-                              "address " + asked.text() + " belongs to node " +
-                                  (node == nodes.end() ? std::string(owner->text()) : node->name) +
-                                  ", which is down"};
+    co_return base::Status{503,
+                           "address " + asked.text() + " belongs to node " +
+                               (node == nodes.end() ? std::string(owner->text()) : node->name) +
+                               ", which is down"};
   base::JsonWriter json;
   json.object().member("network", id).member("address", asked.text()).endObject();
   catalog::NodeReply lent = co_await catalog::postToPeer(
@@ -125,11 +125,11 @@ base::Task<docker::Refusal> NetworkAddresses::take(std::string id, Address asked
   co_return refusal;
 }
 
-base::Task<docker::Refusal> NetworkAddresses::takeBeside(std::string id, Address v4, Address v6,
-                                                         std::string replaced) {
-  docker::Refusal refusal = co_await take(id, v6, std::move(replaced));
+base::Task<base::Status> NetworkAddresses::takeBeside(std::string id, Address v4, Address v6,
+                                                      std::string replaced) {
+  base::Status refusal = co_await take(id, v6, std::move(replaced));
   const Network* network = parts_.directory.find(id);
-  if (refusal.status || !network || network->ownerOf(v6) == parts_.nodes.self() ||
+  if (!refusal.ok() || !network || network->ownerOf(v6) == parts_.nodes.self() ||
       network->ownerOf(v4) != parts_.nodes.self())
     co_return refusal;
   const std::optional<cluster::NodeId> owner = network->ownerOf(v6);
@@ -137,8 +137,8 @@ base::Task<docker::Refusal> NetworkAddresses::takeBeside(std::string id, Address
   co_return refusal;
 }
 
-base::Task<docker::Refusal> NetworkAddresses::note(std::string id, Address asked,
-                                                   std::optional<cluster::NodeId> from) {
+base::Task<base::Status> NetworkAddresses::note(std::string id, Address asked,
+                                                std::optional<cluster::NodeId> from) {
   cluster::NodeId self = parts_.nodes.self();
   std::function<bool(Network&)> change = [self, asked, from](Network& network) {
     bool isFree = network.ownerOf(asked) == from && !network.isVirtual(asked);
@@ -153,11 +153,11 @@ base::Task<docker::Refusal> NetworkAddresses::note(std::string id, Address asked
     return true;
   };
   base::Status noted = co_await parts_.edits.edit(id, std::move(change));
-  if (!noted.ok()) co_return docker::Refusal{503, noted.why()};
+  if (!noted.ok()) co_return base::Status(503, noted.why());
   const Network* network = parts_.directory.find(id);
   if (!network || network->ownerOf(asked) != self) co_return inUse;
   hold(*network, asked);
-  co_return docker::Refusal();
+  co_return base::Status();
 }
 
 base::Task<> NetworkAddresses::lend(cluster::NodeId asking, std::string request) {
@@ -169,8 +169,7 @@ base::Task<> NetworkAddresses::lend(cluster::NodeId asking, std::string request)
   cluster::NodeId to = cluster::NodeId::parse(base::text(json, "to")).value_or(asking);
   if (network->ownerOf(*asked) == to) co_return;
   std::set<Address> taken = takenOf(*network, base::text(json, "container"));
-  if (network->ownerOf(*asked) != self || taken.contains(*asked))
-    throw base::ApiError(inUse.status, inUse.message);
+  if (network->ownerOf(*asked) != self || taken.contains(*asked)) inUse.throwIfFailed();
   hold(*network, *asked);
   // A container that moves also takes along the IPv6 address that came with its IPv4 address.
   std::optional<Address> v6 = network->v6Beside(*asked);

@@ -19,7 +19,6 @@
 #include "catalog/record_feed.h"
 #include "cluster/causality.h"
 #include "cluster/nodes.h"
-#include "docker/refusal.h"
 #include "overlay/kernel/tunnel.h"
 #include "overlay/model/network_directory.h"
 #include "overlay/model/network_edits.h"
@@ -48,10 +47,10 @@ class NetworkAddresses {
   // For a container that is about to be made here: this address, also if the one that it replaces
   // has it. Of a node that is lost it is taken; one that is up hands it over before this one starts
   // (lend). What is not of the network is for the engine to refuse.
-  base::Task<docker::Refusal> take(std::string network, Address asked, std::string replaced = {});
+  base::Task<base::Status> take(std::string network, Address asked, std::string replaced = {});
   // Takes the IPv6 address that is at the place of `v4`, which take() has granted.
-  base::Task<docker::Refusal> takeBeside(std::string network, Address v4, Address v6,
-                                         std::string replaced);
+  base::Task<base::Status> takeBeside(std::string network, Address v4, Address v6,
+                                      std::string replaced);
   // The same of the first of `wanted` that is free, else of any: its place in the subnets.
   base::Task<base::Result<uint64_t>> takeAny(std::string network, std::vector<std::string> wanted);
   // The address at such a place, in another subnet of the network.
@@ -72,8 +71,7 @@ class NetworkAddresses {
  private:
   base::Task<base::Result<uint64_t>> freePlaceOf(std::string id);
   // Notes this address as ours, if it is that of `from`; of nobody without one.
-  base::Task<docker::Refusal> note(std::string id, Address asked,
-                                   std::optional<cluster::NodeId> from);
+  base::Task<base::Status> note(std::string id, Address asked, std::optional<cluster::NodeId> from);
   void release(const catalog::ContainerFacts& facts);
 
   Parts parts_;

@@ -55,11 +55,11 @@ void NetworkParts::follow(catalog::RecordFeed& feed) {
 
 // Its engine keeps it while a container is on it.
 base::Task<> NetworkParts::removeLeft(Network network) {
-  docker::Refusal refusal = co_await remove(network);
+  base::Status refusal = co_await remove(network);
   // After this node has left the cluster, its containers may still use the part.
-  if (refusal.status && parts_.nodes.clustered())
+  if (!refusal.ok() && parts_.nodes.clustered())
     parts_.log.warn("failed to remove the local bridge of a deleted network",
-                    {{"network", network.name}, {"reason", refusal.message}});
+                    {{"network", network.name}, {"reason", refusal.why()}});
 }
 
 void NetworkParts::tidyLater() {
@@ -100,16 +100,16 @@ base::Task<> NetworkParts::tidy(Network network) {
   base::Time& since = unused_.try_emplace(network.id, now).first->second;
   if (since == base::Time::max() || now < since + keptUnused) co_return;
   since = base::Time::max();
-  docker::Refusal refusal = co_await remove(network);
-  if (refusal.status)
+  base::Status refusal = co_await remove(network);
+  if (!refusal.ok())
     parts_.log.debug("failed to remove the unused local bridge of a network",
-                     {{"reason", refusal.message}});
+                     {{"reason", refusal.why()}});
 }
 
-base::Task<docker::Refusal> NetworkParts::make(std::string id) {
+base::Task<base::Status> NetworkParts::make(std::string id) {
   while (making_.contains(id)) co_await made_.wait();
   making_.insert(id);
-  docker::Refusal refusal;
+  base::Status refusal;
   try {
     refusal = co_await makePart(id);
   } catch (...) {
@@ -119,25 +119,25 @@ base::Task<docker::Refusal> NetworkParts::make(std::string id) {
   }
   making_.erase(id);
   made_.fire();
-  if (refusal.status == 0) unused_.erase(id);
+  if (refusal.ok()) unused_.erase(id);
   co_return refusal;
 }
 
-base::Task<docker::Refusal> NetworkParts::makePart(std::string id) {
+base::Task<base::Status> NetworkParts::makePart(std::string id) {
   const Network* network = parts_.directory.find(id);
-  if (!network) co_return docker::Refusal{404, "network " + id + " not found"};
+  if (!network) co_return base::Status{404, "network " + id + " not found"};
   cluster::Node here = catalog::NodeClient::here();
   std::string path = "/networks/" + base::encodeQueryValue(network->name);
   catalog::NodeReply found = co_await parts_.nodeClient.get(here, path, catalog::lookupTimeout);
-  if (found.status == 200 && isPartOf(found.body, id)) co_return docker::Refusal();
+  if (found.status == 200 && isPartOf(found.body, id)) co_return base::Status();
   if (found.status == 200) {
     std::string name(base::text(base::parseJson(found.body), "Name"));
-    co_return docker::Refusal{409, "this node's engine already has a local network " + name +
-                                       "; remove it, or use another name"};
+    co_return base::Status{409, "this node's engine already has a local network " + name +
+                                    "; remove it, or use another name"};
   }
   if (found.status != 404) co_return catalog::refusalOf(found);
-  docker::Refusal refusal = co_await takeBlock(id);
-  if (refusal.status) co_return refusal;
+  base::Status refusal = co_await takeBlock(id);
+  if (!refusal.ok()) co_return refusal;
   EngineFirewall firewall = EngineFirewall::iptables;
   if (!docker::isOlderVersion(parts_.engine.engineVersion(), nftablesBackend)) {
     catalog::NodeReply info = co_await parts_.nodeClient.get(here, "/info");
@@ -145,18 +145,18 @@ base::Task<docker::Refusal> NetworkParts::makePart(std::string id) {
     firewall = engineFirewall(info.body);
   }
   network = parts_.directory.find(id);
-  if (!network) co_return docker::Refusal{404, "network " + id + " not found"};
+  if (!network) co_return base::Status{404, "network " + id + " not found"};
   std::string body = partRequest(*network, parts_.nodes.self(), firewall);
   base::HttpCall call =
       catalog::changeCall("POST", "/networks/create", std::move(body), makeTimeout);
   catalog::NodeReply made = co_await parts_.nodeClient.call(here, std::move(call));
   if (made.status != 201) co_return catalog::refusalOf(made);
   parts_.log.info("network created on this node's engine", {{"network", id}});
-  co_return docker::Refusal();
+  co_return base::Status();
 }
 
 // Of which we give addresses to containers.
-base::Task<docker::Refusal> NetworkParts::takeBlock(std::string id) {
+base::Task<base::Status> NetworkParts::takeBlock(std::string id) {
   cluster::NodeId self = parts_.nodes.self();
   bool isFull = false;
   std::function<bool(Network&)> take = [self, &isFull](Network& network) {
@@ -170,9 +170,9 @@ base::Task<docker::Refusal> NetworkParts::takeBlock(std::string id) {
     return block.has_value();
   };
   base::Status taken = co_await parts_.edits.edit(id, std::move(take));
-  if (!taken.ok()) co_return docker::Refusal{503, taken.why()};
-  if (isFull) co_return docker::Refusal{409, "could not find an available IP address"};
-  co_return docker::Refusal();
+  if (!taken.ok()) co_return base::Status(503, taken.why());
+  if (isFull) co_return base::Status{409, "could not find an available IP address"};
+  co_return base::Status();
 }
 
 bool NetworkParts::concern(const docker::CreateRequest& request) const {
@@ -219,12 +219,12 @@ void NetworkParts::keepLinks(docker::CreateRequest& request) const {
   request.dropLinks();
 }
 
-base::Task<docker::Refusal> NetworkParts::prepare(docker::CreateRequest& request,
-                                                  std::vector<std::string> wanted,
-                                                  std::string replaced) {
+base::Task<base::Status> NetworkParts::prepare(docker::CreateRequest& request,
+                                               std::vector<std::string> wanted,
+                                               std::string replaced) {
   docker::CreateRequest::Endpoints endpoints = endpointsOf(request);
   const Network* main = parts_.directory.find(request.networkMode());
-  docker::Refusal refusal;
+  base::Status refusal;
   if (main) request.setNetworkMode(main->name);
   for (auto& [name, endpoint] : endpoints) {
     const Network* network = parts_.directory.find(name);
@@ -236,7 +236,7 @@ base::Task<docker::Refusal> NetworkParts::prepare(docker::CreateRequest& request
     std::vector<std::string> ours;
     if (network == main || !main) ours = std::exchange(wanted, {});
     refusal = co_await prepare(network->id, endpoint, std::move(ours), replaced);
-    if (refusal.status) co_return refusal;
+    if (!refusal.ok()) co_return refusal;
   }
   takeNames(request, endpoints);
   request.setEndpoints(endpoints);
@@ -276,18 +276,18 @@ void NetworkParts::takeNames(docker::CreateRequest& request,
   request.setNameServers({std::move(servers), std::move(options)});
 }
 
-base::Task<docker::Refusal> NetworkParts::prepare(std::string id, std::string& endpoint,
-                                                  std::vector<std::string> wanted,
-                                                  std::string replaced) {
-  docker::Refusal refusal = co_await make(id);
-  if (refusal.status == 0)
+base::Task<base::Status> NetworkParts::prepare(std::string id, std::string& endpoint,
+                                               std::vector<std::string> wanted,
+                                               std::string replaced) {
+  base::Status refusal = co_await make(id);
+  if (refusal.ok())
     refusal = co_await address(std::move(id), endpoint, std::move(wanted), std::move(replaced));
   if (parts_.nameServers()) endpoint = docker::withKeptAliases(endpoint);
   co_return refusal;
 }
 
-base::Task<docker::Refusal> NetworkParts::join(std::string id, std::string container,
-                                               std::string& endpoint) {
+base::Task<base::Status> NetworkParts::join(std::string id, std::string container,
+                                            std::string& endpoint) {
   Joined joined = co_await joinedBy(std::move(container));
   // Swarm mode replaces the endpoint of a container that is not running. For a bridge network, the
   // engine keeps the first one.
@@ -298,10 +298,10 @@ base::Task<docker::Refusal> NetworkParts::join(std::string id, std::string conta
   const std::string name = replaces ? network->name : "";
   std::vector<std::string> any;
   std::string replaced = replaces ? joined.id : "";
-  docker::Refusal refusal =
+  base::Status refusal =
       co_await prepare(std::move(id), endpoint, std::move(any), std::move(replaced));
-  if (refusal.status == 0 && replaces) refusal = co_await disconnect(name, joined.id);
-  if (refusal.status) co_return refusal;
+  if (refusal.ok() && replaces) refusal = co_await disconnect(name, joined.id);
+  if (!refusal.ok()) co_return refusal;
   parts_.dataPath.changed();
   co_await parts_.dataPath.settled();
   std::optional<std::string> named = docker::withNameServersOf(endpoint, joined.networks);
@@ -314,15 +314,14 @@ base::Task<docker::Refusal> NetworkParts::join(std::string id, std::string conta
   co_return refusal;
 }
 
-base::Task<docker::Refusal> NetworkParts::disconnect(std::string name,
-                                                     std::string container) const {
+base::Task<base::Status> NetworkParts::disconnect(std::string name, std::string container) const {
   base::JsonWriter body;
   body.object().member("Container", container).endObject();
   std::string target = "/networks/" + base::encodeQueryValue(name) + "/disconnect";
   base::HttpCall call = catalog::changeCall("POST", std::move(target), body.text(), makeTimeout);
   const cluster::Node here = catalog::NodeClient::here();
   catalog::NodeReply reply = co_await parts_.nodeClient.call(here, std::move(call));
-  co_return reply.status == 200 ? docker::Refusal() : catalog::refusalOf(reply);
+  co_return reply.status == 200 ? base::Status() : catalog::refusalOf(reply);
 }
 
 base::Task<> NetworkParts::leave(std::string container) {
@@ -345,16 +344,16 @@ base::Task<NetworkParts::Joined> NetworkParts::joinedBy(std::string container) c
                    state && state->find("Running") == "true"};
 }
 
-base::Task<docker::Refusal> NetworkParts::address(std::string id, std::string& endpoint,
-                                                  std::vector<std::string> wanted,
-                                                  std::string replaced) {
+base::Task<base::Status> NetworkParts::address(std::string id, std::string& endpoint,
+                                               std::vector<std::string> wanted,
+                                               std::string replaced) {
   AskedAddresses asked = askedAddresses(endpoint);
-  docker::Refusal refusal;
+  base::Status refusal;
   if (asked.isWrong) co_return refusal;  // for the engine to refuse
   for (const std::optional<Address>& each : {asked.v4, asked.v6}) {
     if (!each) continue;
     refusal = co_await parts_.addresses.take(id, *each, replaced);
-    if (refusal.status) co_return refusal;
+    if (!refusal.ok()) co_return refusal;
   }
   std::optional<Address> v4 = asked.v4;
   // The engine would pick an IPv6 address from another node's block.
@@ -362,13 +361,13 @@ base::Task<docker::Refusal> NetworkParts::address(std::string id, std::string& e
   if (const std::optional<Address> v6 =
           known && v4 && !asked.v6 ? known->v6Beside(*v4) : std::nullopt) {
     refusal = co_await parts_.addresses.takeBeside(id, *v4, *v6, replaced);
-    if (refusal.status) co_return refusal;
+    if (!refusal.ok()) co_return refusal;
     endpoint = docker::withDrawnV6(endpoint, v4->text(), v6->text());
   }
   if (!v4) {
     base::Result<uint64_t> place = co_await parts_.addresses.takeAny(id, wanted);
     const Network* network = parts_.directory.find(id);
-    if (!place.ok() || !network) co_return docker::Refusal{409, place.why()};
+    if (!place.ok() || !network) co_return base::Status{409, place.why()};
     const Pool* pool = network->pool(128);
     std::string v6 = pool && !asked.v6 ? pool->subnet.at(place.value()).text() : "";
     if (!v6.empty()) parts_.addresses.hold(*network, pool->subnet.at(place.value()));
@@ -386,12 +385,12 @@ bool NetworkParts::takesMacs() const {
   return !docker::isOlderVersion(parts_.engine.engineVersion(), endpointMacs);
 }
 
-base::Task<docker::Refusal> NetworkParts::remove(const Network& network) {
+base::Task<base::Status> NetworkParts::remove(const Network& network) {
   cluster::Node here = catalog::NodeClient::here();
   std::string path = "/networks/" + base::encodeQueryValue(network.name);
   std::string id = network.id;
   catalog::NodeReply found = co_await parts_.nodeClient.get(here, path, catalog::lookupTimeout);
-  docker::Refusal refusal;
+  base::Status refusal;
   if (found.status == 404 || (found.status == 200 && !isPartOf(found.body, id))) co_return refusal;
   if (found.status != 200) co_return catalog::refusalOf(found);
   std::string part(base::text(base::parseJson(found.body), "Id"));
@@ -399,9 +398,9 @@ base::Task<docker::Refusal> NetworkParts::remove(const Network& network) {
   catalog::NodeReply removed = co_await parts_.nodeClient.call(here, std::move(call));
   if (!removed.done && removed.status != 404) refusal = catalog::refusalOf(removed);
   // Clients know it by the id that all nodes share.
-  size_t at = refusal.message.find(part);
-  if (at != refusal.message.npos) refusal.message.replace(at, part.size(), id);
-  if (refusal.status == 0) parts_.addresses.forget(id);
+  if (std::string why = refusal.why(); why.find(part) != why.npos)
+    refusal = {refusal.code(), why.replace(why.find(part), part.size(), id)};
+  if (refusal.ok()) parts_.addresses.forget(id);
   co_return refusal;
 }
 

@@ -20,7 +20,6 @@
 #include "cluster/nodes.h"
 #include "docker/create_request.h"
 #include "docker/local_engine.h"
-#include "docker/refusal.h"
 #include "overlay/datapath/data_path.h"
 #include "overlay/model/network_directory.h"
 #include "overlay/model/network_edits.h"
@@ -66,41 +65,41 @@ class NetworkParts {
   void keepLinks(docker::CreateRequest& request) const;
   // Has our engine's part of the network there. The refusal is our engine's, in its words, or why
   // not.
-  base::Task<docker::Refusal> make(std::string id);
+  base::Task<base::Status> make(std::string id);
   // The same for all networks of the cluster that a container is to be on which is about to be made
   // here; `request` is changed so that it gets an address of the cluster's on each: on its first
   // network the first of `wanted` that is free, if there are any. One that the request asks for is
   // its own also if `replaced` has it, a container whose node is lost. Names are ours to answer
   // then.
-  base::Task<docker::Refusal> prepare(docker::CreateRequest& request,
-                                      std::vector<std::string> wanted, std::string replaced);
+  base::Task<base::Status> prepare(docker::CreateRequest& request, std::vector<std::string> wanted,
+                                   std::string replaced);
   // That container is made. When this returns it may start: it can send at once, and other hosts
   // know where the answers go.
   base::Task<> made();
   // As prepare() does, for a container that joins one; `endpoint` is the EndpointConfig of the
   // request, JSON, and is changed.
-  base::Task<docker::Refusal> join(std::string id, std::string container, std::string& endpoint);
+  base::Task<base::Status> join(std::string id, std::string container, std::string& endpoint);
   // Before a container leaves one: what is kept with its endpoint is remembered for the next.
   base::Task<> leave(std::string container);
   // Our engine's part goes. The refusal is our engine's, such as when a container is on it.
-  base::Task<docker::Refusal> remove(const Network& network);
+  base::Task<base::Status> remove(const Network& network);
 
  private:
   docker::CreateRequest::Endpoints endpointsOf(const docker::CreateRequest& request) const;
-  base::Task<docker::Refusal> prepare(std::string id, std::string& endpoint,
-                                      std::vector<std::string> wanted, std::string replaced);
+  base::Task<base::Status> prepare(std::string id, std::string& endpoint,
+                                   std::vector<std::string> wanted, std::string replaced);
   struct Joined {
     std::string id;        // of the container; empty if there is none
     std::string networks;  // NetworkSettings.Networks, JSON
     bool isRunning = false;
   };
-  base::Task<docker::Refusal> disconnect(std::string name, std::string container) const;
+  base::Task<base::Status> disconnect(std::string name, std::string container) const;
   base::Task<Joined> joinedBy(std::string container) const;
   void takeNames(docker::CreateRequest& request, docker::CreateRequest::Endpoints& endpoints) const;
-  base::Task<docker::Refusal> makePart(std::string id);
-  base::Task<docker::Refusal> takeBlock(std::string id);
-  base::Task<docker::Refusal> address(std::string id, std::string& endpoint,
-                                      std::vector<std::string> wanted, std::string replaced);
+  base::Task<base::Status> makePart(std::string id);
+  base::Task<base::Status> takeBlock(std::string id);
+  base::Task<base::Status> address(std::string id, std::string& endpoint,
+                                   std::vector<std::string> wanted, std::string replaced);
   void tidyLater();
   base::Task<> tidy();
   base::Task<> tidy(Network network);

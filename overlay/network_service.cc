@@ -44,9 +44,9 @@ std::string nameInUse(const std::string& name) {
 
 }  // namespace
 
-base::Task<docker::Refusal> NetworkService::joinDefault(docker::CreateRequest& request,
-                                                        std::optional<bool> isWanted) {
-  docker::Refusal refusal;
+base::Task<base::Status> NetworkService::joinDefault(docker::CreateRequest& request,
+                                                     std::optional<bool> isWanted) {
+  base::Status refusal;
   bool joins = isOn() && isWanted.value_or(parts_.settings.clusterNetwork);
   if (!joins || !usesOnlyDefaultBridge(request)) co_return refusal;
   std::string name(defaultNetwork);
@@ -59,7 +59,7 @@ base::Task<docker::Refusal> NetworkService::joinDefault(docker::CreateRequest& r
     // Somebody else may have been faster.
     if (!parts_.directory.find(name)) refusal = std::move(created.refusal);
   }
-  if (refusal.status == 0) replaceDefaultBridge(request, name);
+  if (refusal.ok()) replaceDefaultBridge(request, name);
   co_return refusal;
 }
 
@@ -80,7 +80,7 @@ base::Task<NetworkService::Created> NetworkService::create(Network network) {
   } else {
     std::string subnetKey;
     created.refusal = co_await claimPools(network, holder, subnetKey);
-    if (created.refusal.status == 0) created = co_await createNamed(std::move(network));
+    if (created.refusal.ok()) created = co_await createNamed(std::move(network));
     if (!subnetKey.empty()) parts_.claims.release(subnetKey, holder);
   }
   parts_.claims.release(key, holder);
@@ -95,13 +95,13 @@ bool NetworkService::isUsed(const std::string& name) const {
 
 // As choosePools(), and no other network gets the first of them until the claim `key` is released,
 // when all know of this one.
-base::Task<docker::Refusal> NetworkService::claimPools(Network& network, std::string holder,
-                                                       std::string& key) {
+base::Task<base::Status> NetworkService::claimPools(Network& network, std::string holder,
+                                                    std::string& key) {
   std::vector<Subnet> claimed;  // by others
   for (;;) {
     Network chosen = network;
-    docker::Refusal refusal = choosePools(chosen, claimed);
-    if (refusal.status) co_return refusal;
+    base::Status refusal = choosePools(chosen, claimed);
+    if (!refusal.ok()) co_return refusal;
     Subnet subnet = chosen.pools.front().subnet;
     key = cluster::leaseOf("network-subnet/" + subnet.text());
     cluster::ClaimResult claim = co_await parts_.claims.claim(key, holder);
@@ -131,7 +131,7 @@ base::Task<NetworkService::Created> NetworkService::createNamed(Network network)
   }
   // Our engine checks what is asked for as it would for one of its own.
   created.refusal = co_await parts_.here.make(network.id);
-  if (created.refusal.status) {
+  if (!created.refusal.ok()) {
     uint64_t version = std::max<uint64_t>(parts_.directory.versionOf(network.id), 1);
     co_await parts_.objects.eraseObject(key, version);
     co_return created;
@@ -145,8 +145,8 @@ base::Task<NetworkService::Created> NetworkService::createNamed(Network network)
 }
 
 // The subnets that are asked for, if they are free, and else free ones; none of `claimed`.
-docker::Refusal NetworkService::choosePools(Network& network,
-                                            const std::vector<Subnet>& claimed) const {
+base::Status NetworkService::choosePools(Network& network,
+                                         const std::vector<Subnet>& claimed) const {
   for (const Pool& each : network.pools) {
     std::string overlap = overlapOf(each.subnet);
     if (overlap.empty() && std::find(claimed.begin(), claimed.end(), each.subnet) != claimed.end())
@@ -267,12 +267,12 @@ base::Task<std::vector<catalog::NodeReply>> NetworkService::askOthers(std::strin
   co_return replies;
 }
 
-base::Task<docker::Refusal> NetworkService::remove(std::string id) {
+base::Task<base::Status> NetworkService::remove(std::string id) {
   const Network* network = parts_.directory.find(id);
-  if (!network) co_return docker::Refusal{404, "network " + id + " not found"};
+  if (!network) co_return base::Status{404, "network " + id + " not found"};
   Network removed = *network;
-  docker::Refusal refusal = co_await parts_.here.remove(removed);
-  if (refusal.status) co_return refusal;
+  base::Status refusal = co_await parts_.here.remove(removed);
+  if (!refusal.ok()) co_return refusal;
   base::JsonWriter json;
   json.object().member("network", id).endObject();
   std::vector<catalog::NodeReply> replies =
@@ -280,11 +280,11 @@ base::Task<docker::Refusal> NetworkService::remove(std::string id) {
   for (const catalog::NodeReply& each : replies) {
     if (each.done) continue;
     if (each.status == 0)
-      co_return docker::Refusal{
+      co_return base::Status{
           503, "node " + each.node.name +
                    " is not responding, so it is unknown whether its containers use network " +
                    removed.name + ": " + each.fault};
-    co_return docker::Refusal{each.status, docker::errorMessage(each.body)};
+    co_return base::Status{each.status, docker::errorMessage(each.body)};
   }
   std::string key = std::string(networkObjects) + id;
   uint64_t version = parts_.directory.versionOf(id);
@@ -292,8 +292,8 @@ base::Task<docker::Refusal> NetworkService::remove(std::string id) {
   cluster::EditResult erased = co_await parts_.objects.eraseObject(key, version);
   bool isGone = erased.verdict == EditVerdict::done || parts_.directory.versionOf(id) == 0;
   if (!isGone)
-    co_return docker::Refusal{503,
-                              parts_.edits.tooFew("remove network " + removed.name, erased).why()};
+    co_return base::Status{503,
+                           parts_.edits.tooFew("remove network " + removed.name, erased).why()};
   co_await parts_.spread.untilAllKnow(std::move(key), 0);
   parts_.log.info("network removed", {{"network", removed.id}, {"name", removed.name}});
   co_return refusal;
@@ -304,8 +304,8 @@ base::Task<> NetworkService::removePart(std::string request) {
   const Network* network = parts_.directory.find(base::text(json, "network"));
   if (!network) co_return;
   Network removed = *network;
-  docker::Refusal refusal = co_await parts_.here.remove(removed);
-  if (refusal.status) throw base::ApiError(refusal.status, refusal.message);
+  base::Status refusal = co_await parts_.here.remove(removed);
+  refusal.throwIfFailed();
 }
 
 }  // namespace overlay

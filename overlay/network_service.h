@@ -21,7 +21,6 @@
 #include "cluster/nodes.h"
 #include "cluster/object_service.h"
 #include "docker/create_request.h"
-#include "docker/refusal.h"
 #include "overlay/datapath/data_path.h"
 #include "overlay/model/network_directory.h"
 #include "overlay/model/network_edits.h"
@@ -55,17 +54,17 @@ class NetworkService {
   bool isOn() const { return parts_.settings.spanningNetworks; }
 
   struct Created {
-    docker::Refusal refusal;
+    base::Status refusal;
     std::string id;
   };
   // Puts a container that asks for no network on the cluster's default one, which is made if it is
   // missing: if `isWanted` says so or, where that says nothing, the settings.
-  base::Task<docker::Refusal> joinDefault(docker::CreateRequest& request,
-                                          std::optional<bool> isWanted);
+  base::Task<base::Status> joinDefault(docker::CreateRequest& request,
+                                       std::optional<bool> isWanted);
   // As askedNetwork() gives it.
   base::Task<Created> create(Network network);
   // The refusal is an engine's on which a container uses it.
-  base::Task<docker::Refusal> remove(std::string id);
+  base::Task<base::Status> remove(std::string id);
 
   // ---- what nodes ask of each other; throw ApiError
   // {"network":<id>}: removes our engine's part.
@@ -73,8 +72,8 @@ class NetworkService {
 
  private:
   bool isUsed(const std::string& name) const;
-  docker::Refusal choosePools(Network& network, const std::vector<Subnet>& claimed) const;
-  base::Task<docker::Refusal> claimPools(Network& network, std::string holder, std::string& key);
+  base::Status choosePools(Network& network, const std::vector<Subnet>& claimed) const;
+  base::Task<base::Status> claimPools(Network& network, std::string holder, std::string& key);
   std::optional<Subnet> freeDefaultSubnet(const std::vector<Subnet>& claimed) const;
   std::string overlapOf(const Subnet& subnet) const;
   std::vector<Subnet> taken(std::vector<Subnet> claimed) const;

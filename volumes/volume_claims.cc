@@ -71,7 +71,7 @@ std::string sessionOf(const std::optional<cluster::Node>& node) {
 }
 
 bool isSettled(const VolumeClaims::Found& found) {
-  return !found.homes.empty() || found.refusal.status != 0;
+  return !found.homes.empty() || found.refusal.code() != 0;
 }
 
 }  // namespace
@@ -159,7 +159,7 @@ bool VolumeClaims::isRecorded(const std::string& name) const {
 }
 
 // Why nobody can tell at present what comes of it, if that is so.
-docker::Refusal VolumeClaims::inDoubt(const std::string& holder, const std::string& name) const {
+base::Status VolumeClaims::inDoubt(const std::string& holder, const std::string& name) const {
   std::optional<cluster::NodeId> id = cluster::NodeId::parse(makerOf(holder).node);
   std::optional<cluster::Node> maker = id ? locator_.node(*id) : std::nullopt;
   if (!maker) return {};

@@ -14,6 +14,7 @@
 
 #include "base/log.h"
 #include "base/loop.h"
+#include "base/status.h"
 #include "base/task.h"
 #include "catalog/held_claim.h"
 #include "catalog/locator.h"
@@ -22,7 +23,6 @@
 #include "cluster/claim_service.h"
 #include "cluster/nodes.h"
 #include "cluster/records.h"
-#include "docker/refusal.h"
 
 namespace volumes {
 
@@ -44,7 +44,7 @@ class VolumeClaims {
   // One of these.
   struct Found {
     std::vector<cluster::Node> homes;  // that have it, by the word of their engines
-    docker::Refusal refusal;           // why it is neither there nor may be made
+    base::Status refusal;              // why it is neither there nor may be made
     Claim claim;                       // else
   };
   // Waits for who is just making it.
@@ -60,7 +60,7 @@ class VolumeClaims {
   base::Task<Found> look(std::string name);
   base::Task<> watch(Claim claim, cluster::NodeId node, bool certain);
   bool isRecorded(const std::string& name) const;
-  docker::Refusal inDoubt(const std::string& holder, const std::string& name) const;
+  base::Status inDoubt(const std::string& holder, const std::string& name) const;
   bool isLeftOver(const std::string& holder) const;
 
   base::Loop& loop_;

@@ -80,17 +80,17 @@ base::Task<ContainerCreate::Created> ContainerCreate::create(CreateOrder order,
   Created created;
   const labels::Policy& policy = order.asked.policy;
   CreateClaims claimed(names_, volumes_);
-  docker::Refusal refusal = malformed(order);
-  if (refusal.status == 0) markProtection(order, nodes_.clusterId());
-  if (refusal.status == 0 && networkService_.isOn()) {
+  base::Status refusal = malformed(order);
+  if (refusal.ok()) markProtection(order, nodes_.clusterId());
+  if (refusal.ok() && networkService_.isOn()) {
     std::string why = scheduler::whyNotPublished(policy);
     if (!why.empty()) refusal = {400, std::move(why)};
   }
-  if (refusal.status == 0) refusal = co_await claimed.takeName(order.name);
-  if (refusal.status == 0)
+  if (refusal.ok()) refusal = co_await claimed.takeName(order.name);
+  if (refusal.ok())
     refusal = co_await networkService_.joinDefault(order.request, policy.clusterNetwork);
-  if (refusal.status == 0) refusal = co_await dependencies_.learn(policy, &claimed);
-  if (refusal.status) {
+  if (refusal.ok()) refusal = co_await dependencies_.learn(policy, &claimed);
+  if (!refusal.ok()) {
     created.refusal = std::move(refusal);
     co_return created;
   }
@@ -107,7 +107,7 @@ base::Task<ContainerCreate::Created> ContainerCreate::create(CreateOrder order,
     order.asked.policy.replaces = scheduler_.predecessor(policy, order.name);
     choose(order, false, choice);
     size_t staying = choice.staying.size();
-    docker::Refusal refused;
+    base::Status refused;
     bool done = co_await createOnOne(upstream, choice, order, claimed, refused, created.reply);
     if (done) co_return created;
     if (choice.staying.size() > staying) continue;
@@ -125,8 +125,7 @@ base::Task<ContainerCreate::Created> ContainerCreate::create(CreateOrder order,
       order.leaveToEngine = true;
       continue;
     }
-    if (refused.status)
-      refusal = {refused.status, "no node can run this container" + refused.message};
+    if (!refused.ok()) refusal = {refused.code(), "no node can run this container" + refused.why()};
     created.refusal = std::move(refusal);
     co_return created;
   }
@@ -177,7 +176,7 @@ void ContainerCreate::keepFixedAddress(const CreateOrder& order, scheduler::Plac
 // refuse.
 base::Task<bool> ContainerCreate::createOnOne(std::string& upstream, Choice& choice,
                                               CreateOrder& order, CreateClaims& claimed,
-                                              docker::Refusal& refused, base::HttpReply& reply) {
+                                              base::Status& refused, base::HttpReply& reply) {
   for (const scheduler::Candidate& candidate : choice.placement.candidates) {
     std::optional<cluster::Node> node = nodeOf(candidate.id);
     if (!node || !node->up) continue;
@@ -191,9 +190,9 @@ base::Task<bool> ContainerCreate::createOnOne(std::string& upstream, Choice& cho
     scheduler::Scheduler::Reservation reservation = reserveOn(*node, order);
     CreateAttempt made = co_await createOn(*node, order, reservation, claimed);
     if (!made.refusedBy.empty()) {
-      refused.status = made.refusedBy == CreateAttempt::unreachable ? 503 : 409;
-      refused.message +=
-          "\n" + node->name + ": " + made.refusedBy + ": " + docker::errorMessage(made.reply.body);
+      refused = {made.refusedBy == CreateAttempt::unreachable ? 503 : 409,
+                 refused.why() + "\n" + node->name + ": " + made.refusedBy + ": " +
+                     docker::errorMessage(made.reply.body)};
       continue;
     }
     if (made.reply.status == 201) {
@@ -221,9 +220,9 @@ base::Task<bool> ContainerCreate::createOnOne(std::string& upstream, Choice& cho
 base::Task<ContainerCreate::Explained> ContainerCreate::explain(CreateOrder order) {
   Explained explained;
   explained.refusal = malformed(order);
-  if (explained.refusal.status == 0)
+  if (explained.refusal.ok())
     explained.refusal = co_await dependencies_.learn(order.asked.policy, nullptr);
-  if (explained.refusal.status) co_return explained;
+  if (!explained.refusal.ok()) co_return explained;
   takeOwnOfUnit(order);
   freeOfLinks(order);
   Choice choice;
@@ -429,9 +428,9 @@ base::Task<base::Result<std::string>> ContainerCreate::createInternal(labels::Po
   CreateClaims claimed(names_, volumes_);
   // Or all that are placed while the name is claimed would choose the same node.
   std::optional meanwhile = scheduler_.reserve(std::string(node.id.text()), policy, {});
-  docker::Refusal refusal = co_await claimed.takeName(name);
+  base::Status refusal = co_await claimed.takeName(name);
   meanwhile.reset();
-  if (refusal.status) co_return base::Status::failed(std::move(refusal.message));
+  if (!refusal.ok()) co_return refusal;
   CreateOrder order = internalOrder(std::move(policy), std::move(request), std::move(name));
   order.reason = std::move(reason);
   freeOfLinks(order);

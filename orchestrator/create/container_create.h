@@ -19,7 +19,6 @@
 #include "docker/engine.h"
 #include "docker/heads.h"
 #include "docker/local_engine.h"
-#include "docker/refusal.h"
 #include "orchestrator/create/catch_up.h"
 #include "orchestrator/create/create_claims.h"
 #include "orchestrator/create/create_order.h"
@@ -50,13 +49,13 @@ class ContainerCreate {
   // On the best node. `upstream` is the name of the server that was asked last, for messages; it
   // must outlive the task, and is right also if that throws since the server breaks off.
   struct Created {
-    docker::Refusal refusal;  // no engine was asked, or none could be
+    base::Status refusal;  // no engine was asked, or none could be
     base::HttpReply reply;
   };
   base::Task<Created> create(CreateOrder order, std::string& upstream);
   // Where the container would go and why, and why it would not go elsewhere. Nothing is created.
   struct Explained {
-    docker::Refusal refusal;
+    base::Status refusal;
     scheduler::Placement placement;
   };
   base::Task<Explained> explain(CreateOrder order);
@@ -90,7 +89,7 @@ class ContainerCreate {
   void choose(const CreateOrder& order, bool explain, Choice& choice);
   void keepFixedAddress(const CreateOrder& order, scheduler::Placement& placement);
   base::Task<bool> createOnOne(std::string& upstream, Choice& choice, CreateOrder& order,
-                               CreateClaims& claimed, docker::Refusal& refused,
+                               CreateClaims& claimed, base::Status& refused,
                                base::HttpReply& reply);
   base::Task<CreateAttempt> createOn(const cluster::Node& node, const CreateOrder& order,
                                      const scheduler::Scheduler::Reservation& reservation,

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/status.h"
 #include "base/task.h"
-#include "docker/refusal.h"
 #include "orchestrator/names/name_claims.h"
 #include "volumes/volume_claims.h"
 
@@ -20,7 +20,7 @@ class CreateClaims {
   // Both must outlive it.
   CreateClaims(NameClaims& names, volumes::VolumeClaims& volumes) : name_(names), owner_(volumes) {}
 
-  base::Task<docker::Refusal> takeName(std::string name) { return name_.take(std::move(name)); }
+  base::Task<base::Status> takeName(std::string name) { return name_.take(std::move(name)); }
   void add(volumes::VolumeClaims::Claim volume) { volumes_.push_back(std::move(volume)); }
 
   // `container`, of that node, has come of it.

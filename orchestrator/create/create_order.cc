@@ -143,8 +143,8 @@ EngineRequest forEngine(docker::CreateRequest request, const EngineEdits& edits)
   return {std::move(request), std::move(body)};
 }
 
-docker::Refusal malformed(const CreateOrder& order) {
-  docker::Refusal refusal;
+base::Status malformed(const CreateOrder& order) {
+  base::Status refusal;
   if (!order.request.fault().empty()) refusal = {400, order.request.fault()};
   if (order.asked.problem) refusal = {400, order.asked.problem->message()};
   return refusal;

@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "base/http.h"
+#include "base/status.h"
 #include "catalog/container_record.h"
 #include "catalog/held_claim.h"
 #include "docker/create_request.h"
-#include "docker/refusal.h"
 #include "labels/decode.h"
 
 namespace orchestrator {
@@ -63,6 +63,6 @@ struct EngineRequest {
 EngineRequest forEngine(docker::CreateRequest request, const EngineEdits& edits);
 
 // What has to be mended before it can be placed.
-docker::Refusal malformed(const CreateOrder& order);
+base::Status malformed(const CreateOrder& order);
 
 }  // namespace orchestrator

@@ -16,24 +16,22 @@ constexpr size_t askedAtOnce = 16;
 
 }  // namespace
 
-base::Task<docker::Refusal> Dependencies::learn(const labels::Policy& policy,
-                                                CreateClaims* claims) {
-  docker::Refusal refusal = co_await askAbout(policy.containers, &Dependencies::learnContainer);
-  if (refusal.status) co_return refusal;
+base::Task<base::Status> Dependencies::learn(const labels::Policy& policy, CreateClaims* claims) {
+  base::Status refusal = co_await askAbout(policy.containers, &Dependencies::learnContainer);
+  if (!refusal.ok()) co_return refusal;
   // Each node has its own of a global container's.
   std::set<std::string> volumes;
   if (!policy.global) volumes.insert(policy.volumes.begin(), policy.volumes.end());
   for (const std::string& each : volumes) {
     refusal = co_await learnVolume(each, claims);
-    if (refusal.status) co_return refusal;
+    if (!refusal.ok()) co_return refusal;
   }
   refusal = co_await askAbout(policy.networks, &Dependencies::learnNetwork);
   co_return refusal;
 }
 
 // Side by side, but not so many at once that an engine has no time for others.
-base::Task<docker::Refusal> Dependencies::askAbout(const std::vector<std::string>& objects,
-                                                   Ask ask) {
+base::Task<base::Status> Dependencies::askAbout(const std::vector<std::string>& objects, Ask ask) {
   Round round;
   round.left.assign(objects.begin(), objects.end());
   base::Scope workers([&round](std::exception_ptr fault) {
@@ -52,15 +50,15 @@ base::Task<> Dependencies::work(Round& round, Ask ask) {
   while (!round.left.empty()) {
     std::string next = std::move(round.left.front());
     round.left.pop_front();
-    docker::Refusal refusal = co_await (this->*ask)(next);
-    if (refusal.status == 0) continue;
+    base::Status refusal = co_await (this->*ask)(next);
+    if (refusal.ok()) continue;
     round.refusal = std::move(refusal);
     round.left.clear();
   }
 }
 
-base::Task<docker::Refusal> Dependencies::learnContainer(const std::string& container) {
-  docker::Refusal refusal;
+base::Task<base::Status> Dependencies::learnContainer(const std::string& container) {
+  base::Status refusal;
   if (scheduler_.knows(container)) co_return refusal;
   catalog::Located located = co_await locator_.find(catalog::Kind::container, inPath(container));
   if (!located.node && catalog::isSilence(located.status))
@@ -74,10 +72,10 @@ base::Task<docker::Refusal> Dependencies::learnContainer(const std::string& cont
   co_return refusal;
 }
 
-base::Task<docker::Refusal> Dependencies::learnVolume(const std::string& volume,
-                                                      CreateClaims* claims) {
+base::Task<base::Status> Dependencies::learnVolume(const std::string& volume,
+                                                   CreateClaims* claims) {
   if (!claims) {
-    docker::Refusal refusal = co_await lookUp(catalog::Kind::volume, volume);
+    base::Status refusal = co_await lookUp(catalog::Kind::volume, volume);
     co_return refusal;
   }
   volumes::VolumeClaims::Found found = co_await volumes_.find(volume);
@@ -90,15 +88,15 @@ base::Task<docker::Refusal> Dependencies::learnVolume(const std::string& volume,
   co_return found.refusal;
 }
 
-base::Task<docker::Refusal> Dependencies::learnNetwork(const std::string& network) {
-  docker::Refusal refusal;
+base::Task<base::Status> Dependencies::learnNetwork(const std::string& network) {
+  base::Status refusal;
   if (networks_.find(network)) co_return refusal;  // it is wherever the container goes
   refusal = co_await lookUp(catalog::Kind::network, network);
   co_return refusal;
 }
 
-base::Task<docker::Refusal> Dependencies::lookUp(catalog::Kind kind, const std::string& object) {
-  docker::Refusal refusal;
+base::Task<base::Status> Dependencies::lookUp(catalog::Kind kind, const std::string& object) {
+  base::Status refusal;
   catalog::Locator::Holders holders = co_await locator_.holders(kind, inPath(object));
   if (!holders.up.empty()) {
     scheduler_.found(kind, object, holders.up);

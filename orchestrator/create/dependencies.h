@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
+#include "base/status.h"
 #include "base/task.h"
 #include "catalog/locator.h"
 #include "cluster/causality.h"
-#include "docker/refusal.h"
 #include "labels/policy.h"
 #include "orchestrator/create/catch_up.h"
 #include "orchestrator/create/create_claims.h"
@@ -36,23 +36,23 @@ class Dependencies {
 
   // Tells placement. A volume that nobody has is made where the container goes: its name is
   // claimed, unless `claims` is nullptr. Of what else nobody has, the engine tells.
-  base::Task<docker::Refusal> learn(const labels::Policy& policy, CreateClaims* claims);
+  base::Task<base::Status> learn(const labels::Policy& policy, CreateClaims* claims);
 
  private:
   // What is asked about in a row, by several at once.
   struct Round {
     std::deque<std::string> left;
-    docker::Refusal refusal;
+    base::Status refusal;
     std::exception_ptr fault;
   };
-  using Ask = base::Task<docker::Refusal> (Dependencies::*)(const std::string&);
+  using Ask = base::Task<base::Status> (Dependencies::*)(const std::string&);
 
-  base::Task<docker::Refusal> askAbout(const std::vector<std::string>& objects, Ask ask);
+  base::Task<base::Status> askAbout(const std::vector<std::string>& objects, Ask ask);
   base::Task<> work(Round& round, Ask ask);
-  base::Task<docker::Refusal> learnContainer(const std::string& container);
-  base::Task<docker::Refusal> learnNetwork(const std::string& network);
-  base::Task<docker::Refusal> learnVolume(const std::string& volume, CreateClaims* claims);
-  base::Task<docker::Refusal> lookUp(catalog::Kind kind, const std::string& object);
+  base::Task<base::Status> learnContainer(const std::string& container);
+  base::Task<base::Status> learnNetwork(const std::string& network);
+  base::Task<base::Status> learnVolume(const std::string& volume, CreateClaims* claims);
+  base::Task<base::Status> lookUp(catalog::Kind kind, const std::string& object);
 
   cluster::Causality& causality_;
   CatchUp& catchUp_;

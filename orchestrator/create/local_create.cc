@@ -155,9 +155,9 @@ base::Task<base::HttpReply> LocalCreate::byEngine(const CreateOrder& order,
                                "; the label io.drover.socket=engine mounts the engine's own");
   }
   if (networks_.concern(asked.request)) {
-    docker::Refusal refusal = co_await networks_.prepare(
+    base::Status refusal = co_await networks_.prepare(
         asked.request, order.asked.policy.requestedIps, order.asked.policy.replaces);
-    if (refusal.status) co_return refused(refusal.status, refusal.message);
+    if (!refusal.ok()) co_return refused(refusal.code(), refusal.why());
     asked.body = asked.request.body();
   }
   if (order.asked.policy.clusterDns || order.asked.policy.dnsPriority) {

@@ -8,8 +8,8 @@ namespace orchestrator {
 base::Task<base::Status> ContainerRename::renameLocal(std::string id, std::string name,
                                                       std::string holder) {
   NameClaims::Claim claimed(parts_.names);
-  docker::Refusal refusal = co_await claimed.take(name, std::move(holder));
-  if (refusal.status) co_return base::Status::failed(refusal.message);
+  base::Status refusal = co_await claimed.take(name, std::move(holder));
+  if (!refusal.ok()) co_return refusal;
   std::vector<std::string> before;
   if (const catalog::ContainerIndex::Entry* entry = parts_.index.find(id).entry)
     before = entry->second.names;

@@ -24,18 +24,18 @@ std::string keyOf(const std::string& name) {
   return std::string(catalog::nameClaims) + name;
 }
 
-docker::Refusal inUse(const std::string& name, const std::string& bearer) {
+base::Status inUse(const std::string& name, const std::string& bearer) {
   return {409, "Conflict. The container name \"/" + name + "\" is already in use by " + bearer +
                    ". You have to remove (or rename) that container to be able to reuse that "
                    "name."};
 }
 
-docker::Refusal taken(const std::string& name, const std::string& id) {
+base::Status taken(const std::string& name, const std::string& id) {
   return inUse(name, "container \"" + id + "\"");
 }
 
 // By a claim, whose holder is nothing that a client could use.
-docker::Refusal beingMade(const std::string& name) {
+base::Status beingMade(const std::string& name) {
   return inUse(name, "a container that is being created or renamed");
 }
 
@@ -51,11 +51,11 @@ std::string inPath(const std::string& object) {
 
 // ---- one claim
 
-base::Task<docker::Refusal> NameClaims::Claim::take(std::string name, std::string holder) {
-  if (name.empty()) co_return docker::Refusal{};
+base::Task<base::Status> NameClaims::Claim::take(std::string name, std::string holder) {
+  if (name.empty()) co_return base::Status();
   if (holder.empty()) holder = cluster::makeTokenSecret().reveal();
-  docker::Refusal refusal = co_await owner_.claim(name, holder);
-  if (refusal.status == 0) {
+  base::Status refusal = co_await owner_.claim(name, holder);
+  if (refusal.ok()) {
     name_ = std::move(name);
     held_.granted(keyOf(name_), std::move(holder));
   }
@@ -116,11 +116,11 @@ base::Task<base::Status> NameClaims::keep(std::string name, std::string holder) 
   co_return base::Status::failed("its name was given to another container");
 }
 
-base::Task<docker::Refusal> NameClaims::claim(std::string name, std::string holder) {
+base::Task<base::Status> NameClaims::claim(std::string name, std::string holder) {
   base::Time began = loop_.now();
   for (;;) {
     cluster::ClaimResult result = co_await service_.claim(keyOf(name), holder);
-    if (result.verdict == cluster::ClaimResult::Verdict::granted) co_return docker::Refusal{};
+    if (result.verdict == cluster::ClaimResult::Verdict::granted) co_return base::Status();
     bool isHeld = result.verdict == cluster::ClaimResult::Verdict::held;
     if (isHeld) {
       base::milliseconds spent = std::min(loop_.now() - began, nameWait - minAnswer);
@@ -131,13 +131,13 @@ base::Task<docker::Refusal> NameClaims::claim(std::string name, std::string hold
     } else {
       if (catalog::hasNoMajority(nodes_)) {
         log_.warn("container name reserved without quorum", {{"name", name}});
-        co_return docker::Refusal{};
+        co_return base::Status();
       }
     }
     if (loop_.now() >= began + (isHeld ? nameWait : catalog::patienceFor(result))) {
       if (isHeld) co_return beingMade(name);
-      docker::Refusal refusal{503, "cannot reserve the container name \"/" + name +
-                                       "\": no quorum; see \"docker node ls\" and try again"};
+      base::Status refusal{503, "cannot reserve the container name \"/" + name +
+                                    "\": no quorum; see \"docker node ls\" and try again"};
       co_return refusal;
     }
     co_await base::sleepFor(loop_, nameRetry);

@@ -21,7 +21,6 @@
 #include "cluster/claim_service.h"
 #include "cluster/nodes.h"
 #include "docker/engine.h"
-#include "docker/refusal.h"
 #include "scheduler/scheduler.h"
 
 namespace orchestrator {
@@ -50,7 +49,7 @@ class NameClaims {
     // Called once. An empty name is nobody's, and never refused. With a `holder`, it is granted
     // also if that one holds it: who moves a container claims for it what another node then takes
     // over.
-    base::Task<docker::Refusal> take(std::string name, std::string holder = {});
+    base::Task<base::Status> take(std::string name, std::string holder = {});
     // Empty if none was taken.
     const std::string& name() const { return name_; }
     // `object`, a container of that node, has the name.
@@ -87,7 +86,7 @@ class NameClaims {
     bool certain = true;
   };
 
-  base::Task<docker::Refusal> claim(std::string name, std::string holder);
+  base::Task<base::Status> claim(std::string name, std::string holder);
   base::Task<> watch(NameHolder bearer);
   bool isClaimed(const std::string& name, const std::string& holder) const;
   bool isRecorded(const NameHolder& bearer) const;

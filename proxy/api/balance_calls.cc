@@ -93,12 +93,12 @@ base::Task<> BalanceCalls::clone(Exchange& exchange, RouteMatch match) {
   std::string original = base::decodePath(object).value_or(object);
   catalog::NodeReply inspected =
       co_await parts_.nodeClient.inspect(*located.node, std::move(original));
-  if (!inspected.done) throw base::ApiError(catalog::refusalOf(inspected).status, inspected.why());
+  if (!inspected.done) throw base::ApiError(catalog::refusalOf(inspected).code(), inspected.why());
   orchestrator::CreateOrder order = cloneOrder(inspected.body, match.query, changes);
   const std::string name = order.name;
   orchestrator::ContainerCreate::Created created =
       co_await parts_.creation.create(std::move(order), exchange.upstream);
-  if (created.refusal.status) throw base::ApiError(created.refusal.status, created.refusal.message);
+  created.refusal.throwIfFailed();
   // An earlier container of that name may have left its weight.
   if (created.reply.status == 201 && present().contains(name)) {
     std::string none = "{" + docker::jsonString(name) + ":null}";

@@ -55,12 +55,13 @@ base::Task<> CertificateCalls::put(Exchange& exchange, RouteMatch) {
   std::string name(base::text(json, "Name"));
   std::string pem =
       std::string(base::text(json, "Certificate")) + "\n" + std::string(base::text(json, "Key"));
-  docker::Refusal refusal{400, faultOf(name, pem)};
-  if (refusal.message.empty()) {
+  base::Status refusal{400, faultOf(name, pem)};
+  if (refusal.why().empty()) {
+    refusal = base::Status();
     base::Status kept = co_await certificates_.put(std::move(name), std::move(pem));
     if (!kept.ok()) refusal = {503, kept.why()};
   }
-  if (refusal.message.empty()) {
+  if (refusal.why().empty()) {
     co_await sendJson(exchange, 201, local_.commonHeaders(), "{}");
   } else {
     co_await sendRefusal(exchange, local_.commonHeaders(), std::move(refusal));
@@ -70,7 +71,7 @@ base::Task<> CertificateCalls::put(Exchange& exchange, RouteMatch) {
 base::Task<> CertificateCalls::remove(Exchange& exchange, RouteMatch match) {
   std::string name = base::decodePath(match.object).value_or(std::string(match.object));
   base::Result<bool> removed = co_await certificates_.remove(name);
-  docker::Refusal refusal{404, "No such certificate: " + name};
+  base::Status refusal{404, "No such certificate: " + name};
   if (!removed.ok()) refusal = {503, removed.why()};
   if (removed.ok() && removed.value()) {
     co_await sendBare(exchange, 204);

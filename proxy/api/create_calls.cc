@@ -24,7 +24,7 @@ base::Task<> CreateCalls::create(Exchange& exchange, RouteMatch match) {
   if (exchange.seesOneNode) order.asked.policy.node = creation_.ownNode();
   orchestrator::ContainerCreate::Created created =
       co_await creation_.create(std::move(order), exchange.upstream);
-  if (created.refusal.status) {
+  if (!created.refusal.ok()) {
     co_await sendRefusal(exchange, local_.commonHeaders(), std::move(created.refusal));
     co_return;
   }
@@ -68,7 +68,7 @@ base::Task<> CreateCalls::explain(Exchange& exchange, RouteMatch match) {
   orchestrator::CreateOrder order = co_await read(exchange, match);
   std::vector<std::string> warnings = order.asked.warnings;
   orchestrator::ContainerCreate::Explained explained = co_await creation_.explain(std::move(order));
-  if (explained.refusal.status) {
+  if (!explained.refusal.ok()) {
     co_await sendRefusal(exchange, local_.commonHeaders(), std::move(explained.refusal));
     co_return;
   }

@@ -166,8 +166,8 @@ base::Task<> NetworkCalls::prune(Exchange& exchange, RouteMatch match) {
   for (const std::string& id : unused) {
     const overlay::Network* network = parts_.here.directory().find(id);
     std::string name = network ? docker::jsonString(network->name) : std::string();
-    docker::Refusal refusal = co_await parts_.networks.remove(id);
-    if (refusal.status == 0) removed.push_back(std::move(name));
+    base::Status refusal = co_await parts_.networks.remove(id);
+    if (refusal.ok()) removed.push_back(std::move(name));
   }
   AllNodes::Options options;
   options.walksDisk = true;
@@ -224,7 +224,7 @@ base::Task<> NetworkCalls::create(Exchange& exchange, RouteMatch match) {
     co_return;
   }
   overlay::NetworkService::Created created = co_await parts_.networks.create(std::move(*asked));
-  if (created.refusal.status) {
+  if (!created.refusal.ok()) {
     co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(created.refusal));
     co_return;
   }
@@ -355,8 +355,8 @@ base::Task<> NetworkCalls::remove(Exchange& exchange, RouteMatch match) {
   }
   size_t named = parts_.here.directory().countOf(network->name);
   if (named > 1 && base::decodePath(match.object) == network->name) {
-    docker::Refusal ambiguous{400, "network " + network->name + " is ambiguous (" +
-                                       std::to_string(named) + " matches found based on name)"};
+    base::Status ambiguous{400, "network " + network->name + " is ambiguous (" +
+                                    std::to_string(named) + " matches found based on name)"};
     co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(ambiguous));
     co_return;
   }
@@ -364,8 +364,8 @@ base::Task<> NetworkCalls::remove(Exchange& exchange, RouteMatch match) {
   co_await untilTasksLeft(id);
   if (std::string user = serviceOn(id, parts_.services); !user.empty())
     services::refuse(400, "FailedPrecondition", "network " + id + " is in use by service " + user);
-  docker::Refusal refusal = co_await parts_.networks.remove(std::move(id));
-  if (refusal.status) {
+  base::Status refusal = co_await parts_.networks.remove(std::move(id));
+  if (!refusal.ok()) {
     co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(refusal));
   } else {
     co_await sendJson(exchange, 204, parts_.local.commonHeaders(), "");
@@ -421,7 +421,7 @@ base::Task<> NetworkCalls::explainName(Exchange& exchange, RouteMatch match) {
     co_await sendJson(exchange, 200, parts_.local.commonHeaders(), *told);
     co_return;
   }
-  docker::Refusal refusal{404, "No such container: " + container};
+  base::Status refusal{404, "No such container: " + container};
   if (name.empty()) refusal = {400, "the name parameter is required"};
   co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(refusal));
 }
@@ -444,7 +444,7 @@ base::Task<catalog::NodeReply> NetworkCalls::joinOn(cluster::Node node, RouteMat
 
 base::Task<catalog::NodeReply> NetworkCalls::joinOurs(std::string network, RouteMatch match,
                                                       base::HttpCall call) {
-  docker::Refusal refusal;
+  base::Status refusal;
   std::string_view action = match.route().pattern.substr(match.route().pattern.rfind('/'));
   std::optional<docker::JsonObject> body = docker::JsonObject::parse(call.body);
   std::string container(body ? docker::insideQuotes(body->find("Container")).value_or("") : "");
@@ -457,11 +457,11 @@ base::Task<catalog::NodeReply> NetworkCalls::joinOurs(std::string network, Route
   }
   const overlay::Network* known = parts_.here.directory().find(network);
   catalog::NodeReply reply;
-  if (refusal.status || !known) {
+  if (!refusal.ok() || !known) {
     if (!known) refusal = {404, "network " + network + " not found"};
-    reply.status = refusal.status;
-    reply.head = docker::jsonHead(refusal.status, parts_.local.commonHeaders());
-    reply.body = docker::errorBody(refusal.message);
+    reply.status = refusal.code();
+    reply.head = docker::jsonHead(refusal.code(), parts_.local.commonHeaders());
+    reply.body = docker::errorBody(refusal.why());
     co_return reply;
   }
   call.target = "/networks/" + base::encodeQueryValue(known->name) + std::string(action);

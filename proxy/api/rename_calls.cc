@@ -25,12 +25,12 @@ base::Task<> RenameCalls::rename(Exchange& exchange, RouteMatch match) {
     before = entry->second.names;
   }
   orchestrator::NameClaims::Claim claimed(parts_.names);
-  docker::Refusal refusal;
+  base::Status refusal;
   // Its own name is its own already; what the engine says to that it says by itself.
   bool isOwn = base::decodePath(match.object).value_or("") == name ||
                std::find(before.begin(), before.end(), name) != before.end();
   if (!isOwn) refusal = co_await claimed.take(name);
-  if (refusal.status) {
+  if (!refusal.ok()) {
     co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(refusal));
     co_return;
   }

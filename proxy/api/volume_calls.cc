@@ -66,7 +66,7 @@ base::Task<> VolumeCalls::create(Exchange& exchange, RouteMatch) {
   if (!node) found.refusal = {409, "there is no node " + wanted + " for this volume"};
   // One without a name gets its own, and what is no name the engine refuses.
   if (node && !name.empty()) found = co_await claims_.find(name);
-  if (found.refusal.status) {
+  if (!found.refusal.ok()) {
     co_await sendRefusal(exchange, local_.commonHeaders(), std::move(found.refusal));
     co_return;
   }
@@ -155,14 +155,14 @@ base::Task<bool> VolumeCalls::removePerNode(Exchange& exchange, std::string obje
     return !catalog::volumeFactsOn(records_, each.id, name).isPerNode;
   });
   if (holders.up.size() < 2 || unmarked > 1) co_return false;
-  docker::Refusal refusal;
+  base::Status refusal;
   if (holders.down) refusal = {503, holders.fault};
   for (const cluster::Node& each : holders.up) {
     guardVolume(exchange, name, each, records_);
     for (const auto* user : volumes::usersOn(index_, each.id, name))
       refusal = {409, "remove " + name + ": volume is in use - [" + user->first + "]"};
   }
-  if (refusal.status) {
+  if (!refusal.ok()) {
     co_await sendRefusal(exchange, local_.commonHeaders(), std::move(refusal));
     co_return true;
   }

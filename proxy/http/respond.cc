@@ -85,8 +85,8 @@ base::Task<> sendError(Exchange& exchange, int status, std::string_view common, 
   co_await sendJson(exchange, status, common, body);
 }
 
-base::Task<> sendRefusal(Exchange& exchange, std::string_view common, docker::Refusal refusal) {
-  co_await sendError(exchange, refusal.status, common, std::move(refusal.message), false);
+base::Task<> sendRefusal(Exchange& exchange, std::string_view common, base::Status refusal) {
+  co_await sendError(exchange, refusal.code(), common, refusal.why(), false);
 }
 
 base::Task<std::string> readBody(Exchange& exchange, size_t most) {

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/status.h"
 #include "base/task.h"
-#include "docker/refusal.h"
 #include "proxy/http/exchange.h"
 
 namespace proxy {
@@ -30,7 +30,7 @@ base::Task<> sendMoved(Exchange& exchange, std::string_view location);
 base::Task<> sendError(Exchange& exchange, int status, std::string_view common, std::string message,
                        bool close);
 // The same for what is not done, and the connection goes on.
-base::Task<> sendRefusal(Exchange& exchange, std::string_view common, docker::Refusal refusal);
+base::Task<> sendRefusal(Exchange& exchange, std::string_view common, base::Status refusal);
 
 // The whole body of the request. Throws HttpError: 413 if it is longer than `most`, 408 if it comes
 // too slowly, 503 if too much is held of others', or as base::MessageReader does; StreamError if

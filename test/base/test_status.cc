@@ -1,6 +1,7 @@
 // What was done or had, or why not.
 
 #include "base/status.h"
+#include "test/stage.h"
 
 #include <criterion/criterion.h>
 
@@ -46,4 +47,14 @@ Test(result, hands_on_what_can_only_be_moved) {
   Result<std::unique_ptr<int>> had = std::make_unique<int>(7);
   std::unique_ptr<int> taken = std::move(had.value());
   cr_expect_eq(*taken, 7);
+}
+
+Test(status, is_thrown_and_caught_with_its_code) {
+  Status().throwIfFailed();
+  auto fail = []() -> base::Task<> {
+    Status(409, "name in use").throwIfFailed();
+    co_return;
+  };
+  test::Stage stage;
+  cr_expect(stage.run(base::statusOf(fail())) == Status(409, "name in use"));
 }
