@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <random>
 
+#include "base/backoff.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "docker/heads.h"
@@ -17,8 +18,7 @@ using base::milliseconds;
 
 constexpr milliseconds answerTimeout(10'000);
 constexpr milliseconds heartbeatEvery(10'000);
-constexpr milliseconds firstPause(100);
-constexpr milliseconds longestPause(5'000);
+constexpr base::Backoff reconnectBackoff(milliseconds(100), milliseconds(5'000));
 // A call that is not answered for so long has the engine pinged, twice, the second time on a
 // connection of its own. A busy engine may take a second over that. Together this is two seconds,
 // for which a list waits for an engine that has just fallen silent.
@@ -51,7 +51,7 @@ EngineState::EngineState(base::Loop& loop, Engine& engine, base::Log& log)
 }
 
 base::Task<> EngineState::run() {
-  milliseconds pause = firstPause;
+  base::Backoff backoff = reconnectBackoff;
   std::minstd_rand random(std::random_device{}());
   std::string reported;
   base::Scope beside([](std::exception_ptr) {});
@@ -70,7 +70,7 @@ base::Task<> EngineState::run() {
     events_.reset();
     if (up_) {
       up_ = false;
-      pause = firstPause;
+      backoff.reset();
       engine_.dropIdle();
       for (const Listener& each : listeners_) {
         if (each.down) each.down();
@@ -81,12 +81,12 @@ base::Task<> EngineState::run() {
       log_.warn("engine is down", {{"engine", engine_.url()}, {"reason", why}});
       reported = why;
     }
+    const milliseconds pause = backoff.fail(loop_.now());
     // Up to a quarter more, so that many hosts do not knock in step.
     milliseconds more(static_cast<int>(random() % static_cast<unsigned>(pause.count() / 4 + 1)));
     base::Timer timer(loop_);
     timer.start(pause + more, [this] { retry_.fire(); });
     co_await retry_.wait();
-    pause = std::min(pause * 2, longestPause);
   }
 }
 

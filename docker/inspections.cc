@@ -12,8 +12,6 @@ constexpr size_t sideBySide = 16;
 // An engine takes a few milliseconds, and under load a few hundred.
 constexpr base::milliseconds inspectPatience(1'000);
 constexpr base::milliseconds retryLimit(5'000);
-constexpr base::milliseconds firstRetryPause(1'000);
-constexpr base::milliseconds longestRetryPause(60'000);
 // How often is looked which are due, since changes make them so.
 constexpr base::milliseconds lookEvery(500);
 // In place of a status: there was no answer in time.
@@ -91,11 +89,11 @@ base::Task<Inspections::Read> Inspections::read(std::string json) {
 
 void Inspections::changed(std::string_view id) {
   auto found = withheld_.find(id);
-  if (found != withheld_.end()) found->second = {loop_.now(), firstRetryPause, true};
+  if (found != withheld_.end()) found->second = {.isChanged = true};
 }
 
 void Inspections::withhold(const std::string& id) {
-  withheld_[id] = {loop_.now() + firstRetryPause, firstRetryPause};
+  (withheld_[id] = Withheld()).backoff.fail(loop_.now());
   if (!std::exchange(retrying_, true)) background_.spawn(retryAll());
 }
 
@@ -104,7 +102,7 @@ base::Task<> Inspections::retryAll() {
     co_await base::sleepFor(loop_, lookEvery);
     std::vector<std::string> due;
     for (const auto& [id, each] : withheld_) {
-      if (each.retryAt <= loop_.now() && due.size() < sideBySide) due.push_back(id);
+      if (each.backoff.retryAt() <= loop_.now() && due.size() < sideBySide) due.push_back(id);
     }
     base::Scope asking([](std::exception_ptr) {});
     for (std::string& id : due) asking.spawn(retry(std::move(id)));
@@ -124,8 +122,7 @@ base::Task<> Inspections::retry(std::string id) {
   auto found = withheld_.find(id);
   if (found == withheld_.end()) co_return;
   if (status == tooLate) {
-    found->second.pause = std::min(found->second.pause * 2, longestRetryPause);
-    found->second.retryAt = loop_.now() + found->second.pause;
+    found->second.backoff.fail(loop_.now());
     co_return;
   }
   withheld_.erase(found);

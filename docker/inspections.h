@@ -15,6 +15,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/backoff.h"
 #include "base/loop.h"
 #include "base/task.h"
 #include "docker/container_table.h"
@@ -48,8 +49,7 @@ class Inspections {
 
  private:
   struct Withheld {
-    base::Time retryAt;
-    base::milliseconds pause{0};
+    base::Backoff backoff{std::chrono::seconds(1), std::chrono::minutes(1)};
     bool isChanged = false;  // since it was asked for
   };
   struct Round {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/backoff.h"
 #include "base/fault.h"
 #include "base/url.h"
 #include "catalog/fan_out.h"
@@ -96,7 +97,7 @@ base::Task<VolumeClaims::Found> VolumeClaims::find(std::string name) {
   if (isSettled(found)) co_return found;
   base::Time began = loop_.now();
   base::Time lookAgain = began + askEvery;
-  base::milliseconds pause = retryFirst;
+  base::Backoff backoff(retryFirst, maxRetry);
   std::string holder(nodes_.self().text());
   holder.append("/").append(sessionOf(locator_.node(nodes_.self())));
   holder.append("/").append(cluster::makeTokenSecret().reveal());
@@ -138,8 +139,7 @@ base::Task<VolumeClaims::Found> VolumeClaims::find(std::string name) {
       found.refusal = {503, why + "; see \"docker node ls\" and try again"};
       co_return found;
     }
-    co_await base::sleepFor(loop_, pause);
-    pause = std::min(pause * 2, maxRetry);
+    co_await base::sleepFor(loop_, backoff.fail(loop_.now()));
   }
 }
 

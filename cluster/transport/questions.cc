@@ -5,8 +5,7 @@
 namespace cluster {
 namespace {
 
-constexpr Time firstPause(1'000);
-constexpr Time longestPause(60'000);
+constexpr base::Backoff silenceBackoff(Time(1'000), Time(60'000));
 
 }  // namespace
 
@@ -26,16 +25,14 @@ void Questions::Question::end(Time now) {
     return;
   }
   all_.counts_.unanswered++;
-  Silence& silence = all_.silent_[to_];
+  base::Backoff& silence = all_.silent_.try_emplace(to_, silenceBackoff).first->second;
   // Of several that went unanswered at once, one counts.
-  if (now < silence.until) return;
-  silence.pause = std::clamp(silence.pause * 2, firstPause, longestPause);
-  silence.until = now + silence.pause;
+  if (base::Time(now) >= silence.retryAt()) silence.fail(base::Time(now));
 }
 
 bool Questions::mayAsk(Time now, const NodeId& node) const {
   auto found = silent_.find(node);
-  return found == silent_.end() || now >= found->second.until;
+  return found == silent_.end() || base::Time(now) >= found->second.retryAt();
 }
 
 bool Questions::take(const NodeId& sender, uint64_t number, bool answer) {

@@ -14,6 +14,7 @@
 #include <random>
 #include <unordered_map>
 
+#include "base/backoff.h"
 #include "base/task.h"
 #include "cluster/types.h"
 
@@ -68,15 +69,9 @@ class Questions {
   const Counts& counts() const { return counts_; }
 
  private:
-  // Of a node that left questions unanswered.
-  struct Silence {
-    Time pause{0};
-    Time until{0};  // it is not asked before
-  };
-
   std::mt19937_64 random_;
   std::unordered_map<uint64_t, Question*> waiting_;  // without those that are answered
-  std::map<NodeId, Silence> silent_;
+  std::map<NodeId, base::Backoff> silent_;           // nodes that left queries unanswered
   Counts counts_;
 };
 

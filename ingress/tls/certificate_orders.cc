@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "base/backoff.h"
 #include "base/digest.h"
 #include "base/fault.h"
 #include "base/json.h"
@@ -29,7 +30,7 @@ constexpr milliseconds lookForHosts(1'000), lookForChallenge(50);
 // In seconds. By then an order has ended, and what came of it is known everywhere.
 constexpr int64_t againAfter = 10 * 60;
 // Servers allow a few failures an hour.
-constexpr int64_t firstPause = 15 * 60, longestPause = 12 * 3'600;
+constexpr base::Backoff orderBackoff(std::chrono::minutes(15), std::chrono::hours(12));
 
 // A user may have uploaded another certificate under the host's name since.
 bool isResultOf(const CertificateOrders::Order::Issued& issued, const std::string& pem) {
@@ -196,7 +197,7 @@ base::Task<> CertificateOrders::order(std::string host) {
     order.issued = {order.server, base::sha256(outcome.pem), std::time(nullptr)};
     parts_.log.info("certificate issued", {{"host", host}});
   } else {
-    int64_t pause = std::min(firstPause << std::min<uint64_t>(order.failures++, 8), longestPause);
+    const int64_t pause = orderBackoff.delayAfter(order.failures++) / std::chrono::seconds(1);
     order.notBefore =
         std::time(nullptr) + (outcome.retryAfter ? outcome.retryAfter->count() : pause);
     parts_.log.warn("failed to obtain a certificate", {{"host", host}, {"reason", order.reason}});

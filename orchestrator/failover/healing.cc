@@ -29,8 +29,6 @@ constexpr milliseconds lookAfterWork(20);
 constexpr milliseconds toldWithin(2'000);
 // So many at a time: each goes where there is most room when its turn comes.
 constexpr size_t healedAtOnce = 8;
-// What was in vain is tried again after a pause that doubles.
-constexpr milliseconds firstPause(500), longestPause(4'000);
 // For so long after its boot a host sees nobody as lost: after a power failure others are on their
 // way.
 constexpr time_t bootsWithin = 120;  // seconds
@@ -181,7 +179,8 @@ std::vector<std::string> Healing::leftBehind(const cluster::NodeId& node) const 
 
 void Healing::begin(const std::string& container, std::function<base::Task<base::Status>()> work) {
   auto trouble = troubles_.find(container);
-  bool mustWait = trouble != troubles_.end() && parts_.loop.now() < trouble->second.until;
+  bool mustWait =
+      trouble != troubles_.end() && parts_.loop.now() < trouble->second.backoff.retryAt();
   if (mustWait || !busy_.insert(container).second) return;
   tasks_.spawn(carryOut(container, std::move(work)));
 }
@@ -211,8 +210,7 @@ base::Task<> Healing::carryOut(std::string container,
     parts_.records.put(std::string(catalog::unhealedRecords) + container, done.why(), true);
   trouble.isTold = !isNew;
   trouble.why = done.why();
-  trouble.pause = std::clamp(trouble.pause * 2, firstPause, longestPause);
-  trouble.until = parts_.loop.now() + trouble.pause;
+  trouble.backoff.fail(parts_.loop.now());
 }
 
 std::string Healing::forecast(const std::optional<cluster::NodeId>& node) const {

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "base/backoff.h"
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/status.h"
@@ -74,8 +75,7 @@ class Healing {
   struct Trouble {
     std::string why;
     bool isTold = false;
-    base::Time until;
-    base::milliseconds pause{0};
+    base::Backoff backoff{base::milliseconds(500), base::milliseconds(4'000)};
   };
   struct Known {
     std::string id;  // of the lost one

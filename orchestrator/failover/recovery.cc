@@ -20,7 +20,8 @@ constexpr milliseconds lookForIll(500);
 // Services at a time.
 constexpr size_t maxBusy = 4;
 // The same container again no sooner than after a pause that doubles, until it was well for long.
-constexpr milliseconds firstRest(10'000), longestRest(5 * 60'000), forgetAfter(10 * 60'000);
+constexpr base::Backoff recoveryBackoff(milliseconds(10'000), milliseconds(5 * 60'000));
+constexpr milliseconds forgetAfter(10 * 60'000);
 // For so long it is waited whether it gets well before the next one of its service.
 constexpr milliseconds outcomeWithin(2 * 60'000);
 // By then every node that is up has made its event of a step.
@@ -50,9 +51,8 @@ void Recovery::look() {
   bool drove = std::exchange(drives_, catalog::drives(parts_.nodes));
   if (!drove || !drives_) return;
   base::Time now = parts_.loop.now();
-  std::erase_if(past_, [&](const auto& each) {
-    return now >= each.second.actedAt + each.second.pause + forgetAfter;
-  });
+  std::erase_if(past_,
+                [&](const auto& each) { return now >= each.second.retryAt() + forgetAfter; });
   std::erase_if(heldBack_, [this](const std::string& each) {
     const Entry* entry = parts_.index.find(each).entry;
     return !entry || entry->second.health != "unhealthy";
@@ -69,7 +69,7 @@ void Recovery::look() {
 void Recovery::consider(const Entry& container) {
   labels::Policy policy = policyIn(container.second.labels);
   auto past = past_.find(calledName(container));
-  bool isTooSoon = past != past_.end() && parts_.loop.now() < past->second.notBefore;
+  bool isTooSoon = past != past_.end() && parts_.loop.now() < past->second.retryAt();
   if (policy.unhealthyAction == UnhealthyAction::none || policy.isTask || isTooSoon) return;
   std::string service = serviceOf(container);
   if (busy_.contains(service)) return;
@@ -103,10 +103,7 @@ base::Task<> Recovery::recover(std::string container, std::string service, bool 
   } busy{busy_, service};
   const Entry* entry = parts_.index.find(container).entry;
   if (!entry) co_return;
-  Past& past = past_[calledName(*entry)];
-  past.actedAt = parts_.loop.now();
-  past.pause = std::clamp(past.pause * 2, firstRest, longestRest);
-  past.notBefore = past.actedAt + past.pause;
+  past_.try_emplace(calledName(*entry), recoveryBackoff).first->second.fail(parts_.loop.now());
   std::string reason = "it is unhealthy";
   if (isToMove) {
     std::shared_ptr<void> turn = co_await parts_.relocation.turn();

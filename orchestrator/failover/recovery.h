@@ -12,6 +12,7 @@
 #include <set>
 #include <string>
 
+#include "base/backoff.h"
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/status.h"
@@ -42,13 +43,6 @@ class Recovery {
 
  private:
   using Entry = catalog::ContainerIndex::Entry;
-  // Of a container, by its name: it may come back under another id.
-  struct Past {
-    base::Time actedAt;
-    base::Time notBefore;
-    base::milliseconds pause{0};
-  };
-
   void look();
   void consider(const Entry& container);
   size_t healthyOf(const std::string& service) const;
@@ -60,11 +54,11 @@ class Recovery {
   base::Task<> retractLater(std::string key);
 
   Parts parts_;
-  uint64_t steps_ = 0;              // that were told
-  std::set<std::string> heldBack_;  // containers that were told to wait for a quorum
-  bool drives_ = false;             // at the last look
-  std::set<std::string> busy_;      // services
-  std::map<std::string, Past> past_;
+  uint64_t steps_ = 0;                         // that were told
+  std::set<std::string> heldBack_;             // containers that were told to wait for a quorum
+  bool drives_ = false;                        // at the last look
+  std::set<std::string> busy_;                 // services
+  std::map<std::string, base::Backoff> past_;  // by name, because a container may get another ID
   base::Timer later_;
   base::Scope tasks_;
 };

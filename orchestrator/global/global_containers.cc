@@ -151,8 +151,8 @@ void GlobalContainers::begin(const GlobalStep& step, const GlobalGroup& group,
   if (busy_.contains(group.id) || !isTime(step, group.id)) return;
   auto trouble = conditions_.find(group.id);
   base::Time now = parts_.loop.now();
-  if (trouble != conditions_.end() && now < trouble->second.until) {
-    lookBy(trouble->second.until - now);
+  if (trouble != conditions_.end() && now < trouble->second.backoff.retryAt()) {
+    lookBy(trouble->second.backoff.retryAt() - now);
     return;
   }
   if (mustWait(step, group, groups, steps)) return;
@@ -238,15 +238,13 @@ base::Task<> GlobalContainers::take(GlobalStep step, GlobalGroup group) {
   }
   const std::string& why = done.why();
   Trouble& trouble = conditions_[id];
-  bool isNew = trouble.why != why;
-  base::milliseconds least = why == notToldYet ? pauseForRecords : minPause;
-  trouble.pause = isNew ? least : std::min(trouble.pause * 2, maxPause);
-  trouble.until = parts_.loop.now() + trouble.pause;
+  bool isNew = trouble.backoff.retryAt() == base::Time() || trouble.why != why;
+  if (isNew) trouble.backoff = {why == notToldYet ? pauseForRecords : minPause, maxPause};
   trouble.why = why;
   if (isNew && why != notToldYet && why != isGoing)
     parts_.log.warn("global container: cannot update this node, retrying",
                     {{"container", name}, {"group", id}, {"reason", why}});
-  lookBy(trouble.pause);
+  lookBy(trouble.backoff.fail(parts_.loop.now()));
 }
 
 // At the latest.

@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 
+#include "base/backoff.h"
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/status.h"
@@ -52,8 +53,7 @@ class GlobalContainers {
   // Why a group is not as it should be, and until when nothing more is tried.
   struct Trouble {
     std::string why;
-    base::Time until;
-    base::milliseconds pause{0};
+    base::Backoff backoff{{}, {}};
   };
 
   void look();

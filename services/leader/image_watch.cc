@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/backoff.h"
 #include "base/fault.h"
 
 namespace services {
@@ -12,9 +13,7 @@ constexpr base::milliseconds watchEvery(500);
 constexpr base::milliseconds longestCheckBackoff(3'600'000);
 
 base::milliseconds checkInterval(base::milliseconds interval, int failures) {
-  constexpr int mostDoublings = 12;
-  base::milliseconds doubled = interval * (1 << std::min(failures, mostDoublings));
-  return std::max(interval, std::min(doubled, longestCheckBackoff));
+  return base::Backoff(interval, longestCheckBackoff).delayAfter(failures);
 }
 
 }  // namespace
