@@ -6,15 +6,6 @@
 
 namespace catalog {
 
-bool hasNoMajority(const cluster::Nodes& nodes) {
-  size_t up = 0, all = 0;
-  for (const cluster::Node& each : nodes.nodes()) {
-    all++;
-    if (each.up) up++;
-  }
-  return up < all && up * 2 <= all;
-}
-
 base::milliseconds patienceFor(const cluster::ClaimResult& unreachable) {
   constexpr base::milliseconds abstainWait(12'000), silentWait(2'500);
   bool mayBeGranted = unreachable.reached * 2 > unreachable.responsible;

@@ -27,10 +27,6 @@ inline constexpr int recordLooks = 20;
 // have it either: it may be making it.
 inline constexpr int absencesOfUncertain = 10;
 
-// Whether so many nodes are known to be dead that nobody has a majority. Then a new name is given
-// all the same: one that was given out twice is settled when they come back.
-bool hasNoMajority(const cluster::Nodes& nodes);
-
 // For how long after its first try a claim is tried again that ended as
 // `unreachable`: while nodes answer but abstain, since their hosts have just been booted, until
 // they grant again (ClaimOptions::keepFor); else not for long.

@@ -32,27 +32,27 @@ constexpr size_t manyContainers = 1000;
 
 }  // namespace
 
-Publisher::Publisher(base::Loop& loop, docker::Engine& engine, docker::EngineState& state,
-                     docker::ContainerListCache& lists, const cluster::Nodes& nodes,
-                     cluster::Records& records, cluster::OwnNode& ownNode,
-                     catalog::ContainerIndex& index, const catalog::TagIndex& tags, base::Log& log,
-                     Hooks hooks)
-    : loop_(loop),
+Publisher::Publisher(const Runtime& runtime, docker::Engine& engine, docker::EngineState& state,
+                     docker::ContainerListCache& lists, cluster::Records& records,
+                     cluster::OwnNode& ownNode, catalog::ContainerIndex& index,
+                     const catalog::TagIndex& tags, Hooks hooks)
+    : loop_(runtime.loop),
       engine_(engine),
       state_(state),
       lists_(lists),
-      nodes_(nodes),
+      nodes_(runtime.nodes),
       records_(records),
       ownNode_(ownNode),
       index_(index),
-      log_(log),
+      log_(runtime.log),
       hooks_(std::move(hooks)),
-      soon_(loop),
-      later_(loop),
-      trailing_(loop),
-      objectPublisher_(loop, engine, nodes, records, tags, log, hooks_.isFetched,
+      trailing_(loop_),
+      objectPublisher_(loop_, engine, nodes_, records, tags, log_, hooks_.isFetched,
                        [this] { finishReload(); }),
-      tasks_(base::tellFaults(log, "records")) {
+      controller_(runtime,
+                  {.name = "records", .delay = soon, .resync = compareEvery, .wakesOnNodes = false},
+                  [this] { return publish(); }),
+      tasks_(base::tellFaults(log_, "records")) {
   lists_.onChange([this](docker::Effect effect) {
     // A build without a tag is told of by no event.
     if (effect == docker::Effect::containers) objectPublisher_.changed(docker::ObjectKind::image);
@@ -104,9 +104,7 @@ void Publisher::exited() {
   published_.fire();
   objectPublisher_.stop();
   own_.clear();
-  soon_.stop();
-  publishAt_.reset();
-  later_.stop();
+  isPending_ = false;
   trailing_.stop();
   trailingSet_ = false;
 }
@@ -125,12 +123,8 @@ void Publisher::publishSoon() {
 }
 
 void Publisher::publishBy(base::Time time) {
-  if (!nodes_.clustered() || (publishAt_ && *publishAt_ <= time)) return;
-  publishAt_ = time;
-  soon_.start(time - loop_.now(), [this] {
-    publishAt_.reset();
-    tasks_.spawn(publish());
-  });
+  isPending_ = nodes_.clustered();
+  controller_.wakeAt(time);
 }
 
 void Publisher::stopping(const std::string& id) {
@@ -160,8 +154,8 @@ base::Task<> Publisher::published(base::milliseconds limit) {
   });
   state_.retry();
   while (state_.isRetrying() && !isOver) co_await state_.retried().wait();
-  uint64_t wanted = publishAt_ || again_ ? rounds_ + 1 : rounds_;
-  if (publishAt_) publishBy(loop_.now());
+  uint64_t wanted = isPending_ ? rounds_ + 1 : rounds_;
+  if (isPending_) publishBy(loop_.now());
   while (done_ < wanted && nodes_.clustered() && !isOver) co_await published_.wait();
   while (!objectPublisher_.settled() && !isOver) co_await objectPublisher_.listRead().wait();
 }
@@ -172,29 +166,19 @@ base::Task<> Publisher::imagesPublished() {
 }
 
 base::Task<> Publisher::publish() {
-  if (publishing_) {
-    again_ = true;
-    co_return;
+  isPending_ = false;
+  rounds_++;
+  begunAt_ = loop_.now();
+  try {
+    co_await publishContainers();
+    if (loop_.now() >= factsAt_) co_await publishFacts();
+  } catch (const std::exception& failed) {
+    base::Level level = base::isForeseen(failed) ? base::Level::debug : base::Level::error;
+    log_.line(level, "failed to publish records, retrying", {{"reason", failed.what()}});
   }
-  publishing_ = true;
-  do {
-    again_ = false;
-    rounds_++;
-    begunAt_ = loop_.now();
-    try {
-      co_await publishContainers();
-      if (loop_.now() >= factsAt_) co_await publishFacts();
-    } catch (const std::exception& failed) {
-      base::Level level = base::isForeseen(failed) ? base::Level::debug : base::Level::error;
-      log_.line(level, "failed to publish records, retrying", {{"reason", failed.what()}});
-    }
-    done_ = rounds_;
-    published_.fire();
-  } while (again_);
-  publishing_ = false;
-  if (!nodes_.clustered()) co_return;
-  bool settling = !reloaded_ || loop_.now() < settledAt_;
-  later_.start(settling ? settled : compareEvery, [this] { tasks_.spawn(publish()); });
+  if (!reloaded_ || loop_.now() < settledAt_) controller_.wakeAfter(settled);
+  done_ = rounds_;
+  published_.fire();
 }
 
 base::Task<> Publisher::publishContainers() {

@@ -7,17 +7,13 @@
 #include <optional>
 #include <string>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
+#include "catalog/controller.h"
 #include "catalog/local_containers.h"
 #include "catalog/node_load.h"
 #include "catalog/object_publisher.h"
-#include "catalog/record_feed.h"
 #include "catalog/tag_index.h"
 #include "cluster/causality.h"
-#include "cluster/nodes.h"
 #include "cluster/own_node.h"
 #include "cluster/records.h"
 #include "docker/container_list_cache.h"
@@ -36,14 +32,11 @@ class Publisher {
   };
 
   // All must outlive it. Listens to `state` and `lists` from now on.
-  Publisher(base::Loop& loop, docker::Engine& engine, docker::EngineState& state,
-            docker::ContainerListCache& lists, const cluster::Nodes& nodes,
-            cluster::Records& records, cluster::OwnNode& ownNode, catalog::ContainerIndex& index,
-            const catalog::TagIndex& tags, base::Log& log, Hooks hooks);
+  Publisher(const Runtime& runtime, docker::Engine& engine, docker::EngineState& state,
+            docker::ContainerListCache& lists, cluster::Records& records, cluster::OwnNode& ownNode,
+            catalog::ContainerIndex& index, const catalog::TagIndex& tags, Hooks hooks);
   // Calls that are under way to our engine may end only after this, and tell `lists`.
   ~Publisher();
-  Publisher(const Publisher&) = delete;
-  Publisher& operator=(const Publisher&) = delete;
 
   // Publishes from now on while this node is in a cluster. The feed must be closed before this
   // goes; `tags` must follow it already.
@@ -95,22 +88,19 @@ class Publisher {
   catalog::LocalContainers::Sums sums_;
   std::optional<cluster::NodeRecord> facts_;  // as last published
   catalog::SteadyLoad load_;
-  uint64_t entered_ = 0;   // how often we entered a cluster
-  bool listed_ = false;    // our containers were published since we entered
-  bool reloaded_ = false;  // all of ours was
-  bool publishing_ = false;
-  bool again_ = false;
+  uint64_t entered_ = 0;            // how often we entered a cluster
+  bool listed_ = false;             // our containers were published since we entered
+  bool reloaded_ = false;           // all of ours was
+  bool isPending_ = false;          // a change waits for the next round
   uint64_t rounds_ = 0, done_ = 0;  // of publishing, begun and ended
   base::Event published_;
   bool trailingSet_ = false;
-  std::optional<base::Time> publishAt_;
   base::Time begunAt_;    // to publish, last time
   base::Time settledAt_;  // by then the engine's list has caught up with its events
   base::Time factsAt_;
-  base::Timer soon_;
-  base::Timer later_;
   base::Timer trailing_;
   catalog::ObjectPublisher objectPublisher_;
+  Controller controller_;
   base::Scope tasks_;
 };
 

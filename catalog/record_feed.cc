@@ -7,7 +7,7 @@ namespace catalog {
 void RecordFeed::close() {
   any_.clear();
   objects_.clear();
-  statuses_.clear();
+  nodes_.clear();
   memberships_.clear();
   channels_.clear();
 }
@@ -51,8 +51,8 @@ void RecordFeed::objectChanged(const std::string& key) {
   }
 }
 
-void RecordFeed::statusChanged() {
-  for (const auto& changed : statuses_) changed();
+void RecordFeed::nodesChanged() {
+  for (const auto& changed : nodes_) changed();
 }
 
 RecordFeed::Channel* RecordFeed::overlapping(std::string_view prefix) const {

@@ -4,10 +4,9 @@
 // each one as a value. A record is decoded once, however many listen to its kind, and not at all if
 // nobody does.
 //
-// Who listens to what stands in proxy/parts.h, line by line; that order is the order in which they
-// are told. Who follows a kind may thus rely on what those before it have made of the record. Of
-// leaving a cluster they are told in the reverse order, so that nobody uses what is cleared
-// already.
+// Listeners are called in the order in which they subscribed, which is the order of the modules in
+// proxy/parts.h. A listener can therefore rely on the indexes of the folders below it. When the
+// node leaves a cluster the order is reversed, so that no listener uses an index that was cleared.
 //
 // A record that makes no sense is as none: it is told as erased. So what listeners know depends
 // only on the records that there are, and not on which of them a node has seen before.
@@ -63,8 +62,8 @@ class RecordFeed : public cluster::AgentListener {
     objects_.emplace_back(prefix, std::move(changed));
   }
 
-  // Calls `changed` when a member has another status; cluster::Nodes tells which.
-  void onStatus(std::function<void()> changed) { statuses_.push_back(std::move(changed)); }
+  // Calls `changed` when cluster::Nodes may have changed. Most classes want Leadership::onChange().
+  void onNodes(std::function<void()> changed) { nodes_.push_back(std::move(changed)); }
 
   // This node came into a cluster or left it. If `entered` throws it does not come in: those that
   // follow are not told, and those before hear that it has left.
@@ -84,7 +83,7 @@ class RecordFeed : public cluster::AgentListener {
                      const cluster::Record& record) override;
   void recordErased(const cluster::NodeId& owner, const std::string& key) override;
   void objectChanged(const std::string& key) override;
-  void statusChanged() override;
+  void nodesChanged() override;
 
  private:
   // Those who listen to one kind.
@@ -107,7 +106,7 @@ class RecordFeed : public cluster::AgentListener {
 
   std::vector<std::function<void()>> any_;
   std::vector<std::pair<std::string, std::function<void(const std::string& key)>>> objects_;
-  std::vector<std::function<void()>> statuses_;
+  std::vector<std::function<void()>> nodes_;
   std::vector<Membership> memberships_;
   std::vector<std::unique_ptr<Channel>> channels_;
 };

@@ -20,8 +20,8 @@ class AgentListener {
   virtual void recordErased(const NodeId& owner, const std::string& key) = 0;
   // An object of the cluster has another version, or is gone.
   virtual void objectChanged(const std::string& key) = 0;
-  // A member came, or is alive, suspect, failed or has left and was not so before.
-  virtual void statusChanged() = 0;
+  // Nodes::nodes() or Nodes::nodeViews() may return something else than before.
+  virtual void nodesChanged() = 0;
 };
 
 }  // namespace cluster

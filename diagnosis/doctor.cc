@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "catalog/driver.h"
+#include "catalog/leadership.h"
 #include "catalog/locator.h"
 
 namespace diagnosis {
@@ -53,7 +53,7 @@ base::Task<std::string> Doctor::report(std::string only) {
                           "run \"docker swarm init\" or \"docker swarm join\""));
     co_return encodeReport(all, members, "");
   }
-  std::string leader = catalog::driverOf(agent)->name;
+  std::string leader = catalog::leaderOf(agent)->name;
   for (const cluster::NodeView& view : agent.nodeViews()) {
     const auto node = std::ranges::find(nodes, view.id, &cluster::Node::id);
     if (node == nodes.end()) continue;

@@ -4,7 +4,6 @@
 #include <system_error>
 #include <utility>
 
-#include "base/fault.h"
 #include "base/offload.h"
 #include "dns/resolv_conf.h"
 #include "overlay/model/service_address.h"
@@ -36,24 +35,24 @@ std::string editFiles(const std::set<std::string>& files, std::set<std::string> 
 
 }  // namespace
 
-LateJoiners::LateJoiners(base::Loop& loop, base::Log& log,
+LateJoiners::LateJoiners(const catalog::Runtime& runtime,
                          std::function<std::vector<std::string>()> servers,
                          std::function<void(const overlay::RuleTable&)> putTable)
-    : loop_(loop),
-      log_(log),
+    : loop_(runtime.loop),
+      log_(runtime.log),
       servers_(std::move(servers)),
       putTable_(std::move(putTable)),
-      again_(loop),
-      work_(
-          loop, together, [this] { return carryOut(); },
-          base::tellFaults(log, "DNS for containers connected to a network after creation")) {}
+      controller_(
+          runtime,
+          {.name = "dns-late-joiners", .runsOn = catalog::RunsOn::demand, .delay = together},
+          [this] { return reconcile(); }) {}
 
 void LateJoiners::set(Containers containers, std::set<std::string> files) {
   // One who ran before us may have left a rule.
   if (std::exchange(isSet_, true) && containers == containers_ && files == files_) return;
   files_ = std::move(files);
   containers_ = std::move(containers);
-  work_.changed();
+  controller_.wake();
 }
 
 std::string LateJoiners::at(const overlay::Address& address) const {
@@ -61,8 +60,8 @@ std::string LateJoiners::at(const overlay::Address& address) const {
   return found == containers_.end() ? std::string() : found->second;
 }
 
-base::Task<> LateJoiners::carryOut() {
-  again_.stop();
+base::Task<> LateJoiners::reconcile() {
+  if (!containers_.empty()) controller_.wakeAfter(tellEvery);
   std::vector<std::string> servers = servers_();
   std::function<std::string()> job = [table = rules(containers_, servers), put = putTable_,
                                       files = files_, edited = std::exchange(editedFiles_, files_),
@@ -80,7 +79,6 @@ base::Task<> LateJoiners::carryOut() {
           "add the engine's containers directory to ReadWritePaths of droverd's "
           "unit, or create the container with --network"}});
   fault_ = std::move(fault);
-  if (!containers_.empty()) again_.start(tellEvery, [this] { work_.changed(); });
 }
 
 overlay::RuleTable LateJoiners::rules(const Containers& containers,

@@ -12,10 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "base/debounced.h"
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
+#include "catalog/controller.h"
 #include "overlay/kernel/rule_table.h"
 #include "overlay/model/address.h"
 
@@ -28,7 +25,7 @@ class LateJoiners {
 
   // `servers`: the host's, which may change. `putTable`: see overlay::Kernel; another thread calls
   // it. All must outlive it.
-  LateJoiners(base::Loop& loop, base::Log& log, std::function<std::vector<std::string>()> servers,
+  LateJoiners(const catalog::Runtime& runtime, std::function<std::vector<std::string>()> servers,
               std::function<void(const overlay::RuleTable&)> putTable);
 
   // Those that there are from now on; none removes the rule.
@@ -42,7 +39,7 @@ class LateJoiners {
                                   const std::vector<std::string>& servers);
 
  private:
-  base::Task<> carryOut();
+  base::Task<> reconcile();
 
   base::Loop& loop_;
   base::Log& log_;
@@ -52,8 +49,7 @@ class LateJoiners {
   Containers containers_;
   std::set<std::string> files_, editedFiles_;
   std::string fault_;  // the last one that was logged
-  base::Timer again_;
-  base::Debounced work_;
+  catalog::Controller controller_;
 };
 
 }  // namespace dns

@@ -66,41 +66,33 @@ NameService::NameService(Parts parts)
     : parts_(std::move(parts)),
       directory_(parts_.index, parts_.networks, parts_.nodes),
       lateJoiners_(
-          parts_.loop, parts_.log, [this] { return serversOfEngine(); }, parts_.putTable),
+          parts_, [this] { return serversOfEngine(); }, parts_.putTable),
       cache_(maxReplies),
-      again_(parts_.loop),
       tasks_(base::tellFaults(parts_.log, "names")),
       server_(parts_.loop, parts_.log, parts_.port,
               [this](std::string_view message, const overlay::Address& from, bool overTcp,
                      NameServer::Send later) {
                 return answer(message, from, overTcp, std::move(later));
-              }) {}
+              }),
+      controller_(
+          parts_,
+          {.name = "dns",
+           .runsOn = parts_.isOn ? catalog::RunsOn::everyNode : catalog::RunsOn::demand},
+          [this] { listen(); }, [this] { server_.listen({}); }) {}
 
 void NameService::follow(catalog::RecordFeed& feed) {
   if (!parts_.isOn) return;
   directory_.follow(feed);
-  feed.onMembership({[this](const cluster::Endpoint&) {
-                       enteredAt_ = parts_.loop.now();
-                       listen();
-                     },
-                     [this] {
-                       again_.stop();
-                       server_.listen({});
-                     }});
+  // The sockets that an earlier process has kept must be taken over before the first pass.
+  feed.onMembership({[this](const cluster::Endpoint&) { listen(); }, nullptr});
 }
 
 // A name that is not known yet would be told not to exist.
 void NameService::listen() {
-  bool answers = knowsAll();
+  bool answers = parts_.leadership.isSynced(parts_.leadership.enteredAt() + learnWithin);
   server_.listen({overlay::serviceAddress}, answers);
-  again_.start(answers ? listenEvery : learnEvery, [this] { listen(); });
-}
-
-bool NameService::knowsAll() const {
-  std::vector<cluster::Node> nodes = parts_.nodes.nodes();
-  auto isKnown = [](const cluster::Node& each) { return each.complete; };
-  return parts_.loop.now() >= enteredAt_ + learnWithin ||
-         std::all_of(nodes.begin(), nodes.end(), isKnown);
+  if (!answers) controller_.wakeAfter(learnEvery);
+  if (!server_.listens(overlay::serviceAddress)) controller_.wakeAfter(listenEvery);
 }
 
 // An engine asks them from within the container, at port 53.

@@ -17,12 +17,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
+#include "catalog/controller.h"
 #include "dns/late_joiners.h"
 #include "dns/name_directory.h"
 #include "dns/name_server.h"
@@ -38,12 +34,9 @@ namespace dns {
 
 class NameService {
  public:
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     const catalog::ContainerIndex& index;
     overlay::NetworkDirectory& networks;
-    base::Log& log;
     NameSettings settings;
     bool isOn = false;                                             // networks span
     uint16_t port = overlay::nameServerPort.served;                // tests have another one
@@ -51,8 +44,6 @@ class NameService {
   };
   // All must outlive it.
   explicit NameService(Parts parts);
-  NameService(const NameService&) = delete;
-  NameService& operator=(const NameService&) = delete;
 
   // Serves while this node is in a cluster. The feed must be closed before this goes.
   void follow(catalog::RecordFeed& feed);
@@ -90,7 +81,6 @@ class NameService {
   std::string counted(std::string answer, const Query& query, const overlay::Address& from,
                       Clock::time_point since);
   void listen();
-  bool knowsAll() const;
   void learnWhoIsUp();
   std::optional<Answer> own(const NameDirectory::Asker& asker, const Query& query);
   std::vector<std::string> serversFor(const NameDirectory::Asker& asker);
@@ -107,11 +97,11 @@ class NameService {
   ReplyCache cache_;
   std::map<std::string, std::vector<Waiting>> forwarded_;  // by key; all asked the same
   std::map<overlay::Address, size_t> waiting_;             // how many questions, by who asks
-  base::Time enteredAt_, knewNodesAt_;
+  base::Time knewNodesAt_;
   QueryCounts counts_;
-  base::Timer again_;
   base::Scope tasks_;
   NameServer server_;
+  catalog::Controller controller_;
 };
 
 }  // namespace dns

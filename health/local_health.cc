@@ -5,7 +5,6 @@
 #include <optional>
 #include <utility>
 
-#include "base/fault.h"
 #include "base/json.h"
 #include "labels/health_labels.h"
 
@@ -14,8 +13,8 @@ namespace {
 
 using base::milliseconds;
 
-// Nodes come and go, and start periods end.
-constexpr milliseconds lookEvery(1'000);
+// A pass visits every checked container, so changes of single ones are collected for this long.
+constexpr milliseconds healthBatch(500);
 // The engine inspects under the container's lock, which a start may hold for a while.
 constexpr milliseconds inspectAgain(1'000);
 
@@ -45,11 +44,10 @@ bool asksForCheck(const rapidjson::Value* labels) {
 LocalHealth::LocalHealth(Parts parts)
     : parts_(std::move(parts)),
       soon_(parts_.loop),
-      look_(parts_.loop),
-      tasks_(base::tellFaults(parts_.log, "health")) {
+      controller_(parts_, {.name = "health"}, [this] { reconcile(); }) {
   parts_.lists.onHealth([this](const docker::ListedContainer& entry) { return healthOf(entry); });
   parts_.state.listen({[this] {
-                         if (isIn_) tasks_.spawn(beginAll());
+                         if (isIn_) controller_.spawn(beginAll());
                        },
                        [this](std::string_view json) {
                          if (isIn_) event(json);
@@ -71,14 +69,11 @@ void LocalHealth::follow(catalog::RecordFeed& feed) {
            [doubt](const cluster::NodeId&, const std::string& name) { doubt(name); }});
   feed.onMembership({[this](const cluster::Endpoint&) {
                        isIn_ = true;
-                       look();
-                       tasks_.spawn(beginAll());
+                       controller_.spawn(beginAll());
                      },
                      [this] {
                        isIn_ = false;
                        soon_.stop();
-                       look_.stop();
-                       tasks_.cancelAll();
                        toInspect_.clear();
                        inspecting_ = 0;
                        for (const auto& [id, own] : std::exchange(own_, {}))
@@ -136,7 +131,7 @@ void LocalHealth::begin(const std::string& container) {
 // There may be thousands when we start.
 void LocalHealth::inspectSoon(std::string container, uint64_t attempt) {
   toInspect_.emplace_back(std::move(container), attempt);
-  if (inspecting_ < maxInspecting) tasks_.spawn(inspectAll());
+  if (inspecting_ < maxInspecting) controller_.spawn(inspectAll());
 }
 
 base::Task<> LocalHealth::inspectAll() {
@@ -167,7 +162,7 @@ base::Task<> LocalHealth::prepare(std::string container, uint64_t attempt) {
   if (!current()) co_return;
   catalog::NodeReply reply = co_await parts_.nodeClient.inspect(here, container);
   if (reply.status != 200 && reply.status != 404) {
-    if (current()) tasks_.spawn(inspectLater(std::move(container), attempt));
+    if (current()) controller_.spawn(inspectLater(std::move(container), attempt));
     co_return;
   }
   std::optional<Target> target = targetOf(reply.body);
@@ -192,6 +187,7 @@ base::Task<> LocalHealth::prepare(std::string container, uint64_t attempt) {
     own->startsUntil = parts_.loop.now() + left;
   }
   haveChecked(container, *own);
+  controller_.wakeAfter(healthBatch);
   parts_.lists.setHealth(container, std::string(nameOf(own->verdict)));
 }
 
@@ -207,8 +203,11 @@ void LocalHealth::haveChecked(const std::string& container, Own& own) {
   parts_.records.put(std::string(checkKind.prefix) + container, encode(own.target.check));
 }
 
-void LocalHealth::look() {
-  look_.start(lookEvery, [this] { look(); });
+void LocalHealth::meshPortsChanged() {
+  if (!own_.empty()) controller_.wakeAfter(healthBatch);
+}
+
+void LocalHealth::reconcile() {
   std::vector<cluster::NodeId> up;
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     if (each.up) up.push_back(each.id);
@@ -220,6 +219,8 @@ void LocalHealth::look() {
     bool isMoved = check.meshPort != parts_.meshPortOf(id, own.target.how.port);
     if ((isOther || isMoved) && check.run) haveChecked(id, own);
     judge(id);
+    if (parts_.loop.now() < own.startsUntil)
+      controller_.wakeAt(std::max(own.startsUntil, parts_.loop.now() + healthBatch));
   }
 }
 

@@ -13,12 +13,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
+#include "catalog/controller.h"
 #include "catalog/node_client.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "docker/container_list_cache.h"
 #include "docker/engine_state.h"
@@ -30,15 +26,12 @@ namespace health {
 
 class LocalHealth {
  public:
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
     docker::EngineState& state;
     docker::ContainerListCache& lists;
-    const cluster::Nodes& nodes;
     cluster::Records& records;
     const Observations& observations;
-    base::Log& log;
     // The port of this host's address in the mesh by which others reach that one of a container; 0
     // as long as there is none.
     std::function<uint16_t(const std::string& container, uint16_t port)> meshPortOf;
@@ -48,11 +41,12 @@ class LocalHealth {
   // All must outlive it. Listens to the engine's events, and says in lists how containers are, from
   // now on.
   explicit LocalHealth(Parts parts);
-  LocalHealth(const LocalHealth&) = delete;
-  LocalHealth& operator=(const LocalHealth&) = delete;
 
   // The observations must follow the feed before, and it be closed before this goes.
   void follow(catalog::RecordFeed& feed);
+
+  // Reports that meshPortOf() may return something else.
+  void meshPortsChanged();
 
  private:
   struct Own {
@@ -73,7 +67,7 @@ class LocalHealth {
   base::Task<> inspectLater(std::string container, uint64_t attempt);
   base::Task<> prepare(std::string container, uint64_t attempt);
   void haveChecked(const std::string& container, Own& own);
-  void look();
+  void reconcile();
   void judge(const std::string& container);
   void tell(const std::string& container, const Own& own) const;
 
@@ -86,8 +80,7 @@ class LocalHealth {
   size_t inspecting_ = 0;                                   // at a time
   std::vector<cluster::NodeId> up_;                         // at the last look
   base::Timer soon_;
-  base::Timer look_;
-  base::Scope tasks_;
+  catalog::Controller controller_;
 };
 
 }  // namespace health

@@ -9,14 +9,13 @@
 #include <utility>
 
 #include "base/json.h"
-#include "catalog/driver.h"
 #include "orchestrator/model/healed.h"
 #include "orchestrator/move/relocation.h"
 
 namespace hooks {
 namespace {
 
-constexpr base::milliseconds nodesEvery(1'000), diskEvery(10'000);
+constexpr base::milliseconds nodeHookDelay(500), diskEvery(10'000);
 // So many seconds before its end a certificate is told of.
 constexpr int64_t beforeItsEnd = 30 * 24 * 3'600;
 // Shares of the disk that are used.
@@ -40,27 +39,31 @@ bool isHarmless(std::string_view signal) {
 }  // namespace
 
 Watch::Watch(Parts parts)
-    : parts_(std::move(parts)), nodesTimer_(parts_.loop), diskTimer_(parts_.loop) {
+    : parts_(std::move(parts)),
+      nodeWatch_(
+          parts_,
+          {.name = "node-notifications",
+           .runsOn = parts_.runner.isOn() ? catalog::RunsOn::everyNode : catalog::RunsOn::demand,
+           .delay = nodeHookDelay},
+          [this] { checkNodes(); }, [this] { reset(); }),
+      diskWatch_(parts_, {.name = "disk-notifications", .runsOn = catalog::RunsOn::demand},
+                 [this] { checkDisk(); }) {
   if (!parts_.runner.isOn()) return;
+  diskWatch_.wake();
   parts_.state.listen({nullptr, [this](std::string_view json) { engineEvent(json); }, nullptr});
-  lookAtNodes();
-  lookAtDisk();
+  parts_.feed.on(catalog::containerKind,
+                 {[this](const auto& record) {
+                    if (record.owner == parts_.nodes.self()) containerChanged(record.name);
+                  },
+                  [this](const cluster::NodeId&, const std::string& id) { health_.erase(id); }});
+  parts_.feed.onObject(orchestrator::healedObjects,
+                       [this](const std::string& key) { healed(key); });
 }
 
-void Watch::follow(catalog::RecordFeed& feed) {
-  if (!parts_.runner.isOn()) return;
-  feed.on(catalog::containerKind,
-          {[this](const auto& record) {
-             if (record.owner == parts_.nodes.self()) containerChanged(record.name);
-           },
-           [this](const cluster::NodeId&, const std::string& id) { health_.erase(id); }});
-  feed.onObject(orchestrator::healedObjects, [this](const std::string& key) { healed(key); });
-  feed.onMembership({[](const cluster::Endpoint&) {},
-                     [this] {
-                       health_.clear();
-                       healed_.clear();
-                       up_.clear();
-                     }});
+void Watch::reset() {
+  health_.clear();
+  healed_.clear();
+  up_.clear();
 }
 
 std::string Watch::here() const {
@@ -131,7 +134,7 @@ void Watch::healed(const std::string& key) {
   std::optional<orchestrator::Healed> known =
       version ? orchestrator::decodeHealed(version->value) : std::nullopt;
   bool isNew = known && healed_.insert(key).second;
-  if (!isNew || !catalog::drives(parts_.nodes)) return;
+  if (!isNew || !parts_.leadership.isLeader()) return;
   std::string from(known->from.text()), to(known->to.text());
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     if (each.id == known->from) from = each.name;
@@ -151,9 +154,7 @@ bool Watch::tellsOf(const cluster::NodeId& node) const {
 }
 
 // Of one that is seen for the first time there is nothing to tell.
-void Watch::lookAtNodes() {
-  nodesTimer_.start(nodesEvery, [this] { lookAtNodes(); });
-  if (!parts_.nodes.clustered()) return;
+void Watch::checkNodes() {
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     auto [known, isNew] = up_.emplace(each.id, each.up);
     if (isNew || std::exchange(known->second, each.up) == each.up || !tellsOf(each.id)) continue;
@@ -164,8 +165,8 @@ void Watch::lookAtNodes() {
   }
 }
 
-void Watch::lookAtDisk() {
-  diskTimer_.start(diskEvery, [this] { lookAtDisk(); });
+void Watch::checkDisk() {
+  diskWatch_.wakeAfter(diskEvery);
   lookAtCertificates();
   double used = usedShare(parts_.directory);
   bool wasFull = std::exchange(isFull_, used >= (isFull_ ? roomAgain : full));

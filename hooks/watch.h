@@ -8,10 +8,8 @@
 #include <set>
 #include <string>
 
-#include "base/loop.h"
 #include "catalog/container_index.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
+#include "catalog/controller.h"
 #include "cluster/object_service.h"
 #include "docker/engine_state.h"
 #include "hooks/event.h"
@@ -22,10 +20,8 @@ namespace hooks {
 class Watch {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     docker::EngineState& state;
-    const cluster::Nodes& nodes;
     const cluster::ObjectService& objects;
     const catalog::ContainerIndex& index;
     Runner& runner;
@@ -34,9 +30,6 @@ class Watch {
     std::function<std::map<std::string, int64_t>()> certificateEnds;
   };
   explicit Watch(Parts parts);
-
-  // The index must follow the feed before, and it be closed before this goes.
-  void follow(catalog::RecordFeed& feed);
 
   // An event of this node that says that nothing has happened.
   Event test() const;
@@ -48,8 +41,9 @@ class Watch {
   void containerChanged(const std::string& id);
   void healed(const std::string& key);
   bool tellsOf(const cluster::NodeId& node) const;
-  void lookAtNodes();
-  void lookAtDisk();
+  void reset();
+  void checkNodes();
+  void checkDisk();
   void lookAtCertificates();
   void tellOf(Event event, std::string name, std::string id);
 
@@ -60,7 +54,7 @@ class Watch {
   std::map<cluster::NodeId, bool> up_;
   bool isFull_ = false;
   std::set<std::string> ending_;  // certificates that were told of
-  base::Timer nodesTimer_, diskTimer_;
+  catalog::Controller nodeWatch_, diskWatch_;
 };
 
 }  // namespace hooks

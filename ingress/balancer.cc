@@ -4,7 +4,6 @@
 #include <ctime>
 #include <utility>
 
-#include "base/fault.h"
 #include "base/json.h"
 #include "base/offload.h"
 #include "base/rfc3339.h"
@@ -17,7 +16,7 @@ namespace {
 
 // Records come in groups.
 constexpr base::milliseconds changesWithin(2);
-constexpr base::milliseconds lookForNodes(200);
+constexpr base::milliseconds syncPoll(200);
 // Certificates and ports of other processes change without a word.
 constexpr base::milliseconds filesEvery(5'000);
 constexpr base::milliseconds staplesEvery(5 * 60'000);
@@ -59,39 +58,25 @@ RoutedPorts udpPortsOf(const BalancePlan& plan) {
 Balancer::Balancer(Parts parts)
     : parts_(std::move(parts)),
       entries_(parseEntries(parts_.settings.balanceEntries).value_or(std::vector<Entry>())),
-      containers_(parts_.nodes, parts_.index, [this] { work_.changed(); }),
-      look_(parts_.loop),
-      work_(
-          parts_.loop, changesWithin, [this] { return carryOut(); },
-          base::tellFaults(parts_.log, "balancing")),
-      lookUp_(
-          parts_.loop, changesWithin, [this] { return lookUp(); },
-          base::tellFaults(parts_.log, "external servers")),
-      staple_(
-          parts_.loop, changesWithin, [this] { return staple(); },
-          base::tellFaults(parts_.log, "OCSP stapling")) {}
+      containers_(parts_.nodes, parts_.index, [this] { work_.wake(); }),
+      work_(parts_,
+            {.name = "load-balancer",
+             .runsOn = parts_.isOn ? catalog::RunsOn::everyHost : catalog::RunsOn::demand,
+             .delay = changesWithin},
+            [this] { return reconcile(); }),
+      lookUp_(parts_, {.name = "external-servers", .runsOn = catalog::RunsOn::demand},
+              [this] { return lookUp(); }),
+      staple_(parts_, {.name = "ocsp-stapling", .runsOn = catalog::RunsOn::demand},
+              [this] { return staple(); }) {}
 
 void Balancer::follow(catalog::RecordFeed& feed) {
-  if (!parts_.isOn) return;
-  if (entries_.empty()) {
-    // One that was started before the setting was taken out has to end.
-    feed.onMembership({[this](const cluster::Endpoint&) { work_.changed(); }, [] {}});
-    return;
-  }
+  // Without entrypoints, a pass only stops a HAProxy that was started with earlier settings.
+  if (!hasEntries()) return;
   containers_.follow(feed);
   for (std::string_view objects : {certificateObjects, weightsObject})
-    feed.onObject(objects, [this](const std::string&) { work_.changed(); });
-  feed.onMembership({[this](const cluster::Endpoint&) {
-                       isIn_ = true;
-                       revision_ = 0;
-                       look();
-                       work_.changed();
-                     },
-                     [this] {
-                       isIn_ = false;
-                       look_.stop();
-                       work_.changed();
-                     }});
+    feed.onObject(objects, [this](const std::string&) { work_.wake(); });
+  feed.onMembership(
+      {[this](const cluster::Endpoint&) { isIn_ = true; }, [this] { isIn_ = false; }});
 }
 
 base::Task<> Balancer::leavePorts(std::string container, std::vector<catalog::HostPort> ports) {
@@ -112,23 +97,15 @@ bool Balancer::opensEntries() const {
   return false;
 }
 
-void Balancer::look() {
-  look_.start(lookForNodes, [this] { look(); });
+void Balancer::scheduleChecks() {
+  if (plan_.routes.empty() && plan_.udpRoutes.empty() && plan_.opened.empty()) return;
   const base::Time now = parts_.loop.now();
-  if (std::exchange(revision_, parts_.nodes.revision()) != parts_.nodes.revision()) {
-    std::set<cluster::NodeId> up;
-    for (const cluster::Node& each : parts_.nodes.nodes()) {
-      if (each.up) up.insert(each.id);
-    }
-    if (std::exchange(up_, up) != up || opens_ != opensEntries()) work_.changed();
+  if (now >= filesSeenAt_ + filesEvery) {
+    filesSeenAt_ = now;
+    if (!addresses_.empty()) lookUp_.wake();
+    if (!done_.certificates.all.empty() && now >= stapledAt_ + staplesEvery) staple_.wake();
   }
-  if (isPartial_ && parts_.knowsAll()) work_.changed();
-  bool isIdle = plan_.routes.empty() && plan_.udpRoutes.empty() && plan_.opened.empty();
-  if (isIdle || now < filesSeenAt_ + filesEvery) return;
-  filesSeenAt_ = now;
-  work_.changed();
-  if (!addresses_.empty()) lookUp_.changed();
-  if (!done_.certificates.all.empty() && now >= stapledAt_ + staplesEvery) staple_.changed();
+  work_.wakeAt(filesSeenAt_ + filesEvery);
 }
 
 BalancePlan Balancer::plan() {
@@ -172,13 +149,16 @@ HaproxyOrder Balancer::order() const {
   return order;
 }
 
-base::Task<> Balancer::carryOut() {
-  isPartial_ = isIn_ && !parts_.knowsAll();
-  if (isPartial_) co_return;
+base::Task<> Balancer::reconcile() {
+  if (isIn_ && !parts_.isSynced()) {
+    work_.wakeAfter(syncPoll);
+    co_return;
+  }
   const BalancePlan before = std::exchange(plan_, plan());
+  scheduleChecks();
   auto isKnown = [this](const std::string& host) { return addresses_.contains(host); };
   if (!std::all_of(plan_.externalHosts.begin(), plan_.externalHosts.end(), isKnown)) {
-    lookUp_.changed();
+    lookUp_.wake();
     // A HAProxy that runs since before our start has these servers, and keeps them.
     if (done_.isRunning && done_.structure.empty()) co_return;
   }
@@ -197,11 +177,12 @@ base::Task<> Balancer::carryOut() {
     done_ = co_await base::offload(parts_.loop, std::move(work));
     hasRead_ = true;
     if (done_.certificates.state != certificates) {
-      work_.changed();  // which hosts have one is a part of the plan
-      staple_.changed();
+      work_.wake();  // which hosts have one is a part of the plan
+      staple_.wake();
     }
   }
   tell();
+  reconciled_();
 }
 
 base::Task<> Balancer::lookUp() {
@@ -209,7 +190,7 @@ base::Task<> Balancer::lookUp() {
     return lookUpHosts(hosts, before);
   };
   HostAddresses found = co_await base::offload(parts_.loop, std::move(work));
-  if (std::exchange(addresses_, found) != found) work_.changed();
+  if (std::exchange(addresses_, found) != found) work_.wake();
 }
 
 base::Task<> Balancer::staple() {
@@ -218,7 +199,7 @@ base::Task<> Balancer::staple() {
     return refreshStaples(all, directory);
   };
   unstapled_ = co_await base::offload(parts_.loop, std::move(work));
-  work_.changed();
+  work_.wake();
 }
 
 base::Task<std::string> Balancer::statistics() const {
@@ -291,7 +272,7 @@ void Balancer::tell() {
   const std::set<std::string> before = std::exchange(expiring_, {});
   for (const Certificate& each : done_.certificates.all) {
     if (isExpiring(each) && expiring_.insert(each.digest).second && !before.contains(each.digest))
-      parts_.expiring(each);
+      notifyExpiring_(each);
   }
 }
 

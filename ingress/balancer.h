@@ -9,12 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "base/debounced.h"
-#include "base/log.h"
-#include "base/loop.h"
 #include "catalog/container_index.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
+#include "catalog/controller.h"
 #include "ingress/haproxy/haproxy.h"
 #include "ingress/ports/service_ports.h"
 #include "ingress/routing/balance_plan.h"
@@ -26,19 +22,16 @@ namespace ingress {
 
 class Balancer {
  public:
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     const catalog::ContainerIndex& index;
     const cluster::ObjectService& objects;
     const ClusterCertificates& certificates;
-    base::Log& log;
     BalanceSettings settings;
     std::string directory;  // for files of its own
     bool isOn = false;      // there is a mesh
     // Whether all nodes have told of what they have since we came: what runs already goes on until
     // then.
-    std::function<bool()> knowsAll;
+    std::function<bool()> isSynced;
     std::function<std::string(const cluster::NodeId& host)> addressOf;  // PortService::addressOf
     std::function<void(RoutedPorts)> routeUdp;  // PortService::setRoutedPorts
     std::function<Authority()> authority;
@@ -46,13 +39,9 @@ class Balancer {
     std::function<std::string()> thumbprint;  // HaproxySettings::thumbprint
     std::string webhooks;                     // HaproxySettings::webhooks
     HaproxyControl haproxy;
-    // Told once of each certificate that has less than 30 days left.
-    std::function<void(const Certificate&)> expiring;
   };
   // All must outlive it.
   explicit Balancer(Parts parts);
-  Balancer(const Balancer&) = delete;
-  Balancer& operator=(const Balancer&) = delete;
 
   // The index must follow the feed before, and it be closed before this goes.
   void follow(catalog::RecordFeed& feed);
@@ -71,8 +60,15 @@ class Balancer {
   void setServicePorts(std::set<uint16_t> ports) {
     if (!entries_.empty()) containers_.setServicePorts(std::move(ports));
   }
+  // Calls `listener` after each pass.
+  void onReconciled(std::function<void()> listener) { reconciled_ = std::move(listener); }
+  // Calls `listener` once for each certificate that expires within 30 days.
+  void onExpiring(std::function<void(const Certificate&)> listener) {
+    notifyExpiring_ = std::move(listener);
+  }
+
   // Something that no record tells of is different.
-  void changed() { work_.changed(); }
+  void changed() { work_.wake(); }
   // Hosts that are served by https, and for which there is no certificate, or one that is to be
   // renewed. The certificates of the hosts in `outdated` do not count.
   std::set<std::string> withoutCertificate(const std::set<std::string>& outdated = {}) const;
@@ -93,33 +89,31 @@ class Balancer {
 
  private:
   bool opensEntries() const;
-  void look();
+  void scheduleChecks();
   BalancePlan plan();
   void openEntries(BalancePlan& plan, const std::set<uint16_t>& published) const;
   HaproxyOrder order() const;
-  base::Task<> carryOut();
+  base::Task<> reconcile();
   base::Task<> lookUp();
   base::Task<> staple();
   void tell();
 
   Parts parts_;
+  std::function<void()> reconciled_ = [] {};
+  std::function<void(const Certificate&)> notifyExpiring_ = [](const Certificate&) {};
   std::vector<Entry> entries_;
   ServedContainers containers_;
   bool isIn_ = false;
-  bool isPartial_ = false;  // not all was known at the last look
-  bool hasRead_ = false;    // which certificates there are
-  bool opens_ = true;       // this node is one of those that open entries
-  uint64_t revision_ = 0;   // of the nodes, at the last look
-  std::set<cluster::NodeId> up_;
+  bool hasRead_ = false;  // which certificates there are
+  bool opens_ = true;     // this node is one of those that open entries
   HostAddresses addresses_;
   BalancePlan plan_;
   HaproxyDone done_;
   std::vector<std::string> unstapled_;  // and why
   std::set<std::string> told_, expiring_;
   base::Time filesSeenAt_, stapledAt_;
-  base::Timer look_;
   // What waits for servers outside is done apart, so that no change of containers waits with it.
-  base::Debounced work_, lookUp_, staple_;
+  catalog::Controller work_, lookUp_, staple_;
 };
 
 }  // namespace ingress

@@ -38,15 +38,14 @@ bool isOtherHost(const std::string& nameServer) {
 
 NetworkParts::NetworkParts(Parts parts)
     : parts_(std::move(parts)),
-      tidying_(parts_.loop),
-      tasks_(base::tellFaults(parts_.log, "local networks")) {}
-
-void NetworkParts::follow(catalog::RecordFeed& feed) {
-  feed.onMembership({[this](const cluster::Endpoint&) { tidyLater(); },
-                     [this] {
-                       tidying_.stop();
-                       unused_.clear();
-                     }});
+      tidying_(
+          parts_,
+          {.name = "local-networks",
+           .resync = tidyEvery,
+           .grace = tidyEvery,
+           .wakesOnNodes = false},
+          [this] { return tidy(); }, [this] { unused_.clear(); }),
+      tasks_(base::tellFaults(parts_.log, "local networks")) {
   // It may have been removed while we were away.
   parts_.directory.onChange([this](const Network& network, bool isGone) {
     if (isGone) tasks_.spawn(removeLeft(network));
@@ -62,10 +61,6 @@ base::Task<> NetworkParts::removeLeft(Network network) {
                     {{"network", network.name}, {"reason", refusal.why()}});
 }
 
-void NetworkParts::tidyLater() {
-  tidying_.start(tidyEvery, [this] { tasks_.spawn(tidy()); });
-}
-
 base::Task<> NetworkParts::tidy() {
   std::vector<std::string> ids;
   for (const auto& [id, network] : parts_.directory.all()) ids.push_back(id);
@@ -73,7 +68,6 @@ base::Task<> NetworkParts::tidy() {
     const Network* network = parts_.directory.find(id);
     if (network) co_await tidy(*network);
   }
-  if (parts_.nodes.clustered()) tidyLater();
 }
 
 base::Task<> NetworkParts::tidy(Network network) {

@@ -11,13 +11,9 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
 #include "base/status.h"
-#include "base/task.h"
+#include "catalog/controller.h"
 #include "catalog/node_client.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
 #include "docker/create_request.h"
 #include "docker/local_engine.h"
 #include "overlay/datapath/data_path.h"
@@ -29,16 +25,13 @@ namespace overlay {
 
 class NetworkParts {
  public:
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     const docker::LocalEngine& engine;
     catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
     NetworkDirectory& directory;
     NetworkEdits& edits;
     NetworkAddresses& addresses;
     DataPath& dataPath;
-    base::Log& log;
     // Which name servers containers may ask when droverd is away; nothing if it does not serve
     // names at this host's service address.
     std::function<std::optional<std::vector<std::string>>()> nameServers;
@@ -47,12 +40,6 @@ class NetworkParts {
   };
   // All must outlive it.
   explicit NetworkParts(Parts parts);
-  NetworkParts(const NetworkParts&) = delete;
-  NetworkParts& operator=(const NetworkParts&) = delete;
-
-  // Removes from now on parts of networks that are gone, and parts that no container has used for
-  // long. Must outlive the feed, or the feed be closed before.
-  void follow(catalog::RecordFeed& feed);
 
   const NetworkDirectory& directory() const { return parts_.directory; }
   // Whether a container that is made so is to be on one of the cluster's networks.
@@ -100,7 +87,6 @@ class NetworkParts {
   base::Task<base::Status> takeBlock(std::string id);
   base::Task<base::Status> address(std::string id, std::string& endpoint,
                                    std::vector<std::string> wanted, std::string replaced);
-  void tidyLater();
   base::Task<> tidy();
   base::Task<> tidy(Network network);
   base::Task<> removeLeft(Network network);
@@ -111,8 +97,8 @@ class NetworkParts {
   std::set<std::string> making_;
   base::Event made_;
   std::map<std::string, base::Time> unused_;  // by network, since when; max(): its part is removed
-  base::Timer tidying_;
-  base::Scope tasks_;
+  catalog::Controller tidying_;
+  base::Scope tasks_;  // continue after the node has left its cluster
 };
 
 }  // namespace overlay

@@ -150,6 +150,8 @@ struct Parts {
         local(engine, state, lists, metrics),
         nodeClient(local),
         agent(loop, options.agent, log),
+        leadership(loop, agent, feed),
+        runtime{loop, log, metrics, agent, feed, leadership},
         apiVersions(agent),
         claimHolders(index, objects, agent),
         locator(engine, agent, index, objects),
@@ -163,8 +165,8 @@ struct Parts {
             [this](cluster::Node source) { return catchUp.with({std::move(source)}); }),
         networks(agent),
         networkEdits(loop, agent, agent, networks),
-        dataPath({loop, agent, agent, index, networks, log, options.settings,
-                  options.agent.stateDir, options.agent.gossipPort, options.kernel,
+        dataPath({runtime, agent, index, networks, options.settings, options.agent.stateDir,
+                  options.agent.gossipPort, options.kernel,
                   [this] { return networkAddresses.beingMade(); },
                   [this] { return containerSandboxes.all(); },
                   [this] { return agent.dataPathAddress(); }}),
@@ -176,28 +178,25 @@ struct Parts {
                             },
                             options.settings.spanningNetworks}),
         networkAddresses({loop, agent, agent, index, networks, networkEdits}),
-        networkParts({loop, local, nodeClient, agent, networks, networkEdits, networkAddresses,
-                      dataPath, log, [this] { return nameService.substitutes(); },
+        networkParts({runtime, local, nodeClient, networks, networkEdits, networkAddresses,
+                      dataPath, [this] { return nameService.substitutes(); },
                       [this] { return publisher.published(); }}),
         networkService({loop, nodeClient, agent, agent, agent, objects, networks, networkEdits,
                         networkParts, dataPath, spread, log, options.settings,
                         [this] { return agent.config().options; }}),
-        nameService({loop, agent, index, networks, log, options.settings,
-                     options.settings.spanningNetworks, options.namePort, options.kernel.putTable}),
+        nameService({runtime, index, networks, options.settings, options.settings.spanningNetworks,
+                     options.namePort, options.kernel.putTable}),
         metadata({loop, agent, index, nameService, log, options.settings.spanningNetworks,
                   options.metadataPort}),
-        ports({loop, agent, networks, dataPath, log, options.settings.spanningNetworks,
-               options.portKernel}),
+        ports({runtime, networks, dataPath, options.settings.spanningNetworks, options.portKernel}),
         loopbackRelay(loop, log),
         containerPorts({nodeClient, state, agent, index, agent, ports, log,
                         options.settings.spanningNetworks}),
         certificates(agent),
-        certificateOrders({loop,
-                           agent,
+        certificateOrders({runtime,
                            agent,
                            spread,
                            certificates,
-                           log,
                            {options.settings.acmeServer, options.settings.acmeEmail,
                             options.settings.acmeDnsHook, options.settings.acmeTlsAlpn},
                            options.agent.stateDir + "/acme",
@@ -205,21 +204,18 @@ struct Parts {
                              return balancer.withoutCertificate(outdated);
                            },
                            [this] { return withdrawal.tellAll(); }}),
-        balancer({loop, agent, index, agent, certificates, log, options.settings,
+        balancer({runtime, index, agent, certificates, options.settings,
                   options.agent.stateDir + "/balance", options.settings.spanningNetworks,
-                  [this] { return dataPath.knowsAll(); },
+                  [this] { return dataPath.isSynced(); },
                   [this](const cluster::NodeId& node) { return ports.addressOf(node); },
                   [this](ingress::RoutedPorts routed) { ports.setRoutedPorts(std::move(routed)); },
                   [this] { return authority(); }, [this] { return certificateOrders.challenge(); },
                   [this] { return certificateOrders.thumbprint(); }, options.webhooks,
-                  options.haproxy,
-                  [this](const ingress::Certificate& one) {
-                    nodeEvents.expiring(one.name, one.until);
-                  }}),
+                  options.haproxy}),
         healthEvents(index),
         observer({loop, agent, agent, log,
                   [this](const cluster::NodeId& node) { return ports.addressOf(node); }}),
-        localHealth({loop, nodeClient, state, lists, agent, agent, observations, log,
+        localHealth({runtime, nodeClient, state, lists, agent, observations,
                      [this](const std::string& container, uint16_t port) {
                        return containerPorts.meshPortOf(container, port);
                      },
@@ -237,28 +233,26 @@ struct Parts {
         creation(loop, engine, local, agent, agent, locator, index, scheduler, names, volumes,
                  volumeMove, localCreate, catchUp, images, networkParts, networkService, log),
         renames({nodeClient, agent, index, names}),
-        globals({loop, nodeClient, agent, agent, index, locator, scheduler, names, creation,
-                 renames, log}),
-        successors({loop, agent, agent, index, log}),
+        globals({runtime, nodeClient, agent, index, locator, scheduler, names, creation, renames}),
+        successors({runtime, agent, index}),
         moves({loop, nodeClient, agent, agent, agent, agent, index, locator, scheduler, names,
                creation, renames, successors, log,
                [this](cluster::NodeId asking, std::string request) {
                  return networkAddresses.lend(asking, std::move(request));
                }}),
         lostHosts(loop, agent, log),
-        healing({loop, nodeClient, agent, agent, agent, agent, index, locator, scheduler, names,
-                 creation, moves, successors, lostHosts, log, options.settings, agent, spread}),
-        fencing({loop, nodeClient, agent, agent, spread, index, log, options.settings}),
+        healing({runtime, nodeClient, agent, agent, agent, index, locator, scheduler, names,
+                 creation, moves, successors, lostHosts, options.settings, agent, spread}),
+        fencing({runtime, nodeClient, agent, spread, index, options.settings}),
         relocation({loop, agent, agent, agent, catchUp, index, locator, scheduler, moves, log}),
-        rebalancing(
-            {loop, nodeClient, agent, agent, index, locator, scheduler, moves, relocation, log},
-            options.settings.rebalanceInterval),
-        draining({loop, agent, agent, index, scheduler, moves, relocation, log, options.settings,
+        rebalancing({runtime, nodeClient, agent, index, locator, scheduler, moves, relocation},
+                    options.settings.rebalanceInterval),
+        draining({runtime, agent, index, scheduler, moves, relocation, options.settings,
                   [this](const auto& container) { return volumeHomes.whyItStays(container); }}),
-        recovery({loop, nodeClient, agent, agent, index, locator, relocation, log}),
+        recovery({runtime, nodeClient, agent, index, locator, relocation}),
         serviceDirectory(agent),
         serviceEvents(serviceDirectory),
-        nodeEvents(loop, agent, draining, serviceEvents),
+        nodeEvents({runtime, draining, serviceEvents, options.swarmApi}),
         objectEdits(loop, agent, agent, agent, spread),
         swarmNetworks(
             {agent, objectEdits, networks, serviceDirectory,
@@ -266,31 +260,30 @@ struct Parts {
              [this] { return agent.clustered() ? agent.config().createdAt : std::string(); }}),
         serviceEdits({agent, objectEdits, serviceDirectory, networks, swarmNetworks, log}),
         dataEdits(objectEdits, serviceEdits, serviceDirectory),
-        taskFiles(loop, agent, log),
+        taskFiles(runtime),
         fileDelivery(serviceDirectory, taskFiles, agent),
-        volumeHomes(
-            {loop, agent, agent, agent, objectEdits, objects, index, serviceDirectory, log}),
+        volumeHomes({runtime, agent, agent, objectEdits, objects, index, serviceDirectory}),
         tasks({loop, nodeClient, agent, agent, index, locator, serviceDirectory, networks,
                scheduler, creation, fileDelivery, volumeHomes, log,
                [this](const std::string& service) { serviceDriver.changed(service); },
                [this] { return defaultLogDriver(agent.config().options.spec); }}),
-        serviceDriver({loop, agent, agent, index, serviceDirectory, scheduler, lostHosts, tasks,
-                       volumeHomes, log,
+        serviceDriver({runtime, agent, index, serviceDirectory, scheduler, lostHosts, tasks,
+                       volumeHomes,
                        [this] { return taskHistoryLimit(agent.config().options.spec); }}),
-        autoscaler({loop, nodeClient, locator, serviceDirectory, serviceDriver, serviceEdits, log}),
+        autoscaler({runtime, nodeClient, locator, serviceDirectory, serviceEdits}),
         serviceImages({loop, nodeClient, serviceDirectory, serviceEdits, log}),
-        imageWatch({loop, serviceDirectory, serviceDriver, serviceImages, log}),
+        imageWatch({runtime, serviceDirectory, serviceImages}),
         webhooks({loop, agent, spread, serviceDirectory, serviceEdits, serviceImages, log}),
-        virtualIps({loop, agent, serviceDirectory, serviceDriver, networks, networkEdits, log,
+        virtualIps({runtime, serviceDirectory, serviceDriver, networks, networkEdits,
                     options.settings.spanningNetworks}),
-        localRestarts({loop, nodeClient, agent, index, serviceDirectory, fileDelivery, log}),
-        sidekicks({loop, nodeClient, agent, index, serviceDirectory, log}),
-        templates({loop, agent, agent, index, serviceDirectory, serviceDriver, serviceEdits, log}),
+        localRestarts({runtime, nodeClient, index, serviceDirectory, fileDelivery}),
+        sidekicks({runtime, nodeClient, index, serviceDirectory}),
+        templates({runtime, agent, index, serviceDirectory, serviceEdits}),
         hookRunner(loop, log, options.settings.hooks),
-        hookWatch({loop, state, agent, agent, index, hookRunner, options.agent.stateDir,
+        hookWatch({runtime, state, agent, index, hookRunner, options.agent.stateDir,
                    [this] { return certificateEnds(); }}),
         nameConflicts(loop, nodeClient, agent, index, log),
-        volumeConflicts(loop, agent, agent, objects, index, log),
+        volumeConflicts({runtime, agent, objects, index}),
         objectCalls(local, agent, index, locator, successors),
         allNodes(engine, local, lists, agent, agent, index, apiVersions, log, options.maxBodyBytes),
         containerListCalls(loop, engine, local, lists, agent, agent, agent, index, locator, log,
@@ -342,7 +335,7 @@ struct Parts {
               peerApi,        pruneCalls,         renameCalls,      serviceCalls,
               swarmApi,       systemCalls,        volumeCalls,      webhookCalls,
               whyCalls}}),
-        publisher(loop, engine, state, lists, agent, agent, agent, index, objects.tags(), log,
+        publisher(runtime, engine, state, lists, agent, agent, index, objects.tags(),
                   {[this] { scheduler.published(); },
                    [this](const std::string& name, const std::string& image) {
                      return images.takeFetched(name, image);
@@ -361,29 +354,29 @@ struct Parts {
     cluster::addMetrics(agent, metrics);
     feed.onMembership({std::move(hooks.servePeers), std::move(hooks.stopPeers)});
     // Who is told of records, in this order: first what is known of all nodes, then who acts on it.
-    feed.onAny([this] { globals.changed(); });
     networks.follow(feed);
     index.follow(feed);
     objects.follow(feed);
     scheduler.follow(feed, index);
     nameConflicts.follow(feed);
-    volumeConflicts.follow(feed);
     publisher.follow(feed);
     networkAddresses.follow(feed);
-    networkParts.follow(feed);
     containerSandboxes.follow(feed);
     dataPath.follow(feed);
     nameService.follow(feed);
     metadata.follow(feed);
     serviceDirectory.follow(feed);
     services::serveServices(serviceDirectory, ports, containerPorts, balancer);
-    taskFiles.follow(feed);
     ports.follow(feed);
     if (options.settings.spanningNetworks) loopbackRelay.follow(feed);
     containerPorts.follow(feed);
     certificateOrders.follow(feed);
     certificateOrders.onChange([this] { balancer.changed(); });
     balancer.follow(feed);
+    balancer.onReconciled([this] { certificateOrders.wantedChanged(); });
+    balancer.onExpiring([this](const auto& one) { nodeEvents.expiring(one.name, one.until); });
+    auto meshPortsChanged = [this](const auto&...) { localHealth.meshPortsChanged(); };
+    feed.on(ingress::reachKind, {meshPortsChanged, meshPortsChanged});
     localCreate.onPublished(
         [this](std::string container, std::vector<catalog::HostPort> published) {
           return balancer.leavePorts(std::move(container), std::move(published));
@@ -392,20 +385,10 @@ struct Parts {
     healthEvents.follow(feed);
     observer.follow(feed);
     localHealth.follow(feed);
-    healing.follow(feed);
-    if (options.swarmApi) nodeEvents.follow(feed);
     if (options.swarmApi)
       dataPath.onWay([this](const cluster::Node& node, const char* before, const char* now) {
         nodeEvents.reached(node, before, now);
       });
-    serviceDriver.follow(feed);
-    virtualIps.follow(feed);
-    imageWatch.follow(feed);
-    autoscaler.follow(feed);
-    localRestarts.follow(feed);
-    sidekicks.follow(feed);
-    templates.follow(feed);
-    hookWatch.follow(feed);
     overlay::addMetrics(dataPath, networks, metrics);
     dns::addMetrics(nameService, metrics);
     ingress::addMetrics(ports, metrics);
@@ -457,6 +440,8 @@ struct Parts {
   catalog::NodeClient nodeClient;
   cluster::Agent agent;
   catalog::RecordFeed feed;
+  catalog::Leadership leadership;
+  catalog::Runtime runtime;
   catalog::ContainerIndex index;
   catalog::ObjectIndex objects;
   catalog::ApiVersions apiVersions;

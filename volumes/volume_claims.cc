@@ -6,6 +6,7 @@
 #include "base/fault.h"
 #include "base/url.h"
 #include "catalog/fan_out.h"
+#include "catalog/leadership.h"
 #include "catalog/merge_errors.h"
 #include "cluster/ca/join_token.h"
 
@@ -104,8 +105,7 @@ base::Task<VolumeClaims::Found> VolumeClaims::find(std::string name) {
   for (;;) {
     cluster::ClaimResult result = co_await service_.claim(volumeKey(name), holder);
     bool isHeld = result.verdict == Verdict::held;
-    bool isGiven =
-        result.verdict == Verdict::granted || (!isHeld && catalog::hasNoMajority(nodes_));
+    bool isGiven = result.verdict == Verdict::granted || (!isHeld && !catalog::hasQuorum(nodes_));
     std::unique_ptr<catalog::HeldClaim> claim;
     if (isGiven) {
       claim = std::make_unique<catalog::HeldClaim>(loop_, nodes_, service_, log_);

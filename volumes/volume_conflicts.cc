@@ -108,30 +108,25 @@ std::vector<std::string> volumeWarnings(const cluster::Nodes& nodes,
   return warnings;
 }
 
-void VolumeConflicts::follow(catalog::RecordFeed& feed) {
-  feed.on(catalog::volumeKind,
-          {[this](const catalog::FedRecord<catalog::VolumeFacts>&) { changed(); }});
+VolumeConflicts::VolumeConflicts(Parts parts)
+    : parts_(parts),
+      controller_(
+          parts_,
+          {.name = "volume-conflicts", .delay = recordsSettled, .resync = std::chrono::minutes(5)},
+          [this] { reconcile(); }) {
+  parts_.feed.on(catalog::volumeKind, {[this](const auto&) { controller_.wake(); }});
 }
 
-void VolumeConflicts::changed() {
-  if (std::exchange(set_, true)) return;
-  timer_.start(recordsSettled, [this] {
-    set_ = false;
-    tell();
-  });
-}
-
-void VolumeConflicts::tell() {
-  if (!nodes_.clustered()) return;
+void VolumeConflicts::reconcile() {
   std::set<std::string> present;
-  for (const VolumeConflict& each : volumeConflicts(objects_, records_, index_)) {
+  for (const VolumeConflict& each : volumeConflicts(parts_.objects, parts_.records, parts_.index)) {
     bool isOurs =
-        std::find(each.nodes.begin(), each.nodes.end(), nodes_.self()) != each.nodes.end();
+        std::find(each.nodes.begin(), each.nodes.end(), parts_.nodes.self()) != each.nodes.end();
     if (!isOurs) continue;
     present.insert(each.name);
     if (told_.contains(each.name)) continue;
-    log_.warn("several nodes have a volume with the same name",
-              {{"volume", each.name}, {"nodes", namesOf(each, nodes_)}});
+    parts_.log.warn("several nodes have a volume with the same name",
+                    {{"volume", each.name}, {"nodes", namesOf(each, parts_.nodes)}});
   }
   told_ = std::move(present);
 }

@@ -7,12 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
 #include "catalog/container_index.h"
+#include "catalog/controller.h"
 #include "catalog/object_index.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
 #include "cluster/records.h"
 
 namespace volumes {
@@ -46,31 +43,19 @@ std::string inWords(std::vector<std::string> nodes);
 class VolumeConflicts {
  public:
   // All must outlive it.
-  VolumeConflicts(base::Loop& loop, const cluster::Nodes& nodes, const cluster::Records& records,
-                  const catalog::ObjectIndex& objects, const catalog::ContainerIndex& index,
-                  base::Log& log)
-      : nodes_(nodes),
-        records_(records),
-        objects_(objects),
-        index_(index),
-        log_(log),
-        timer_(loop) {}
-
-  // Tells from now on of volumes that the feed tells of. The feed must be closed before this goes.
-  void follow(catalog::RecordFeed& feed);
+  struct Parts : catalog::Runtime {
+    const cluster::Records& records;
+    const catalog::ObjectIndex& objects;
+    const catalog::ContainerIndex& index;
+  };
+  explicit VolumeConflicts(Parts parts);
 
  private:
-  void changed();
-  void tell();
+  void reconcile();
 
-  const cluster::Nodes& nodes_;
-  const cluster::Records& records_;
-  const catalog::ObjectIndex& objects_;
-  const catalog::ContainerIndex& index_;
-  base::Log& log_;
+  Parts parts_;
   std::set<std::string> told_;
-  bool set_ = false;
-  base::Timer timer_;
+  catalog::Controller controller_;
 };
 
 }  // namespace volumes

@@ -282,6 +282,9 @@ void Agent::Running::compareClocks() {
 void Agent::Running::nodesChanged() {
   knownNodes.reset();
   agent.nodesRevision_++;
+  deferred.push_back([this] {
+    if (agent.listener_) agent.listener_->nodesChanged();
+  });
 }
 
 void Agent::Running::memberChanged(const Member& member, std::optional<Status> before) {
@@ -295,9 +298,6 @@ void Agent::Running::memberChanged(const Member& member, std::optional<Status> b
                                            {"name", member.name},
                                            {"address", member.gossip.text()},
                                            {"status", names[static_cast<int>(member.status)]}});
-    deferred.push_back([this] {
-      if (agent.listener_) agent.listener_->statusChanged();
-    });
   }
   if (auto link = links.find(member.id); link != links.end()) {
     Reach& reach = *link->second.reach;

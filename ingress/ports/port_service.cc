@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/fault.h"
 #include "base/offload.h"
 #include "overlay/kernel/mesh.h"
 
@@ -12,20 +11,19 @@ namespace {
 
 // Records come in groups.
 constexpr base::milliseconds together(5);
-// Whether nodes are up, and whether all is known after a start, nobody tells us.
-constexpr base::milliseconds lookEvery(200);
-// Nor what others do on this host: on which ports processes listen, also one that kept us from a
-// port, and whether our rules stand.
+// No event reports which ports other processes listen on, or whether the rules are still in place.
 constexpr base::milliseconds listenersEvery(5'000), takersEvery(1'000), rulesEvery(30'000);
 
 }  // namespace
 
 PortService::PortService(Parts parts)
     : parts_(std::move(parts)),
-      look_(parts_.loop),
-      work_(
-          parts_.loop, together, [this] { return carryOut(); },
-          base::tellFaults(parts_.log, "published ports")) {}
+      controller_(parts_,
+                  {.name = "routing-mesh",
+                   .runsOn = parts_.isOn ? catalog::RunsOn::everyHost : catalog::RunsOn::demand,
+                   .delay = together,
+                   .resync = std::chrono::minutes(5)},
+                  [this] { return reconcile(); }) {}
 
 void PortService::follow(catalog::RecordFeed& feed) {
   if (!parts_.isOn) return;
@@ -39,32 +37,26 @@ void PortService::follow(catalog::RecordFeed& feed) {
                                    }});
   feed.on(reachKind, {[this](const auto& record) {
                         services_.reach[record.name] = record.value;
-                        if (services_.tasks.contains(record.name)) work_.changed();
+                        if (services_.tasks.contains(record.name)) controller_.wake();
                       },
                       [this](const cluster::NodeId&, const std::string& id) {
                         services_.reach.erase(id);
-                        if (services_.tasks.contains(id)) work_.changed();
+                        if (services_.tasks.contains(id)) controller_.wake();
                       }});
-  feed.on(overlay::meshKind, {[this](const auto&) { work_.changed(); }});
-  feed.onMembership({[this](const cluster::Endpoint&) {
-                       isActive_ = true;
-                       look();
-                       work_.changed();
-                     },
+  feed.on(overlay::meshKind, {[this](const auto&) { controller_.wake(); }});
+  feed.onMembership({[this](const cluster::Endpoint&) { isActive_ = true; },
                      [this] {
                        isActive_ = false;
-                       look_.stop();
                        publications_.clear();
                        meshPorts_.clear();
                        services_ = {};
-                       work_.changed();
                      }});
   parts_.networks.onChange([this](const overlay::Network& network, bool) {
-    if (!network.virtualIps.empty() || !done_.virtualIps.empty()) work_.changed();
+    if (!network.virtualIps.empty() || !done_.virtualIps.empty()) controller_.wake();
   });
   parts_.dataPath.onFlush([this] {
     rulesSeenAt_ = {};
-    work_.changed();
+    controller_.wake();
   });
 }
 
@@ -78,7 +70,7 @@ void PortService::learn(const catalog::FedRecord<catalog::ContainerFacts>& recor
   auto& known = publications_[record.name];
   if (known == now) return;
   known = std::move(now);
-  work_.changed();
+  controller_.wake();
 }
 
 // One that has moved may be told of as gone when it is known to be elsewhere.
@@ -86,7 +78,7 @@ void PortService::forget(const cluster::NodeId& owner, const std::string& id) {
   auto known = publications_.find(id);
   if (known == publications_.end() || known->second.first != owner) return;
   publications_.erase(known);
-  work_.changed();
+  controller_.wake();
 }
 
 void PortService::learnTask(const catalog::FedRecord<catalog::ContainerFacts>& record) {
@@ -107,7 +99,7 @@ void PortService::learnTask(const catalog::FedRecord<catalog::ContainerFacts>& r
   ServiceTask& known = services_.tasks[record.name];
   if (known == task) return;
   known = std::move(task);
-  if (isServed(*service)) work_.changed();
+  if (isServed(*service)) controller_.wake();
 }
 
 void PortService::forgetTask(const cluster::NodeId& owner, const std::string& id, bool hasEnded) {
@@ -119,7 +111,7 @@ void PortService::forgetTask(const cluster::NodeId& owner, const std::string& id
     ended_.merge(
         targetsOf(known->second, reach->second, parts_.nodes.self(), meshHosts(), meshPorts_));
   services_.tasks.erase(known);
-  if (isAskedFor) work_.changed();
+  if (isAskedFor) controller_.wake();
 }
 
 bool PortService::serves(const std::string& container) const {
@@ -141,20 +133,20 @@ void PortService::setServicePorts(ServicePorts ports, ServiceAnswerers answerers
   if (ports == services_.ports && answerers == services_.answerers) return;
   services_.ports = std::move(ports);
   services_.answerers = std::move(answerers);
-  work_.changed();
+  controller_.wake();
 }
 
 void PortService::setRoutedPorts(RoutedPorts ports) {
   if (ports == routedPorts_) return;
   routedPorts_ = std::move(ports);
-  work_.changed();
+  controller_.wake();
 }
 
 void PortService::setMeshPorts(MeshPorts ports, std::set<overlay::Address> unrouted) {
   if (ports == meshPorts_ && unrouted == unrouted_) return;
   unrouted_ = std::move(unrouted);
   meshPorts_ = std::move(ports);
-  work_.changed();
+  controller_.wake();
 }
 
 std::set<cluster::NodeId> PortService::nodesUp() const {
@@ -178,39 +170,28 @@ std::string PortService::addressOf(const cluster::NodeId& host) const {
   return isThere ? known->second.addressV4->text() : std::string();
 }
 
-void PortService::look() {
-  bool isCalm = taken_.empty() && !done_.taken.isDoubtful();
-  base::milliseconds often = isCalm ? listenersEvery : takersEvery;
-  bool isDue = parts_.loop.now() >= workedAt_ + often || (isPartial_ && parts_.dataPath.knowsAll());
-  bool hasAny = !publications_.empty() || !meshPorts_.empty() || !services_.ports.empty() ||
-                !routedPorts_.empty() || !done_.virtualIps.empty();
-  if (hasAny && (isDue || nodesUp() != up_)) work_.changed();
-  look_.start(lookEvery, [this] { look(); });
-}
-
-base::Task<> PortService::carryOut() {
+base::Task<> PortService::reconcile() {
   std::function<PortsDone()> job = parts_.kernel.removeAll;
   if (isActive_) {
-    up_ = nodesUp();
-    workedAt_ = parts_.loop.now();
-    isPartial_ = !parts_.dataPath.knowsAll();
+    const std::set<cluster::NodeId> up = nodesUp();
     PortPlan plan;
-    plan.ports = sharedPorts(publications_, parts_.nodes.self(), up_);
-    plan.holders = portHolders(publications_, up_);
+    plan.ports = sharedPorts(publications_, parts_.nodes.self(), up);
+    plan.holders = portHolders(publications_, up);
     plan.hosts = meshHosts();
-    addServicePorts(services_, parts_.nodes.self(), up_, plan.hosts, meshPorts_, plan.ports,
+    addServicePorts(services_, parts_.nodes.self(), up, plan.hosts, meshPorts_, plan.ports,
                     plan.holders);
     auto own = plan.hosts.find(parts_.nodes.self());
     if (own != plan.hosts.end()) plan.own = {own->second.v4, meshPorts_, unrouted_};
     addRoutedPorts(routedPorts_, plan.own, plan.ports);
     plan.virtualIps = virtualNetworks(parts_.networks.all(), services_.tasks, parts_.nodes.self(),
-                                      up_, services_.answerers);
+                                      up, services_.answerers);
     plan.ended = std::exchange(ended_, {});
     plan.self = parts_.nodes.self();
-    plan.isPartial = isPartial_;
-    plan.now = workedAt_;
-    plan.isDoubtful = workedAt_ >= rulesSeenAt_ + rulesEvery;
-    if (plan.isDoubtful) rulesSeenAt_ = workedAt_;
+    plan.isPartial = !parts_.dataPath.isSynced();
+    if (plan.isPartial) controller_.wakeAt(parts_.dataPath.syncDeadline());
+    plan.now = parts_.loop.now();
+    plan.isDoubtful = plan.now >= rulesSeenAt_ + rulesEvery;
+    if (plan.isDoubtful) rulesSeenAt_ = plan.now;
     shared_ = plan.ports.size();
     job = [carryOut = parts_.kernel.carryOut, plan = std::move(plan), done = done_] {
       return carryOut(plan, done);
@@ -218,6 +199,10 @@ base::Task<> PortService::carryOut() {
   }
   done_ = co_await base::offload(parts_.loop, std::move(job));
   tell(done_);
+  bool hasAny = !publications_.empty() || !meshPorts_.empty() || !services_.ports.empty() ||
+                !routedPorts_.empty() || !done_.virtualIps.empty();
+  bool isCalm = taken_.empty() && !done_.taken.isDoubtful();
+  if (isActive_ && hasAny) controller_.wakeAfter(isCalm ? listenersEvery : takersEvery);
 }
 
 void PortService::tell(const PortsDone& done) {

@@ -9,11 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "base/debounced.h"
-#include "base/log.h"
-#include "base/loop.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
+#include "catalog/controller.h"
 #include "ingress/ports/port_kernel.h"
 #include "ingress/ports/published_ports.h"
 #include "ingress/ports/service_ports.h"
@@ -24,24 +20,19 @@ namespace ingress {
 
 class PortService {
  public:
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     overlay::NetworkDirectory& networks;
     overlay::DataPath& dataPath;  // its mesh is the way
-    base::Log& log;
     bool isOn = false;
     PortKernel kernel;
   };
   // All must outlive it.
   explicit PortService(Parts parts);
-  PortService(const PortService&) = delete;
-  PortService& operator=(const PortService&) = delete;
 
   // The feed must be closed before this goes.
   void follow(catalog::RecordFeed& feed);
   // Waits until all that is known now is in the kernel, or could not be put there.
-  base::Task<> settled() { return work_.settled(); }
+  base::Task<> settled() { return controller_.settled(); }
   // What other hosts reach of this one's containers beside published ports, from now on; see
   // container_ports.h.
   void setMeshPorts(MeshPorts ports, std::set<overlay::Address> unrouted);
@@ -67,8 +58,7 @@ class PortService {
   void forgetTask(const cluster::NodeId& owner, const std::string& id, bool hasEnded = true);
   std::set<cluster::NodeId> nodesUp() const;
   MeshHosts meshHosts() const;
-  void look();
-  base::Task<> carryOut();
+  base::Task<> reconcile();
   void tell(const PortsDone& done);
 
   Parts parts_;
@@ -78,16 +68,13 @@ class PortService {
   std::set<overlay::Address> unrouted_;  // OwnMeshPorts::unrouted
   RoutedPorts routedPorts_;
   ServiceWorld services_;
-  std::set<MeshTarget> ended_;    // tasks, connections to which are still to be removed
-  std::set<cluster::NodeId> up_;  // as it was when we last looked
+  std::set<MeshTarget> ended_;  // tasks, connections to which are still to be removed
   PortsDone done_;
   size_t shared_ = 0;
   std::string fault_;
   std::set<Port> taken_;  // that were told of
-  bool isPartial_ = false;
-  base::Time workedAt_, rulesSeenAt_;
-  base::Timer look_;
-  base::Debounced work_;
+  base::Time rulesSeenAt_;
+  catalog::Controller controller_;
 };
 
 }  // namespace ingress

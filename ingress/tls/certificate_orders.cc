@@ -11,7 +11,6 @@
 #include "base/fault.h"
 #include "base/json.h"
 #include "base/offload.h"
-#include "catalog/driver.h"
 #include "cluster/ca/draw.h"
 #include "ingress/tls/certificates.h"
 
@@ -26,7 +25,7 @@ constexpr std::string_view accountObjects = "acme/";
 
 constexpr std::string_view orderObjects = "order/";
 
-constexpr milliseconds lookForHosts(1'000), lookForChallenge(50);
+constexpr milliseconds orderDelay(500), lookForChallenge(50);
 // In seconds. By then an order has ended, and what came of it is known everywhere.
 constexpr int64_t againAfter = 10 * 60;
 // Servers allow a few failures an hour.
@@ -47,8 +46,12 @@ bool isResultOf(const CertificateOrders::Order::Issued& issued, const std::strin
 
 CertificateOrders::CertificateOrders(Parts parts)
     : parts_(std::move(parts)),
-      look_(parts_.loop),
-      tasks_(base::tellFaults(parts_.log, "certificates")) {}
+      controller_(
+          parts_,
+          {.name = "acme",
+           .runsOn = parts_.server.url.empty() ? catalog::RunsOn::demand : catalog::RunsOn::leader,
+           .delay = orderDelay},
+          [this] { reconcile(); }) {}
 
 void CertificateOrders::follow(catalog::RecordFeed& feed) {
   if (parts_.server.url.empty()) return;
@@ -59,12 +62,8 @@ void CertificateOrders::follow(catalog::RecordFeed& feed) {
                        parts_.objects.eachObject(
                            orderObjects,
                            [this](const std::string& key, const auto&) { learnOrder(key); });
-                       look();
                      },
                      [this] {
-                       look_.stop();
-                       tasks_.cancelAll();
-                       isBusy_ = false;
                        orders_.clear();
                        account_.clear();
                        thumbprint_.clear();
@@ -152,18 +151,19 @@ std::set<std::string> CertificateOrders::issuedByOtherServers() const {
   return hosts;
 }
 
-void CertificateOrders::look() {
-  look_.start(lookForHosts, [this] { look(); });
-  if (isBusy_ || !catalog::drives(parts_.nodes)) return;
+void CertificateOrders::reconcile() {
+  if (controller_.hasTasks()) return controller_.wake();
   for (const std::string& host : parts_.wanted(issuedByOtherServers())) {
     auto last = orders_.find(host);
     // A pause applies only to the server that caused it.
     bool isPaused = last != orders_.end() && std::time(nullptr) < last->second.notBefore &&
                     (last->second.server.empty() || last->second.server == parts_.server.url);
-    if (isPaused) continue;
-    isBusy_ = true;
-    tasks_.spawn(order(host));
-    return;
+    if (isPaused) {
+      controller_.wakeAfter(std::chrono::seconds(last->second.notBefore - std::time(nullptr)));
+      continue;
+    }
+    controller_.spawn(order(host));
+    return controller_.wake();
   }
 }
 
@@ -179,7 +179,6 @@ base::Task<base::Status> CertificateOrders::makeAccount() {
 }
 
 base::Task<> CertificateOrders::order(std::string host) {
-  const std::shared_ptr<bool> busy(&isBusy_, [](bool* flag) { *flag = false; });
   Order order = orders_.contains(host) ? orders_.at(host) : Order();
   if (std::exchange(order.server, parts_.server.url) != parts_.server.url) order.failures = 0;
   order.state = "pending";

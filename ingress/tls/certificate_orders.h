@@ -11,12 +11,8 @@
 #include <set>
 #include <string>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
+#include "catalog/controller.h"
 #include "catalog/object_spread.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
 #include "cluster/object_service.h"
 #include "ingress/tls/acme.h"
 #include "ingress/tls/cluster_certificates.h"
@@ -25,13 +21,10 @@ namespace ingress {
 
 class CertificateOrders {
  public:
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     cluster::ObjectService& objects;
     catalog::ObjectSpread& spread;
     ClusterCertificates& certificates;
-    base::Log& log;
     AcmeServer server;      // without a url nothing is ordered
     std::string directory;  // for files
     // The hosts for which there is no certificate, or one that is to be renewed or is `outdated`.
@@ -41,8 +34,6 @@ class CertificateOrders {
   };
   // All must outlive it.
   explicit CertificateOrders(Parts parts);
-  CertificateOrders(const CertificateOrders&) = delete;
-  CertificateOrders& operator=(const CertificateOrders&) = delete;
 
   // The feed must be closed before this goes.
   void follow(catalog::RecordFeed& feed);
@@ -52,6 +43,11 @@ class CertificateOrders {
   std::string challenge() const;
   // Called when one of both has changed.
   void onChange(std::function<void()> listener) { changed_ = std::move(listener); }
+
+  // Reports that Parts::wanted may return something else.
+  void wantedChanged() {
+    if (!parts_.server.url.empty()) controller_.wake();
+  }
 
   struct Order {
     std::string state;        // "pending", "valid" or "invalid" (RFC 8555, section 7.1.6)
@@ -72,7 +68,7 @@ class CertificateOrders {
   const std::map<std::string, Order>& orders() const { return orders_; }  // by host
 
  private:
-  void look();
+  void reconcile();
   std::set<std::string> issuedByOtherServers() const;
   void learnAccount();
   base::Task<> order(std::string host);
@@ -86,9 +82,7 @@ class CertificateOrders {
   std::string account_, thumbprint_;
   std::function<void()> changed_;
   std::map<std::string, Order> orders_;
-  bool isBusy_ = false;
-  base::Timer look_;
-  base::Scope tasks_;
+  catalog::Controller controller_;
 };
 
 }  // namespace ingress

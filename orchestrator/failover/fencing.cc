@@ -3,20 +3,21 @@
 #include <utility>
 #include <vector>
 
-#include "base/fault.h"
 #include "orchestrator/model/container_labels.h"
 #include "orchestrator/model/healed.h"
 
 namespace orchestrator {
 namespace {
 
-constexpr base::milliseconds lookForCuts(500);
+constexpr base::milliseconds fencingPoll(500);
 // Seconds that a container has to end.
 constexpr const char* stopWithin = "3";
 // By then a node that is back has heard what was made again elsewhere meanwhile.
 constexpr base::milliseconds heardWithin(5'000);
 
-// Whether those that are not reached could be most of them, and so make containers again.
+// Returns whether the unreachable nodes could be a majority, which would reschedule containers.
+// This differs from !hasQuorum() on purpose: after an even split neither side does, so neither
+// stops.
 bool isCutOff(const cluster::Nodes& nodes) {
   size_t up = 0, all = 0;
   for (const cluster::Node& each : nodes.nodes()) {
@@ -29,22 +30,23 @@ bool isCutOff(const cluster::Nodes& nodes) {
 }  // namespace
 
 Fencing::Fencing(Parts parts)
-    : parts_(parts), later_(parts.loop), tasks_(base::tellFaults(parts.log, "fencing")) {
-  look();
-}
+    : parts_(parts),
+      controller_(parts_, {.name = "fencing", .runsOn = catalog::RunsOn::everyHost},
+                  [this] { reconcile(); }) {}
 
-void Fencing::look() {
-  later_.start(lookForCuts, [this] { look(); });
+void Fencing::reconcile() {
   base::Time now = parts_.loop.now();
   bool isOff = parts_.nodes.clustered() && isCutOff(parts_.nodes);
   if (!isOff) cutOffSince_.reset();
   if (isOff) backSince_.reset();
   if (isOff && !cutOffSince_) cutOffSince_ = now;
   if (!isOff && !backSince_) backSince_ = now;
+  if (isOff || !stopped_.empty() || controller_.hasTasks()) controller_.wakeAfter(fencingPoll);
   if (isOff && now >= *cutOffSince_ + parts_.settings.fenceAfter) {
     stopAll();
-  } else if (!isOff && !stopped_.empty() && tasks_.empty() && now >= *backSince_ + heardWithin) {
-    tasks_.spawn(startAgain());
+  } else if (!isOff && !stopped_.empty() && !controller_.hasTasks() &&
+             now >= *backSince_ + heardWithin) {
+    controller_.spawn(startAgain());
   }
 }
 
@@ -55,7 +57,7 @@ void Fencing::stopAll() {
     if (entry->second.running && isFenced(entry->second.labels)) running.push_back(entry->first);
   }
   for (std::string& id : running) {
-    if (stopping_.insert(id).second) tasks_.spawn(stop(std::move(id)));
+    if (stopping_.insert(id).second) controller_.spawn(stop(std::move(id)));
   }
 }
 

@@ -9,13 +9,10 @@
 #include <set>
 #include <string>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
+#include "catalog/controller.h"
 #include "catalog/node_client.h"
 #include "catalog/object_spread.h"
-#include "cluster/nodes.h"
 #include "cluster/object_service.h"
 #include "orchestrator/model/healing_settings.h"
 
@@ -31,20 +28,17 @@ inline base::milliseconds fencedWithin(const HealingSettings& settings) {
 class Fencing {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
     const cluster::ObjectService& objects;
     catalog::ObjectSpread& spread;
     const catalog::ContainerIndex& index;
-    base::Log& log;
     HealingSettings settings;
   };
   explicit Fencing(Parts parts);
 
  private:
-  void look();
+  void reconcile();
   void stopAll();
   base::Task<> stop(std::string id);
   base::Task<> startAgain();
@@ -53,8 +47,7 @@ class Fencing {
   std::optional<base::Time> cutOffSince_, backSince_;
   std::set<std::string> stopped_;  // containers that we have stopped, and that may go on
   std::set<std::string> stopping_;
-  base::Timer later_;
-  base::Scope tasks_;
+  catalog::Controller controller_;
 };
 
 }  // namespace orchestrator

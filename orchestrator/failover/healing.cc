@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/fault.h"
 #include "catalog/container_spec.h"
 #include "catalog/held_claim.h"
 #include "catalog/moving_name.h"
@@ -22,7 +21,8 @@ namespace {
 using base::milliseconds;
 using Verdict = cluster::ClaimResult::Verdict;
 
-constexpr milliseconds lookForLost(500);
+// While a node is down, or a rescheduled container is not cleaned up.
+constexpr milliseconds failoverPoll(500);
 // When something was done the next may have waited for it.
 constexpr milliseconds lookAfterWork(20);
 // Of what was made, until it has come.
@@ -56,26 +56,21 @@ Healing::Healing(Parts parts)
     : parts_(parts),
       rules_({parts.nodes, parts.records, parts.index, parts.locator, parts.scheduler,
               parts.settings}),
-      later_(parts.loop),
-      tasks_(base::tellFaults(parts.log, "healing")) {}
+      controller_(
+          parts_, {.name = "failover"}, [this] { reconcile(); }, [this] { reset(); }) {
+  parts_.feed.onMembership({[this](const cluster::Endpoint&) {
+                              for (const Known& each : known()) learn(objectOf(each.id));
+                            },
+                            nullptr});
+  parts_.feed.onObject(healedObjects, [this](const std::string& key) { learn(key); });
+  parts_.hosts.onSilence([this] { controller_.wake(); });
+}
 
-void Healing::follow(catalog::RecordFeed& feed) {
-  feed.onMembership({[this](const cluster::Endpoint&) {
-                       for (const Known& each : known()) learn(objectOf(each.id));
-                       look();
-                     },
-                     [this] {
-                       later_.stop();
-                       tasks_.cancelAll();
-                       parts_.hosts.clear();
-                       busy_.clear();
-                       troubles_.clear();
-                       stopped_.clear();
-                     }});
-  feed.onObject(healedObjects, [this](const std::string& key) { learn(key); });
-  auto lookNow = [this] { later_.start(milliseconds(0), [this] { look(); }); };
-  feed.onStatus(lookNow);
-  parts_.hosts.onSilence(lookNow);
+void Healing::reset() {
+  parts_.hosts.clear();
+  busy_.clear();
+  troubles_.clear();
+  stopped_.clear();
 }
 
 // The lost one is not to be found any more, whatever its node's records say.
@@ -86,17 +81,14 @@ void Healing::learn(const std::string& key) {
   const std::string lost = key.substr(healedObjects.size());
   parts_.names.removed(healed->from, lost, {});
   parts_.scheduler.containerReplaced(lost);
+  controller_.wakeAfter(failoverPoll);
 }
 
-void Healing::look() {
-  later_.start(lookForLost, [this] { look(); });
-  if (!parts_.nodes.clustered()) return;
+void Healing::reconcile() {
   const std::vector<cluster::Node> nodes = parts_.nodes.nodes();
+  const catalog::Leadership& leadership = parts_.leadership;
   parts_.hosts.followMajority();
-  auto driver =
-      std::find_if(nodes.begin(), nodes.end(), [](const cluster::Node& each) { return each.up; });
-  bool drives = driver != nodes.end() && driver->self && !catalog::hasNoMajority(parts_.nodes) &&
-                !hasJustBooted();
+  const bool leads = leadership.isLeader() && leadership.hasQuorum() && !hasJustBooted();
   std::set<cluster::NodeId> healedFrom;
   for (const Known& each : known()) {
     healedFrom.insert(each.healed.from);
@@ -105,30 +97,31 @@ void Healing::look() {
       begin(each.id, [this, each] { return removeOwn(each); });
     } else if (wasOurs && runs(each.healed.successor) && !stopped_.contains(each.id)) {
       begin(each.id, [this, each] { return stopOwn(each.id); });
-    } else if (drives && parts_.nodes.wasRemoved(each.healed.from)) {
+    } else if (leads && parts_.nodes.wasRemoved(each.healed.from)) {
       begin(each.id, [this, each] { return forget(each.id, each.version); });
-    } else if (drives && !isComplete(each.healed)) {
+    } else if (leads && !isComplete(each.healed)) {
       begin(each.id, [this, each] { return complete(each.id, each.healed); });
     }
   }
-  // Suspects' hosts are asked by all: the driver's may be among them.
+  // Suspects' hosts are asked by all: the leader's may be among them.
   for (const cluster::Node& each : nodes) {
-    if ((each.up || drives) && parts_.hosts.isLost(each)) healAll(each);
-    if (!drives || !each.up || !healedFrom.contains(each.id)) continue;
+    if ((each.up || leads) && parts_.hosts.isLost(each)) healAll(each);
+    if (!leads || !each.up || !healedFrom.contains(each.id)) continue;
     for (const std::string& container : leftBehind(each.id)) healInTurn(container, each);
   }
-  retractReasons(drives);
+  retractReasons(leads);
+  if (leadership.isDegraded() || !healedFrom.empty()) controller_.wakeAfter(failoverPoll);
 }
 
 // Of containers that are elsewhere by now, whose host is back, or that another node sees to.
-void Healing::retractReasons(bool drives) {
+void Healing::retractReasons(bool leads) {
   std::vector<std::string> over;
   parts_.records.eachOfOurs(catalog::unhealedRecords, [&](const std::string& key, const auto&) {
     const catalog::ContainerIndex::Entry* entry =
         parts_.index.find(key.substr(catalog::unhealedRecords.size())).entry;
     std::optional<cluster::Node> home =
         entry ? parts_.locator.node(entry->second.owner) : std::nullopt;
-    if (!drives || !home || home->up) over.push_back(key);
+    if (!leads || !home || home->up) over.push_back(key);
   });
   for (const std::string& each : over) parts_.records.erase(each);
 }
@@ -182,7 +175,7 @@ void Healing::begin(const std::string& container, std::function<base::Task<base:
   bool mustWait =
       trouble != troubles_.end() && parts_.loop.now() < trouble->second.backoff.retryAt();
   if (mustWait || !busy_.insert(container).second) return;
-  tasks_.spawn(carryOut(container, std::move(work)));
+  controller_.spawn(carryOut(container, std::move(work)));
 }
 
 // What is in the way for a moment is not worth a word.
@@ -195,7 +188,7 @@ base::Task<> Healing::carryOut(std::string container,
     done = base::Status::failed(failed.what());
   }
   busy_.erase(container);
-  later_.start(lookAfterWork, [this] { look(); });
+  controller_.wakeAfter(lookAfterWork);
   if (done.ok()) {
     troubles_.erase(container);
     co_return;

@@ -12,18 +12,14 @@
 #include <vector>
 
 #include "base/backoff.h"
-#include "base/log.h"
-#include "base/loop.h"
 #include "base/status.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
+#include "catalog/controller.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "catalog/object_spread.h"
-#include "catalog/record_feed.h"
 #include "cluster/causality.h"
 #include "cluster/claim_service.h"
-#include "cluster/nodes.h"
 #include "cluster/object_service.h"
 #include "cluster/records.h"
 #include "orchestrator/create/container_create.h"
@@ -41,10 +37,8 @@ namespace orchestrator {
 class Healing {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
     cluster::Records& records;
     cluster::ClaimService& claims;
     cluster::ObjectService& objects;
@@ -56,15 +50,11 @@ class Healing {
     ContainerMove& moves;
     Successors& successors;
     LostHosts& hosts;
-    base::Log& log;
     HealingSettings settings;
     cluster::Causality& causality;
     catalog::ObjectSpread& spread;
   };
   explicit Healing(Parts parts);
-
-  // The feed must be closed before this goes.
-  void follow(catalog::RecordFeed& feed);
 
   // What would be made again elsewhere if a node was lost, and where, and why the rest would not:
   // JSON. Of this node; of all if there is none.
@@ -84,8 +74,9 @@ class Healing {
   };
 
   void learn(const std::string& key);
-  void look();
-  void retractReasons(bool drives);
+  void reconcile();
+  void reset();
+  void retractReasons(bool leads);
   std::vector<Known> known() const;
   void healAll(const cluster::Node& lost);
   void healInTurn(const std::string& container, const cluster::Node& from);
@@ -118,8 +109,7 @@ class Healing {
   std::set<std::string> busy_;               // containers for which something is being done
   std::map<std::string, Trouble> troubles_;  // by container
   std::set<std::string> stopped_;            // ours that were healed, until they are removed
-  base::Timer later_;
-  base::Scope tasks_;
+  catalog::Controller controller_;
 };
 
 }  // namespace orchestrator

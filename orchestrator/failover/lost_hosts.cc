@@ -6,7 +6,7 @@
 #include "base/connection_refused.h"
 #include "base/fault.h"
 #include "base/stream.h"
-#include "catalog/held_claim.h"
+#include "catalog/leadership.h"
 
 namespace orchestrator {
 namespace {
@@ -40,7 +40,7 @@ base::milliseconds LostHosts::downFor(const cluster::NodeId& node) const {
 }
 
 void LostHosts::followMajority() {
-  bool had = std::exchange(hadMajority_, !catalog::hasNoMajority(nodes_));
+  bool had = std::exchange(hadMajority_, catalog::hasQuorum(nodes_));
   if (hadMajority_ && !had) clear();
 }
 
@@ -68,7 +68,8 @@ base::Task<> LostHosts::ask(cluster::Node node) {
   known->second.isLost = !stands;
   known->second.isAsked = false;
   known->second.askAt = loop_.now() + askAgainAfter;
-  if (!stands && onSilence_) onSilence_();
+  if (stands) co_return;
+  for (const std::function<void()>& listener : listeners_) listener();
 }
 
 }  // namespace orchestrator

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "base/log.h"
 #include "base/loop.h"
@@ -32,8 +33,8 @@ class LostHosts {
   // and then.
   void followMajority();
   void clear();
-  // Calls `found` whenever a host did not answer, until another one is given.
-  void onSilence(std::function<void()> found) { onSilence_ = std::move(found); }
+  // Calls `listener` whenever a host does not respond.
+  void onSilence(std::function<void()> listener) { listeners_.push_back(std::move(listener)); }
 
  private:
   struct Host {
@@ -47,7 +48,7 @@ class LostHosts {
   base::Loop& loop_;
   const cluster::Nodes& nodes_;
   std::map<cluster::NodeId, Host> hosts_;
-  std::function<void()> onSilence_;
+  std::vector<std::function<void()>> listeners_;
   bool hadMajority_ = true;
   base::Scope tasks_;
 };

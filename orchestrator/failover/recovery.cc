@@ -4,8 +4,6 @@
 #include <chrono>
 #include <utility>
 
-#include "base/fault.h"
-#include "catalog/driver.h"
 #include "catalog/recovery_step.h"
 #include "cluster/wall_clock.h"
 #include "labels/decode.h"
@@ -16,7 +14,8 @@ namespace {
 using base::milliseconds;
 using labels::UnhealthyAction;
 
-constexpr milliseconds lookForIll(500);
+// While a container is unhealthy, its state is checked this often.
+constexpr milliseconds unhealthyPoll(500);
 // Services at a time.
 constexpr size_t maxBusy = 4;
 // The same container again no sooner than after a pause that doubles, until it was well for long.
@@ -42,14 +41,19 @@ std::string serviceOf(const catalog::ContainerIndex::Entry& container) {
 }  // namespace
 
 Recovery::Recovery(Parts parts)
-    : parts_(parts), later_(parts.loop), tasks_(base::tellFaults(parts.log, "recovery")) {
-  look();
+    : parts_(parts),
+      controller_(parts_,
+                  {.name = "recovery",
+                   .runsOn = catalog::RunsOn::leader,
+                   .delay = unhealthyPoll / 2,
+                   .grace = unhealthyPoll},
+                  [this] { reconcile(); }) {
+  parts_.feed.on(catalog::containerKind, {[this](const auto& record) {
+                   if (record.value.health == "unhealthy") controller_.wake();
+                 }});
 }
 
-void Recovery::look() {
-  later_.start(lookForIll, [this] { look(); });
-  bool drove = std::exchange(drives_, catalog::drives(parts_.nodes));
-  if (!drove || !drives_) return;
+void Recovery::reconcile() {
   base::Time now = parts_.loop.now();
   std::erase_if(past_,
                 [&](const auto& each) { return now >= each.second.retryAt() + forgetAfter; });
@@ -60,8 +64,9 @@ void Recovery::look() {
   for (const cluster::Node& node : parts_.nodes.nodes()) {
     if (!node.up) continue;
     for (const auto& [id, container] : parts_.index.of(node.id)) {
-      bool isIll = container->second.health == "unhealthy" && container->second.running;
-      if (isIll && busy_.size() < maxBusy) consider(*container);
+      if (container->second.health != "unhealthy" || !container->second.running) continue;
+      controller_.wakeAfter(unhealthyPoll);
+      if (busy_.size() < maxBusy) consider(*container);
     }
   }
 }
@@ -82,7 +87,7 @@ void Recovery::consider(const Entry& container) {
   }
   busy_.insert(service);
   bool isToMove = policy.unhealthyAction == UnhealthyAction::recreate;
-  tasks_.spawn(recover(container.first, std::move(service), isToMove));
+  controller_.spawn(recover(container.first, std::move(service), isToMove));
 }
 
 size_t Recovery::healthyOf(const std::string& service) const {
@@ -143,7 +148,7 @@ void Recovery::tell(const std::string& container, std::string action, std::strin
   std::string key = std::string(catalog::recoveryKind.prefix) + std::to_string(++steps_);
   // It may quote the container's spec, so it is as confidential.
   parts_.records.put(key, catalog::encode(step), true);
-  tasks_.spawn(retractLater(std::move(key)));
+  controller_.spawn(retractLater(std::move(key)));
 }
 
 base::Task<> Recovery::retractLater(std::string key) {
@@ -174,7 +179,7 @@ base::Task<> Recovery::awaitOutcome(const std::string& container) {
     bool isIll = entry->second.health == "unhealthy";
     if (hasStarted && isIll) co_return;
     hasStarted = hasStarted || !isIll;
-    co_await base::sleepFor(parts_.loop, lookForIll);
+    co_await base::sleepFor(parts_.loop, unhealthyPoll);
   }
 }
 

@@ -13,14 +13,11 @@
 #include <string>
 
 #include "base/backoff.h"
-#include "base/log.h"
-#include "base/loop.h"
 #include "base/status.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
+#include "catalog/controller.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
-#include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "orchestrator/move/relocation.h"
 
@@ -29,21 +26,18 @@ namespace orchestrator {
 class Recovery {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
     cluster::Records& records;
     const catalog::ContainerIndex& index;
     const catalog::Locator& locator;
     Relocation& relocation;
-    base::Log& log;
   };
   explicit Recovery(Parts parts);
 
  private:
   using Entry = catalog::ContainerIndex::Entry;
-  void look();
+  void reconcile();
   void consider(const Entry& container);
   size_t healthyOf(const std::string& service) const;
   base::Task<> recover(std::string container, std::string service, bool isToMove);
@@ -56,11 +50,9 @@ class Recovery {
   Parts parts_;
   uint64_t steps_ = 0;                         // that were told
   std::set<std::string> heldBack_;             // containers that were told to wait for a quorum
-  bool drives_ = false;                        // at the last look
   std::set<std::string> busy_;                 // services
   std::map<std::string, base::Backoff> past_;  // by name, because a container may get another ID
-  base::Timer later_;
-  base::Scope tasks_;
+  catalog::Controller controller_;
 };
 
 }  // namespace orchestrator

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/fault.h"
 #include "base/json.h"
 #include "base/url.h"
 #include "catalog/container_record.h"
@@ -63,28 +62,20 @@ std::optional<labels::Policy> policyIn(std::optional<docker::CreateRequest> spec
 
 GlobalContainers::GlobalContainers(Parts parts)
     : parts_(parts),
-      soon_(parts.loop),
-      later_(parts.loop),
-      tasks_(base::tellFaults(parts.log, "global containers")) {}
-
-void GlobalContainers::changed() {
-  if (soonSet_) return;
-  soonSet_ = true;
-  soon_.start(soon, [this] {
-    soonSet_ = false;
-    look();
-  });
+      controller_(
+          parts_, {.name = "global-containers", .delay = soon, .resync = lookEvery},
+          [this] { reconcile(); }, [this] { reset(); }) {
+  parts_.feed.onAny([this] { controller_.wake(); });
 }
 
-void GlobalContainers::look() {
-  if (!parts_.nodes.clustered()) {
-    origins_.clear();
-    conditions_.clear();
-    waits_.clear();
-    return;
-  }
-  nextLook_ = base::Time::max();
-  lookBy(lookEvery);
+void GlobalContainers::reset() {
+  origins_.clear();
+  conditions_.clear();
+  waits_.clear();
+  busy_.clear();
+}
+
+void GlobalContainers::reconcile() {
   std::vector<GlobalGroup> all = groups();
   std::set<std::string> known;
   for (const GlobalGroup& each : all) known.insert(each.id);
@@ -152,12 +143,12 @@ void GlobalContainers::begin(const GlobalStep& step, const GlobalGroup& group,
   auto trouble = conditions_.find(group.id);
   base::Time now = parts_.loop.now();
   if (trouble != conditions_.end() && now < trouble->second.backoff.retryAt()) {
-    lookBy(trouble->second.backoff.retryAt() - now);
+    controller_.wakeAt(trouble->second.backoff.retryAt());
     return;
   }
   if (mustWait(step, group, groups, steps)) return;
   busy_.insert(group.id);
-  tasks_.spawn(take(step, group));
+  controller_.spawn(take(step, group));
 }
 
 // For another group, whose change is told by a record.
@@ -212,7 +203,7 @@ bool GlobalContainers::isTime(const GlobalStep& step, const std::string& group) 
   Wait& wait = waits_[group];
   if (wait.what != step.what) wait = {step.what, parts_.loop.now()};
   if (parts_.loop.now() >= wait.since + after) return true;
-  changed();
+  controller_.wakeAt(wait.since + after);
   return false;
 }
 
@@ -233,7 +224,7 @@ base::Task<> GlobalContainers::take(GlobalStep step, GlobalGroup group) {
     conditions_.erase(id);
     parts_.log.info("global container",
                     {{"container", name}, {"group", id}, {"what", wordFor(what)}});
-    changed();
+    controller_.wake();
     co_return;
   }
   const std::string& why = done.why();
@@ -244,15 +235,7 @@ base::Task<> GlobalContainers::take(GlobalStep step, GlobalGroup group) {
   if (isNew && why != notToldYet && why != isGoing)
     parts_.log.warn("global container: cannot update this node, retrying",
                     {{"container", name}, {"group", id}, {"reason", why}});
-  lookBy(trouble.backoff.fail(parts_.loop.now()));
-}
-
-// At the latest.
-void GlobalContainers::lookBy(base::milliseconds delay) {
-  base::Time at = parts_.loop.now() + delay;
-  if (at >= nextLook_) return;
-  nextLook_ = at;
-  later_.start(delay, [this] { look(); });
+  controller_.wakeAfter(trouble.backoff.fail(parts_.loop.now()));
 }
 
 base::Task<base::Status> GlobalContainers::perform(GlobalStep step, GlobalGroup group) {

@@ -11,14 +11,11 @@
 #include <string>
 
 #include "base/backoff.h"
-#include "base/log.h"
-#include "base/loop.h"
 #include "base/status.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
+#include "catalog/controller.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
-#include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "orchestrator/create/container_create.h"
 #include "orchestrator/global/global_plan.h"
@@ -31,10 +28,8 @@ namespace orchestrator {
 class GlobalContainers {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
     const cluster::Records& records;
     catalog::ContainerIndex& index;
     catalog::Locator& locator;
@@ -42,12 +37,8 @@ class GlobalContainers {
     NameClaims& names;
     ContainerCreate& creation;
     ContainerRename& renames;
-    base::Log& log;
   };
   explicit GlobalContainers(Parts parts);
-
-  // Records may have changed, or we entered a cluster: looks a moment later. Costs next to nothing.
-  void changed();
 
  private:
   // Why a group is not as it should be, and until when nothing more is tried.
@@ -56,8 +47,8 @@ class GlobalContainers {
     base::Backoff backoff{{}, {}};
   };
 
-  void look();
-  void lookBy(base::milliseconds delay);
+  void reconcile();
+  void reset();
   std::vector<GlobalGroup> groups() const;
   GlobalStep stepFor(const GlobalGroup& group, const GlobalGroup* primary,
                      std::span<const GlobalNode> nodes);
@@ -95,11 +86,7 @@ class GlobalContainers {
   };
   std::map<std::string, Wait> waits_;  // by group: for what may be settled by others
   std::set<std::string> busy_;         // groups for which something is being done
-  bool soonSet_ = false;
-  base::Time nextLook_ = base::Time::max();
-  base::Timer soon_;
-  base::Timer later_;
-  base::Scope tasks_;
+  catalog::Controller controller_;
 };
 
 }  // namespace orchestrator

@@ -5,15 +5,13 @@
 #include <utility>
 #include <vector>
 
-#include "base/fault.h"
-#include "catalog/driver.h"
 #include "labels/quantity.h"
 #include "orchestrator/model/container_labels.h"
 
 namespace orchestrator {
 namespace {
 
-constexpr base::milliseconds lookForDrained(1'000);
+constexpr base::milliseconds drainDelay(500), drainGrace(1'000);
 // What could not be moved is tried again after so long, as long as the node is drained.
 constexpr base::milliseconds leftAloneFor(60'000);
 // Of those that stay so many are named.
@@ -29,28 +27,32 @@ void append(std::string& list, const std::string& text) {
 
 Draining::Draining(Parts parts)
     : parts_(std::move(parts)),
-      later_(parts_.loop),
-      tasks_(base::tellFaults(parts_.log, "draining")) {
-  look();
+      controller_(
+          parts_,
+          {.name = "draining",
+           .runsOn = catalog::RunsOn::leader,
+           .delay = drainDelay,
+           .grace = drainGrace},
+          [this] { reconcile(); }, [this] { forgetFailures(); }) {
+  parts_.feed.onAny([this] {
+    if (!drained_.empty()) controller_.wake();
+  });
 }
 
-// Who comes to drive waits for one turn: the one before may still be at it.
-void Draining::look() {
-  later_.start(lookForDrained, [this] { look(); });
-  bool drove = std::exchange(drives_, catalog::drives(parts_.nodes));
-  if (parts_.nodes.clustered()) forgetFailures();
-  if (!drove || !drives_ || busy_) return;
+void Draining::reconcile() {
+  forgetFailures();
   std::erase_if(failedUntil_, [&](const auto& each) { return parts_.loop.now() >= each.second; });
-  std::set<cluster::NodeId> drained;
+  for (const auto& [container, until] : failedUntil_) controller_.wakeAt(until);
+  drained_.clear();
   for (const cluster::NodeView& each : parts_.nodes.nodeViews()) {
     bool isUp = each.status == cluster::Status::alive || each.status == cluster::Status::suspect;
     if (!isUp || each.record.availability != "drain") continue;
-    drained.insert(each.id);
-    if (busy_ || next(each.id).empty()) continue;
-    busy_ = true;
-    tasks_.spawn(drain(each.id, each.name));
+    drained_.insert(each.id);
+    if (next(each.id).empty()) continue;
+    controller_.wake();  // the next node's turn, or a retry
+    if (!controller_.hasTasks()) controller_.spawn(drain(each.id, each.name));
   }
-  std::erase_if(reports_, [&](const auto& each) { return !drained.contains(each.first); });
+  std::erase_if(reports_, [&](const auto& each) { return !drained_.contains(each.first); });
 }
 
 bool Draining::isDrained(const cluster::NodeId& node) const {
@@ -62,10 +64,12 @@ bool Draining::isDrained(const cluster::NodeId& node) const {
 
 // Of containers that are gone, whose node is not drained any more, or that another node sees to.
 void Draining::forgetFailures() {
+  if (!parts_.nodes.clustered()) return;
+  const bool isLeader = parts_.leadership.isLeader();
   std::vector<std::string> over;
   parts_.records.eachOfOurs(undrainedRecords, [&](const std::string& key, const auto&) {
     const Entry* entry = parts_.index.find(key.substr(undrainedRecords.size())).entry;
-    if (!drives_ || !entry || !isDrained(entry->second.owner)) over.push_back(key);
+    if (!isLeader || !entry || !isDrained(entry->second.owner)) over.push_back(key);
   });
   for (const std::string& key : over) {
     failedUntil_.erase(key.substr(undrainedRecords.size()));
@@ -83,10 +87,6 @@ std::string Draining::failureOf(const std::string& container) const {
 }
 
 base::Task<> Draining::drain(cluster::NodeId node, std::string name) {
-  struct Busy {
-    bool& flag;
-    ~Busy() { flag = false; }
-  } busy{busy_};
   std::shared_ptr<void> turn = co_await parts_.relocation.turn();
   co_await parts_.moves.settle();
   for (Unit unit = next(node); !unit.empty(); unit = next(node)) {
@@ -100,6 +100,7 @@ base::Task<> Draining::drain(cluster::NodeId node, std::string name) {
       parts_.records.put(std::string(undrainedRecords) + each, moved.failed, true);
     }
   }
+  forgetFailures();  // another node may have become the leader
   std::string left = report(node);
   if (std::exchange(reports_[node], left) != left || left.empty())
     parts_.log.info("node drained", {{"node", name}, {"left", left.empty() ? "nothing" : left}});

@@ -6,14 +6,12 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
-#include "cluster/nodes.h"
+#include "catalog/controller.h"
 #include "cluster/records.h"
 #include "orchestrator/model/healing_settings.h"
 #include "orchestrator/move/container_move.h"
@@ -24,15 +22,12 @@ namespace orchestrator {
 class Draining {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     cluster::Records& records;
     const catalog::ContainerIndex& index;
     const scheduler::Scheduler& scheduler;
     ContainerMove& moves;
     Relocation& relocation;
-    base::Log& log;
     HealingSettings settings;
     // Returns an empty string for a task that leaves its drained node.
     std::function<std::string(const catalog::ContainerIndex::Entry&)> whyTaskStays;
@@ -52,7 +47,7 @@ class Draining {
  private:
   using Entry = catalog::ContainerIndex::Entry;
 
-  void look();
+  void reconcile();
   base::Task<> drain(cluster::NodeId node, std::string name);
   bool isDrained(const cluster::NodeId& node) const;
   void forgetFailures();
@@ -67,12 +62,10 @@ class Draining {
   Unit next(const cluster::NodeId& node) const;
 
   Parts parts_;
-  bool drives_ = false;  // at the last look
-  bool busy_ = false;
+  std::set<cluster::NodeId> drained_;               // that are up
   std::map<std::string, base::Time> failedUntil_;   // by container
   std::map<cluster::NodeId, std::string> reports_;  // that were logged
-  base::Timer later_;
-  base::Scope tasks_;
+  catalog::Controller controller_;
 };
 
 }  // namespace orchestrator

@@ -4,9 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "base/fault.h"
 #include "base/json.h"
-#include "catalog/driver.h"
 
 namespace orchestrator {
 namespace {
@@ -28,49 +26,34 @@ constexpr base::milliseconds settleEvery(5'000);
 Rebalancing::Rebalancing(Parts parts, base::milliseconds every)
     : parts_(parts),
       every_(every),
-      later_(parts.loop),
-      tasks_(base::tellFaults(parts.log, "rebalancing")) {
-  lookLater();
-}
+      controller_(parts_,
+                  {.name = "rebalancing",
+                   .runsOn = catalog::RunsOn::leader,
+                   .resync = every.count() ? every : settleEvery,
+                   .grace = every.count() ? every : settleEvery,
+                   .wakesOnNodes = false},
+                  [this] { return reconcile(); }) {}
 
-void Rebalancing::lookLater() {
-  later_.start(every_.count() == 0 ? settleEvery : every_, [this] {
-    tasks_.spawn(look());
-    lookLater();
-  });
-}
-
-// Who comes to drive waits for one turn: the one before may still be at it.
-base::Task<> Rebalancing::look() {
-  bool drove = std::exchange(drives_, catalog::drives(parts_.nodes));
-  if (!drove || !drives_ || busy_) co_return;
-  co_await parts_.loop.nextTurn();
-  busy_ = true;
-  try {
-    if (every_.count() == 0) {
-      std::shared_ptr<void> turn = co_await parts_.relocation.turn();
-      co_await parts_.moves.settle();
-    } else {
-      std::vector<Moved> moved = co_await evenOut(scheduler::Movers::asking);
-    }
-  } catch (const std::exception& failed) {
-    base::Level level = base::isForeseen(failed) ? base::Level::debug : base::Level::error;
-    parts_.log.line(level, "rebalancing failed, retrying", {{"reason", failed.what()}});
+base::Task<> Rebalancing::reconcile() {
+  if (every_.count() == 0) {
+    std::shared_ptr<void> turn = co_await parts_.relocation.turn();
+    co_await parts_.moves.settle();
+  } else {
+    co_await evenOut(scheduler::Movers::asking);
   }
-  busy_ = false;
 }
 
 base::Task<base::HttpReply> Rebalancing::run(std::string& upstream) {
-  std::optional<cluster::Node> drives = catalog::driverOf(parts_.nodes);
+  std::optional<cluster::Node> leader = catalog::leaderOf(parts_.nodes);
   base::HttpReply reply;
-  if (!drives || drives->self) {
+  if (!leader || leader->self) {
     reply.status = 200;
     reply.body = co_await runAll();
     co_return reply;
   }
-  upstream = drives->http->name();
+  upstream = leader->http->name();
   catalog::NodeReply told = co_await catalog::postToPeer(
-      parts_.causality, std::move(*drives), "/drover/v1/rebalance", std::string(), passedOnTimeout);
+      parts_.causality, std::move(*leader), "/drover/v1/rebalance", std::string(), passedOnTimeout);
   told.throwFault();
   reply = {told.status, std::move(told.head), std::move(told.body)};
   co_return reply;

@@ -13,14 +13,11 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
+#include "catalog/controller.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "cluster/causality.h"
-#include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "orchestrator/move/container_move.h"
 #include "orchestrator/move/relocation.h"
@@ -32,17 +29,14 @@ namespace orchestrator {
 class Rebalancing {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
     cluster::Causality& causality;
     const catalog::ContainerIndex& index;
     const catalog::Locator& locator;
     scheduler::Scheduler& scheduler;
     ContainerMove& moves;
     Relocation& relocation;
-    base::Log& log;
   };
   // `every`: how often it looks by itself; zero: never. What interrupted moves have left is settled
   // either way.
@@ -66,8 +60,7 @@ class Rebalancing {
     std::vector<scheduler::Movable> movables;
   };
 
-  void lookLater();
-  base::Task<> look();
+  base::Task<> reconcile();
   base::Task<std::vector<Moved>> evenOut(scheduler::Movers movers);
   base::Task<std::optional<Moved>> moveOne(scheduler::Movers movers);
   Candidates candidates(scheduler::Movers movers, const std::set<std::string>& stay) const;
@@ -75,11 +68,8 @@ class Rebalancing {
 
   Parts parts_;
   base::milliseconds every_;
-  bool drives_ = false;                            // at the last look
-  bool busy_ = false;                              // by itself
   std::map<std::string, base::Time> failedUntil_;  // by container
-  base::Timer later_;
-  base::Scope tasks_;
+  catalog::Controller controller_;
 };
 
 }  // namespace orchestrator

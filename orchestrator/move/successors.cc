@@ -4,8 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/fault.h"
-#include "catalog/driver.h"
 #include "docker/merge_json.h"
 #include "docker/short_id.h"
 
@@ -13,7 +11,7 @@ namespace orchestrator {
 namespace {
 
 constexpr std::string_view replacedObjects = "replaced/", restartsObjects = "restarts/";
-constexpr base::milliseconds lookForGone(60'000);
+constexpr base::milliseconds cleanUpEvery(60'000);
 // One that moved more often is not followed to its end.
 constexpr int mostFollowed = 100;
 
@@ -26,20 +24,23 @@ bool isId(std::string_view text) {
 
 Successors::Successors(Parts parts)
     : parts_(parts),
-      later_(parts.loop),
-      tasks_(base::tellFaults(parts.log, "replaced containers")) {
-  look();
-}
+      controller_(parts_,
+                  {.name = "successors",
+                   .runsOn = catalog::RunsOn::leader,
+                   .resync = cleanUpEvery,
+                   .grace = cleanUpEvery,
+                   .wakesOnNodes = false},
+                  [this] { reconcile(); }) {}
 
 void Successors::note(const std::string& old, std::string successor) {
-  tasks_.spawn(tell(std::string(replacedObjects) + old, std::move(successor)));
+  controller_.spawn(tell(std::string(replacedObjects) + old, std::move(successor)));
 }
 
 void Successors::inheritRestarts(const std::string& old, const std::string& successor) {
   const catalog::ContainerIndex::Entry* entry = parts_.index.find(old).entry;
   uint64_t count = inheritedRestarts(old) + (entry ? entry->second.restarts : 0);
   if (count > 0 && inheritedRestarts(successor) == 0)
-    tasks_.spawn(tell(std::string(restartsObjects) + successor, std::to_string(count)));
+    controller_.spawn(tell(std::string(restartsObjects) + successor, std::to_string(count)));
 }
 
 uint64_t Successors::inheritedRestarts(std::string_view id) const {
@@ -77,22 +78,19 @@ std::optional<std::string> Successors::find(std::string_view object) const {
   return std::nullopt;
 }
 
-// Of those that are gone by the word of every node.
-void Successors::look() {
-  later_.start(lookForGone, [this] { look(); });
-  if (!catalog::drives(parts_.nodes)) return;
-  for (const cluster::Node& each : parts_.nodes.nodes()) {
-    if (!each.up || !each.complete) return;
-  }
+// Deletes the entries of containers that no node reports any longer.
+void Successors::reconcile() {
+  auto isReporting = [](const cluster::Node& node) { return node.up && node.complete; };
+  if (!parts_.leadership.isSynced(base::Time::max(), isReporting)) return;
   parts_.objects.eachObject(replacedObjects,
                             [&](const std::string& key, const cluster::ObjectVersion& version) {
                               if (!parts_.index.find(version.value).entry && !find(version.value))
-                                tasks_.spawn(forget(key, version.index));
+                                controller_.spawn(forget(key, version.index));
                             });
   parts_.objects.eachObject(restartsObjects,
                             [&](const std::string& key, const cluster::ObjectVersion& version) {
                               if (!parts_.index.find(key.substr(restartsObjects.size())).entry)
-                                tasks_.spawn(forget(key, version.index));
+                                controller_.spawn(forget(key, version.index));
                             });
 }
 

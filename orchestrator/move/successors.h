@@ -9,11 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
-#include "cluster/nodes.h"
+#include "catalog/controller.h"
 #include "cluster/object_service.h"
 
 namespace orchestrator {
@@ -21,12 +18,9 @@ namespace orchestrator {
 class Successors {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     cluster::ObjectService& objects;
     const catalog::ContainerIndex& index;
-    base::Log& log;
   };
   explicit Successors(Parts parts);
 
@@ -45,12 +39,11 @@ class Successors {
  private:
   base::Task<> tell(std::string key, std::string value);
   std::optional<std::string> next(std::string_view id) const;
-  void look();
+  void reconcile();
   base::Task<> forget(std::string key, uint64_t version);
 
   Parts parts_;
-  base::Timer later_;
-  base::Scope tasks_;
+  catalog::Controller controller_;
 };
 
 }  // namespace orchestrator

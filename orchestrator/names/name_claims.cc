@@ -7,6 +7,7 @@
 #include "base/url.h"
 #include "catalog/claim_holders.h"
 #include "catalog/fan_out.h"
+#include "catalog/leadership.h"
 #include "cluster/ca/join_token.h"
 
 namespace orchestrator {
@@ -129,7 +130,7 @@ base::Task<base::Status> NameClaims::claim(std::string name, std::string holder)
       // A container that we made and that went by itself, as those of docker run --rm do.
       if (bearing.isKnown && isClaimed(name, result.holder)) freed({name});
     } else {
-      if (catalog::hasNoMajority(nodes_)) {
+      if (!catalog::hasQuorum(nodes_)) {
         log_.warn("container name reserved without quorum", {{"name", name}});
         co_return base::Status();
       }

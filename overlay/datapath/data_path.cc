@@ -53,22 +53,22 @@ const char* wordFor(ProbeTable::Way way) {
 
 DataPath::DataPath(Parts parts)
     : parts_(std::move(parts)),
-      probes_(parts_.loop, parts_.log,
+      probes_(parts_,
               [this] {
                 lookAtWays();
                 tellWarnings();
                 rotateKeys();
               }),
-      again_(parts_.loop),
-      work_(
-          parts_.loop, together, [this] { return carryOut(); },
-          base::tellFaults(parts_.log, "networks")),
-      elsewhere_(
-          parts_.loop, elsewhereTogether, [this] { return followElsewhere(); },
-          base::tellFaults(parts_.log, "networks")),
-      speedUp_(
-          parts_.loop, calm, [this] { return speedUp(); },
-          base::tellFaults(parts_.log, "fast path")),
+      work_(parts_,
+            {.name = "overlay",
+             .runsOn = parts_.settings.spanningNetworks ? catalog::RunsOn::everyHost
+                                                        : catalog::RunsOn::demand,
+             .delay = together,
+             .resync = checkEvery},
+            [this] { return reconcile(); }),
+      speedUp_(parts_,
+               {.name = "overlay-fast-path", .runsOn = catalog::RunsOn::demand, .delay = calm},
+               [this] { return speedUp(); }),
       watches_(base::tellFaults(parts_.log, "watching the kernel")) {}
 
 void DataPath::follow(catalog::RecordFeed& feed) {
@@ -77,22 +77,22 @@ void DataPath::follow(catalog::RecordFeed& feed) {
       {[this](const cluster::Endpoint& listen) { entered(listen); }, [this] { exited(); }});
   feed.on(meshKind, {[this](const catalog::FedRecord<MeshFacts>& record) {
                        hosts_[record.owner] = record.value;
-                       work_.changed();
+                       work_.wake();
                      },
                      [this](const cluster::NodeId& owner, const std::string&) {
                        hosts_.erase(owner);
-                       work_.changed();
+                       work_.wake();
                      }});
   feed.on(catalog::containerKind,
           {[this](const auto& record) {
              bool isOwn = record.owner == parts_.nodes.self();
              if (isOwn ? !record.value.ports.empty() : !record.value.endpoints.empty())
-               work_.changed();
+               work_.wake();
            },
-           [this](const cluster::NodeId&, const std::string&) { work_.changed(); }});
+           [this](const cluster::NodeId&, const std::string&) { work_.wake(); }});
   parts_.directory.onChange([this](const Network& network, bool) {
-    bool isHere = bridged_.contains(tunnelName(network));
-    (isHere ? work_ : elsewhere_).changed();
+    if (bridged_.contains(tunnelName(network))) work_.wake();
+    work_.wakeAfter(elsewhereTogether);
   });
 }
 
@@ -100,11 +100,9 @@ void DataPath::entered(const cluster::Endpoint& listen) {
   keys_.emplace(parts_.stateDir + "/wireguard.key", issuer(), cluster::wallNow());
   clusterPort_ = listen.port;
   isActive_ = true;
-  enteredAt_ = parts_.loop.now();
   tellFacts();
   watches_.spawn(watchKernel(NoticesAbout::devices));
   watches_.spawn(watchKernel(NoticesAbout::ruleTables));
-  work_.changed();
 }
 
 void DataPath::exited() {
@@ -117,8 +115,6 @@ void DataPath::exited() {
   done_ = {};
   fastPath_.clear();
   probes_.ask({}, 0);
-  again_.stop();
-  work_.changed();
 }
 
 void DataPath::tellFacts() {
@@ -180,7 +176,7 @@ void DataPath::rotateKeys() {
   }
   if (isNew) {
     tellFacts();
-    work_.changed();
+    work_.wake();
   }
 }
 
@@ -194,12 +190,7 @@ base::Task<> DataPath::settled() {
   if (isActive_) co_await work_.settled();
 }
 
-base::Task<> DataPath::followElsewhere() {
-  work_.changed();
-  co_return;
-}
-
-base::Task<> DataPath::carryOut() {
+base::Task<> DataPath::reconcile() {
   std::function<KernelReport()> job = parts_.kernel.removeAll;
   bool isPartial = false;
   if (isActive_) {
@@ -217,14 +208,13 @@ base::Task<> DataPath::carryOut() {
   lastTook_ = std::chrono::duration_cast<base::milliseconds>(parts_.loop.now() - began);
   if (!isActive_) co_return;
   tell(report);
-  base::milliseconds pause = isPartial ? learnEvery : checkEvery;
-  if (failingSince_ && fault_.empty()) pause = retryFaultAfter;
-  again_.start(pause, [this] { work_.changed(); });
-  speedUp_.changed();
+  if (isPartial) work_.wakeAfter(learnEvery);
+  if (failingSince_ && fault_.empty()) work_.wakeAfter(retryFaultAfter);
+  speedUp_.wake();
 }
 
 base::Task<> DataPath::speedUp() {
-  if (!isActive_ || !knowsAll()) co_return;
+  if (!isActive_ || !isSynced()) co_return;
   std::function<std::string()> job = [speedUp = parts_.kernel.speedUp, wanted = plan(),
                                       before = fastPath_] { return speedUp(wanted, before); };
   std::string done = co_await base::offload(parts_.loop, std::move(job));
@@ -288,7 +278,7 @@ void DataPath::lookAtWays() {
   parts_.log.warn("large packets are lost between hosts; lowering the MTU",
                   {{"mtu", std::to_string(measuredMtu_)}});
   tellFacts();
-  work_.changed();
+  work_.wake();
 }
 
 std::vector<std::string> DataPath::closedWays() const {
@@ -370,18 +360,20 @@ base::Task<> DataPath::watchKernel(NoticesAbout about) {
     base::milliseconds rest =
         std::clamp<base::milliseconds>(restAfter * lastTook_, afterChange, longestAfterChange);
     co_await base::sleepFor(parts_.loop, rest);
-    work_.changed();
+    work_.wake();
   }
 }
 
 // Also of those whose droverd is away just now: their containers run, and we may have heard of them
 // by half.
-bool DataPath::knowsAll() const {
-  if (parts_.loop.now() >= enteredAt_ + learnWithin) return true;
-  std::vector<cluster::Node> nodes = parts_.nodes.nodes();
-  return std::all_of(nodes.begin(), nodes.end(), [this](const cluster::Node& each) {
-    return each.complete && hosts_.contains(each.id);
+bool DataPath::isSynced() const {
+  return parts_.leadership.isSynced(syncDeadline(), [this](const cluster::Node& node) {
+    return node.complete && hosts_.contains(node.id);
   });
+}
+
+base::Time DataPath::syncDeadline() const {
+  return parts_.leadership.enteredAt() + learnWithin;
 }
 
 // Other hosts are let through to them by what they are asked for, if they are asked at all.
@@ -449,7 +441,7 @@ KernelPlan DataPath::plan() const {
   firewall.subnets = subnetsOf(networks);
   plan.firewall = firewallRules(firewall);
   plan.doubtsFirewall = doubtsFirewall_;
-  plan.isPartial = !knowsAll();
+  plan.isPartial = !isSynced();
   plan.isEncrypted = settings.networkEncryption ||
                      std::any_of(networks.begin(), networks.end(),
                                  [](const auto& each) { return each.second.encrypted; });

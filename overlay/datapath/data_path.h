@@ -11,13 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "base/debounced.h"
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
+#include "catalog/controller.h"
 #include "cluster/records.h"
 #include "overlay/datapath/probes.h"
 #include "overlay/kernel/firewall.h"
@@ -31,13 +26,10 @@ namespace overlay {
 
 class DataPath {
  public:
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     cluster::Records& records;
     const catalog::ContainerIndex& index;
     NetworkDirectory& directory;
-    base::Log& log;
     NetworkSettings settings;
     std::string stateDir;     // where the private key is
     uint16_t gossipPort = 0;  // from which containers are kept away
@@ -49,8 +41,6 @@ class DataPath {
   };
   // All must outlive it.
   explicit DataPath(Parts parts);
-  DataPath(const DataPath&) = delete;
-  DataPath& operator=(const DataPath&) = delete;
 
   // Does nothing at all unless networks are to span. The feed must be closed before this goes.
   void follow(catalog::RecordFeed& feed);
@@ -58,14 +48,16 @@ class DataPath {
   base::Task<> settled();
   // Whether all nodes have told of what they have since we came, we among them, or have had the
   // time to.
-  bool knowsAll() const;
+  bool isSynced() const;
+  // From this time on, isSynced() is true in any case.
+  base::Time syncDeadline() const;
   // Called when another node is reached in another way than before, in the words of
   // GET /drover/network.
   using WayListener =
       std::function<void(const cluster::Node& node, const char* before, const char* now)>;
   void onWay(WayListener listener) { wayListeners_.push_back(std::move(listener)); }
   // Something that the kernel is to know of has changed outside.
-  void changed() { work_.changed(); }
+  void changed() { work_.wake(); }
   // Called when somebody has removed our rules from the kernel, and probably not ours alone.
   void onFlush(std::function<void()> listener) { flushed_.push_back(std::move(listener)); }
   // The smallest packet that all hosts can send to each other, as far as they have told.
@@ -97,8 +89,7 @@ class DataPath {
   std::optional<Address> dataAddressOf(const cluster::Node& node) const;
   std::string issuer() const;
   void rotateKeys();
-  base::Task<> followElsewhere();
-  base::Task<> carryOut();
+  base::Task<> reconcile();
   base::Task<> speedUp();
   base::Task<> watchKernel(NoticesAbout about);
   PublishedPorts published() const;
@@ -112,7 +103,6 @@ class DataPath {
 
   Parts parts_;
   bool isActive_ = false;
-  base::Time enteredAt_;
   uint16_t clusterPort_ = 0;
   std::optional<MeshKeys> keys_;  // since we came into a cluster
   MeshFacts own_;
@@ -132,11 +122,9 @@ class DataPath {
   bool doubtsFirewall_ = false;
   bool asksPeers_ = false;
   Probes probes_;
-  base::Timer again_;
-  base::Debounced work_, elsewhere_;
   std::string fastPath_;           // as Kernel::speedUp told
   std::set<std::string> bridged_;  // tunnels of networks that this host has a part of
-  base::Debounced speedUp_;
+  catalog::Controller work_, speedUp_;
   base::Scope watches_;
 };
 

@@ -11,7 +11,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/fault.h"
 #include "base/poll.h"
 
 namespace overlay {
@@ -59,19 +58,18 @@ base::Fd echoSocket() {
 
 }  // namespace
 
-Probes::Probes(base::Loop& loop, base::Log& log, std::function<void()> looked)
-    : loop_(loop),
-      log_(log),
+Probes::Probes(const catalog::Runtime& runtime, std::function<void()> looked)
+    : loop_(runtime.loop),
+      log_(runtime.log),
       looked_(std::move(looked)),
-      timer_(loop),
-      hearing_(base::tellFaults(log, "probes")) {}
+      controller_(runtime, {.name = "overlay-probes", .runsOn = catalog::RunsOn::demand},
+                  [this] { askAll(); }) {}
 
 void Probes::ask(const std::set<Address>& peers, uint32_t mtu) {
   table_.setPeers(peers, mtu, loop_.now());
   mtu_ = mtu;
   if (peers.empty()) {
-    timer_.stop();
-    hearing_.cancelAll();
+    controller_.cancelTasks();
     socket_ = {};
     return;
   }
@@ -82,11 +80,13 @@ void Probes::ask(const std::set<Address>& peers, uint32_t mtu) {
     table_.setPeers({}, mtu, loop_.now());
     return;
   }
-  hearing_.spawn(hear());
-  askAll();
+  controller_.spawn(hear());
+  controller_.wake();
 }
 
 void Probes::askAll() {
+  if (!socket_) return;
+  controller_.wakeAfter(probeEvery);
   std::vector<char> packet(std::max<size_t>(mtu_, ipHead + sizeof(Question)) - ipHead);
   number_++;
   for (const auto& [peer, since] : table_.peers()) {
@@ -106,7 +106,6 @@ void Probes::askAll() {
     }
   }
   looked_();
-  timer_.start(probeEvery, [this] { askAll(); });
 }
 
 base::Task<> Probes::hear() {

@@ -8,19 +8,15 @@
 #include <set>
 
 #include "base/fd.h"
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
+#include "catalog/controller.h"
 #include "overlay/datapath/probe_table.h"
 
 namespace overlay {
 
 class Probes {
  public:
-  // Both must outlive it. `looked` is called after each round of questions.
-  Probes(base::Loop& loop, base::Log& log, std::function<void()> looked);
-  Probes(const Probes&) = delete;
-  Probes& operator=(const Probes&) = delete;
+  // `looked` is called after each round of questions.
+  Probes(const catalog::Runtime& runtime, std::function<void()> looked);
 
   // Asks these from now on, with packets of up to `mtu` bytes; nobody if there are none. Without
   // the right to send such packets (CAP_NET_RAW) nothing is known of anybody.
@@ -38,8 +34,7 @@ class Probes {
   uint32_t mtu_ = 0;
   uint16_t number_ = 0;
   base::Fd socket_;
-  base::Timer timer_;
-  base::Scope hearing_;
+  catalog::Controller controller_;
 };
 
 }  // namespace overlay

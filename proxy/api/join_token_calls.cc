@@ -1,7 +1,7 @@
 #include "proxy/api/join_token_calls.h"
 
 #include "base/json.h"
-#include "catalog/held_claim.h"
+#include "catalog/leadership.h"
 #include "cluster/agent/limited_token.h"
 #include "cluster/ca/join_token.h"
 #include "labels/node_rules.h"
@@ -65,7 +65,7 @@ base::Task<> JoinTokenCalls::create(Exchange& exchange, RouteMatch) {
   const std::string request = co_await readBody(exchange, maxTokenRequest);
   const int64_t now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
   const cluster::LimitedToken token = requestedToken(request, now);
-  if (catalog::hasNoMajority(agent_))
+  if (!catalog::hasQuorum(agent_))
     throw base::ApiError(503,
                          "cannot create the join token: the cluster has no quorum; restore or "
                          "remove the nodes that \"docker node ls\" shows as down");

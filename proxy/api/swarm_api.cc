@@ -7,8 +7,8 @@
 
 #include "base/base64.h"
 #include "base/json.h"
-#include "catalog/driver.h"
 #include "catalog/fan_out.h"
+#include "catalog/leadership.h"
 #include "cluster/ca/certificates.h"
 #include "cluster/ca/join_token.h"
 #include "cluster/ca/unlock_key.h"
@@ -132,7 +132,7 @@ void putPlugins(base::JsonWriter& json, const cluster::NodeRecord& record) {
 // What is the same for all nodes of one response.
 struct CommonNodeFields {
   explicit CommonNodeFields(const cluster::Agent& agent)
-      : tlsInfo(proxy::tlsInfo(agent.config())), leader(catalog::driverOf(agent)) {}
+      : tlsInfo(proxy::tlsInfo(agent.config())), leader(catalog::leaderOf(agent)) {}
   std::string tlsInfo;
   std::optional<cluster::Node> leader;
 };

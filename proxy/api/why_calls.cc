@@ -7,7 +7,7 @@
 #include "base/api_error.h"
 #include "base/offload.h"
 #include "catalog/container_spec.h"
-#include "catalog/held_claim.h"
+#include "catalog/leadership.h"
 #include "diagnosis/container_steps.h"
 #include "diagnosis/service_steps.h"
 #include "docker/query.h"
@@ -123,7 +123,7 @@ base::Task<diagnosis::Explanation> WhyCalls::explainService(std::string id) {
   const services::Service& service = *parts_.services.service(id).object;
   diagnosis::ServiceFacts facts{service, parts_.services.tasksOf(id),
                                 services::awaitedBy(service, parts_.services),
-                                !catalog::hasNoMajority(parts_.nodes)};
+                                catalog::hasQuorum(parts_.nodes)};
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     facts.nodeNames.emplace(each.id.text(), each.name);
     if (!each.up) facts.downNodes.emplace(each.id.text());

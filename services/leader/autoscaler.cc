@@ -6,14 +6,14 @@
 #include <optional>
 
 #include "base/api_error.h"
-#include "base/fault.h"
 #include "base/json.h"
+#include "services/plan/plan.h"
 #include "services/spec/spec_json.h"
 
 namespace services {
 namespace {
 
-constexpr base::milliseconds scaleEvery(500);
+constexpr base::milliseconds autoscaleDelay(250);
 constexpr double tolerance = 0.1;  // about the average that is asked for
 
 // How many processors each task may use: 1 if there is no limit.
@@ -48,22 +48,17 @@ uint64_t wantedTasks(const labels::Autoscale& asked, uint64_t present, const Usa
 }
 
 Autoscaler::Autoscaler(Parts parts)
-    : parts_(std::move(parts)),
-      look_(parts_.loop),
-      tasks_(base::tellFaults(parts_.log, "autoscaling")) {}
-
-void Autoscaler::follow(catalog::RecordFeed& feed) {
-  feed.onMembership({[this](const cluster::Endpoint&) { look(); },
-                     [this] {
-                       look_.stop();
-                       tasks_.cancelAll();
-                       scaled_.clear();
-                     }});
+    : parts_(parts),
+      controller_(
+          parts_,
+          {.name = "autoscaling",
+           .runsOn = catalog::RunsOn::serviceLeader,
+           .delay = autoscaleDelay},
+          [this] { reconcile(); }, [this] { scaled_.clear(); }) {
+  parts_.directory.onChange([this](const ServiceDirectory::Change&) { controller_.wake(); });
 }
 
-void Autoscaler::look() {
-  look_.start(scaleEvery, [this] { look(); });
-  if (!parts_.driver.drives()) return scaled_.clear();
+void Autoscaler::reconcile() {
   auto isScaled = [](const Service& service) {
     return service.asked.autoscale && service.asked.mode == Mode::replicated;
   };
@@ -76,9 +71,11 @@ void Autoscaler::look() {
   for (const auto& [id, service] : services) {
     if (!isScaled(service)) continue;
     Scaled& scaled = scaled_[id];
-    if (now < scaled.next) continue;
-    scaled.next = now + service.asked.autoscale->every;
-    tasks_.spawn(measure(id));
+    if (now >= scaled.next) {
+      scaled.next = now + service.asked.autoscale->every;
+      controller_.spawn(measure(id));
+    }
+    controller_.wakeAt(std::max(scaled.next, now + autoscaleDelay));
   }
 }
 
@@ -145,7 +142,7 @@ void Autoscaler::decide(const Service& service, Scaled& scaled, const Usage& usa
                                          {"to", std::to_string(wanted)},
                                          {"cpu", std::to_string(std::lround(usage.cpu))},
                                          {"memory", std::to_string(std::lround(usage.memory))}});
-  tasks_.spawn(scale(service.id, wanted));
+  controller_.spawn(scale(service.id, wanted));
 }
 
 base::Task<> Autoscaler::scale(std::string id, uint64_t replicas) {

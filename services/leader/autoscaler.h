@@ -12,14 +12,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
+#include "catalog/controller.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
-#include "catalog/record_feed.h"
 #include "labels/autoscale.h"
-#include "services/leader/service_driver.h"
 #include "services/store/service_directory.h"
 #include "services/store/service_edits.h"
 
@@ -34,22 +30,14 @@ uint64_t wantedTasks(const labels::Autoscale& asked, uint64_t present, const Usa
 
 class Autoscaler {
  public:
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
     const catalog::Locator& locator;
-    const ServiceDirectory& directory;
-    const ServiceDriver& driver;
+    ServiceDirectory& directory;
     ServiceEdits& edits;
-    base::Log& log;
   };
   // All must outlive it.
   explicit Autoscaler(Parts parts);
-  Autoscaler(const Autoscaler&) = delete;
-  Autoscaler& operator=(const Autoscaler&) = delete;
-
-  // The feed must be closed before this goes.
-  void follow(catalog::RecordFeed& feed);
 
  private:
   // What a container has used up to then.
@@ -63,15 +51,14 @@ class Autoscaler {
     std::map<std::string, Sample> samples;                // by container
     std::vector<std::pair<base::Time, uint64_t>> wanted;  // lately
   };
-  void look();
+  void reconcile();
   base::Task<> measure(std::string service);
   void decide(const Service& service, Scaled& scaled, const Usage& usage);
   base::Task<> scale(std::string service, uint64_t replicas);
 
   Parts parts_;
   std::map<std::string, Scaled> scaled_;  // by service
-  base::Timer look_;
-  base::Scope tasks_;
+  catalog::Controller controller_;
 };
 
 }  // namespace services

@@ -4,12 +4,11 @@
 #include <utility>
 
 #include "base/backoff.h"
-#include "base/fault.h"
 
 namespace services {
 namespace {
 
-constexpr base::milliseconds watchEvery(500);
+constexpr base::milliseconds imageWatchDelay(250);
 constexpr base::milliseconds longestCheckBackoff(3'600'000);
 
 base::milliseconds checkInterval(base::milliseconds interval, int failures) {
@@ -19,20 +18,18 @@ base::milliseconds checkInterval(base::milliseconds interval, int failures) {
 }  // namespace
 
 ImageWatch::ImageWatch(Parts parts)
-    : parts_(std::move(parts)),
-      look_(parts_.loop),
-      checks_(base::tellFaults(parts_.log, "service images")) {}
-
-void ImageWatch::follow(catalog::RecordFeed& feed) {
-  feed.onMembership({[this](const cluster::Endpoint&) { look(); },
-                     [this] {
-                       look_.stop();
-                       reset();
-                     }});
+    : parts_(parts),
+      controller_(
+          parts_,
+          {.name = "image-watch",
+           .runsOn = catalog::RunsOn::serviceLeader,
+           .delay = imageWatchDelay},
+          [this] { reconcile(); }, [this] { reset(); }) {
+  parts_.directory.onChange([this](const ServiceDirectory::Change&) { controller_.wake(); });
 }
 
 void ImageWatch::reset() {
-  checks_.cancelAll();
+  controller_.cancelTasks();
   checksByImage_.clear();
   applied_.clear();
 }
@@ -52,9 +49,7 @@ std::map<ImageWatch::Key, ImageWatch::Watchers> ImageWatch::watchers() const {
   return all;
 }
 
-void ImageWatch::look() {
-  look_.start(watchEvery, [this] { look(); });
-  if (!parts_.driver.drives()) return reset();
+void ImageWatch::reconcile() {
   const base::Time now = parts_.loop.now();
   std::map<Key, Watchers> all = watchers();
   std::erase_if(checksByImage_, [&](const auto& each) { return !all.contains(each.first); });
@@ -64,18 +59,23 @@ void ImageWatch::look() {
   });
   for (auto& [key, watchers] : all) {
     Check& state = checksByImage_.try_emplace(key, Check{now}).first->second;
-    if (state.isRunning || watchers.services.empty() ||
-        pausedUntil_.contains(watchers.image.domain) ||
-        now < state.last + checkInterval(watchers.interval, state.failures))
-      continue;
-    state.isRunning = true;
-    checks_.spawn(check(key, std::move(watchers)));
+    if (state.isRunning || watchers.services.empty()) continue;
+    base::Time due = state.last + checkInterval(watchers.interval, state.failures);
+    if (auto paused = pausedUntil_.find(watchers.image.domain); paused != pausedUntil_.end())
+      due = std::max(due, paused->second);
+    state.isRunning = now >= due;
+    if (state.isRunning) {
+      controller_.spawn(check(key, std::move(watchers)));
+    } else {
+      controller_.wakeAt(due);
+    }
   }
 }
 
 base::Task<> ImageWatch::check(Key key, Watchers watchers) {
   const TagLookup lookup = co_await parts_.images.lookUp(watchers.image, key.second);
   record(key, watchers, lookup);
+  controller_.wake();
   if (lookup.digest.empty()) co_return;
   for (const std::string& each : watchers.services)
     co_await apply(each, watchers.image, lookup.digest);

@@ -12,11 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
-#include "catalog/record_feed.h"
-#include "services/leader/service_driver.h"
+#include "catalog/controller.h"
 #include "services/store/image_update.h"
 #include "services/store/service_directory.h"
 
@@ -24,20 +20,12 @@ namespace services {
 
 class ImageWatch {
  public:
-  struct Parts {
-    base::Loop& loop;
-    const ServiceDirectory& directory;
-    const ServiceDriver& driver;
+  struct Parts : catalog::Runtime {
+    ServiceDirectory& directory;
     ImageUpdate& images;
-    base::Log& log;
   };
   // All must outlive it.
   explicit ImageWatch(Parts parts);
-  ImageWatch(const ImageWatch&) = delete;
-  ImageWatch& operator=(const ImageWatch&) = delete;
-
-  // The feed must be closed before this goes.
-  void follow(catalog::RecordFeed& feed);
 
  private:
   using Key = std::pair<std::string, std::string>;  // image name and credentials
@@ -53,7 +41,7 @@ class ImageWatch {
     std::string fault = {};  // the last one that was logged
   };
   std::map<Key, Watchers> watchers() const;
-  void look();
+  void reconcile();
   void reset();
   base::Task<> check(Key key, Watchers watchers);
   void record(const Key& key, const Watchers& watchers, const TagLookup& lookup);
@@ -63,8 +51,7 @@ class ImageWatch {
   std::map<Key, Check> checksByImage_;
   std::map<std::string, base::Time> pausedUntil_;  // by registry
   std::map<std::string, std::string> applied_;     // by service, the digest of its last update
-  base::Timer look_;
-  base::Scope checks_;
+  catalog::Controller controller_;
 };
 
 }  // namespace services

@@ -4,14 +4,12 @@
 #include <utility>
 #include <vector>
 
-#include "base/fault.h"
-#include "catalog/driver.h"
-#include "catalog/held_claim.h"
-
 namespace services {
 namespace {
 
-constexpr base::milliseconds lookEvery(250), together(2);
+// While a node is down or a task is not settled.
+constexpr base::milliseconds superviseEvery(250);
+constexpr base::milliseconds together(2), checkClockEvery(10'000);
 constexpr base::milliseconds allTellWithin(30'000);
 // A node that was away has all objects again by then.
 constexpr base::milliseconds knownWithin(10'000);
@@ -29,60 +27,72 @@ Instant bootedAt() {
 }  // namespace
 
 ServiceDriver::ServiceDriver(Parts parts)
-    : parts_(parts),
-      look_(parts.loop),
-      work_(
-          parts.loop, together, [this] { return work(); }, base::tellFaults(parts.log, "services")),
-      tasks_(base::tellFaults(parts.log, "services")) {}
-
-void ServiceDriver::follow(catalog::RecordFeed& feed) {
-  feed.onMembership({[this](const cluster::Endpoint&) { look(); },
-                     [this] {
-                       look_.stop();
-                       tasks_.cancelAll();
-                       isTakingOver_ = false;
-                       writing_.clear();
-                       if (drives_) parts_.runner.giveUp(false);
-                       drives_ = false;
-                     }});
-  feed.on(catalog::containerKind,
-          {[this](const catalog::FedRecord<catalog::ContainerFacts>& record) {
-             if (drives_) parts_.runner.learn(record.owner, record.name, record.value);
-           },
-           [this](const cluster::NodeId& owner, const std::string& container) {
-             if (drives_) parts_.runner.forget(owner, container);
-           }});
+    : parts_(std::move(parts)),
+      planner_(parts_, {.name = "services", .runsOn = catalog::RunsOn::demand, .delay = together},
+               [this] { return work(); }),
+      supervisor_(
+          parts_, {.name = "service-leader", .resync = checkClockEvery}, [this] { supervise(); },
+          [this] { reset(); }) {
+  parts_.feed.on(catalog::containerKind,
+                 {[this](const catalog::FedRecord<catalog::ContainerFacts>& record) {
+                    if (!leads()) return;
+                    parts_.runner.learn(record.owner, record.name, record.value);
+                    supervisor_.wakeAfter(superviseEvery);
+                  },
+                  [this](const cluster::NodeId& owner, const std::string& container) {
+                    if (leads()) parts_.runner.forget(owner, container);
+                  }});
+  parts_.feed.onObject(driverObject, [this](const std::string&) { supervisor_.wake(); });
+  parts_.hosts.onSilence([this] { supervisor_.wake(); });
   parts_.directory.onChange([this](const ServiceDirectory::Change& change) {
     if (!change.service) return;
     if (change.what == ServiceDirectory::Change::What::remove) removed_.insert(change.service->id);
+    if (parts_.directory.term() == 0) supervisor_.wake();
     changed(change.service->id);
   });
 }
 
+void ServiceDriver::reset() {
+  isTakingOver_ = false;
+  writing_.clear();
+  if (leads()) parts_.runner.giveUp(false);
+  parts_.leadership.setServiceLeader(false);
+}
+
 void ServiceDriver::changed(const std::string& service) {
-  if (!drives_) return;
+  if (!leads()) return;
   changed_.insert(service);
-  work_.changed();
+  planner_.wake();
 }
 
 bool ServiceDriver::knowsServices() const {
-  return drives_ && parts_.loop.now() >= since_ + knownWithin;
+  return leads() && parts_.loop.now() >= since_ + knownWithin;
 }
 
 // ---- who does it
 
-void ServiceDriver::look() {
-  look_.start(lookEvery, [this] { look(); });
-  if (!parts_.nodes.clustered()) return;
-  bool isNamed = parts_.directory.driver() == parts_.nodes.self();
-  bool hasMajority = !catalog::hasNoMajority(parts_.nodes);
-  if (!hasMajority) inMinorityAt_ = parts_.loop.now();
-  if (drives_ && (!isNamed || !hasMajority || hasClockJumped())) resign();
-  if (!drives_ && hasMajority && mayTakeOver() && !isTakingOver_) {
-    isTakingOver_ = true;
-    tasks_.spawn(takeOver());
+void ServiceDriver::supervise() {
+  const bool isNamed = parts_.directory.driver() == parts_.nodes.self();
+  const bool hasQuorum = parts_.leadership.hasQuorum();
+  if (!hasQuorum) inMinorityAt_ = parts_.loop.now();
+  if (leads() && (!isNamed || !hasQuorum || hasClockJumped())) resign();
+  if (!leads() && hasQuorum && mayTakeOver() && !std::exchange(isTakingOver_, true))
+    supervisor_.spawn(takeOver());
+  const bool wasInMinority = parts_.loop.now() < inMinorityAt_ + findsAllWithin;
+  if (parts_.leadership.isDegraded() || wasInMinority) supervisor_.wakeAfter(superviseEvery);
+  if (!leads()) return;
+  compareNodes();
+  const Instant now = instantNow();
+  for (const auto& [id, when] : due_) {
+    if (when <= now) changed_.insert(id);
+    if (when > now) supervisor_.wakeAfter(std::chrono::ceil<base::milliseconds>(when - now));
   }
-  if (!drives_) return;
+  if (parts_.runner.tryAgain()) supervisor_.wakeAfter(superviseEvery);
+  if (!changed_.empty()) planner_.wake();
+}
+
+// Plans all services again after a node has changed in a way that matters to placement.
+void ServiceDriver::compareNodes() {
   std::map<cluster::NodeId, std::string> fleet;
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     bool isLost = parts_.hosts.isLost(each);
@@ -97,12 +107,6 @@ void ServiceDriver::look() {
   if (std::exchange(fleet_, fleet) != fleet) {
     for (const auto& [id, service] : parts_.directory.services()) changed_.insert(id);
   }
-  Instant now = instantNow();
-  for (const auto& [id, when] : due_) {
-    if (when <= now) changed_.insert(id);
-  }
-  parts_.runner.tryAgain();
-  if (!changed_.empty()) work_.changed();
 }
 
 // As long as there is nothing to drive nobody needs to.
@@ -114,7 +118,7 @@ bool ServiceDriver::mayTakeOver() const {
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     if (each.id == driver && each.up) return false;
   }
-  return catalog::drives(parts_.nodes);
+  return parts_.leadership.isLeader();
 }
 
 base::Task<> ServiceDriver::takeOver() {
@@ -122,11 +126,12 @@ base::Task<> ServiceDriver::takeOver() {
   std::string self(parts_.nodes.self().text());
   cluster::EditResult taken = co_await parts_.objects.editObject(driverObject, term, self);
   isTakingOver_ = false;
+  supervisor_.wakeAfter(superviseEvery);
   if (taken.verdict != cluster::EditResult::Verdict::done) co_return;
   parts_.log.info("this node is now the leader for services",
                   {{"term", std::to_string(taken.index)}});
-  drives_ = true;
-  knowsAll_ = false;
+  parts_.leadership.setServiceLeader(true);
+  isSynced_ = false;
   since_ = parts_.loop.now();
   sinceByDate_ = instantNow();
   bootedAt_ = bootedAt();
@@ -157,13 +162,13 @@ void ServiceDriver::adoptAll() {
     if (service.status.isUnderWay() && service.status.started > sinceByDate_) ahead_.insert(id);
   }
   for (const std::string& each : parts_.runner.tasks().services()) changed_.insert(each);
-  work_.changed();
+  planner_.wake();
 }
 
 // Another one has our records' place, or will have.
 void ServiceDriver::resign() {
   parts_.log.info("this node is no longer the leader for services");
-  drives_ = false;
+  parts_.leadership.setServiceLeader(false);
   bool isReplaced = parts_.directory.driver() != parts_.nodes.self();
   parts_.runner.giveUp(isReplaced);
   changed_.clear();
@@ -191,32 +196,31 @@ std::optional<UpdateStatus> ServiceDriver::statusByOurClock(const Service& servi
 
 // After all droverds were started anew, nodes have yet to tell of their containers: what nobody
 // knows of would be made once more.
-bool ServiceDriver::knowsAll() {
-  if (knowsAll_) return true;
-  bool isOver = parts_.loop.now() >= since_ + allTellWithin;
-  for (const cluster::Node& each : parts_.nodes.nodes()) {
-    bool isAwaited = !each.complete && !parts_.hosts.isLost(each);
-    if (isAwaited && !isOver) return false;
-  }
-  knowsAll_ = true;
-  parts_.runner.forgetMissing();
-  return true;
+bool ServiceDriver::isSynced() {
+  if (isSynced_) return true;
+  isSynced_ = parts_.leadership.isSynced(since_ + allTellWithin, [this](const cluster::Node& node) {
+    return node.complete || parts_.hosts.isLost(node);
+  });
+  if (isSynced_) parts_.runner.forgetMissing();
+  return isSynced_;
 }
 
 base::Task<> ServiceDriver::work() {
-  if (!knowsAll()) co_return;
+  supervisor_.wakeAfter(superviseEvery);
+  if (!leads() || !isSynced()) co_return;
   std::set<std::string> now = std::exchange(changed_, {});
   size_t done = 0;
   for (const std::string& each : now) {
     co_await workOn(each);
     if (++done % servicesPerTurn == 0) co_await parts_.loop.nextTurn();
   }
+  supervisor_.wakeAfter(superviseEvery);  // for the deadlines of these plans
 }
 
 // What a service of thousands of tasks needs takes several turns, in which others may change it:
 // then the rest is void, and it is planned anew.
 base::Task<> ServiceDriver::workOn(std::string id) {
-  if (!drives_ || hasClockJumped()) co_return;
+  if (!leads() || hasClockJumped()) co_return;
   const std::vector<Order> orders = ordersFor(id);
   Service service;
   service.id = id;
@@ -224,7 +228,7 @@ base::Task<> ServiceDriver::workOn(std::string id) {
   for (size_t i = 0; i < orders.size(); i++) {
     if (i > 0 && i % ordersPerTurn == 0) co_await parts_.loop.nextTurn();
     const Service* now = parts_.directory.service(id).object;
-    if (!drives_ || (now ? now->index : 0) != service.index) co_return;
+    if (!leads() || (now ? now->index : 0) != service.index) co_return;
     parts_.runner.carryOut(service, orders[i]);
   }
 }
@@ -246,7 +250,7 @@ std::vector<Order> ServiceDriver::ordersFor(const std::string& id) {
   if (!next.status) return std::move(next.orders);
   // What it leads to is done when that is kept.
   writing_.insert(id);
-  tasks_.spawn(keepStatus(id, service->written, std::move(*next.status), next.rollsBack));
+  supervisor_.spawn(keepStatus(id, service->written, std::move(*next.status), next.rollsBack));
   return {};
 }
 

@@ -13,13 +13,8 @@
 #include <string>
 #include <vector>
 
-#include "base/debounced.h"
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
+#include "catalog/controller.h"
 #include "cluster/object_service.h"
 #include "orchestrator/failover/lost_hosts.h"
 #include "scheduler/scheduler.h"
@@ -31,9 +26,7 @@ namespace services {
 
 class ServiceDriver {
  public:
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     cluster::ObjectService& objects;
     const catalog::ContainerIndex& index;
     ServiceDirectory& directory;
@@ -41,31 +34,27 @@ class ServiceDriver {
     orchestrator::LostHosts& hosts;
     TaskRunner& runner;
     const VolumeHomes& homes;
-    base::Log& log;
     std::function<uint64_t()> kept;  // tasks of each place that have ended
   };
   // All must outlive it.
   explicit ServiceDriver(Parts parts);
-  ServiceDriver(const ServiceDriver&) = delete;
-  ServiceDriver& operator=(const ServiceDriver&) = delete;
-
-  // The directory must follow the feed before, and it be closed before this goes.
-  void follow(catalog::RecordFeed& feed);
   // A task of the service has changed.
   void changed(const std::string& service);
-  bool drives() const { return drives_; }
   // Whether a service that we do not know is gone.
   bool knowsServices() const;
 
  private:
-  void look();
+  bool leads() const { return parts_.leadership.isServiceLeader(); }
+  void reset();
+  void supervise();
+  void compareNodes();
   bool mayTakeOver() const;
   base::Task<> takeOver();
   void adoptAll();
   void resign();
   bool hasClockJumped() const;
   std::optional<UpdateStatus> statusByOurClock(const Service& service);
-  bool knowsAll();
+  bool isSynced();
   base::Task<> work();
   base::Task<> workOn(std::string id);
   std::vector<Order> ordersFor(const std::string& id);
@@ -74,9 +63,8 @@ class ServiceDriver {
   base::Task<> keepStatus(std::string id, uint64_t written, UpdateStatus status, bool rollsBack);
 
   Parts parts_;
-  bool drives_ = false;
   bool isTakingOver_ = false;
-  bool knowsAll_ = false;                         // which tasks there are
+  bool isSynced_ = false;                         // which tasks there are
   base::Time since_;                              // when we began to drive
   Instant sinceByDate_{0};                        // the same by the wall clock
   Instant bootedAt_{0};                           // by the wall clock as it was then
@@ -88,9 +76,8 @@ class ServiceDriver {
   std::set<std::string> writing_;                 // services whose status is being written
   std::set<std::string> removed_;                 // services that were removed while we knew them
   std::map<std::string, base::Time> unknown_;     // of whose tasks we know, and since when
-  base::Timer look_;
-  base::Debounced work_;
-  base::Scope tasks_;
+  catalog::Controller planner_;
+  catalog::Controller supervisor_;  // the election, deadlines and retries
 };
 
 }  // namespace services

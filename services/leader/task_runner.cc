@@ -139,10 +139,25 @@ void TaskRunner::forgetMissing() {
   }
 }
 
-void TaskRunner::tryAgain() {
+bool TaskRunner::tryAgain() {
   nowhere_.clear();
   std::erase_if(pausedUntil_, [this](auto& each) { return parts_.loop.now() >= each.second; });
-  for (const std::string& each : tasks_.tasks()) advance(each);
+  bool isWaiting = false;
+  for (const std::string& id : tasks_.tasks()) {
+    if (isSettled(id)) continue;
+    isWaiting = true;
+    advance(id);
+  }
+  return isWaiting;
+}
+
+// Returns whether the task needs no step until its service or its container changes.
+bool TaskRunner::isSettled(const std::string& id) {
+  const Task* task = tasks_.find(id);
+  if (!task) return true;
+  if (isOver(task->state)) return task->desired != Desired::remove && !runAgain_.contains(id);
+  return task->state == State::running && !isToldToStop(*task) && !missing_.contains(id) &&
+         !unhealthy_.contains(id);
 }
 
 // ---- what is done

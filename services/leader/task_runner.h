@@ -71,8 +71,8 @@ class TaskRunner {
   // All nodes have told of their containers: those that we miss are gone, unless their nodes say
   // otherwise.
   void forgetMissing();
-  // Does what could not be done before, such as finding a node.
-  void tryAgain();
+  // Retries steps that had to wait, such as finding a node. Returns whether a task still waits.
+  bool tryAgain();
   // What a task's container asks for, and what its service asks for beside.
   TaskRequest request(const Service& service, const Task& task) const;
   labels::Policy policyOf(const Service& service, const Task& task) const;
@@ -82,6 +82,7 @@ class TaskRunner {
  private:
   using Step = base::Task<> (TaskRunner::*)(std::string id);
 
+  bool isSettled(const std::string& id);
   void erase(std::string id);
   void advance(const std::string& id);
   Step nextStep(const Task& task) const;

@@ -4,36 +4,35 @@
 #include <utility>
 
 #include "base/api_error.h"
-#include "base/fault.h"
 #include "catalog/container_spec.h"
-#include "catalog/driver.h"
 #include "services/spec/container_template.h"
 
 namespace services {
 namespace {
 
-constexpr base::milliseconds templatesEvery(500), pauseAfterRefusal(30'000);
+constexpr base::milliseconds templateDelay(500), pauseAfterRefusal(30'000);
 // The record of its successor, on another node, may come a moment later.
 constexpr base::milliseconds removedAfter(1'000);
 
 }  // namespace
 
 TemplateWatch::TemplateWatch(Parts parts)
-    : parts_(parts), look_(parts.loop), edits_(base::tellFaults(parts.log, "service templates")) {}
-
-void TemplateWatch::follow(catalog::RecordFeed& feed) {
-  feed.on(catalog::containerKind,
-          {[this](const auto& record) {
-             if (std::string name = serviceMadeOf(record.value); !name.empty())
-               templates_[record.name] = std::move(name);
-           },
-           [this](const cluster::NodeId&, const std::string& id) { templates_.erase(id); }});
-  feed.onMembership({[this](const cluster::Endpoint&) { look(); },
-                     [this] {
-                       look_.stop();
-                       edits_.cancelAll();
-                       templates_.clear();
-                     }});
+    : parts_(parts),
+      controller_(
+          parts_, {.name = "service-templates", .delay = templateDelay}, [this] { reconcile(); },
+          [this] { templates_.clear(); }) {
+  parts_.directory.onChange([this](const ServiceDirectory::Change&) { controller_.wake(); });
+  parts_.feed.onAny([this] {
+    if (!templates_.empty()) controller_.wake();
+  });
+  parts_.feed.on(catalog::containerKind,
+                 {[this](const auto& record) {
+                    if (std::string name = serviceMadeOf(record.value); !name.empty()) {
+                      templates_[record.name] = std::move(name);
+                      controller_.wake();
+                    }
+                  },
+                  [this](const cluster::NodeId&, const std::string& id) { templates_.erase(id); }});
 }
 
 // Whether its template would be known if it was still there.
@@ -44,11 +43,11 @@ bool TemplateWatch::isHeardOf(const Service& service) const {
   });
 }
 
-void TemplateWatch::look() {
-  look_.start(templatesEvery, [this] { look(); });
+void TemplateWatch::reconcile() {
   // No node leads the services until the first one exists, and a template may be that one.
-  const bool isFirst = parts_.directory.term() == 0 && catalog::drives(parts_.nodes);
-  if (!(parts_.driver.drives() || isFirst) || !edits_.empty()) return;
+  const bool isFirst = parts_.directory.term() == 0 && parts_.leadership.isLeader();
+  if (!parts_.leadership.isServiceLeader() && !isFirst) return;
+  if (controller_.hasTasks()) return controller_.wake();
   const base::Time now = parts_.loop.now();
   std::erase_if(pausedUntil_, [&](const auto& each) { return now >= each.second; });
   // By service, the newest that runs; nullptr if none does.
@@ -77,8 +76,9 @@ void TemplateWatch::look() {
     if (now >= goneSince_[name] + removedAfter) specs[name] = "";
   }
   for (auto& [name, spec] : specs) {
-    if (!pausedUntil_.contains(name)) edits_.spawn(apply(name, std::move(spec)));
+    if (!pausedUntil_.contains(name)) controller_.spawn(apply(name, std::move(spec)));
   }
+  if (!specs.empty() || !goneSince_.empty()) controller_.wake();
 }
 
 // Without a spec it is removed. A service that somebody else has made is never changed.

@@ -6,38 +6,26 @@
 #include <map>
 #include <string>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
+#include "catalog/controller.h"
 #include "cluster/records.h"
-#include "services/leader/service_driver.h"
 #include "services/store/service_edits.h"
 
 namespace services {
 
 class TemplateWatch {
  public:
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     const cluster::Records& records;
     const catalog::ContainerIndex& index;
-    const ServiceDirectory& directory;
-    const ServiceDriver& driver;
+    ServiceDirectory& directory;
     ServiceEdits& edits;
-    base::Log& log;
   };
   // All must outlive it.
   explicit TemplateWatch(Parts parts);
 
-  // The feed must be closed before this goes.
-  void follow(catalog::RecordFeed& feed);
-
  private:
-  void look();
+  void reconcile();
   bool isHeardOf(const Service& service) const;
   base::Task<> apply(std::string service, std::string spec);
 
@@ -45,8 +33,7 @@ class TemplateWatch {
   std::map<std::string, std::string> templates_;   // by container, the name of its service
   std::map<std::string, base::Time> goneSince_;    // by service, its template
   std::map<std::string, base::Time> pausedUntil_;  // by service, of which an edit was refused
-  base::Timer look_;
-  base::Scope edits_;
+  catalog::Controller controller_;
 };
 
 }  // namespace services

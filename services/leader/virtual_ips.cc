@@ -4,36 +4,28 @@
 #include <utility>
 #include <vector>
 
-#include "base/fault.h"
 #include "overlay/model/allocation.h"
 
 namespace services {
 namespace {
 
-// Services come in groups; nodes come and go without a word to us.
-constexpr base::milliseconds addressesTogether(2), nodesEvery(1'000);
+// Services come in groups.
+constexpr base::milliseconds addressesTogether(2), retryAllocationAfter(1'000);
 
 }  // namespace
 
 VirtualIps::VirtualIps(Parts parts)
     : parts_(parts),
-      look_(parts.loop),
-      work_(
-          parts.loop, addressesTogether, [this] { return keep(); },
-          base::tellFaults(parts.log, "services")) {}
-
-void VirtualIps::follow(catalog::RecordFeed& feed) {
+      controller_(parts_,
+                  {.name = "virtual-ips",
+                   .runsOn = parts_.isOn ? catalog::RunsOn::serviceLeader : catalog::RunsOn::demand,
+                   .delay = addressesTogether},
+                  [this] { return reconcile(); }) {
   if (!parts_.isOn) return;
-  feed.onMembership({[this](const cluster::Endpoint&) { look(); }, [this] { look_.stop(); }});
   parts_.directory.onChange([this](const ServiceDirectory::Change& change) {
-    if (change.service) work_.changed();
+    if (change.service) controller_.wake();
   });
-  parts_.networks.onChange([this](const overlay::Network&, bool) { work_.changed(); });
-}
-
-void VirtualIps::look() {
-  look_.start(nodesEvery, [this] { look(); });
-  work_.changed();
+  parts_.networks.onChange([this](const overlay::Network&, bool) { controller_.wake(); });
 }
 
 std::map<std::string, VirtualIps::Wanted> VirtualIps::wanted() const {
@@ -58,8 +50,8 @@ std::map<std::string, VirtualIps::Wanted> VirtualIps::wanted() const {
   return all;
 }
 
-base::Task<> VirtualIps::keep() {
-  if (!parts_.driver.drives()) co_return;
+base::Task<> VirtualIps::reconcile() {
+  if (!parts_.driver.knowsServices()) controller_.wakeAfter(retryAllocationAfter);
   std::map<std::string, Wanted> all = wanted();
   for (const auto& each : all) {
     const Wanted& wanted = each.second;
@@ -72,7 +64,9 @@ base::Task<> VirtualIps::keep() {
     if (!give(trial)) continue;
     std::string changed = each.first;
     base::Status given = co_await parts_.edits.edit(std::move(changed), std::move(give));
-    if (!given.ok()) parts_.log.debug("failed to allocate virtual IPs", {{"reason", given.why()}});
+    if (given.ok()) continue;
+    parts_.log.debug("failed to allocate virtual IPs", {{"reason", given.why()}});
+    controller_.wakeAfter(retryAllocationAfter);
   }
 }
 

@@ -9,12 +9,7 @@
 #include <set>
 #include <string>
 
-#include "base/debounced.h"
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
+#include "catalog/controller.h"
 #include "overlay/model/network_directory.h"
 #include "overlay/model/network_edits.h"
 #include "services/leader/service_driver.h"
@@ -24,23 +19,15 @@ namespace services {
 
 class VirtualIps {
  public:
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     ServiceDirectory& directory;
     const ServiceDriver& driver;
     overlay::NetworkDirectory& networks;
     overlay::NetworkEdits& edits;
-    base::Log& log;
     bool isOn = false;
   };
   // All must outlive it.
   explicit VirtualIps(Parts parts);
-  VirtualIps(const VirtualIps&) = delete;
-  VirtualIps& operator=(const VirtualIps&) = delete;
-
-  // The feed must be closed before this goes.
-  void follow(catalog::RecordFeed& feed);
 
  private:
   struct Wanted {
@@ -48,12 +35,10 @@ class VirtualIps {
     std::set<cluster::NodeId> hosts;
   };
   std::map<std::string, Wanted> wanted() const;  // by the network's id
-  void look();
-  base::Task<> keep();
+  base::Task<> reconcile();
 
   Parts parts_;
-  base::Timer look_;
-  base::Debounced work_;
+  catalog::Controller controller_;
 };
 
 }  // namespace services

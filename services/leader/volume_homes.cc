@@ -4,7 +4,6 @@
 #include <tuple>
 #include <utility>
 
-#include "base/fault.h"
 #include "catalog/volume_record.h"
 #include "services/spec/spec_json.h"
 #include "volumes/volume_conflicts.h"
@@ -22,9 +21,9 @@ constexpr std::chrono::minutes recordedWithin(1);
 
 VolumeHomes::VolumeHomes(Parts parts)
     : parts_(parts),
-      writes_(
-          parts.loop, batchFor, [this] { return write(); },
-          base::tellFaults(parts.log, "storing the nodes of volumes")) {}
+      writes_(parts_,
+              {.name = "volume-homes", .runsOn = catalog::RunsOn::demand, .delay = batchFor},
+              [this] { return write(); }) {}
 
 TaskVolumes VolumeHomes::localVolumesOf(const Service& service, const Task& task) const {
   TaskVolumes volumes = volumesOf(service, task);
@@ -125,7 +124,7 @@ base::Task<bool> VolumeHomes::store(std::vector<std::string> volumes, std::strin
   std::erase_if(volumes, isThere);
   if (volumes.empty()) co_return true;
   for (const std::string& each : volumes) unwritten_[each] = {node, nameOf(node), instantNow()};
-  writes_.changed();
+  writes_.wake();
   co_await writes_.settled();
   co_return std::all_of(volumes.begin(), volumes.end(), isThere);
 }

@@ -11,11 +11,9 @@
 #include <string>
 #include <vector>
 
-#include "base/debounced.h"
-#include "base/log.h"
 #include "catalog/container_index.h"
+#include "catalog/controller.h"
 #include "catalog/object_index.h"
-#include "cluster/nodes.h"
 #include "cluster/object_service.h"
 #include "cluster/records.h"
 #include "services/spec/task_volumes.h"
@@ -26,16 +24,13 @@ namespace services {
 
 class VolumeHomes {
  public:
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     const cluster::Records& records;
     const cluster::ObjectService& objects;
     ObjectEdits& edits;
     const catalog::ObjectIndex& held;
     const catalog::ContainerIndex& index;
     const ServiceDirectory& directory;
-    base::Log& log;
   };
   // All parts must outlive it.
   explicit VolumeHomes(Parts parts);
@@ -71,7 +66,7 @@ class VolumeHomes {
   mutable Homes decoded_;
   mutable uint64_t decodedEdit_ = 0;
   Homes unwritten_;
-  base::Debounced writes_;
+  catalog::Controller writes_;
 };
 
 // Returns the message for a task that cannot run on its volume's node. `obstacle` completes the

@@ -52,35 +52,37 @@ void write(const std::string& path, std::string_view data) {
 
 }  // namespace
 
-FileKeeper::FileKeeper(base::Loop& loop, const cluster::Nodes& nodes, base::Log& log,
-                       std::string directory)
-    : nodes_(nodes), log_(log), directory_(std::move(directory)), later_(loop) {}
-
-void FileKeeper::follow(catalog::RecordFeed& feed) {
-  feed.on(catalog::containerKind,
-          {[this](const catalog::FedRecord<catalog::ContainerFacts>& record) {
-             const std::string* task = catalog::findLabel(record.value.labels, label::taskId);
-             bool isSidekick = catalog::findLabel(record.value.labels, sidekickOfLabel);
-             if (task && !isSidekick && record.owner == nodes_.self()) tasks_[record.name] = *task;
-           },
-           [this](const cluster::NodeId& owner, const std::string& container) {
-             if (owner != nodes_.self()) return;
-             auto task = tasks_.extract(container);
-             std::error_code ignored;
-             if (task && cluster::NodeId::parse(task.mapped()))
-               std::filesystem::remove_all(directory_ / task.mapped(), ignored);
-           }});
-  feed.onMembership({[this](const cluster::Endpoint&) { tidy(); },
-                     [this] {
-                       later_.stop();
-                       tasks_.clear();
-                       unknown_.clear();
-                     }});
+FileKeeper::FileKeeper(const catalog::Runtime& runtime, std::string directory)
+    : nodes_(runtime.nodes),
+      log_(runtime.log),
+      directory_(std::move(directory)),
+      controller_(
+          runtime, {.name = "task-files", .resync = tidyEvery, .wakesOnNodes = false},
+          [this] { reconcile(); }, [this] { reset(); }) {
+  runtime.feed.on(catalog::containerKind,
+                  {[this](const catalog::FedRecord<catalog::ContainerFacts>& record) {
+                     const std::string* task =
+                         catalog::findLabel(record.value.labels, label::taskId);
+                     bool isSidekick = catalog::findLabel(record.value.labels, sidekickOfLabel);
+                     if (task && !isSidekick && record.owner == nodes_.self())
+                       tasks_[record.name] = *task;
+                   },
+                   [this](const cluster::NodeId& owner, const std::string& container) {
+                     if (owner != nodes_.self()) return;
+                     auto task = tasks_.extract(container);
+                     std::error_code ignored;
+                     if (task && cluster::NodeId::parse(task.mapped()))
+                       std::filesystem::remove_all(directory_ / task.mapped(), ignored);
+                   }});
 }
 
-// Of what was made for a container that never came to be.
-void FileKeeper::tidy() {
-  later_.start(tidyEvery, [this] { tidy(); });
+void FileKeeper::reset() {
+  tasks_.clear();
+  unknown_.clear();
+}
+
+// Removes the files of tasks that had no container in two passes.
+void FileKeeper::reconcile() {
   std::set<std::string> known;
   for (const auto& [container, task] : tasks_) known.insert(task);
   std::set<std::string> before = std::exchange(unknown_, {});

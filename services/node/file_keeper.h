@@ -8,11 +8,7 @@
 #include <set>
 #include <string>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
+#include "catalog/controller.h"
 #include "services/spec/task_files.h"
 
 namespace services {
@@ -20,27 +16,22 @@ namespace services {
 class FileKeeper {
  public:
   // All must outlive it. `directory`: where each task has one; ends with a slash.
-  FileKeeper(base::Loop& loop, const cluster::Nodes& nodes, base::Log& log,
-             std::string directory = taskDirectories);
-  FileKeeper(const FileKeeper&) = delete;
-  FileKeeper& operator=(const FileKeeper&) = delete;
-
-  // The feed must be closed before this goes.
-  void follow(catalog::RecordFeed& feed);
+  explicit FileKeeper(const catalog::Runtime& runtime, std::string directory = taskDirectories);
 
   // {"task":<id>,"number":0,"owner":0,"group":0,"mode":292,"data":<base64>}. Throws
   // base::ApiError if it cannot be kept in memory.
   base::Task<> keep(std::string request);
 
  private:
-  void tidy();
+  void reconcile();
+  void reset();
 
   const cluster::Nodes& nodes_;
   base::Log& log_;
   const std::filesystem::path directory_;
   std::map<std::string, std::string> tasks_;  // by container of this host
   std::set<std::string> unknown_;             // directories of tasks that had no container lately
-  base::Timer later_;
+  catalog::Controller controller_;
 };
 
 // For keep().

@@ -5,9 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "base/fault.h"
 #include "base/json.h"
-#include "catalog/held_claim.h"
 #include "services/plan/places.h"
 
 namespace services {
@@ -41,20 +39,14 @@ std::vector<Task> endedTasks(const std::string& node,
 }
 
 LocalRestarts::LocalRestarts(Parts parts)
-    : parts_(parts), look_(parts.loop), tasks_(base::tellFaults(parts.log, "services")) {}
+    : parts_(parts),
+      controller_(
+          parts_, {.name = "local-restarts", .delay = restartsEvery}, [this] { reconcile(); },
+          [this] { restarts_.clear(); }) {}
 
-void LocalRestarts::follow(catalog::RecordFeed& feed) {
-  feed.onMembership({[this](const cluster::Endpoint&) { look(); },
-                     [this] {
-                       look_.stop();
-                       tasks_.cancelAll();
-                       restarts_.clear();
-                     }});
-}
-
-void LocalRestarts::look() {
-  look_.start(restartsEvery, [this] { look(); });
-  if (!parts_.nodes.clustered() || !catalog::hasNoMajority(parts_.nodes)) return restarts_.clear();
+void LocalRestarts::reconcile() {
+  if (parts_.leadership.hasQuorum()) return restarts_.clear();
+  controller_.wake();
   const cluster::NodeId& self = parts_.nodes.self();
   std::vector<Task> ended = endedTasks(std::string(self.text()), parts_.index.of(self),
                                        [this](const Task& task) { return isWanted(task); });
@@ -66,7 +58,7 @@ void LocalRestarts::look() {
     if (now < restarts.notBefore) continue;
     restarts.notBefore = now + std::max(delay, restartsEvery);
     restarts.count++;
-    tasks_.spawn(startAgain(std::move(each)));
+    controller_.spawn(startAgain(std::move(each)));
   }
 }
 
@@ -93,7 +85,7 @@ base::Task<> LocalRestarts::startAgain(Task task) {
   base::Status done =
       co_await parts_.files.send(*service, task, taskNode(parts_.nodes, task.node), here);
   // Somebody may drive services again.
-  if (!catalog::hasNoMajority(parts_.nodes)) co_return;
+  if (parts_.leadership.hasQuorum()) co_return;
   if (done.ok()) {
     catalog::NodeReply started =
         co_await parts_.nodeClient.start(std::move(here), std::string(task.container));

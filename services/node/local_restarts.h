@@ -9,12 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
+#include "catalog/controller.h"
 #include "catalog/node_client.h"
-#include "cluster/nodes.h"
 #include "services/node/file_delivery.h"
 #include "services/spec/task.h"
 #include "services/store/service_directory.h"
@@ -29,36 +26,27 @@ std::vector<Task> endedTasks(const std::string& node,
 
 class LocalRestarts {
  public:
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
     const catalog::ContainerIndex& index;
     const ServiceDirectory& directory;
     FileDelivery& files;
-    base::Log& log;
   };
   // All must outlive it.
   explicit LocalRestarts(Parts parts);
-  LocalRestarts(const LocalRestarts&) = delete;
-  LocalRestarts& operator=(const LocalRestarts&) = delete;
-
-  // The feed must be closed before this goes.
-  void follow(catalog::RecordFeed& feed);
 
  private:
   struct Restarts {
     base::Time notBefore;
     uint64_t count = 0;
   };
-  void look();
+  void reconcile();
   bool isWanted(const Task& task) const;
   base::Task<> startAgain(Task task);
 
   Parts parts_;
   std::map<std::string, Restarts> restarts_;  // by container, since there is no majority
-  base::Timer look_;
-  base::Scope tasks_;
+  catalog::Controller controller_;
 };
 
 }  // namespace services

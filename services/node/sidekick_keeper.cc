@@ -2,52 +2,59 @@
 
 #include <utility>
 
-#include "base/fault.h"
 #include "base/json.h"
 #include "services/spec/sidekicks.h"
 
 namespace services {
 namespace {
 
-constexpr base::milliseconds sidekicksEvery(200);
+constexpr base::milliseconds sidekickDelay(100);
 // Records of a task and of its containers come in any order.
 constexpr base::milliseconds orphanedAfter(2'000);
 
 }  // namespace
 
 SidekickKeeper::SidekickKeeper(Parts parts)
-    : parts_(parts), look_(parts.loop), tasks_(base::tellFaults(parts.log, "sidekicks")) {}
-
-void SidekickKeeper::follow(catalog::RecordFeed& feed) {
-  feed.on(catalog::containerKind,
-          {[this](const auto& record) {
-             const std::string* main = catalog::findLabel(record.value.labels, sidekickOfLabel);
-             if (!main || record.owner != parts_.nodes.self()) return;
-             if (own_.empty()) look_.start(sidekicksEvery, [this] { look(); });
-             own_.try_emplace(record.name,
-                              Sidekick{*main, false, false, parts_.loop.now(), parts_.loop.now()});
-           },
-           [this](const cluster::NodeId&, const std::string& id) { own_.erase(id); }});
-  feed.onMembership({nullptr, [this] {
-                       tasks_.cancelAll();
-                       own_.clear();
-                     }});
+    : parts_(parts),
+      controller_(
+          parts_, {.name = "sidekicks", .delay = sidekickDelay}, [this] { reconcile(); },
+          [this] { own_.clear(); }) {
+  parts_.feed.onAny([this] {
+    if (!own_.empty()) controller_.wake();
+  });
+  parts_.feed.on(catalog::containerKind,
+                 {[this](const auto& record) {
+                    const std::string* main =
+                        catalog::findLabel(record.value.labels, sidekickOfLabel);
+                    if (!main || record.owner != parts_.nodes.self()) return;
+                    own_.try_emplace(record.name, Sidekick{*main});
+                    controller_.wake();
+                  },
+                  [this](const cluster::NodeId&, const std::string& id) { own_.erase(id); }});
 }
 
-void SidekickKeeper::look() {
-  if (!own_.empty()) look_.start(sidekicksEvery, [this] { look(); });
+// Returns whether a condition has held for `orphanedAfter`, and keeps `since` up to date.
+bool SidekickKeeper::hasLasted(std::optional<base::Time>& since, bool holds) {
+  if (!holds) since.reset();
+  if (holds && !since) since = parts_.loop.now();
+  const bool isWaiting = since && parts_.loop.now() < *since + orphanedAfter;
+  if (isWaiting) controller_.wakeAt(*since + orphanedAfter);
+  return holds && !isWaiting;
+}
+
+void SidekickKeeper::reconcile() {
   for (auto& [id, sidekick] : own_) {
     const catalog::ContainerIndex::Entry* entry = parts_.index.find(id).entry;
     Action action = entry && !sidekick.isBusy ? actionFor(entry->second, sidekick) : Action::none;
     if (action == Action::none) continue;
     sidekick.isBusy = true;
-    tasks_.spawn(carryOut(id, action, sidekick.main));
+    controller_.spawn(carryOut(id, action, sidekick.main));
   }
 }
 
 // One that has ended by itself is left to its restart policy.
 SidekickKeeper::Action SidekickKeeper::actionFor(const catalog::ContainerFacts& facts,
-                                                 Sidekick& sidekick) const {
+                                                 Sidekick& sidekick) {
   const catalog::ContainerIndex::Entry* main = parts_.index.find(sidekick.main).entry;
   // SERVICE.SLOT.ID
   const Service* service =
@@ -59,14 +66,12 @@ SidekickKeeper::Action SidekickKeeper::actionFor(const catalog::ContainerFacts& 
   bool isComing = task != tasks.end() && isLive(task->second) &&
                   task->second.state < State::running &&
                   task->second.node == parts_.nodes.self().text();
-  if (main || isComing) sidekick.neededAt = parts_.loop.now();
-  if (!main || !main->second.running) sidekick.idleAt = parts_.loop.now();
+  const bool isOrphan = hasLasted(sidekick.orphanSince, !main && !isComing);
+  const bool mainHasRun = hasLasted(sidekick.mainRunsSince, main && main->second.running);
   if (isComing) return Action::none;
-  if (!main)
-    return parts_.loop.now() >= sidekick.neededAt + orphanedAfter ? Action::remove : Action::none;
+  if (!main) return isOrphan ? Action::remove : Action::none;
   if (!main->second.running) return facts.running ? Action::stop : Action::none;
-  bool isLeft = facts.state == "created" &&
-                parts_.loop.now() >= sidekick.idleAt + orphanedAfter;  // by a driver that died
+  bool isLeft = facts.state == "created" && mainHasRun;  // by a leader that failed
   return isLeft || sidekick.wasStopped ? Action::start : Action::none;
 }
 
@@ -92,6 +97,7 @@ base::Task<> SidekickKeeper::carryOut(std::string container, Action action, std:
   auto known = own_.find(container);
   if (known == own_.end()) co_return;
   known->second.isBusy = false;
+  controller_.wake();
   if (reply.done && (starts || stops)) known->second.wasStopped = stops;
 }
 

@@ -8,34 +8,37 @@
 namespace services {
 namespace {
 
-constexpr base::milliseconds eventsEvery(200), drainsEvery(1'000);
+constexpr base::milliseconds drainsEvery(1'000);
 // By then a node that has just come knows those that were there.
 constexpr base::milliseconds allKnownWithin(3'000);
 
 }  // namespace
 
-void NodeEvents::follow(catalog::RecordFeed& feed) {
-  feed.onMembership({[this](const cluster::Endpoint&) {
-                       enteredAt_ = loop_.now();
-                       look();
-                       lookAtDrains();
-                     },
-                     [this] {
-                       look_.stop();
-                       lookAtDrains_.stop();
-                       drains_.clear();
-                       known_.clear();
-                       revision_ = 0;
-                     }});
+NodeEvents::NodeEvents(Parts parts)
+    : parts_(parts),
+      controller_(
+          parts_,
+          {.name = "node-events",
+           .runsOn = parts.isOn ? catalog::RunsOn::everyNode : catalog::RunsOn::demand},
+          [this] { reconcile(); },
+          [this] {
+            drains_.clear();
+            known_.clear();
+          }) {
+  parts_.feed.onAny([this] {
+    if (!drains_.empty()) controller_.wakeAfter(drainsEvery);
+  });
 }
 
-void NodeEvents::look() {
-  look_.start(eventsEvery, [this] { look(); });
-  if (!nodes_.clustered()) return;
-  if (std::exchange(revision_, nodes_.revision()) == nodes_.revision()) return;
-  bool isNew = loop_.now() < enteredAt_ + allKnownWithin;
+void NodeEvents::reconcile() {
+  compareNodes();
+  compareDrains();
+}
+
+void NodeEvents::compareNodes() {
+  bool isNew = parts_.loop.now() < parts_.leadership.enteredAt() + allKnownWithin;
   std::map<cluster::NodeId, Facts> now;
-  for (const cluster::NodeView& each : nodes_.nodeViews()) {
+  for (const cluster::NodeView& each : parts_.nodes.nodeViews()) {
     bool isDown = each.status == cluster::Status::failed || each.status == cluster::Status::left;
     auto role = each.record.labels.find(std::string(labels::roleLabel));
     bool isWorker = role != each.record.labels.end() && role->second == "worker";
@@ -66,14 +69,11 @@ void NodeEvents::look() {
   }
 }
 
-void NodeEvents::lookAtDrains() {
-  lookAtDrains_.start(drainsEvery, [this] { lookAtDrains(); });
-  if (!nodes_.clustered()) return;
-  look();  // a node that is active again has not completed its drain
+void NodeEvents::compareDrains() {
   std::map<cluster::NodeId, std::string> before = std::exchange(drains_, {});
   for (const auto& [id, facts] : known_) {
     if (facts.at("availability") != "drain") continue;
-    std::string& progress = drains_[id] = draining_.report(id);
+    std::string& progress = drains_[id] = parts_.draining.report(id);
     if (progress.empty()) progress = "complete";
     if (progress != before[id])
       tell(id, "update", {{"name", facts.at("name")}, {"drain", progress}});
@@ -81,14 +81,14 @@ void NodeEvents::lookAtDrains() {
 }
 
 std::string NodeEvents::ownName() const {
-  for (const cluster::Node& each : nodes_.nodes()) {
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
     if (each.self) return each.name;
   }
   return {};
 }
 
 void NodeEvents::expiring(const std::string& certificate, int64_t until) {
-  tell(nodes_.self(), "update",
+  tell(parts_.nodes.self(), "update",
        {{"name", ownName()},
         {"certificate", certificate},
         {"expires", base::rfc3339(std::chrono::seconds(until))}});
@@ -105,7 +105,7 @@ void NodeEvents::tell(const cluster::NodeId& node, const char* action, Facts fac
   event.action = action;
   event.id = node.text();
   event.attributes = std::move(facts);
-  events_.add(std::move(event));
+  parts_.events.add(std::move(event));
 }
 
 }  // namespace services

@@ -19,11 +19,9 @@ namespace {
 
 struct Service : NameHouse {
   explicit Service(std::vector<std::string> servers = {"127.0.0.1:1"})
-      : service({stage.loop,
-                 nodes,
+      : service({runtime,
                  index,
                  networks,
-                 log,
                  {std::move(servers)},
                  true,
                  0,
@@ -53,8 +51,6 @@ struct Service : NameHouse {
     return answer.find(labelsOf("web.app")) != answer.npos ? "web.app" : "?";
   }
 
-  Stage stage;
-  base::Log log;
   uint64_t refused = 0;
   NameService service;
 };

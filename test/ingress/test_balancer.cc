@@ -16,20 +16,15 @@ Test(balancer, sends_to_the_tasks_of_a_service_whatever_comes_first) {
   ingress::BalanceSettings settings;
   settings.balanceEntries = "web=80";
   for (bool isSpecLast : {false, true}) {
-    base::Loop loop;
-    base::Log log;
     NameHouse house;
     ingress::ClusterCertificates certificates(house.objects);
-    ingress::Balancer balancer({loop,
-                                house.nodes,
+    ingress::Balancer balancer({house.runtime,
                                 house.index,
                                 house.objects,
                                 certificates,
-                                log,
                                 settings,
                                 "",
                                 true,
-                                {},
                                 {},
                                 {},
                                 {},

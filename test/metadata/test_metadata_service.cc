@@ -17,7 +17,7 @@ namespace {
 
 struct Metadata : NameHouse {
   Metadata()
-      : names({stage.loop, nodes, index, networks, log, {}, true, 0}),
+      : names({runtime, index, networks, {}, true, 0}),
         service({stage.loop, nodes, index, names, log, true, 0}) {
     names.follow(feed);
     service.follow(feed);
@@ -51,8 +51,6 @@ struct Metadata : NameHouse {
     told = std::move(answer.body);
   }
 
-  Stage stage;
-  base::Log log;
   dns::NameService names;
   MetadataService service;
 };

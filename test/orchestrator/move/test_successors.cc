@@ -6,8 +6,7 @@
 
 #include <string>
 
-#include "test/dns/name_house.h"
-#include "test/stage.h"
+#include "test/runtime_stage.h"
 
 using namespace test;
 
@@ -17,13 +16,9 @@ std::string fullId(char letter) {
   return std::string(64, letter);
 }
 
-struct Replaced {
-  Stage stage;
-  base::Log log{-1};
-  TwoNodes nodes;
-  KeptObjects objects;
+struct Replaced : RuntimeStage {
   catalog::ContainerIndex index;
-  orchestrator::Successors successors{{stage.loop, nodes, objects, index, log}};
+  orchestrator::Successors successors{{runtime, objects, index}};
 
   void replace(const std::string& old, const std::string& by) {
     objects.all["replaced/" + old].value = by;
