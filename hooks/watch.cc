@@ -56,7 +56,7 @@ Watch::Watch(Parts parts)
                     if (record.owner == parts_.nodes.self()) containerChanged(record.name);
                   },
                   [this](const cluster::NodeId&, const std::string& id) { health_.erase(id); }});
-  parts_.feed.onObject(orchestrator::healedObjects,
+  parts_.feed.onObject(orchestrator::healedKind.prefix,
                        [this](const std::string& key) { healed(key); });
 }
 
@@ -130,9 +130,9 @@ void Watch::containerChanged(const std::string& id) {
 
 // It changes once more when the lost node is back.
 void Watch::healed(const std::string& key) {
-  const cluster::ObjectVersion* version = parts_.objects.findObject(key);
-  std::optional<orchestrator::Healed> known =
-      version ? orchestrator::decodeHealed(version->value) : std::nullopt;
+  const auto known = parts_.store.get(orchestrator::healedKind,
+                                      key.substr(orchestrator::healedKind.prefix.size()));
+  if (!known) healed_.erase(key);
   bool isNew = known && healed_.insert(key).second;
   if (!isNew || !parts_.leadership.isLeader()) return;
   std::string from(known->from.text()), to(known->to.text());

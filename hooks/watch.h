@@ -10,7 +10,7 @@
 
 #include "catalog/container_index.h"
 #include "catalog/controller.h"
-#include "cluster/object_service.h"
+#include "catalog/object_store.h"
 #include "docker/engine_state.h"
 #include "hooks/event.h"
 #include "hooks/runner.h"
@@ -22,7 +22,7 @@ class Watch {
   // What it is made of; all must outlive it.
   struct Parts : catalog::Runtime {
     docker::EngineState& state;
-    const cluster::ObjectService& objects;
+    catalog::ObjectStore& store;
     const catalog::ContainerIndex& index;
     Runner& runner;
     std::string directory;  // on the disk that is watched

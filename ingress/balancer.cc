@@ -73,7 +73,7 @@ void Balancer::follow(catalog::RecordFeed& feed) {
   // Without entrypoints, a pass only stops a HAProxy that was started with earlier settings.
   if (!hasEntries()) return;
   containers_.follow(feed);
-  for (std::string_view objects : {certificateObjects, weightsObject})
+  for (std::string_view objects : {certificateKind.prefix, weightsKind.prefix})
     feed.onObject(objects, [this](const std::string&) { work_.wake(); });
   feed.onMembership(
       {[this](const cluster::Endpoint&) { isIn_ = true; }, [this] { isIn_ = false; }});
@@ -110,11 +110,10 @@ void Balancer::scheduleChecks() {
 
 BalancePlan Balancer::plan() {
   if (!isIn_) return {};
-  const cluster::ObjectVersion* weights = parts_.objects.findObject(std::string(weightsObject));
   const std::set<uint16_t> published = containers_.published();
   auto hasCertificate = [this](const std::string& host) { return done_.certificates.has(host); };
   BalancePlan plan = balancePlan(
-      containers_.all(weights ? decodeWeights(weights->value) : Weights(), parts_.addressOf),
+      containers_.all(parts_.store.get(weightsKind).value_or(Weights()), parts_.addressOf),
       entries_, published, hasCertificate, addresses_);
   openEntries(plan, published);
   return plan;
@@ -138,7 +137,7 @@ HaproxyOrder Balancer::order() const {
   if (opens_) order.plan = plan_;
   order.directory = parts_.directory;
   if (!isIn_) return order;
-  order.certificates = {parts_.settings.balanceCertificates, parts_.certificates.all(),
+  order.certificates = {parts_.settings.balanceCertificates, parts_.store.list(certificateKind),
                         parts_.authority()};
   order.challenge = parts_.challenge();
   order.thumbprint = parts_.thumbprint();
@@ -165,7 +164,7 @@ base::Task<> Balancer::reconcile() {
   opens_ = opensEntries();
   parts_.routeUdp(opens_ ? udpPortsOf(plan_) : RoutedPorts());
   bool hasWork = done_.isRunning || !plan_.routes.empty() || !plan_.opened.empty() ||
-                 !done_.certificates.all.empty() || !parts_.certificates.all().empty();
+                 !done_.certificates.all.empty() || !parts_.store.list(certificateKind).empty();
   if (hasWork) {
     HaproxyOrder next = order();
     next.hasSameRoutes = std::equal(before.routes.begin(), before.routes.end(),

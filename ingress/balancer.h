@@ -11,6 +11,7 @@
 
 #include "catalog/container_index.h"
 #include "catalog/controller.h"
+#include "catalog/object_store.h"
 #include "ingress/haproxy/haproxy.h"
 #include "ingress/ports/service_ports.h"
 #include "ingress/routing/balance_plan.h"
@@ -24,8 +25,7 @@ class Balancer {
  public:
   struct Parts : catalog::Runtime {
     const catalog::ContainerIndex& index;
-    const cluster::ObjectService& objects;
-    const ClusterCertificates& certificates;
+    catalog::ObjectStore& store;
     BalanceSettings settings;
     std::string directory;  // for files of its own
     bool isOn = false;      // there is a mesh

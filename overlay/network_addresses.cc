@@ -79,7 +79,7 @@ base::Task<base::Result<uint64_t>> NetworkAddresses::freePlaceOf(std::string id)
       if (block) network.blocks.emplace(*block, self);
       return block.has_value();
     };
-    base::Status more = co_await parts_.edits.edit(id, std::move(take));
+    base::Status more = co_await parts_.directory.edit(id, std::move(take));
     if (!more.ok()) co_return more;
   }
 }
@@ -152,7 +152,7 @@ base::Task<base::Status> NetworkAddresses::note(std::string id, Address asked,
     giveHostIp(network, node);
     return true;
   };
-  base::Status noted = co_await parts_.edits.edit(id, std::move(change));
+  base::Status noted = co_await parts_.directory.edit(id, std::move(change));
   if (!noted.ok()) co_return base::Status(503, noted.why());
   const Network* network = parts_.directory.find(id);
   if (!network || network->ownerOf(asked) != self) co_return inUse;
@@ -182,7 +182,7 @@ base::Task<> NetworkAddresses::lend(cluster::NodeId asking, std::string request)
     if (isOurs) network.fixed.insert_or_assign(*asked, to);
     return isOurs;
   };
-  base::Status noted = co_await parts_.edits.edit(network->id, std::move(note));
+  base::Status noted = co_await parts_.directory.edit(network->id, std::move(note));
   if (!noted.ok()) throw base::ApiError(503, noted.why());
 }
 

@@ -21,7 +21,6 @@
 #include "cluster/nodes.h"
 #include "overlay/kernel/tunnel.h"
 #include "overlay/model/network_directory.h"
-#include "overlay/model/network_edits.h"
 
 namespace overlay {
 
@@ -33,7 +32,6 @@ class NetworkAddresses {
     const cluster::Causality& causality;
     const catalog::ContainerIndex& index;
     NetworkDirectory& directory;
-    NetworkEdits& edits;
   };
   // All must outlive it.
   explicit NetworkAddresses(Parts parts) : parts_(parts) {}

@@ -83,7 +83,7 @@ base::Task<> NetworkParts::tidy(Network network) {
   };
   Network kept = network;
   if (giveBack(kept)) {
-    base::Status given = co_await parts_.edits.edit(network.id, std::move(giveBack));
+    base::Status given = co_await parts_.directory.edit(network.id, std::move(giveBack));
     if (!given.ok()) parts_.log.debug("failed to release addresses", {{"reason", given.why()}});
   }
   base::Time now = parts_.loop.now();
@@ -163,7 +163,7 @@ base::Task<base::Status> NetworkParts::takeBlock(std::string id) {
     if (block) network.blocks.emplace(*block, self);
     return block.has_value();
   };
-  base::Status taken = co_await parts_.edits.edit(id, std::move(take));
+  base::Status taken = co_await parts_.directory.edit(id, std::move(take));
   if (!taken.ok()) co_return base::Status(503, taken.why());
   if (isFull) co_return base::Status{409, "could not find an available IP address"};
   co_return base::Status();

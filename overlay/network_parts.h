@@ -18,7 +18,6 @@
 #include "docker/local_engine.h"
 #include "overlay/datapath/data_path.h"
 #include "overlay/model/network_directory.h"
-#include "overlay/model/network_edits.h"
 #include "overlay/network_addresses.h"
 
 namespace overlay {
@@ -29,7 +28,6 @@ class NetworkParts {
     const docker::LocalEngine& engine;
     catalog::NodeClient nodeClient;
     NetworkDirectory& directory;
-    NetworkEdits& edits;
     NetworkAddresses& addresses;
     DataPath& dataPath;
     // Which name servers containers may ask when droverd is away; nothing if it does not serve

@@ -19,7 +19,6 @@ namespace overlay {
 namespace {
 
 using ClaimVerdict = cluster::ClaimResult::Verdict;
-using EditVerdict = cluster::EditResult::Verdict;
 
 constexpr std::string_view overlaps = "Pool overlaps with other one on this address space";
 // Somebody who has claimed the name makes a network of it, or gives it back.
@@ -123,20 +122,20 @@ base::Task<NetworkService::Created> NetworkService::createNamed(Network network)
   network.created = base::rfc3339Now();
   network.maker = parts_.nodes.self();
   chooseWay(network);
-  std::string key = std::string(networkObjects) + network.id;
-  cluster::EditResult made = co_await parts_.objects.createObject(key, encode(network), false);
-  if (made.verdict == EditVerdict::refused) {
-    created.refusal = {503, "the cluster has too many networks"};
-    co_return created;
-  }
+  created.refusal = co_await base::statusOf(
+      parts_.store.create(networkKind, network.id, network, catalog::Wait::quorum, network.name));
+  if (created.refusal.code() == 400) created.refusal = {503, "the cluster has too many networks"};
+  if (!created.refusal.ok()) co_return created;
   // Our engine checks what is asked for as it would for one of its own.
   created.refusal = co_await parts_.here.make(network.id);
   if (!created.refusal.ok()) {
-    uint64_t version = std::max<uint64_t>(parts_.directory.versionOf(network.id), 1);
-    co_await parts_.objects.eraseObject(key, version);
+    const base::Status erased = co_await base::statusOf(
+        parts_.store.erase(networkKind, network.id, catalog::Wait::quorum, network.name));
+    if (!erased.ok())
+      parts_.log.warn("failed to remove a rejected network", {{"reason", erased.why()}});
     co_return created;
   }
-  co_await parts_.spread.untilAllKnow(key, 1);
+  co_await parts_.store.awaitPropagation(networkKind.key(network.id), 1);
   parts_.log.info("network created", {{"network", network.id},
                                       {"name", network.name},
                                       {"subnet", network.pools.front().subnet.text()}});
@@ -286,15 +285,9 @@ base::Task<base::Status> NetworkService::remove(std::string id) {
                    removed.name + ": " + each.fault};
     co_return base::Status{each.status, docker::errorMessage(each.body)};
   }
-  std::string key = std::string(networkObjects) + id;
-  uint64_t version = parts_.directory.versionOf(id);
-  if (version == 0) co_return refusal;
-  cluster::EditResult erased = co_await parts_.objects.eraseObject(key, version);
-  bool isGone = erased.verdict == EditVerdict::done || parts_.directory.versionOf(id) == 0;
-  if (!isGone)
-    co_return base::Status{503,
-                           parts_.edits.tooFew("remove network " + removed.name, erased).why()};
-  co_await parts_.spread.untilAllKnow(std::move(key), 0);
+  refusal = co_await base::statusOf(
+      parts_.store.erase(networkKind, id, catalog::Wait::allNodes, removed.name));
+  if (!refusal.ok()) co_return refusal;
   parts_.log.info("network removed", {{"network", removed.id}, {"name", removed.name}});
   co_return refusal;
 }

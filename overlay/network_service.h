@@ -15,15 +15,13 @@
 #include "base/task.h"
 #include "catalog/node_client.h"
 #include "catalog/object_index.h"
-#include "catalog/object_spread.h"
+#include "catalog/object_store.h"
 #include "cluster/ca/cluster_config.h"
 #include "cluster/claim_service.h"
 #include "cluster/nodes.h"
-#include "cluster/object_service.h"
 #include "docker/create_request.h"
 #include "overlay/datapath/data_path.h"
 #include "overlay/model/network_directory.h"
-#include "overlay/model/network_edits.h"
 #include "overlay/model/settings.h"
 #include "overlay/network_parts.h"
 
@@ -36,13 +34,11 @@ class NetworkService {
     catalog::NodeClient nodeClient;
     const cluster::Nodes& nodes;
     cluster::ClaimService& claims;
-    cluster::ObjectService& objects;
+    catalog::ObjectStore& store;
     const catalog::ObjectIndex& held;  // networks of single engines
     const NetworkDirectory& directory;
-    NetworkEdits& edits;
     NetworkParts& here;
     const DataPath& dataPath;
-    catalog::ObjectSpread& spread;
     base::Log& log;
     NetworkSettings settings;
     std::function<cluster::ClusterOptions()> clusterOptions;  // of `docker swarm init`

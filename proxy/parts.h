@@ -20,7 +20,7 @@
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "catalog/object_index.h"
-#include "catalog/object_spread.h"
+#include "catalog/object_store.h"
 #include "catalog/publisher.h"
 #include "catalog/record_feed.h"
 #include "cluster/agent/agent.h"
@@ -72,7 +72,6 @@
 #include "overlay/datapath/data_path.h"
 #include "overlay/datapath/network_metrics.h"
 #include "overlay/model/network_directory.h"
-#include "overlay/model/network_edits.h"
 #include "overlay/model/service_address.h"
 #include "overlay/model/settings.h"
 #include "overlay/network_addresses.h"
@@ -155,7 +154,7 @@ struct Parts {
         apiVersions(agent),
         claimHolders(index, objects, agent),
         locator(engine, agent, index, objects),
-        spread(loop, nodeClient, agent, agent, agent),
+        store({runtime, engine, agent, agent, agent}),
         images(
             loop, engine, agent, agent, locator, log,
             [this] {
@@ -163,8 +162,7 @@ struct Parts {
               return publisher.published();
             },
             [this](cluster::Node source) { return catchUp.with({std::move(source)}); }),
-        networks(agent),
-        networkEdits(loop, agent, agent, networks),
+        networks(store),
         dataPath({runtime, agent, index, networks, options.settings, options.agent.stateDir,
                   options.agent.gossipPort, options.kernel,
                   [this] { return networkAddresses.beingMade(); },
@@ -177,12 +175,12 @@ struct Parts {
                                                             containerSandboxes.resolvConfs());
                             },
                             options.settings.spanningNetworks}),
-        networkAddresses({loop, agent, agent, index, networks, networkEdits}),
-        networkParts({runtime, local, nodeClient, networks, networkEdits, networkAddresses,
-                      dataPath, [this] { return nameService.substitutes(); },
+        networkAddresses({loop, agent, agent, index, networks}),
+        networkParts({runtime, local, nodeClient, networks, networkAddresses, dataPath,
+                      [this] { return nameService.substitutes(); },
                       [this] { return publisher.published(); }}),
-        networkService({loop, nodeClient, agent, agent, agent, objects, networks, networkEdits,
-                        networkParts, dataPath, spread, log, options.settings,
+        networkService({loop, nodeClient, agent, agent, store, objects, networks, networkParts,
+                        dataPath, log, options.settings,
                         [this] { return agent.config().options; }}),
         nameService({runtime, index, networks, options.settings, options.settings.spanningNetworks,
                      options.namePort, options.kernel.putTable}),
@@ -192,11 +190,8 @@ struct Parts {
         loopbackRelay(loop, log),
         containerPorts({nodeClient, state, agent, index, agent, ports, log,
                         options.settings.spanningNetworks}),
-        certificates(agent),
         certificateOrders({runtime,
-                           agent,
-                           spread,
-                           certificates,
+                           store,
                            {options.settings.acmeServer, options.settings.acmeEmail,
                             options.settings.acmeDnsHook, options.settings.acmeTlsAlpn},
                            options.agent.stateDir + "/acme",
@@ -204,9 +199,8 @@ struct Parts {
                              return balancer.withoutCertificate(outdated);
                            },
                            [this] { return withdrawal.tellAll(); }}),
-        balancer({runtime, index, agent, certificates, options.settings,
-                  options.agent.stateDir + "/balance", options.settings.spanningNetworks,
-                  [this] { return dataPath.isSynced(); },
+        balancer({runtime, index, store, options.settings, options.agent.stateDir + "/balance",
+                  options.settings.spanningNetworks, [this] { return dataPath.isSynced(); },
                   [this](const cluster::NodeId& node) { return ports.addressOf(node); },
                   [this](ingress::RoutedPorts routed) { ports.setRoutedPorts(std::move(routed)); },
                   [this] { return authority(); }, [this] { return certificateOrders.challenge(); },
@@ -234,53 +228,52 @@ struct Parts {
                  volumeMove, localCreate, catchUp, images, networkParts, networkService, log),
         renames({nodeClient, agent, index, names}),
         globals({runtime, nodeClient, agent, index, locator, scheduler, names, creation, renames}),
-        successors({runtime, agent, index}),
-        moves({loop, nodeClient, agent, agent, agent, agent, index, locator, scheduler, names,
+        successors({runtime, store, index}),
+        moves({loop, nodeClient, agent, agent, store, agent, index, locator, scheduler, names,
                creation, renames, successors, log,
                [this](cluster::NodeId asking, std::string request) {
                  return networkAddresses.lend(asking, std::move(request));
                }}),
         lostHosts(loop, agent, log),
-        healing({runtime, nodeClient, agent, agent, agent, index, locator, scheduler, names,
-                 creation, moves, successors, lostHosts, options.settings, agent, spread}),
-        fencing({runtime, nodeClient, agent, spread, index, options.settings}),
+        healing({runtime, nodeClient, agent, agent, store, index, locator, scheduler, names,
+                 creation, moves, successors, lostHosts, options.settings, agent}),
+        fencing({runtime, nodeClient, store, index, options.settings}),
         relocation({loop, agent, agent, agent, catchUp, index, locator, scheduler, moves, log}),
         rebalancing({runtime, nodeClient, agent, index, locator, scheduler, moves, relocation},
                     options.settings.rebalanceInterval),
         draining({runtime, agent, index, scheduler, moves, relocation, options.settings,
                   [this](const auto& container) { return volumeHomes.whyItStays(container); }}),
         recovery({runtime, nodeClient, agent, index, locator, relocation}),
-        serviceDirectory(agent),
+        serviceDirectory(store),
         serviceEvents(serviceDirectory),
         nodeEvents({runtime, draining, serviceEvents, options.swarmApi}),
-        objectEdits(loop, agent, agent, agent, spread),
         swarmNetworks(
-            {agent, objectEdits, networks, serviceDirectory,
+            {store, networks, serviceDirectory,
              options.swarmApi && options.settings.spanningNetworks,
              [this] { return agent.clustered() ? agent.config().createdAt : std::string(); }}),
-        serviceEdits({agent, objectEdits, serviceDirectory, networks, swarmNetworks, log}),
-        dataEdits(objectEdits, serviceEdits, serviceDirectory),
+        serviceEdits({agent, store, serviceDirectory, networks, swarmNetworks, log}),
+        dataEdits(store, serviceEdits, serviceDirectory),
         taskFiles(runtime),
         fileDelivery(serviceDirectory, taskFiles, agent),
-        volumeHomes({runtime, agent, agent, objectEdits, objects, index, serviceDirectory}),
+        volumeHomes({runtime, agent, store, objects, index, serviceDirectory}),
         tasks({loop, nodeClient, agent, agent, index, locator, serviceDirectory, networks,
                scheduler, creation, fileDelivery, volumeHomes, log,
                [this](const std::string& service) { serviceDriver.changed(service); },
                [this] { return defaultLogDriver(agent.config().options.spec); }}),
-        serviceDriver({runtime, agent, index, serviceDirectory, scheduler, lostHosts, tasks,
+        serviceDriver({runtime, store, index, serviceDirectory, scheduler, lostHosts, tasks,
                        volumeHomes,
                        [this] { return taskHistoryLimit(agent.config().options.spec); }}),
         autoscaler({runtime, nodeClient, locator, serviceDirectory, serviceEdits}),
         serviceImages({loop, nodeClient, serviceDirectory, serviceEdits, log}),
         imageWatch({runtime, serviceDirectory, serviceImages}),
-        webhooks({loop, agent, spread, serviceDirectory, serviceEdits, serviceImages, log}),
-        virtualIps({runtime, serviceDirectory, serviceDriver, networks, networkEdits,
+        webhooks({loop, store, serviceDirectory, serviceEdits, serviceImages, log}),
+        virtualIps({runtime, serviceDirectory, serviceDriver, networks,
                     options.settings.spanningNetworks}),
         localRestarts({runtime, nodeClient, index, serviceDirectory, fileDelivery}),
         sidekicks({runtime, nodeClient, index, serviceDirectory}),
         templates({runtime, agent, index, serviceDirectory, serviceEdits}),
         hookRunner(loop, log, options.settings.hooks),
-        hookWatch({runtime, state, agent, index, hookRunner, options.agent.stateDir,
+        hookWatch({runtime, state, store, index, hookRunner, options.agent.stateDir,
                    [this] { return certificateEnds(); }}),
         nameConflicts(loop, nodeClient, agent, index, log),
         volumeConflicts({runtime, agent, objects, index}),
@@ -311,16 +304,15 @@ struct Parts {
                      hookRunner, hookWatch, healing,     rebalancing,  balancer,
                      swarmApi,   allNodes,  apiVersions, locator,      log}),
         peerApi(agent, images, rebalancing, volumeMove, networkService, networkAddresses, ports,
-                balancer, publisher, spread, taskFiles, observer),
+                balancer, publisher, store, taskFiles, observer),
         clientCertificates(agent),
-        balanceCalls(
-            {local, nodeClient, locator, agent, objectEdits, creation, withdrawal, balancer}),
-        certificateCalls(local, certificates, balancer, certificateOrders),
+        balanceCalls({local, nodeClient, locator, store, creation, withdrawal, balancer}),
+        certificateCalls(local, store, balancer, certificateOrders),
         serviceCalls({loop, local, nodeClient, agent, index, locator, networks, serviceDirectory,
                       serviceEdits, draining, balancer, log}),
         dataCalls(local, serviceDirectory, dataEdits),
         webhookCalls(local, serviceDirectory, webhooks),
-        joinTokenCalls(local, agent, objectEdits),
+        joinTokenCalls(local, agent, store),
         pruneCalls({local, nodeClient, agent, agent, index, allNodes, log, options.maxBodyBytes}),
         doctorCalls(local, {loop, engine, agent, networks, dataPath, balancer, serviceDirectory,
                             volumeHomes, options.agent, options.kernel, options.shownSettings}),
@@ -447,12 +439,11 @@ struct Parts {
   catalog::ApiVersions apiVersions;
   catalog::ClaimHolders claimHolders;
   catalog::Locator locator;
-  catalog::ObjectSpread spread;
+  catalog::ObjectStore store;
 
   // What makes and keeps containers.
   orchestrator::ImageTransfer images;
   overlay::NetworkDirectory networks;
-  overlay::NetworkEdits networkEdits;
   overlay::DataPath dataPath;
   overlay::ContainerSandboxes containerSandboxes;
   overlay::NetworkAddresses networkAddresses;
@@ -463,7 +454,6 @@ struct Parts {
   ingress::PortService ports;
   ingress::LoopbackRelay loopbackRelay;
   ingress::ContainerPorts containerPorts;
-  ingress::ClusterCertificates certificates;
   ingress::CertificateOrders certificateOrders;
   ingress::Balancer balancer;
   health::Observations observations;
@@ -494,7 +484,6 @@ struct Parts {
   services::ServiceDirectory serviceDirectory;
   services::ServiceEvents serviceEvents;
   services::NodeEvents nodeEvents;
-  services::ObjectEdits objectEdits;
   services::SwarmNetworks swarmNetworks;
   services::ServiceEdits serviceEdits;
   services::DataEdits dataEdits;

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/api_error.h"
-#include "catalog/controller.h"
+#include "catalog/object_store.h"
 #include "cluster/object_service.h"
 #include "test/node_id.h"
 #include "test/stage.h"
@@ -75,6 +75,20 @@ class KeptObjects : public cluster::ObjectService {
   }
 };
 
+// Stands in for what only writes of objects need.
+struct NoPeers : cluster::ClaimService, cluster::Causality {
+  base::Task<cluster::ClaimResult> claim(std::string, std::string) override {
+    co_return cluster::ClaimResult();
+  }
+  void release(const std::string&, const std::string&) override {}
+  std::string seen() const override { return {}; }
+  std::string published() const override { return {}; }
+  base::Task<bool> catchUp(cluster::NodeId, std::string) override { co_return false; }
+  base::Task<bool> untilRecords(std::function<bool()>, base::milliseconds) override {
+    co_return false;
+  }
+};
+
 // Keeps the last counter of each name.
 struct KeptCounters : base::MetricRegistry {
   std::map<std::string, Read> counters;
@@ -99,6 +113,9 @@ struct RuntimeStage {
   catalog::RecordFeed feed;
   catalog::Leadership leadership{stage.loop, nodes, feed};
   catalog::Runtime runtime{stage.loop, log, metrics, nodes, feed, leadership};
+  NoPeers peers;
+  docker::Engine engine{stage.loop, "/nonexistent", base::milliseconds(1), base::HttpLimits()};
+  catalog::ObjectStore store{{runtime, engine, objects, peers, peers}};
 };
 
 }  // namespace test

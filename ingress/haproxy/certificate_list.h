@@ -21,8 +21,8 @@ struct Authority {
 };
 
 struct CertificateSources {
-  std::string directory;                                      // those of this host
-  std::map<std::string, ClusterCertificates::Shared> shared;  // those of the cluster, by id
+  std::string directory;                            // those of this host
+  std::map<std::string, SharedCertificate> shared;  // those of the cluster, by id
   Authority authority;
 };
 

@@ -9,10 +9,9 @@
 #include <string_view>
 
 #include "base/status.h"
+#include "catalog/object_kind.h"
 
 namespace ingress {
-
-inline constexpr std::string_view weightsObject = "balance-weights";
 
 // By the name of a container, or by PROJECT/SERVICE: both outlast its id.
 using Weights = std::map<std::string, uint64_t, std::less<>>;
@@ -24,5 +23,10 @@ base::Result<Weights> withChanges(Weights weights, std::string_view json);
 std::string encode(const Weights& weights);
 // None for what makes no sense.
 Weights decodeWeights(std::string_view json);
+
+inline constexpr catalog::ObjectKind<Weights> weightsKind{
+    "balance-weights",
+    [](std::string_view, const auto& stored) { return std::optional(decodeWeights(stored.value)); },
+    encode};
 
 }  // namespace ingress

@@ -11,6 +11,7 @@
 #include "base/fault.h"
 #include "base/json.h"
 #include "base/offload.h"
+#include "base/status.h"
 #include "cluster/ca/draw.h"
 #include "ingress/tls/certificates.h"
 
@@ -21,15 +22,46 @@ using base::milliseconds;
 
 // The key of the account, which all nodes use. Of several, which two halves of a split have made,
 // the first one counts.
-constexpr std::string_view accountObjects = "acme/";
-
-constexpr std::string_view orderObjects = "order/";
+constexpr auto accountKind = catalog::textKind("acme/", true);
 
 constexpr milliseconds orderDelay(500), lookForChallenge(50);
 // In seconds. By then an order has ended, and what came of it is known everywhere.
 constexpr int64_t againAfter = 10 * 60;
 // Servers allow a few failures an hour.
 constexpr base::Backoff orderBackoff(std::chrono::minutes(15), std::chrono::hours(12));
+
+std::optional<CertificateOrders::Order> decodeOrder(std::string_view,
+                                                    const cluster::ObjectVersion& stored) {
+  const rapidjson::Document json = base::parseJson(stored.value);
+  auto text = [&](const char* name) { return std::string(base::text(json, name)); };
+  auto seconds = [&](const char* name) { return static_cast<int64_t>(base::number(json, name)); };
+  CertificateOrders::Order order{text("State"),
+                                 text("Challenge"),
+                                 text("Reason"),
+                                 text("Shown"),
+                                 base::number(json, "Failures"),
+                                 seconds("NotBefore"),
+                                 stored.index,
+                                 text("Server")};
+  order.issued = {text("IssuedBy"), text("IssuedDigest"), seconds("IssuedAt")};
+  // Earlier versions did not record the server, which may have been a staging server.
+  if (order.state == "valid" && order.issued.server.empty())
+    order.issued = {"unknown", "", order.notBefore - againAfter};
+  return order;
+}
+
+std::string encodeOrder(const CertificateOrders::Order& order) {
+  base::JsonWriter json;
+  json.object().member("State", order.state).member("Challenge", order.challenge);
+  json.member("Reason", order.reason).member("Shown", order.shown);
+  json.member("Failures", order.failures).member("NotBefore", order.notBefore);
+  json.member("Server", order.server).member("IssuedBy", order.issued.server);
+  json.member("IssuedDigest", order.issued.digest).member("IssuedAt", order.issued.time);
+  return json.endObject().text();
+}
+
+constexpr catalog::ObjectKind<CertificateOrders::Order> orderKind{"order/", decodeOrder,
+                                                                  encodeOrder};
 
 // A user may have uploaded another certificate under the host's name since.
 bool isResultOf(const CertificateOrders::Order::Issued& issued, const std::string& pem) {
@@ -55,15 +87,12 @@ CertificateOrders::CertificateOrders(Parts parts)
 
 void CertificateOrders::follow(catalog::RecordFeed& feed) {
   if (parts_.server.url.empty()) return;
-  feed.onObject(accountObjects, [this](const std::string&) { learnAccount(); });
-  feed.onObject(orderObjects, [this](const std::string& key) { learnOrder(key); });
-  feed.onMembership({[this](const cluster::Endpoint&) {
-                       learnAccount();
-                       parts_.objects.eachObject(
-                           orderObjects,
-                           [this](const std::string& key, const auto&) { learnOrder(key); });
-                     },
-                     [this] {
+  parts_.store.watch(accountKind, [this](const auto&...) { learnAccount(); });
+  parts_.store.watch(orderKind, [this](const std::string& host, std::optional<Order> order) {
+    if (order) orders_[host] = std::move(*order);
+    if (changed_) changed_();
+  });
+  feed.onMembership({nullptr, [this] {
                        orders_.clear();
                        account_.clear();
                        thumbprint_.clear();
@@ -71,57 +100,26 @@ void CertificateOrders::follow(catalog::RecordFeed& feed) {
 }
 
 void CertificateOrders::learnAccount() {
-  std::string account;
-  parts_.objects.eachObject(accountObjects,
-                            [&](const std::string&, const cluster::ObjectVersion& version) {
-                              if (account.empty()) account = version.value;
-                            });
+  const std::map<std::string, std::string> accounts = parts_.store.list(accountKind);
+  std::string account = accounts.empty() ? "" : accounts.begin()->second;
   if (account == account_) return;
   account_ = std::move(account);
   thumbprint_ = thumbprintOf(account_);
   if (changed_) changed_();
 }
 
-void CertificateOrders::learnOrder(const std::string& key) {
-  const cluster::ObjectVersion* version = parts_.objects.findObject(key);
-  if (!version) return;
-  const rapidjson::Document json = base::parseJson(version->value);
-  auto text = [&](const char* name) { return std::string(base::text(json, name)); };
-  Order& order = orders_[key.substr(orderObjects.size())];
-  order = {text("State"),
-           text("Challenge"),
-           text("Reason"),
-           text("Shown"),
-           base::number(json, "Failures"),
-           static_cast<int64_t>(base::number(json, "NotBefore")),
-           version->index};
-  order.server = text("Server");
-  order.issued = {text("IssuedBy"), text("IssuedDigest"),
-                  static_cast<int64_t>(base::number(json, "IssuedAt"))};
-  // Earlier versions did not record the server, which may have been a staging server.
-  if (order.state == "valid" && order.issued.server.empty())
-    order.issued = {"unknown", "", order.notBefore - againAfter};
-  if (changed_) changed_();
-}
-
 // False if another node has written since, or too few answer.
 base::Task<bool> CertificateOrders::write(std::string host, Order& order) {
-  base::JsonWriter json;
-  json.object()
-      .member("State", order.state)
-      .member("Challenge", order.challenge)
-      .member("Reason", order.reason);
-  json.member("Shown", order.shown)
-      .member("Failures", order.failures)
-      .member("NotBefore", order.notBefore);
-  json.member("Server", order.server).member("IssuedBy", order.issued.server);
-  json.member("IssuedDigest", order.issued.digest).member("IssuedAt", order.issued.time);
-  std::string key = std::string(orderObjects) + host, value = json.endObject().text();
-  cluster::EditResult edited =
-      co_await parts_.objects.editObject(key, order.index, std::move(value));
-  if (edited.verdict != cluster::EditResult::Verdict::done) co_return false;
-  order.index = edited.index;
-  co_await parts_.spread.untilAllKnow(std::move(key), edited.index);
+  bool isCurrent = false;
+  auto replace = [&](std::optional<Order>& stored) {
+    isCurrent = (stored ? stored->index : 0) == order.index;
+    stored = order;
+    return isCurrent;
+  };
+  const base::Status status =
+      co_await base::statusOf(parts_.store.update(orderKind, host, replace));
+  if (!status.ok() || !isCurrent) co_return false;
+  order.index++;
   co_return true;
 }
 
@@ -144,7 +142,7 @@ std::set<std::string> CertificateOrders::issuedByOtherServers() const {
     if (!server.empty() && server != parts_.server.url) candidates.insert(host);
   }
   if (candidates.empty()) return hosts;
-  for (const auto& [id, shared] : parts_.certificates.all()) {
+  for (const auto& [id, shared] : parts_.store.list(certificateKind)) {
     if (candidates.contains(shared.name) && isResultOf(orders_.at(shared.name).issued, shared.pem))
       hosts.insert(shared.name);
   }
@@ -165,17 +163,6 @@ void CertificateOrders::reconcile() {
     controller_.spawn(order(host));
     return controller_.wake();
   }
-}
-
-base::Task<base::Status> CertificateOrders::makeAccount() {
-  std::string key = co_await base::offload(parts_.loop, makeAccountKey);
-  std::string object = std::string(accountObjects) + std::string(cluster::drawNodeId().text());
-  cluster::EditResult made =
-      co_await parts_.objects.createObject(std::move(object), std::move(key), true);
-  if (made.verdict != cluster::EditResult::Verdict::done)
-    co_return base::Status::failed("cannot store the ACME account: no quorum");
-  learnAccount();
-  co_return base::Status();
 }
 
 base::Task<> CertificateOrders::order(std::string host) {
@@ -206,7 +193,12 @@ base::Task<> CertificateOrders::order(std::string host) {
 
 base::Task<OrderOutcome> CertificateOrders::obtain(std::string host, Order& order) {
   base::Status done;
-  if (account_.empty()) done = co_await makeAccount();
+  if (account_.empty()) {
+    const std::string key = co_await base::offload(parts_.loop, makeAccountKey);
+    const std::string id = catalog::randomId();
+    done = co_await base::statusOf(
+        parts_.store.create(accountKind, id, key, catalog::Wait::quorum, "account"));
+  }
   if (!done.ok()) co_return OrderOutcome{"", done.why()};
   // Whichever node is asked has to know the account.
   co_await parts_.settled();
@@ -218,7 +210,8 @@ base::Task<OrderOutcome> CertificateOrders::obtain(std::string host, Order& orde
   };
   OrderOutcome outcome = co_await base::offload(parts_.loop, std::move(work));
   if (outcome.pem.empty()) co_return outcome;
-  done = co_await parts_.certificates.put(host, outcome.pem);
+  SharedCertificate issued{host, outcome.pem};
+  done = co_await base::statusOf(putCertificate(parts_.store, std::move(issued)));
   if (!done.ok()) co_return OrderOutcome{"", done.why()};
   co_return outcome;
 }

@@ -12,8 +12,7 @@
 #include <string>
 
 #include "catalog/controller.h"
-#include "catalog/object_spread.h"
-#include "cluster/object_service.h"
+#include "catalog/object_store.h"
 #include "ingress/tls/acme.h"
 #include "ingress/tls/cluster_certificates.h"
 
@@ -22,9 +21,7 @@ namespace ingress {
 class CertificateOrders {
  public:
   struct Parts : catalog::Runtime {
-    cluster::ObjectService& objects;
-    catalog::ObjectSpread& spread;
-    ClusterCertificates& certificates;
+    catalog::ObjectStore& store;
     AcmeServer server;      // without a url nothing is ordered
     std::string directory;  // for files
     // The hosts for which there is no certificate, or one that is to be renewed or is `outdated`.
@@ -72,11 +69,9 @@ class CertificateOrders {
   std::set<std::string> issuedByOtherServers() const;
   void learnAccount();
   base::Task<> order(std::string host);
-  void learnOrder(const std::string& key);
   base::Task<bool> write(std::string host, Order& order);
   base::Task<OrderOutcome> obtain(std::string host, Order& order);
   base::Task<> showChallenge(std::string host, Order& order);
-  base::Task<base::Status> makeAccount();
 
   Parts parts_;
   std::string account_, thumbprint_;

@@ -1,67 +1,37 @@
 #include "ingress/tls/cluster_certificates.h"
 
-#include <utility>
-
 #include "base/json.h"
-#include "cluster/ca/draw.h"
 
 namespace ingress {
-namespace {
 
-using Verdict = cluster::EditResult::Verdict;
-
-std::string valueOf(const ClusterCertificates::Shared& shared) {
+std::string encode(const SharedCertificate& certificate) {
   base::JsonWriter json;
-  return json.object().member("Name", shared.name).member("Pem", shared.pem).endObject().text();
+  json.object().member("Name", certificate.name).member("Pem", certificate.pem);
+  return json.endObject().text();
 }
 
-}  // namespace
-
-base::Task<base::Status> ClusterCertificates::put(std::string name, std::string pem) {
-  std::string id(cluster::drawNodeId().text());
-  Shared shared{name, std::move(pem)};
-  std::string value = valueOf(shared);
-  cluster::EditResult made =
-      co_await objects_.createObject(std::string(certificateObjects) + id, std::move(value), true);
-  if (made.verdict != Verdict::done)
-    co_return base::Status::failed(
-        "cannot store the certificate: no quorum; see \"docker node ls\"");
-  base::Status erased = co_await erase(std::move(name), std::move(id));
-  co_return erased;
+std::optional<SharedCertificate> decodeSharedCertificate(std::string_view text) {
+  const rapidjson::Document json = base::parseJson(text);
+  if (base::text(json, "Pem").empty()) return std::nullopt;
+  return SharedCertificate{std::string(base::text(json, "Name")),
+                           std::string(base::text(json, "Pem"))};
 }
 
-base::Task<base::Result<bool>> ClusterCertificates::remove(std::string name) {
-  bool isThere = false;
-  for (const auto& [id, shared] : all()) isThere = isThere || shared.name == name;
-  if (!isThere) co_return false;
-  base::Status erased = co_await erase(std::move(name), std::string());
-  if (!erased.ok()) co_return erased;
-  co_return true;
+base::Task<> putCertificate(catalog::ObjectStore& store, SharedCertificate certificate) {
+  const std::string id = catalog::randomId();
+  co_await store.create(certificateKind, id, certificate, catalog::Wait::allNodes,
+                        certificate.name);
+  co_await removeCertificates(store, certificate.name, id);
 }
 
-base::Task<base::Status> ClusterCertificates::erase(std::string name, std::string but) {
-  for (const auto& [id, shared] : all()) {
-    if (shared.name != name || id == but) continue;
-    std::string key = std::string(certificateObjects) + id;
-    const cluster::ObjectVersion* version = objects_.findObject(key);
-    if (!version) continue;
-    cluster::EditResult erased = co_await objects_.eraseObject(std::move(key), version->index);
-    if (erased.verdict != Verdict::done && erased.verdict != Verdict::conflict)
-      co_return base::Status::failed(
-          "cannot remove the certificate: no quorum; see \"docker node ls\"");
-  }
-  co_return base::Status();
-}
-
-std::map<std::string, ClusterCertificates::Shared> ClusterCertificates::all() const {
-  std::map<std::string, Shared> found;
-  objects_.eachObject(
-      certificateObjects, [&](const std::string& key, const cluster::ObjectVersion& version) {
-        const rapidjson::Document json = base::parseJson(version.value);
-        Shared shared{std::string(base::text(json, "Name")), std::string(base::text(json, "Pem"))};
-        if (!shared.pem.empty()) found[key.substr(certificateObjects.size())] = std::move(shared);
-      });
-  return found;
+base::Task<bool> removeCertificates(catalog::ObjectStore& store, std::string name,
+                                    std::string keep) {
+  auto all = store.list(certificateKind);
+  std::erase_if(all,
+                [&](const auto& each) { return each.second.name != name || each.first == keep; });
+  for (const auto& each : all)
+    co_await store.erase(certificateKind, each.first, catalog::Wait::allNodes, name);
+  co_return !all.empty();
 }
 
 }  // namespace ingress

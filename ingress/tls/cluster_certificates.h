@@ -3,39 +3,30 @@
 // Certificates that all nodes show: objects of the cluster, certificate/<id>, which never change
 // and are never sent in datagrams. The newest of a name counts.
 
-#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
-#include "base/status.h"
 #include "base/task.h"
-#include "cluster/object_service.h"
+#include "catalog/object_store.h"
 
 namespace ingress {
 
-inline constexpr std::string_view certificateObjects = "certificate/";
-
-class ClusterCertificates {
- public:
-  // `objects` must outlive it.
-  explicit ClusterCertificates(cluster::ObjectService& objects) : objects_(objects) {}
-
-  // In the place of those of this name. `pem`: a chain and its key, which are known to belong
-  // together.
-  base::Task<base::Status> put(std::string name, std::string pem);
-  // False if there is none.
-  base::Task<base::Result<bool>> remove(std::string name);
-
-  struct Shared {
-    std::string name, pem;
-  };
-  // By id.
-  std::map<std::string, Shared> all() const;
-
- private:
-  base::Task<base::Status> erase(std::string name, std::string but);
-
-  cluster::ObjectService& objects_;
+struct SharedCertificate {
+  std::string name, pem;  // a chain and its key
 };
+std::string encode(const SharedCertificate& certificate);
+std::optional<SharedCertificate> decodeSharedCertificate(std::string_view json);
+
+inline constexpr catalog::ObjectKind<SharedCertificate> certificateKind{
+    "certificate/",
+    [](std::string_view, const auto& stored) { return decodeSharedCertificate(stored.value); },
+    encode, true};
+
+// Stores it in place of those with its name. Throws as the store does.
+base::Task<> putCertificate(catalog::ObjectStore& store, SharedCertificate certificate);
+// Removes those with this name, except for the ID `keep`. Returns false if there was none.
+base::Task<bool> removeCertificates(catalog::ObjectStore& store, std::string name,
+                                    std::string keep);
 
 }  // namespace ingress

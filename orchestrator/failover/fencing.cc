@@ -77,10 +77,10 @@ base::Task<> Fencing::stop(std::string id) {
 base::Task<> Fencing::startAgain() {
   const cluster::Node here = catalog::NodeClient::here();
   while (!stopped_.empty()) {
-    const std::string id = *stopped_.begin(), key = std::string(healedObjects) + id;
+    const std::string id = *stopped_.begin();
     bool isFree = !parts_.nodes.clustered();
-    if (!isFree) isFree = co_await parts_.spread.isUnknownToMost(key);
-    bool isHealed = parts_.objects.findObject(key) != nullptr;
+    if (!isFree) isFree = co_await parts_.store.isUnknownToMost(healedKind.key(id));
+    bool isHealed = parts_.store.get(healedKind, id).has_value();
     if (!isFree && !isHealed) break;
     stopped_.erase(id);
     if (isHealed) continue;

@@ -12,8 +12,7 @@
 #include "catalog/container_index.h"
 #include "catalog/controller.h"
 #include "catalog/node_client.h"
-#include "catalog/object_spread.h"
-#include "cluster/object_service.h"
+#include "catalog/object_store.h"
 #include "orchestrator/model/healing_settings.h"
 
 namespace orchestrator {
@@ -30,8 +29,7 @@ class Fencing {
   // What it is made of; all must outlive it.
   struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
-    const cluster::ObjectService& objects;
-    catalog::ObjectSpread& spread;
+    catalog::ObjectStore& store;
     const catalog::ContainerIndex& index;
     HealingSettings settings;
   };

@@ -38,10 +38,6 @@ bool hasJustBooted() {
   return ::clock_gettime(CLOCK_BOOTTIME, &sinceBoot) == 0 && sinceBoot.tv_sec < bootsWithin;
 }
 
-std::string objectOf(const std::string& container) {
-  return std::string(healedObjects) + container;
-}
-
 const std::string& holderOf(const Healed& healed, const std::string& lost) {
   return healed.holder.empty() ? lost : healed.holder;
 }
@@ -58,11 +54,7 @@ Healing::Healing(Parts parts)
               parts.settings}),
       controller_(
           parts_, {.name = "failover"}, [this] { reconcile(); }, [this] { reset(); }) {
-  parts_.feed.onMembership({[this](const cluster::Endpoint&) {
-                              for (const Known& each : known()) learn(objectOf(each.id));
-                            },
-                            nullptr});
-  parts_.feed.onObject(healedObjects, [this](const std::string& key) { learn(key); });
+  parts_.store.watch(healedKind, std::bind_front(&Healing::learn, this));
   parts_.hosts.onSilence([this] { controller_.wake(); });
 }
 
@@ -74,11 +66,8 @@ void Healing::reset() {
 }
 
 // The lost one is not to be found any more, whatever its node's records say.
-void Healing::learn(const std::string& key) {
-  const cluster::ObjectVersion* version = parts_.objects.findObject(key);
-  std::optional<Healed> healed = version ? decodeHealed(version->value) : std::nullopt;
+void Healing::learn(const std::string& lost, const std::optional<Healed>& healed) {
   if (!healed) return;
-  const std::string lost = key.substr(healedObjects.size());
   parts_.names.removed(healed->from, lost, {});
   parts_.scheduler.containerReplaced(lost);
   controller_.wakeAfter(failoverPoll);
@@ -90,17 +79,18 @@ void Healing::reconcile() {
   parts_.hosts.followMajority();
   const bool leads = leadership.isLeader() && leadership.hasQuorum() && !hasJustBooted();
   std::set<cluster::NodeId> healedFrom;
-  for (const Known& each : known()) {
-    healedFrom.insert(each.healed.from);
-    bool wasOurs = each.healed.from == parts_.nodes.self();
-    if (wasOurs && isReplaced(each.healed)) {
-      begin(each.id, [this, each] { return removeOwn(each); });
-    } else if (wasOurs && runs(each.healed.successor) && !stopped_.contains(each.id)) {
-      begin(each.id, [this, each] { return stopOwn(each.id); });
-    } else if (leads && parts_.nodes.wasRemoved(each.healed.from)) {
-      begin(each.id, [this, each] { return forget(each.id, each.version); });
-    } else if (leads && !isComplete(each.healed)) {
-      begin(each.id, [this, each] { return complete(each.id, each.healed); });
+  for (const auto& each : parts_.store.list(healedKind)) {
+    const auto& [id, healed] = each;
+    healedFrom.insert(healed.from);
+    bool wasOurs = healed.from == parts_.nodes.self();
+    if (wasOurs && isReplaced(healed)) {
+      begin(id, [this, each] { return removeOwn(each.first, each.second); });
+    } else if (wasOurs && runs(healed.successor) && !stopped_.contains(id)) {
+      begin(id, [this, each] { return stopOwn(each.first); });
+    } else if (leads && parts_.nodes.wasRemoved(healed.from)) {
+      begin(id, [this, each] { return forget(each.first); });
+    } else if (leads && !isComplete(healed)) {
+      begin(id, [this, each] { return complete(each.first, each.second); });
     }
   }
   // Suspects' hosts are asked by all: the leader's may be among them.
@@ -126,24 +116,13 @@ void Healing::retractReasons(bool leads) {
   for (const std::string& each : over) parts_.records.erase(each);
 }
 
-std::vector<Healing::Known> Healing::known() const {
-  std::vector<Known> all;
-  parts_.objects.eachObject(
-      healedObjects, [&](const std::string& key, const cluster::ObjectVersion& version) {
-        std::optional<Healed> healed = decodeHealed(version.value);
-        if (healed)
-          all.push_back({key.substr(healedObjects.size()), std::move(*healed), version.index});
-      });
-  return all;
-}
-
 // The oldest first: what others use was made before them.
 void Healing::healAll(const cluster::Node& lost) {
   bool areFencedStopped = parts_.hosts.downFor(lost.id) >= fencedWithin(parts_.settings);
   std::vector<std::pair<int64_t, std::string>> asking;
   for (const auto& [id, entry] : parts_.index.of(lost.id)) {
     bool isCopy = parts_.index.globals().contains(id);
-    bool isHealed = parts_.objects.findObject(objectOf(entry->first));
+    bool isHealed = parts_.store.get(healedKind, entry->first).has_value();
     if (isFenced(entry->second.labels) && !areFencedStopped) continue;
     if (!isCopy && !isHealed && rules_.asks(*entry) && placeOf(*entry))
       asking.emplace_back(entry->second.created, entry->first);
@@ -163,10 +142,8 @@ void Healing::healInTurn(const std::string& container, const cluster::Node& from
 
 // The rest of units that had begun to leave when their host came back.
 std::vector<std::string> Healing::leftBehind(const cluster::NodeId& node) const {
-  std::map<std::string, Healed> gone;
-  for (Known& each : known()) {
-    if (each.healed.from == node) gone.emplace(std::move(each.id), std::move(each.healed));
-  }
+  std::map<std::string, Healed> gone = parts_.store.list(healedKind);
+  std::erase_if(gone, [&](const auto& each) { return each.second.from != node; });
   return gone.empty() ? std::vector<std::string>() : rules_.leftBehind(node, gone);
 }
 
@@ -222,7 +199,7 @@ base::Task<base::Status> Healing::heal(std::string container, cluster::Node from
   catalog::HeldClaim held(parts_.loop, parts_.nodes, parts_.claims, parts_.log);
   held.granted(claim, holder);
   // By whoever had the claim before.
-  if (parts_.objects.findObject(objectOf(container))) co_return base::Status();
+  if (parts_.store.get(healedKind, container)) co_return base::Status();
 
   base::Result<Healed> made = co_await makeAgain(container, from);
   if (!made.ok()) co_return made.status();
@@ -234,7 +211,7 @@ base::Task<base::Status> Healing::heal(std::string container, cluster::Node from
   std::function<bool()> isKnown = [&] { return parts_.records.find(healed.to, record) != nullptr; };
   bool cameInTime = co_await parts_.causality.untilRecords(std::move(isKnown), toldWithin);
   if (!cameInTime) co_return base::Status::failed("its node has not reported it");
-  co_await parts_.spread.untilAllKnowRecords();
+  co_await parts_.store.awaitRecordPropagation();
   parts_.successors.inheritRestarts(container, healed.successor);
 
   // Making it took its time. Now or never. The name is claimed as that of the lost one, for as long
@@ -250,10 +227,7 @@ base::Task<base::Status> Healing::heal(std::string container, cluster::Node from
   }
   if (granted.verdict != Verdict::granted) co_return base::Status::failed("no quorum");
   if (!kept.ok()) co_return kept;
-  cluster::EditResult known =
-      co_await parts_.objects.createObject(objectOf(container), encode(healed), false);
-  if (known.verdict != cluster::EditResult::Verdict::done)
-    co_return base::Status::failed("the other nodes could not be notified");
+  co_await parts_.store.create(healedKind, container, healed, catalog::Wait::quorum);
   parts_.log.info("container rescheduled after the loss of its node",
                   {{"container", container},
                    {"name", healed.name},
@@ -271,10 +245,9 @@ std::optional<Healing::Place> Healing::placeOf(const catalog::ContainerIndex::En
   if (facts.names.empty()) return std::nullopt;
   std::optional<catalog::MovingName> moving = catalog::parseMovingName(facts.names.front());
   if (!moving) return Place{facts.names.front(), {}, facts.running};
-  for (const Known& each : known()) {
-    if (!each.id.starts_with(moving->shortId)) continue;
-    if (each.healed.successor != id) return std::nullopt;
-    return Place{each.healed.name, holderOf(each.healed, each.id), each.healed.ran};
+  for (const auto& [earlier, healed] : parts_.store.list(healedKind, moving->shortId)) {
+    if (healed.successor != id) return std::nullopt;
+    return Place{healed.name, holderOf(healed, earlier), healed.ran};
   }
   bool isNeeded =
       !parts_.index.find(moving->shortId).entry && parts_.index.named(moving->name).empty();
@@ -323,7 +296,7 @@ base::Task<base::Result<Healed>> Healing::makeAgain(std::string container, clust
   docker::CreateRequest request(spec->value);
   request.dropPublishAddresses(parts_.scheduler.publishAddresses(std::string(from.id.text())));
   std::map<std::string, std::string> successors;
-  for (const Known& each : known()) successors[each.id] = each.healed.successor;
+  for (const auto& [id, each] : parts_.store.list(healedKind)) successors[id] = each.successor;
   // Whose host was lost, too, after the first one's.
   for (auto& [lost, successor] : successors) {
     auto next = successors.find(successor);
@@ -389,7 +362,7 @@ base::Task<base::Status> Healing::complete(std::string container, Healed healed)
 // Whether another one is in its place, or was: then it is gone for good. As long as that is not
 // known, ours stays.
 bool Healing::isReplaced(const Healed& healed) const {
-  if (parts_.objects.findObject(objectOf(healed.successor))) return true;
+  if (parts_.store.get(healedKind, healed.successor)) return true;
   const catalog::ContainerIndex::Entry* entry = parts_.index.find(healed.successor).entry;
   if (entry) return !waitsForName(entry->second);
   std::optional<cluster::Node> node = parts_.locator.node(healed.to);
@@ -411,31 +384,26 @@ base::Task<base::Status> Healing::stopOwn(std::string container) {
 }
 
 // This host is back. Its volumes stay.
-base::Task<base::Status> Healing::removeOwn(Known known) {
+base::Task<base::Status> Healing::removeOwn(std::string id, Healed healed) {
   cluster::Node here = catalog::NodeClient::here();
-  base::Status stopped = co_await stopOwn(known.id);
+  base::Status stopped = co_await stopOwn(id);
   if (!stopped.ok()) co_return stopped;
-  catalog::NodeReply removed = co_await parts_.nodeClient.remove(here, known.id);
+  catalog::NodeReply removed = co_await parts_.nodeClient.remove(here, id);
   if (!removed.done) co_return removed.outcome();
-  stopped_.erase(known.id);
+  stopped_.erase(id);
   if (removed.status != 404)
     parts_.log.info("container removed: it was rescheduled while this node was down",
-                    {{"container", known.id},
-                     {"name", known.healed.name},
-                     {"successor", known.healed.successor}});
+                    {{"container", id}, {"name", healed.name}, {"successor", healed.successor}});
   // By the object the healer knows that they have to follow.
-  if (!rules_.leftBehind(known.healed.from, {{known.id, known.healed}}).empty())
+  if (!rules_.leftBehind(healed.from, {{id, healed}}).empty())
     co_return base::Status::failed(
         "the containers that must run with it have not been rescheduled yet");
-  base::Status forgotten = co_await forget(std::move(known.id), known.version);
+  base::Status forgotten = co_await forget(std::move(id));
   co_return forgotten;
 }
 
-base::Task<base::Status> Healing::forget(std::string container, uint64_t version) {
-  cluster::EditResult erased = co_await parts_.objects.eraseObject(objectOf(container), version);
-  if (erased.verdict == cluster::EditResult::Verdict::unreachable)
-    co_return base::Status::failed("no quorum");
-  co_return base::Status();
+base::Task<base::Status> Healing::forget(std::string container) {
+  return base::statusOf(parts_.store.erase(healedKind, container, catalog::Wait::quorum));
 }
 
 }  // namespace orchestrator

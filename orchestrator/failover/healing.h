@@ -17,10 +17,9 @@
 #include "catalog/controller.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
-#include "catalog/object_spread.h"
+#include "catalog/object_store.h"
 #include "cluster/causality.h"
 #include "cluster/claim_service.h"
-#include "cluster/object_service.h"
 #include "cluster/records.h"
 #include "orchestrator/create/container_create.h"
 #include "orchestrator/failover/healing_rules.h"
@@ -41,7 +40,7 @@ class Healing {
     catalog::NodeClient nodeClient;
     cluster::Records& records;
     cluster::ClaimService& claims;
-    cluster::ObjectService& objects;
+    catalog::ObjectStore& store;
     const catalog::ContainerIndex& index;
     const catalog::Locator& locator;
     scheduler::Scheduler& scheduler;
@@ -52,7 +51,6 @@ class Healing {
     LostHosts& hosts;
     HealingSettings settings;
     cluster::Causality& causality;
-    catalog::ObjectSpread& spread;
   };
   explicit Healing(Parts parts);
 
@@ -67,17 +65,11 @@ class Healing {
     bool isTold = false;
     base::Backoff backoff{base::milliseconds(500), base::milliseconds(4'000)};
   };
-  struct Known {
-    std::string id;  // of the lost one
-    Healed healed;
-    uint64_t version = 0;
-  };
 
-  void learn(const std::string& key);
+  void learn(const std::string& lost, const std::optional<Healed>& healed);
   void reconcile();
   void reset();
   void retractReasons(bool leads);
-  std::vector<Known> known() const;
   void healAll(const cluster::Node& lost);
   void healInTurn(const std::string& container, const cluster::Node& from);
   std::vector<std::string> leftBehind(const cluster::NodeId& node) const;
@@ -101,8 +93,8 @@ class Healing {
   base::Task<base::Result<Healed>> makeAgain(std::string container, cluster::Node from);
   base::Task<base::Status> complete(std::string container, Healed healed);
   base::Task<base::Status> stopOwn(std::string container);
-  base::Task<base::Status> removeOwn(Known known);
-  base::Task<base::Status> forget(std::string container, uint64_t version);
+  base::Task<base::Status> removeOwn(std::string id, Healed healed);
+  base::Task<base::Status> forget(std::string container);
 
   Parts parts_;
   HealingRules rules_;

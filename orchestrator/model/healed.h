@@ -10,12 +10,11 @@
 #include <string_view>
 
 #include "catalog/container_record.h"
+#include "catalog/object_kind.h"
 #include "cluster/types.h"
 #include "docker/create_request.h"
 
 namespace orchestrator {
-
-inline constexpr std::string_view healedObjects = "healed/";
 
 struct Healed {
   std::string name;       // of the one, then of the other
@@ -31,6 +30,10 @@ struct Healed {
 std::string encode(const Healed& healed);
 // Nothing for what is none.
 std::optional<Healed> decodeHealed(std::string_view json);
+
+inline constexpr catalog::ObjectKind<Healed> healedKind{
+    "healed/", [](std::string_view, const auto& stored) { return decodeHealed(stored.value); },
+    encode};
 
 // Why a container cannot be made again without its host, though it asks for it; empty if it can.
 // `spec`: what it was made of. `localVolumes`: whether it has volumes that are on its host alone.

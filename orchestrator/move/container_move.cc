@@ -405,11 +405,7 @@ std::vector<ContainerMove::LeftUnit> ContainerMove::findLeft() {
 
 // It takes the place of one whose host was lost, which is not for us to settle (Healing).
 bool ContainerMove::isHealed(const catalog::MovingName& name) const {
-  bool found = false;
-  parts_.objects.eachObject(
-      std::string(healedObjects) + name.shortId,
-      [&](const std::string&, const cluster::ObjectVersion&) { found = true; });
-  return found;
+  return !parts_.store.list(healedKind, name.shortId).empty();
 }
 
 // Whether a third one has the name: of two that were made for one place, the other one.

@@ -31,9 +31,9 @@
 #include "catalog/locator.h"
 #include "catalog/moving_name.h"
 #include "catalog/node_client.h"
+#include "catalog/object_store.h"
 #include "cluster/causality.h"
 #include "cluster/nodes.h"
-#include "cluster/object_service.h"
 #include "cluster/records.h"
 #include "docker/create_request.h"
 #include "orchestrator/create/container_create.h"
@@ -64,7 +64,7 @@ class ContainerMove {
     catalog::NodeClient nodeClient;
     const cluster::Nodes& nodes;
     const cluster::Records& records;
-    const cluster::ObjectService& objects;
+    catalog::ObjectStore& store;
     cluster::Causality& causality;
     catalog::ContainerIndex& index;
     catalog::Locator& locator;

@@ -11,7 +11,7 @@
 
 #include "catalog/container_index.h"
 #include "catalog/controller.h"
-#include "cluster/object_service.h"
+#include "catalog/object_store.h"
 
 namespace orchestrator {
 
@@ -19,7 +19,7 @@ class Successors {
  public:
   // What it is made of; all must outlive it.
   struct Parts : catalog::Runtime {
-    cluster::ObjectService& objects;
+    catalog::ObjectStore& store;
     const catalog::ContainerIndex& index;
   };
   explicit Successors(Parts parts);
@@ -37,10 +37,9 @@ class Successors {
   uint64_t inheritedRestarts(std::string_view id) const;
 
  private:
-  base::Task<> tell(std::string key, std::string value);
+  base::Task<> logFailure(base::Task<> write);
   std::optional<std::string> next(std::string_view id) const;
   void reconcile();
-  base::Task<> forget(std::string key, uint64_t version);
 
   Parts parts_;
   catalog::Controller controller_;

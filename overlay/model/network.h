@@ -16,12 +16,12 @@
 #include <string_view>
 #include <vector>
 
+#include "catalog/object_kind.h"
 #include "cluster/types.h"
 #include "overlay/model/address.h"
 
 namespace overlay {
 
-constexpr std::string_view networkObjects = "network/";
 // The name of the one that containers can be on without naming any.
 inline constexpr std::string_view defaultNetwork = "cluster";
 // Of a container: which service it is a task of.
@@ -85,6 +85,11 @@ struct Network {
 std::string encode(const Network& network);
 // Nothing for what is no such value.
 std::optional<Network> decodeNetwork(std::string_view id, std::string_view value);
+
+inline constexpr catalog::ObjectKind<Network> networkKind{
+    "network/",
+    [](std::string_view id, const auto& stored) { return decodeNetwork(id, stored.value); },
+    encode};
 
 // As an engine shows it, with `containers` (JSON) as its Containers; and with the nodes that have a
 // part of it as its Peers (JSON), as engines show those of an overlay, unless that is empty.

@@ -12,21 +12,11 @@ constexpr size_t keptGone = 32;
 }  // namespace
 
 void NetworkDirectory::follow(catalog::RecordFeed& feed) {
-  feed.onMembership({[this](const cluster::Endpoint&) {
-                       std::vector<std::string> keys;
-                       objects_.eachObject(
-                           networkObjects,
-                           [&](const std::string& key, const auto&) { keys.push_back(key); });
-                       for (const std::string& each : keys) changed(each);
-                     },
-                     [this] { clear(); }});
-  feed.onObject(networkObjects, [this](const std::string& key) { changed(key); });
+  store_.watch(networkKind, std::bind_front(&NetworkDirectory::changed, this));
+  feed.onMembership({nullptr, [this] { clear(); }});
 }
 
-void NetworkDirectory::changed(const std::string& key) {
-  std::string id = key.substr(networkObjects.size());
-  const cluster::ObjectVersion* version = objects_.findObject(key);
-  std::optional<Network> network = version ? decodeNetwork(id, version->value) : std::nullopt;
+void NetworkDirectory::changed(const std::string& id, std::optional<Network> network) {
   auto before = all_.extract(id);
   if (before) {
     auto named = byName_.find(before.mapped().name);
@@ -79,9 +69,17 @@ const Network* NetworkDirectory::findLately(std::string_view name) const {
   return gone == gone_.end() ? nullptr : &*gone;
 }
 
-uint64_t NetworkDirectory::versionOf(const std::string& id) const {
-  const cluster::ObjectVersion* version = objects_.findObject(std::string(networkObjects) + id);
-  return version ? version->index : 0;
+base::Task<base::Status> NetworkDirectory::edit(std::string id,
+                                                std::function<bool(Network&)> change) {
+  auto apply = [&](std::optional<Network>& network) {
+    if (!network) throw base::ApiError(404, "network " + id + " not found");
+    return change(*network);
+  };
+  const std::string name = all_.contains(id) ? all_.at(id).name : id;
+  base::Status status =
+      co_await base::statusOf(store_.update(networkKind, id, apply, catalog::Wait::quorum, name));
+  if (status.code() == 400) status = {400, "network " + name + " has become too large"};
+  co_return status;
 }
 
 }  // namespace overlay

@@ -12,16 +12,17 @@
 #include <utility>
 #include <vector>
 
+#include "base/status.h"
+#include "catalog/object_store.h"
 #include "catalog/record_feed.h"
-#include "cluster/object_service.h"
 #include "overlay/model/network.h"
 
 namespace overlay {
 
 class NetworkDirectory {
  public:
-  // `objects` must outlive it.
-  explicit NetworkDirectory(const cluster::ObjectService& objects) : objects_(objects) {}
+  // `store` must outlive it.
+  explicit NetworkDirectory(catalog::ObjectStore& store) : store_(store) {}
   NetworkDirectory(const NetworkDirectory&) = delete;
   NetworkDirectory& operator=(const NetworkDirectory&) = delete;
 
@@ -41,14 +42,16 @@ class NetworkDirectory {
   const Network* findLately(std::string_view name) const;
   using All = std::map<std::string, Network, std::less<>>;  // by id
   const All& all() const { return all_; }
-  // For an edit: the index of the version that find() shows.
-  uint64_t versionOf(const std::string& id) const;
+
+  // Stores what `change` makes of the network, unless it returns false. `change` may be called
+  // several times. Fails if the network does not exist, or without a quorum.
+  base::Task<base::Status> edit(std::string id, std::function<bool(Network&)> change);
 
  private:
-  void changed(const std::string& key);
+  void changed(const std::string& id, std::optional<Network> network);
   void clear();
 
-  const cluster::ObjectService& objects_;
+  catalog::ObjectStore& store_;
   All all_;
   using Named = std::set<std::pair<std::string, std::string>>;  // when each was made, and its id
   std::map<std::string, Named, std::less<>> byName_;

@@ -49,23 +49,17 @@ base::Task<> BalanceCalls::report(Exchange& exchange, RouteMatch) {
 }
 
 ingress::Weights BalanceCalls::present() const {
-  const cluster::ObjectVersion* version =
-      parts_.objects.findObject(std::string(ingress::weightsObject));
-  return version ? ingress::decodeWeights(version->value) : ingress::Weights();
+  return parts_.store.get(ingress::weightsKind).value_or(ingress::Weights());
 }
 
 base::Task<> BalanceCalls::changeWeights(std::string changes) {
-  const std::string key(ingress::weightsObject);
-  std::function<uint64_t()> index = [&] {
-    const cluster::ObjectVersion* version = parts_.objects.findObject(key);
-    return version ? version->index : 0;
-  };
-  services::ObjectEdits::Change change = [&] {
+  auto change = [&](std::optional<ingress::Weights>& weights) {
     base::Result<ingress::Weights> changed = ingress::withChanges(present(), changes);
     if (!changed.ok()) throw base::ApiError(400, changed.why());
-    return ingress::encode(changed.value());
+    weights = std::move(changed.value());
+    return true;
   };
-  co_await parts_.edits.edit(key, std::move(index), std::move(change));
+  co_await parts_.store.update(ingress::weightsKind, "", change);
   co_await parts_.withdrawal.tellAll();
 }
 

@@ -7,14 +7,13 @@
 #include "base/task.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
-#include "cluster/object_service.h"
+#include "catalog/object_store.h"
 #include "ingress/balancer.h"
 #include "orchestrator/create/container_create.h"
 #include "orchestrator/withdrawal.h"
 #include "proxy/api/local_api.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
-#include "services/store/object_edits.h"
 
 namespace proxy {
 
@@ -24,8 +23,7 @@ class BalanceCalls {
     LocalApi& local;
     catalog::NodeClient nodeClient;
     catalog::Locator& locator;
-    const cluster::ObjectService& objects;
-    services::ObjectEdits& edits;
+    catalog::ObjectStore& store;
     orchestrator::ContainerCreate& creation;
     orchestrator::Withdrawal& withdrawal;
     const ingress::Balancer& balancer;

@@ -28,7 +28,8 @@ std::string faultOf(std::string_view name, const std::string& pem) {
 }  // namespace
 
 base::Task<> CertificateCalls::list(Exchange& exchange, RouteMatch) {
-  const std::map<std::string, ingress::ClusterCertificates::Shared> shared = certificates_.all();
+  const std::map<std::string, ingress::SharedCertificate> shared =
+      store_.list(ingress::certificateKind);
   base::JsonWriter json;
   json.object().list("Certificates");
   for (const ingress::Certificate& each : balancer_.done().certificates.all) {
@@ -55,29 +56,17 @@ base::Task<> CertificateCalls::put(Exchange& exchange, RouteMatch) {
   std::string name(base::text(json, "Name"));
   std::string pem =
       std::string(base::text(json, "Certificate")) + "\n" + std::string(base::text(json, "Key"));
-  base::Status refusal{400, faultOf(name, pem)};
-  if (refusal.why().empty()) {
-    refusal = base::Status();
-    base::Status kept = co_await certificates_.put(std::move(name), std::move(pem));
-    if (!kept.ok()) refusal = {503, kept.why()};
-  }
-  if (refusal.why().empty()) {
-    co_await sendJson(exchange, 201, local_.commonHeaders(), "{}");
-  } else {
-    co_await sendRefusal(exchange, local_.commonHeaders(), std::move(refusal));
-  }
+  if (std::string fault = faultOf(name, pem); !fault.empty()) throw base::ApiError(400, fault);
+  ingress::SharedCertificate certificate{std::move(name), std::move(pem)};
+  co_await ingress::putCertificate(store_, std::move(certificate));
+  co_await sendJson(exchange, 201, local_.commonHeaders(), "{}");
 }
 
 base::Task<> CertificateCalls::remove(Exchange& exchange, RouteMatch match) {
   std::string name = base::decodePath(match.object).value_or(std::string(match.object));
-  base::Result<bool> removed = co_await certificates_.remove(name);
-  base::Status refusal{404, "No such certificate: " + name};
-  if (!removed.ok()) refusal = {503, removed.why()};
-  if (removed.ok() && removed.value()) {
-    co_await sendBare(exchange, 204);
-  } else {
-    co_await sendRefusal(exchange, local_.commonHeaders(), std::move(refusal));
-  }
+  const bool existed = co_await ingress::removeCertificates(store_, name, "");
+  if (!existed) throw base::ApiError(404, "No such certificate: " + name);
+  co_await sendBare(exchange, 204);
 }
 
 }  // namespace proxy

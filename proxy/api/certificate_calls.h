@@ -21,9 +21,9 @@ namespace proxy {
 class CertificateCalls {
  public:
   // All must outlive it.
-  CertificateCalls(LocalApi& local, ingress::ClusterCertificates& certificates,
-                   const ingress::Balancer& balancer, const ingress::CertificateOrders& orders)
-      : local_(local), certificates_(certificates), balancer_(balancer), orders_(orders) {}
+  CertificateCalls(LocalApi& local, catalog::ObjectStore& store, const ingress::Balancer& balancer,
+                   const ingress::CertificateOrders& orders)
+      : local_(local), store_(store), balancer_(balancer), orders_(orders) {}
 
   base::Task<> list(Exchange& exchange, RouteMatch match);
   base::Task<> put(Exchange& exchange, RouteMatch match);
@@ -31,7 +31,7 @@ class CertificateCalls {
 
  private:
   LocalApi& local_;
-  ingress::ClusterCertificates& certificates_;
+  catalog::ObjectStore& store_;
   const ingress::Balancer& balancer_;
   const ingress::CertificateOrders& orders_;
 };

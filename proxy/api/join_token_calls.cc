@@ -49,15 +49,10 @@ void writeToken(base::JsonWriter& json, std::string_view id, const cluster::Limi
   json.members("Labels", token.labels);
 }
 
-std::map<std::string, cluster::LimitedToken> storedTokens(const cluster::ObjectService& objects) {
-  std::map<std::string, cluster::LimitedToken> tokens;
-  objects.eachObject(cluster::joinTokenObjects,
-                     [&](const std::string& key, const cluster::ObjectVersion& version) {
-                       if (auto token = cluster::decodeLimitedToken(version.value))
-                         tokens.emplace(key.substr(cluster::joinTokenObjects.size()), *token);
-                     });
-  return tokens;
-}
+constexpr catalog::ObjectKind<cluster::LimitedToken> joinTokenKind{
+    cluster::joinTokenObjects,
+    [](std::string_view, const auto& stored) { return cluster::decodeLimitedToken(stored.value); },
+    cluster::encode, true};
 
 }  // namespace
 
@@ -72,7 +67,7 @@ base::Task<> JoinTokenCalls::create(Exchange& exchange, RouteMatch) {
   co_await eraseExpired(now);
   const cluster::Secret secret = cluster::makeTokenSecret();
   const std::string id = cluster::joinTokenId(secret.reveal());
-  co_await edits_.create(cluster::joinTokenKey(id), encode(token));
+  co_await store_.create(joinTokenKind, id, token);
 
   std::vector<std::string> addresses;
   for (const cluster::NodeView& node : agent_.nodeViews()) {
@@ -87,17 +82,17 @@ base::Task<> JoinTokenCalls::create(Exchange& exchange, RouteMatch) {
 }
 
 base::Task<> JoinTokenCalls::eraseExpired(int64_t now) {
-  const std::map<std::string, cluster::LimitedToken> tokens = storedTokens(agent_);
+  const std::map<std::string, cluster::LimitedToken> tokens = store_.list(joinTokenKind);
   for (const auto& each : tokens) {
     if (each.second.expires + expiredTokensKept < now)
-      co_await edits_.erase(cluster::joinTokenKey(each.first));
+      co_await store_.erase(joinTokenKind, each.first);
   }
 }
 
 base::Task<> JoinTokenCalls::list(Exchange& exchange, RouteMatch) {
   base::JsonWriter json;
   json.list();
-  for (const auto& [id, token] : storedTokens(agent_)) {
+  for (const auto& [id, token] : store_.list(joinTokenKind)) {
     writeToken(json.object(), id, token);
     json.endObject();
   }
@@ -108,13 +103,13 @@ base::Task<> JoinTokenCalls::list(Exchange& exchange, RouteMatch) {
 base::Task<> JoinTokenCalls::remove(Exchange& exchange, RouteMatch match) {
   const std::string prefix(match.object);
   std::vector<std::string> matches;
-  for (const auto& [id, token] : storedTokens(agent_)) {
+  for (const auto& [id, token] : store_.list(joinTokenKind)) {
     if (id.starts_with(prefix)) matches.push_back(id);
   }
   if (matches.empty()) throw base::ApiError(404, "No such join token: " + prefix);
   if (matches.size() > 1)
     throw base::ApiError(400, "join token " + prefix + " is ambiguous; use more of its ID");
-  co_await edits_.erase(cluster::joinTokenKey(matches.front()));
+  co_await store_.erase(joinTokenKind, matches.front());
   co_await sendBare(exchange, 204);
 }
 

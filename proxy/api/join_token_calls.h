@@ -2,10 +2,10 @@
 
 // The routes under /drover/join-tokens: join tokens with an expiry time and a number of uses.
 
+#include "catalog/object_store.h"
 #include "cluster/agent/agent.h"
 #include "docker/local_engine.h"
 #include "proxy/http/route.h"
-#include "services/store/object_edits.h"
 
 namespace proxy {
 
@@ -13,8 +13,8 @@ class JoinTokenCalls {
  public:
   // All must outlive it.
   JoinTokenCalls(docker::LocalEngine& local, const cluster::Agent& agent,
-                 services::ObjectEdits& edits)
-      : local_(local), agent_(agent), edits_(edits) {}
+                 catalog::ObjectStore& store)
+      : local_(local), agent_(agent), store_(store) {}
 
   base::Task<> create(Exchange& exchange, RouteMatch match);
   base::Task<> list(Exchange& exchange, RouteMatch match);
@@ -25,7 +25,7 @@ class JoinTokenCalls {
 
   docker::LocalEngine& local_;
   const cluster::Agent& agent_;
-  services::ObjectEdits& edits_;
+  catalog::ObjectStore& store_;
 };
 
 }  // namespace proxy

@@ -23,8 +23,8 @@
 #include "proxy/merge/merge_lists.h"
 #include "proxy/merge/merge_usage.h"
 #include "services/spec/predefined_networks.h"
+#include "services/spec/rpc_error.h"
 #include "services/spec/sidekicks.h"
-#include "services/store/object_edits.h"
 
 namespace proxy {
 namespace {

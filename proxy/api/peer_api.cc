@@ -101,7 +101,7 @@ base::Task<std::string> PeerApi::settle(cluster::NodeId from, std::string body) 
 }
 
 base::Task<std::string> PeerApi::knowObject(cluster::NodeId, std::string body) {
-  co_await spread_.know(std::move(body));
+  co_await spread_.awaitVersion(std::move(body));
   co_return "{}";
 }
 

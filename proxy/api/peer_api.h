@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "catalog/object_spread.h"
+#include "catalog/object_store.h"
 #include "catalog/publisher.h"
 #include "cluster/agent/agent.h"
 #include "health/observer.h"
@@ -30,7 +30,7 @@ class PeerApi {
           orchestrator::Rebalancing& rebalancing, volumes::VolumeMove& volumes,
           overlay::NetworkService& networks, overlay::NetworkAddresses& addresses,
           ingress::PortService& ports, ingress::Balancer& balancer, catalog::Publisher& publisher,
-          catalog::ObjectSpread& spread, services::FileKeeper& files,
+          catalog::ObjectStore& spread, services::FileKeeper& files,
           const health::Observer& observer)
       : agent_(agent),
         images_(images),
@@ -83,7 +83,7 @@ class PeerApi {
   ingress::PortService& ports_;
   ingress::Balancer& balancer_;
   catalog::Publisher& publisher_;
-  catalog::ObjectSpread& spread_;
+  catalog::ObjectStore& spread_;
   services::FileKeeper& files_;
   const health::Observer& observer_;
 };

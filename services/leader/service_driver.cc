@@ -16,7 +16,6 @@ constexpr base::milliseconds knownWithin(10'000);
 // A node that was cut off finds the others again one by one, perhaps the driver last.
 constexpr base::milliseconds findsAllWithin(3'000);
 constexpr size_t servicesPerTurn = 50, ordersPerTurn = 200;
-constexpr int attempts = 20;  // to write a status that others write, too
 constexpr std::chrono::seconds leastJump(1);
 
 // It changes only when the wall clock is set.
@@ -42,7 +41,8 @@ ServiceDriver::ServiceDriver(Parts parts)
                   [this](const cluster::NodeId& owner, const std::string& container) {
                     if (leads()) parts_.runner.forget(owner, container);
                   }});
-  parts_.feed.onObject(driverObject, [this](const std::string&) { supervisor_.wake(); });
+  parts_.feed.onObject(serviceLeaderKind.prefix,
+                       [this](const std::string&) { supervisor_.wake(); });
   parts_.hosts.onSilence([this] { supervisor_.wake(); });
   parts_.directory.onChange([this](const ServiceDirectory::Change& change) {
     if (!change.service) return;
@@ -122,14 +122,19 @@ bool ServiceDriver::mayTakeOver() const {
 }
 
 base::Task<> ServiceDriver::takeOver() {
-  uint64_t term = parts_.directory.term();
-  std::string self(parts_.nodes.self().text());
-  cluster::EditResult taken = co_await parts_.objects.editObject(driverObject, term, self);
+  const uint64_t term = parts_.directory.term();
+  bool isOpen = false;  // no other node has won the next term
+  auto elect = [&](std::optional<ServiceLeader>& leader) {
+    isOpen = (leader ? leader->term : 0) == term;
+    leader = {parts_.nodes.self()};
+    return isOpen;
+  };
+  const base::Status stored = co_await base::statusOf(
+      parts_.store.update(serviceLeaderKind, "", elect, catalog::Wait::quorum));
   isTakingOver_ = false;
   supervisor_.wakeAfter(superviseEvery);
-  if (taken.verdict != cluster::EditResult::Verdict::done) co_return;
-  parts_.log.info("this node is now the leader for services",
-                  {{"term", std::to_string(taken.index)}});
+  if (!stored.ok() || !isOpen) co_return;
+  parts_.log.info("this node is now the leader for services", {{"term", std::to_string(term + 1)}});
   parts_.leadership.setServiceLeader(true);
   isSynced_ = false;
   since_ = parts_.loop.now();
@@ -292,23 +297,21 @@ PlanNodes ServiceDriver::nodesFor(const Service& service, bool staysWithData) {
 
 base::Task<> ServiceDriver::keepStatus(std::string id, uint64_t written, UpdateStatus status,
                                        bool rollsBack) {
-  for (int attempt = 0; attempt < attempts; attempt++) {
-    const Service* known = parts_.directory.service(id).object;
+  auto setStatus = [&](std::optional<Service>& now) {
     // A client has written another spec meanwhile.
-    if (!known || known->written != written) break;
-    Service now = *known;
-    now.status = status;
+    if (!now || now->written != written) return false;
+    now->status = status;
     if (rollsBack) {
-      setSpec(now, std::exchange(now.previous, {}));
-      now.auth = std::exchange(now.previousAuth, {});
-      keepPorts(now);
-      now.written = now.index + 1;
+      setSpec(*now, std::exchange(now->previous, {}));
+      now->auth = std::exchange(now->previousAuth, {});
+      keepPorts(*now);
+      now->written = now->index + 1;
     }
-    std::string key = std::string(serviceObjects) + id;
-    cluster::EditResult kept = co_await parts_.objects.editObject(key, now.index, encode(now));
-    if (kept.verdict == cluster::EditResult::Verdict::done) break;
-    co_await base::sleepFor(parts_.loop, base::milliseconds(5 << std::min(attempt, 6)));
-  }
+    return true;
+  };
+  const base::Status stored = co_await base::statusOf(
+      parts_.store.update(serviceKind, id, setStatus, catalog::Wait::quorum));
+  if (!stored.ok()) co_await base::sleepFor(parts_.loop, superviseEvery);
   writing_.erase(id);
   changed(id);
 }

@@ -15,7 +15,7 @@
 
 #include "catalog/container_index.h"
 #include "catalog/controller.h"
-#include "cluster/object_service.h"
+#include "catalog/object_store.h"
 #include "orchestrator/failover/lost_hosts.h"
 #include "scheduler/scheduler.h"
 #include "services/leader/task_runner.h"
@@ -27,7 +27,7 @@ namespace services {
 class ServiceDriver {
  public:
   struct Parts : catalog::Runtime {
-    cluster::ObjectService& objects;
+    catalog::ObjectStore& store;
     const catalog::ContainerIndex& index;
     ServiceDirectory& directory;
     scheduler::Scheduler& scheduler;

@@ -63,7 +63,7 @@ base::Task<> VirtualIps::reconcile() {
     overlay::Network trial = *network;
     if (!give(trial)) continue;
     std::string changed = each.first;
-    base::Status given = co_await parts_.edits.edit(std::move(changed), std::move(give));
+    base::Status given = co_await parts_.networks.edit(std::move(changed), std::move(give));
     if (given.ok()) continue;
     parts_.log.debug("failed to allocate virtual IPs", {{"reason", given.why()}});
     controller_.wakeAfter(retryAllocationAfter);

@@ -11,7 +11,6 @@
 
 #include "catalog/controller.h"
 #include "overlay/model/network_directory.h"
-#include "overlay/model/network_edits.h"
 #include "services/leader/service_driver.h"
 #include "services/store/service_directory.h"
 
@@ -23,7 +22,6 @@ class VirtualIps {
     ServiceDirectory& directory;
     const ServiceDriver& driver;
     overlay::NetworkDirectory& networks;
-    overlay::NetworkEdits& edits;
     bool isOn = false;
   };
   // All must outlive it.

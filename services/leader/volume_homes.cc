@@ -12,7 +12,32 @@ namespace services {
 namespace {
 
 // {"VOLUME":{"node":ID,"nodeName":NAME,"since":NANOSECONDS},...}
-constexpr const char* homesObject = "volume-homes";
+std::optional<std::map<std::string, StoredHome>> decodeHomes(std::string_view,
+                                                             const cluster::ObjectVersion& stored) {
+  std::map<std::string, StoredHome> homes;
+  const rapidjson::Document json = base::parseJson(stored.value);
+  if (!json.IsObject()) return homes;
+  for (const auto& each : json.GetObject()) {
+    homes[std::string(base::asText(each.name))] = {
+        std::string(base::text(each.value, "node")),
+        std::string(base::text(each.value, "nodeName")),
+        Instant(static_cast<int64_t>(base::number(each.value, "since")))};
+  }
+  return homes;
+}
+
+std::string encodeHomes(const std::map<std::string, StoredHome>& homes) {
+  base::JsonWriter json;
+  json.object();
+  for (const auto& [volume, home] : homes) {
+    json.object(volume).member("node", home.node).member("nodeName", home.nodeName);
+    json.member("since", home.since.count()).endObject();
+  }
+  return json.endObject().text();
+}
+
+constexpr catalog::ObjectKind<std::map<std::string, StoredHome>> homesKind{
+    "volume-homes", decodeHomes, encodeHomes};
 constexpr base::milliseconds batchFor(5);
 // A volume's record follows its creation by far less.
 constexpr std::chrono::minutes recordedWithin(1);
@@ -23,7 +48,12 @@ VolumeHomes::VolumeHomes(Parts parts)
     : parts_(parts),
       writes_(parts_,
               {.name = "volume-homes", .runsOn = catalog::RunsOn::demand, .delay = batchFor},
-              [this] { return write(); }) {}
+              [this] { return write(); }) {
+  parts_.store.watch(homesKind, [this](const std::string&, std::optional<Homes> homes) {
+    stored_ = std::move(homes).value_or(Homes());
+  });
+  parts_.feed.onMembership({nullptr, [this] { stored_.clear(); }});
+}
 
 TaskVolumes VolumeHomes::localVolumesOf(const Service& service, const Task& task) const {
   TaskVolumes volumes = volumesOf(service, task);
@@ -57,7 +87,7 @@ std::string VolumeHomes::whyItStays(const catalog::ContainerIndex::Entry& contai
 VolumeHomes::Home VolumeHomes::find(const std::string& volume, const Task* previous,
                                     std::string assigned) const {
   VolumeEvidence evidence{holdersOf(volume), previous, std::move(assigned)};
-  if (auto found = stored().find(volume); found != stored().end()) {
+  if (auto found = stored_.find(volume); found != stored_.end()) {
     evidence.stored = found->second;
     evidence.storedNode = stateOf(found->second.node);
   }
@@ -100,26 +130,10 @@ std::string VolumeHomes::nameOf(const std::string& node) const {
   return {};
 }
 
-const VolumeHomes::Homes& VolumeHomes::stored() const {
-  const cluster::ObjectVersion* object = parts_.objects.findObject(homesObject);
-  const uint64_t edit = object ? object->edit : 0;
-  if (std::exchange(decodedEdit_, edit) == edit) return decoded_;
-  decoded_.clear();
-  const rapidjson::Document json = base::parseJson(object ? object->value : "");
-  if (!json.IsObject()) return decoded_;
-  for (const auto& each : json.GetObject()) {
-    decoded_[std::string(base::asText(each.name))] = {
-        std::string(base::text(each.value, "node")),
-        std::string(base::text(each.value, "nodeName")),
-        Instant(static_cast<int64_t>(base::number(each.value, "since")))};
-  }
-  return decoded_;
-}
-
 base::Task<bool> VolumeHomes::store(std::vector<std::string> volumes, std::string node) {
   auto isThere = [this, &node](const std::string& volume) {
-    auto found = stored().find(volume);
-    return found != stored().end() && found->second.node == node;
+    auto found = stored_.find(volume);
+    return found != stored_.end() && found->second.node == node;
   };
   std::erase_if(volumes, isThere);
   if (volumes.empty()) co_return true;
@@ -132,26 +146,17 @@ base::Task<bool> VolumeHomes::store(std::vector<std::string> volumes, std::strin
 // Also drops the entries of volumes that were removed.
 base::Task<> VolumeHomes::write() {
   const Homes fresh = std::exchange(unwritten_, {});
-  std::function<uint64_t()> index = [this] {
-    const cluster::ObjectVersion* object = parts_.objects.findObject(homesObject);
-    return object ? object->index : 0;
+  auto merge = [this, &fresh](std::optional<Homes>& homes) {
+    if (!homes) homes.emplace();
+    for (const auto& [volume, home] : fresh) (*homes)[volume] = home;
+    std::erase_if(*homes, [this](const auto& each) {
+      return instantNow() > each.second.since + recordedWithin &&
+             parts_.held.holders(docker::ObjectKind::volume, each.first).empty() &&
+             stateOf(each.second.node) == VolumeEvidence::Node::reporting;
+    });
+    return true;
   };
-  ObjectEdits::Change change = [this, &fresh] {
-    Homes homes = fresh;
-    homes.insert(stored().begin(), stored().end());
-    base::JsonWriter json;
-    json.object();
-    for (const auto& [volume, home] : homes) {
-      const bool isRemoved = instantNow() > home.since + recordedWithin &&
-                             parts_.held.holders(docker::ObjectKind::volume, volume).empty() &&
-                             stateOf(home.node) == VolumeEvidence::Node::reporting;
-      if (isRemoved) continue;
-      json.object(volume).member("node", home.node).member("nodeName", home.nodeName);
-      json.member("since", home.since.count()).endObject();
-    }
-    return json.endObject().text();
-  };
-  co_await parts_.edits.edit(homesObject, std::move(index), std::move(change));
+  co_await parts_.store.update(homesKind, "", merge);
 }
 
 std::string whyPendingAt(const VolumeHomes::Home& home, const std::string& obstacle) {

@@ -14,10 +14,9 @@
 #include "catalog/container_index.h"
 #include "catalog/controller.h"
 #include "catalog/object_index.h"
-#include "cluster/object_service.h"
+#include "catalog/object_store.h"
 #include "cluster/records.h"
 #include "services/spec/task_volumes.h"
-#include "services/store/object_edits.h"
 #include "services/store/service_directory.h"
 
 namespace services {
@@ -26,8 +25,7 @@ class VolumeHomes {
  public:
   struct Parts : catalog::Runtime {
     const cluster::Records& records;
-    const cluster::ObjectService& objects;
-    ObjectEdits& edits;
+    catalog::ObjectStore& store;
     const catalog::ObjectIndex& held;
     const catalog::ContainerIndex& index;
     const ServiceDirectory& directory;
@@ -49,22 +47,20 @@ class VolumeHomes {
   // `previous` and `assigned` are as in VolumeEvidence.
   Home find(const std::string& volume, const Task* previous, std::string assigned) const;
 
-  bool isStored(const std::string& volume) const { return stored().contains(volume); }
+  bool isStored(const std::string& volume) const { return stored_.contains(volume); }
   // Returns false if the homes could not be stored, as without a quorum.
   base::Task<bool> store(std::vector<std::string> volumes, std::string node);
 
  private:
   using Homes = std::map<std::string, StoredHome>;  // by volume
 
-  const Homes& stored() const;
   std::vector<std::string> holdersOf(const std::string& volume) const;
   VolumeEvidence::Node stateOf(const std::string& node) const;
   std::string nameOf(const std::string& node) const;
   base::Task<> write();
 
   Parts parts_;
-  mutable Homes decoded_;
-  mutable uint64_t decodedEdit_ = 0;
+  Homes stored_;
   Homes unwritten_;
   catalog::Controller writes_;
 };

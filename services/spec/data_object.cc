@@ -41,8 +41,12 @@ std::string_view nameOf(DataKind kind) {
   return kind == DataKind::secret ? "secret" : "config";
 }
 
-std::string prefixOf(DataKind kind) {
-  return std::string(nameOf(kind)) + "/";
+catalog::ObjectKind<DataObject> objectKindOf(DataKind kind) {
+  return {kind == DataKind::secret ? "secret/" : "config/",
+          [](std::string_view id, const auto& stored) {
+            return decodeData(id, stored.index, stored.value);
+          },
+          encode, true};
 }
 
 std::string encode(const DataObject& object) {

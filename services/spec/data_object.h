@@ -10,13 +10,13 @@
 #include <string>
 #include <string_view>
 
+#include "catalog/object_kind.h"
+
 namespace services {
 
 enum class DataKind { secret, config };
 // "secret", "config".
 std::string_view nameOf(DataKind kind);
-// What the keys of its objects begin with.
-std::string prefixOf(DataKind kind);
 
 struct DataObject {
   std::string id;
@@ -38,6 +38,8 @@ struct DataObject {
 std::string encode(const DataObject& object);
 // Nothing for what is no such value.
 std::optional<DataObject> decodeData(std::string_view id, uint64_t index, std::string_view value);
+catalog::ObjectKind<DataObject> objectKindOf(DataKind kind);
+
 // What it holds.
 std::string dataOf(const DataObject& object);
 

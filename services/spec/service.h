@@ -10,12 +10,11 @@
 #include <string_view>
 #include <vector>
 
+#include "catalog/object_kind.h"
 #include "services/spec/spec.h"
 #include "services/spec/task.h"
 
 namespace services {
-
-inline constexpr std::string_view serviceObjects = "service/";
 
 // How the last update, or rollback, goes.
 struct UpdateStatus {
@@ -89,5 +88,12 @@ void keepPorts(Service& service);
 std::string encode(const Service& service);
 // Nothing for what is no such value.
 std::optional<Service> decodeService(std::string_view id, uint64_t index, std::string_view value);
+
+inline constexpr catalog::ObjectKind<Service> serviceKind{
+    "service/",
+    [](std::string_view id, const auto& stored) {
+      return decodeService(id, stored.index, stored.value);
+    },
+    encode, true};
 
 }  // namespace services

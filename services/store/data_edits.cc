@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "labels/quantity.h"
+#include "services/spec/rpc_error.h"
 #include "services/spec/spec_json.h"
 
 namespace services {
@@ -46,25 +47,25 @@ const DataObject& DataEdits::find(DataKind kind, std::string_view reference) con
 base::Task<std::string> DataEdits::create(DataKind kind, std::string spec) {
   std::string fault = dataFault(kind, spec);
   if (!fault.empty()) refuse(400, "InvalidArgument", fault);
-  std::string id = drawnId();
+  std::string id = catalog::randomId();
   DataObject object;
   object.created = object.updated = base::rfc3339Now();
   object.spec = withLabels(spec);
   std::string name(base::text(base::parseJson(object.spec), "Name"));
   std::function<base::Task<>()> work = [&]() -> base::Task<> {
-    return make(kind, id, name, encode(object));
+    return make(kind, id, name, object);
   };
   std::string action = "create " + std::string(nameOf(kind)) + " " + name;
-  co_await objects_.claimed(std::string(nameOf(kind)) + "-name/" + name, std::move(action),
+  co_await store_.withLease(std::string(nameOf(kind)) + "-name/" + name, std::move(action),
                             std::move(work));
   co_return id;
 }
 
-base::Task<> DataEdits::make(DataKind kind, std::string id, std::string name, std::string value) {
+base::Task<> DataEdits::make(DataKind kind, std::string id, std::string name, DataObject value) {
   auto known = directory_.data(kind, name);
   if (known.object && known.object->name == name)
     refuse(409, "AlreadyExists", std::string(nameOf(kind)) + " " + name + " already exists");
-  co_await objects_.create(prefixOf(kind) + id, std::move(value));
+  co_await store_.create(objectKindOf(kind), id, value);
 }
 
 base::Task<> DataEdits::update(DataKind kind, std::string reference, uint64_t version,
@@ -74,10 +75,9 @@ base::Task<> DataEdits::update(DataKind kind, std::string reference, uint64_t ve
     co_await rotate(kind, std::move(id), version, std::move(spec));
     co_return;
   }
-  std::function<uint64_t()> index = [this, kind, id] { return find(kind, id).index; };
-  ObjectEdits::Change change = [this, kind, id, version, &spec] {
-    DataObject now = find(kind, id);
-    if (version != now.index) refuse(500, "Unknown", "update out of sequence");
+  auto change = [&](std::optional<DataObject>& stored) {
+    DataObject& now = stored.emplace(find(kind, id));
+    if (version != now.index || now.id != id) refuse(500, "Unknown", "update out of sequence");
     rapidjson::Document next = base::parseJson(spec), before = base::parseJson(now.spec);
     if (!next.IsObject()) refuse(400, "InvalidArgument", "invalid JSON");
     // Data may be left out, since of a secret nobody reads it.
@@ -92,44 +92,40 @@ base::Task<> DataEdits::update(DataKind kind, std::string reference, uint64_t ve
     before.AddMember("Labels", labels, before.GetAllocator());
     now.spec = textOf(before);
     now.updated = base::rfc3339Now();
-    return encode(now);
+    return true;
   };
-  co_await objects_.edit(prefixOf(kind) + id, std::move(index), std::move(change));
+  co_await store_.update(objectKindOf(kind), id, change);
 }
 
 // The old one stays without a name, so that a rollback brings back what was in it.
 base::Task<> DataEdits::rotate(DataKind kind, std::string id, uint64_t version, std::string spec) {
   std::string fault = dataFault(kind, spec);
   if (!fault.empty()) refuse(400, "InvalidArgument", fault);
-  std::string successor = drawnId();
+  std::string successor = catalog::randomId();
   DataObject next;
   next.created = next.updated = base::rfc3339Now();
   next.spec = std::move(spec);
   std::string name = find(kind, id).name;
   std::function<base::Task<>()> work = [&]() -> base::Task<> {
-    return replace(kind, id, version, successor, encode(next));
+    return replace(kind, id, version, successor, next);
   };
   std::string action = "update " + std::string(nameOf(kind)) + " " + name;
-  co_await objects_.claimed(std::string(nameOf(kind)) + "-name/" + name, std::move(action),
+  co_await store_.withLease(std::string(nameOf(kind)) + "-name/" + name, std::move(action),
                             std::move(work));
   co_await services_.replaceData(std::move(id), std::move(successor));
   co_await eraseUnused(kind);
 }
 
 base::Task<> DataEdits::replace(DataKind kind, std::string id, uint64_t version,
-                                std::string successor, std::string value) {
-  std::function<uint64_t()> index = [this, kind, id] {
-    auto known = directory_.all(kind).find(id);
-    return known == directory_.all(kind).end() ? 0 : known->second.index;
-  };
-  ObjectEdits::Change change = [this, kind, id, version, &successor] {
-    DataObject now = find(kind, id);
+                                std::string successor, DataObject value) {
+  auto change = [&](std::optional<DataObject>& stored) {
+    DataObject& now = stored.emplace(find(kind, id));
     if (version != now.index || now.id != id) refuse(500, "Unknown", "update out of sequence");
     now.successor = successor;
-    return encode(now);
+    return true;
   };
-  co_await objects_.edit(prefixOf(kind) + id, std::move(index), std::move(change));
-  co_await objects_.create(prefixOf(kind) + successor, std::move(value));
+  co_await store_.update(objectKindOf(kind), id, change);
+  co_await store_.create(objectKindOf(kind), successor, value);
 }
 
 // Of those that were replaced, to which no service can go back any more.
@@ -143,7 +139,7 @@ base::Task<> DataEdits::eraseUnused(DataKind kind) {
     bool isUsed = each.successor.empty() || std::any_of(all.begin(), all.end(), mayUse);
     if (!isUsed) unused.push_back(id);
   }
-  for (const std::string& each : unused) co_await objects_.erase(prefixOf(kind) + each);
+  for (const std::string& each : unused) co_await store_.erase(objectKindOf(kind), each);
 }
 
 base::Task<> DataEdits::remove(DataKind kind, std::string reference) {
@@ -159,7 +155,7 @@ base::Task<> DataEdits::remove(DataKind kind, std::string reference) {
     refuse(400, "InvalidArgument",
            std::string(nameOf(kind)) + " '" + known.name + "' is in use by the following service" +
                (count > 1 ? "s" : "") + ": " + users);
-  co_await objects_.erase(prefixOf(kind) + id);
+  co_await store_.erase(objectKindOf(kind), id);
   co_await eraseUnused(kind);
 }
 

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "base/task.h"
-#include "services/store/object_edits.h"
+#include "catalog/object_store.h"
 #include "services/store/service_directory.h"
 #include "services/store/service_edits.h"
 
@@ -18,8 +18,8 @@ namespace services {
 class DataEdits {
  public:
   // All must outlive it.
-  DataEdits(ObjectEdits& objects, ServiceEdits& services, const ServiceDirectory& directory)
-      : objects_(objects), services_(services), directory_(directory) {}
+  DataEdits(catalog::ObjectStore& store, ServiceEdits& services, const ServiceDirectory& directory)
+      : store_(store), services_(services), directory_(directory) {}
 
   // `spec`: SecretSpec or ConfigSpec, JSON. The new one's id.
   base::Task<std::string> create(DataKind kind, std::string spec);
@@ -32,14 +32,14 @@ class DataEdits {
   const DataObject& find(DataKind kind, std::string_view reference) const;
 
  private:
-  base::Task<> make(DataKind kind, std::string id, std::string name, std::string value);
+  base::Task<> make(DataKind kind, std::string id, std::string name, DataObject value);
 
   base::Task<> rotate(DataKind kind, std::string id, uint64_t version, std::string spec);
   base::Task<> replace(DataKind kind, std::string id, uint64_t version, std::string successor,
-                       std::string value);
+                       DataObject value);
   base::Task<> eraseUnused(DataKind kind);
 
-  ObjectEdits& objects_;
+  catalog::ObjectStore& store_;
   ServiceEdits& services_;
   const ServiceDirectory& directory_;
 };

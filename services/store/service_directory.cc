@@ -28,21 +28,13 @@ ServiceDirectory::Found<Object> lookUp(const std::map<std::string, Object, std::
 }  // namespace
 
 void ServiceDirectory::follow(catalog::RecordFeed& feed) {
-  feed.onMembership({[this](const cluster::Endpoint&) {
-                       // What the disk has kept.
-                       auto learn = [this](std::string_view prefix, auto changed) {
-                         std::vector<std::string> ids;
-                         objects_.eachObject(prefix, [&](const std::string& key, const auto&) {
-                           ids.push_back(key.substr(prefix.size()));
-                         });
-                         for (const std::string& each : ids) changed(each);
-                       };
-                       for (DataKind kind : {DataKind::secret, DataKind::config})
-                         learn(prefixOf(kind), [&](const auto& id) { dataChanged(kind, id); });
-                       learn(serviceObjects, [this](const auto& id) { serviceChanged(id); });
-                       driverChanged();
-                     },
-                     [this] {
+  for (DataKind kind : {DataKind::secret, DataKind::config})
+    store_.watch(objectKindOf(kind), std::bind_front(&ServiceDirectory::dataChanged, this, kind));
+  store_.watch(serviceKind, std::bind_front(&ServiceDirectory::serviceChanged, this));
+  store_.watch(serviceLeaderKind, [this](const std::string&, std::optional<ServiceLeader> leader) {
+    leaderChanged(leader.value_or(ServiceLeader()));
+  });
+  feed.onMembership({nullptr, [this] {
                        services_.clear();
                        secrets_.clear();
                        configs_.clear();
@@ -51,16 +43,6 @@ void ServiceDirectory::follow(catalog::RecordFeed& feed) {
                        driver_ = former_ = {};
                        term_ = 0;
                      }});
-  feed.onObject(serviceObjects, [this](const std::string& key) {
-    serviceChanged(key.substr(serviceObjects.size()));
-  });
-  for (DataKind kind : {DataKind::secret, DataKind::config}) {
-    std::string prefix = prefixOf(kind);
-    feed.onObject(prefix, [this, kind, size = prefix.size()](const std::string& key) {
-      dataChanged(kind, key.substr(size));
-    });
-  }
-  feed.onObject(driverObject, [this](const std::string&) { driverChanged(); });
   feed.on(taskKind,
           {[this](const catalog::FedRecord<Task>& record) {
              const std::string& service = record.value.service;
@@ -80,10 +62,7 @@ void ServiceDirectory::forgetTask(const cluster::NodeId& owner, const std::strin
   if (owner == driver_) tellTasks(known.mapped());
 }
 
-void ServiceDirectory::serviceChanged(const std::string& id) {
-  const cluster::ObjectVersion* version = objects_.findObject(std::string(serviceObjects) + id);
-  std::optional<Service> now =
-      version ? decodeService(id, version->index, version->value) : std::nullopt;
+void ServiceDirectory::serviceChanged(const std::string& id, std::optional<Service> now) {
   auto known = services_.find(id);
   if (!now) {
     if (known == services_.end()) return;
@@ -99,11 +78,9 @@ void ServiceDirectory::serviceChanged(const std::string& id) {
   }
 }
 
-void ServiceDirectory::dataChanged(DataKind kind, const std::string& id) {
+void ServiceDirectory::dataChanged(DataKind kind, const std::string& id,
+                                   std::optional<DataObject> now) {
   Data& all = kind == DataKind::secret ? secrets_ : configs_;
-  const cluster::ObjectVersion* version = objects_.findObject(prefixOf(kind) + id);
-  std::optional<DataObject> now =
-      version ? decodeData(id, version->index, version->value) : std::nullopt;
   auto known = all.find(id);
   if (!now) {
     if (known == all.end()) return;
@@ -118,13 +95,9 @@ void ServiceDirectory::dataChanged(DataKind kind, const std::string& id) {
   tell({.what = what, .data = &kept, .kind = kind});
 }
 
-void ServiceDirectory::driverChanged() {
-  const cluster::ObjectVersion* version = objects_.findObject(driverObject);
-  std::optional<cluster::NodeId> node =
-      version ? cluster::NodeId::parse(version->value) : std::nullopt;
-  cluster::NodeId now = node.value_or(cluster::NodeId());
-  uint64_t term = version ? version->index : 0;
-  if (std::exchange(term_, term) != term) former_ = std::exchange(driver_, now);
+void ServiceDirectory::leaderChanged(const ServiceLeader& leader) {
+  if (std::exchange(term_, leader.term) != leader.term)
+    former_ = std::exchange(driver_, leader.node);
   for (const auto& [id, service] : services_) tellTasks(id);
 }
 

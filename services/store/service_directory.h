@@ -11,21 +11,31 @@
 #include <string_view>
 #include <vector>
 
+#include "catalog/object_store.h"
 #include "catalog/record_feed.h"
-#include "cluster/object_service.h"
 #include "services/spec/data_object.h"
 #include "services/spec/service.h"
 #include "services/spec/task.h"
 
 namespace services {
 
-// Which node drives services: an object whose value is its id. Each change of it is a new term.
-inline constexpr const char* driverObject = "service-driver";
+// The node that leads the services. Each version of this object is a term.
+struct ServiceLeader {
+  cluster::NodeId node;
+  uint64_t term = 0;
+};
+inline constexpr catalog::ObjectKind<ServiceLeader> serviceLeaderKind{
+    "service-driver",
+    [](std::string_view, const auto& stored) {
+      const cluster::NodeId node = cluster::NodeId::parse(stored.value).value_or(cluster::NodeId());
+      return std::optional(ServiceLeader{node, stored.index});
+    },
+    [](const ServiceLeader& leader) { return std::string(leader.node.text()); }};
 
 class ServiceDirectory {
  public:
-  // `objects` must outlive it.
-  explicit ServiceDirectory(const cluster::ObjectService& objects) : objects_(objects) {}
+  // `store` must outlive it.
+  explicit ServiceDirectory(catalog::ObjectStore& store) : store_(store) {}
   ServiceDirectory(const ServiceDirectory&) = delete;
   ServiceDirectory& operator=(const ServiceDirectory&) = delete;
 
@@ -86,14 +96,14 @@ class ServiceDirectory {
   uint64_t term() const { return term_; }
 
  private:
-  void serviceChanged(const std::string& id);
-  void dataChanged(DataKind kind, const std::string& id);
-  void driverChanged();
+  void serviceChanged(const std::string& id, std::optional<Service> now);
+  void dataChanged(DataKind kind, const std::string& id, std::optional<DataObject> now);
+  void leaderChanged(const ServiceLeader& leader);
   void tell(const Change& change) const;
   void tellTasks(const std::string& service) const;
   void forgetTask(const cluster::NodeId& owner, const std::string& id);
 
-  const cluster::ObjectService& objects_;
+  catalog::ObjectStore& store_;
   Services services_;
   Data secrets_, configs_;
   std::map<cluster::NodeId, std::map<std::string, Tasks, std::less<>>>

@@ -9,6 +9,7 @@
 #include "base/rfc3339.h"
 #include "labels/decode.h"
 #include "services/spec/predefined_networks.h"
+#include "services/spec/rpc_error.h"
 #include "services/spec/sidekicks.h"
 #include "services/spec/spec_json.h"
 #include "services/spec/task_files.h"
@@ -175,7 +176,7 @@ base::Task<std::string> ServiceEdits::createService(std::string spec, std::strin
   std::string fault = specFault(spec);
   refuseFault(fault);
   Service service;
-  service.id = drawnId();
+  service.id = catalog::randomId();
   service.created = service.updated = base::rfc3339Now();
   service.executed = service.created;
   service.written = 1;
@@ -189,7 +190,7 @@ base::Task<std::string> ServiceEdits::createService(std::string spec, std::strin
     return makeService(service);
   };
   std::string action = "create service " + service.asked.name;
-  co_await parts_.objects.claimed("service-edit", std::move(action), std::move(make));
+  co_await parts_.store.withLease("service-edit", std::move(action), std::move(make));
   parts_.log.info("service created", {{"service", service.id}, {"name", service.asked.name}});
   co_return service.id;
 }
@@ -201,7 +202,18 @@ base::Task<> ServiceEdits::makeService(Service& service) {
            "name conflicts with an existing object: service " + service.asked.name +
                " already exists");
   choosePorts(service);
-  co_await parts_.objects.create(std::string(serviceObjects) + service.id, encode(service));
+  co_await parts_.store.create(serviceKind, service.id, service);
+}
+
+base::Task<> ServiceEdits::edit(std::string id, std::function<void(Service&)> change) {
+  auto apply = [id, change = std::move(change)](std::optional<Service>& service) {
+    if (!service) throw ApiError(404, "service " + id + " not found");
+    change(*service);
+    service->updated = base::rfc3339Now();
+    return true;
+  };
+  return parts_.store.update(serviceKind, id, apply, catalog::Wait::allNodes,
+                             service(id).asked.name);
 }
 
 void ServiceEdits::takeSpec(Service& service, std::string spec, const Update& update) const {
@@ -245,9 +257,7 @@ base::Task<> ServiceEdits::updateService(std::string reference, std::string spec
   std::string id = service(reference).id;
   std::string next = resolved(normalizedSpec(spec));
   requireData(next);
-  std::function<uint64_t()> index = [this, id] { return service(id).index; };
-  ObjectEdits::Change change = [this, id, &next, &update] {
-    Service now = service(id);
+  std::function<void(Service&)> change = [this, &next, &update](Service& now) {
     // An update's progress is written, too, of which its client need not have heard.
     if (update.version < now.written || update.version > now.index)
       refuse(500, "Unknown", "update out of sequence");
@@ -261,28 +271,19 @@ base::Task<> ServiceEdits::updateService(std::string reference, std::string spec
       now.iteration++;
       now.executed = base::rfc3339Now();
     }
-    now.updated = base::rfc3339Now();
     now.written = now.index + 1;
-    return encode(now);
   };
-  std::function<base::Task<>()> work = [this, id, &index, &change]() -> base::Task<> {
-    return parts_.objects.edit(std::string(serviceObjects) + id, index, change);
-  };
+  std::function<base::Task<>()> work = [&] { return edit(id, change); };
   std::string action = "update service " + service(id).asked.name;
-  co_await parts_.objects.claimed("service-edit", std::move(action), std::move(work));
+  co_await parts_.store.withLease("service-edit", std::move(action), std::move(work));
 }
 
 base::Task<> ServiceEdits::scaleService(std::string id, Count count) {
-  std::function<uint64_t()> index = [this, id] { return service(id).index; };
-  ObjectEdits::Change change = [this, id, &count] {
-    Service now = service(id);
+  std::function<void(Service&)> change = [this, &count](Service& now) {
     setSpec(now, withReplicas(now.spec, count(now.asked.replicas)));
     tryAnswerer(now);
-    now.updated = base::rfc3339Now();
-    return encode(now);
   };
-  std::string key = std::string(serviceObjects) + id;
-  co_await parts_.objects.edit(std::move(key), std::move(index), std::move(change));
+  co_await edit(std::move(id), std::move(change));
 }
 
 base::Task<> ServiceEdits::replaceData(std::string before, std::string next) {
@@ -291,19 +292,15 @@ base::Task<> ServiceEdits::replaceData(std::string before, std::string next) {
     if (each.spec.find(before) != std::string::npos) users.push_back(id);
   }
   for (const std::string& id : users) {
-    std::function<uint64_t()> index = [this, &id] { return service(id).index; };
-    ObjectEdits::Change change = [this, &id, &before, &next] {
-      Service now = service(id);
+    std::function<void(Service&)> change = [this, &before, &next](Service& now) {
       std::string spec = now.spec;
       for (size_t at = 0; (at = spec.find(before, at)) != std::string::npos; at += next.size())
         spec.replace(at, before.size(), next);
       takeSpec(now, std::move(spec), Update());
-      now.updated = base::rfc3339Now();
       now.written = now.index + 1;
-      return encode(now);
     };
     try {
-      co_await parts_.objects.edit(std::string(serviceObjects) + id, index, change);
+      co_await edit(id, change);
     } catch (const ApiError& refused) {
       // It was removed meanwhile.
       if (refused.status() != 404) throw;
@@ -314,7 +311,7 @@ base::Task<> ServiceEdits::replaceData(std::string before, std::string next) {
 base::Task<> ServiceEdits::removeService(std::string reference) {
   const Service& known = service(reference);
   std::string id = known.id, name = known.asked.name;
-  co_await parts_.objects.erase(std::string(serviceObjects) + id);
+  co_await parts_.store.erase(serviceKind, id, catalog::Wait::allNodes, name);
   parts_.log.info("service removed", {{"service", id}, {"name", name}});
 }
 

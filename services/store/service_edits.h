@@ -11,9 +11,9 @@
 
 #include "base/log.h"
 #include "base/task.h"
+#include "catalog/object_store.h"
 #include "cluster/nodes.h"
 #include "overlay/model/network_directory.h"
-#include "services/store/object_edits.h"
 #include "services/store/service_directory.h"
 #include "services/store/swarm_networks.h"
 
@@ -23,7 +23,7 @@ class ServiceEdits {
  public:
   struct Parts {
     const cluster::Nodes& nodes;
-    ObjectEdits& objects;
+    catalog::ObjectStore& store;
     const ServiceDirectory& directory;
     const overlay::NetworkDirectory& networks;
     const SwarmNetworks& swarmNetworks;
@@ -63,6 +63,7 @@ class ServiceEdits {
   void takeSpec(Service& service, std::string spec, const Update& update) const;
   void goBack(Service& service) const;
   base::Task<> makeService(Service& service);
+  base::Task<> edit(std::string id, std::function<void(Service&)> change);
 
   Parts parts_;
 };

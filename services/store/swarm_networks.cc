@@ -10,13 +10,14 @@
 #include "overlay/kernel/mesh.h"
 #include "overlay/model/network_request.h"
 #include "services/spec/predefined_networks.h"
+#include "services/spec/rpc_error.h"
 #include "services/spec/spec_json.h"
 
 namespace services {
 namespace {
 
 // {"Id":…,"Created":…,"Request":{…}} for a network that a client created, or {} after a removal.
-constexpr const char* ingressObject = "ingress-network";
+constexpr auto ingressKind = catalog::textKind("ingress-network");
 
 }  // namespace
 
@@ -24,8 +25,8 @@ std::optional<overlay::Network> SwarmNetworks::ingress() const {
   if (!parts_.hasIngress) return std::nullopt;
   std::optional<overlay::Network> network = predefinedNetwork("ingress", "overlay");
   network->created = parts_.clusterCreatedAt();
-  if (const cluster::ObjectVersion* stored = parts_.objects.findObject(ingressObject)) {
-    const rapidjson::Document json = base::parseJson(stored->value);
+  if (const std::optional<std::string> stored = parts_.store.get(ingressKind)) {
+    const rapidjson::Document json = base::parseJson(*stored);
     network = overlay::askedNetwork(textOf(part(json, "Request")));
     if (!network) return network;
     network->id = base::text(json, "Id");
@@ -47,8 +48,8 @@ std::optional<overlay::Network> SwarmNetworks::findIngress(std::string_view refe
 }
 
 base::Task<std::string> SwarmNetworks::createIngress(std::string request) {
-  const std::string id = base::sha256(drawnId());
-  ObjectEdits::Change change = [this, &id, &request] {
+  const std::string id = base::sha256(catalog::randomId());
+  auto change = [this, &id, &request](std::optional<std::string>& stored) {
     if (std::optional<overlay::Network> present = ingress())
       refuse(409, "AlreadyExists", "ingress network (" + present->id + ") is already present");
     std::string name(base::text(base::parseJson(request), "Name"));
@@ -56,31 +57,25 @@ base::Task<std::string> SwarmNetworks::createIngress(std::string request) {
       throw base::ApiError(409, "network with name " + name + " already exists");
     base::JsonWriter json;
     json.object().member("Id", id).member("Created", base::rfc3339Now());
-    return json.raw("Request", request).endObject().text();
+    stored = json.raw("Request", request).endObject().text();
+    return true;
   };
-  co_await store(std::move(change));
+  co_await parts_.store.update(ingressKind, "", change);
   co_return id;
 }
 
 base::Task<> SwarmNetworks::removeIngress() {
-  ObjectEdits::Change change = [this] {
+  auto change = [this](std::optional<std::string>& stored) {
     for (const auto& [id, service] : parts_.services.services()) {
       if (std::any_of(service.ports.begin(), service.ports.end(),
                       [](const ServicePort& port) { return !port.onHost; }))
         refuse(400, "FailedPrecondition",
                "ingress network cannot be removed because service " + id + " depends on it");
     }
-    return std::string("{}");
+    stored = "{}";
+    return true;
   };
-  co_await store(std::move(change));
-}
-
-base::Task<> SwarmNetworks::store(ObjectEdits::Change change) {
-  std::function<uint64_t()> index = [this] {
-    const cluster::ObjectVersion* stored = parts_.objects.findObject(ingressObject);
-    return stored ? stored->index : 0;
-  };
-  return parts_.edits.edit(ingressObject, std::move(index), std::move(change));
+  co_await parts_.store.update(ingressKind, "", change);
 }
 
 }  // namespace services

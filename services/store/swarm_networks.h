@@ -13,10 +13,9 @@
 #include <utility>
 
 #include "base/task.h"
-#include "cluster/object_service.h"
+#include "catalog/object_store.h"
 #include "overlay/model/network.h"
 #include "overlay/model/network_directory.h"
-#include "services/store/object_edits.h"
 #include "services/store/service_directory.h"
 
 namespace services {
@@ -24,8 +23,7 @@ namespace services {
 class SwarmNetworks {
  public:
   struct Parts {
-    const cluster::ObjectService& objects;
-    ObjectEdits& edits;
+    catalog::ObjectStore& store;
     const overlay::NetworkDirectory& networks;
     const ServiceDirectory& services;
     bool hasIngress = false;  // networks span nodes, and clients see an active swarm
@@ -44,8 +42,6 @@ class SwarmNetworks {
   base::Task<> removeIngress();
 
  private:
-  base::Task<> store(ObjectEdits::Change change);
-
   Parts parts_;
 };
 

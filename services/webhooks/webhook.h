@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
-namespace services {
+#include "catalog/object_kind.h"
 
-inline constexpr std::string_view webhookObjects = "webhook/";
+namespace services {
 
 struct Webhook {
   enum class Action {
@@ -44,5 +44,10 @@ std::optional<uint64_t> replicasIn(std::string_view message);
 std::optional<Webhook> decodeWebhook(std::string_view id, std::string_view json);
 // As it is kept, and shown: with its ID and CreatedAt.
 std::string encode(const Webhook& webhook);
+
+inline constexpr catalog::ObjectKind<Webhook> webhookKind{
+    "webhook/",
+    [](std::string_view id, const auto& stored) { return decodeWebhook(id, stored.value); },
+    encode};
 
 }  // namespace services

@@ -14,14 +14,9 @@ namespace services {
 namespace {
 
 using base::ApiError;
-using Verdict = cluster::EditResult::Verdict;
 
 // CNCF Distribution tells of a push before it moves the tag.
 constexpr base::milliseconds tagMovesWithin(2'000);
-
-[[noreturn]] void refuseUnkept() {
-  throw ApiError(503, "cannot update webhooks: no quorum; see \"docker node ls\"");
-}
 
 }  // namespace
 
@@ -39,36 +34,23 @@ base::Task<std::string> Webhooks::create(std::string request) {
       throw ApiError(400, "scale can only be used with replicated mode");
     hook.service = service.id;
   }
-  std::string key = std::string(webhookObjects) + hook.id;
-  cluster::EditResult made = co_await parts_.objects.createObject(key, encode(hook), false);
-  if (made.verdict != Verdict::done) refuseUnkept();
-  co_await parts_.spread.untilAllKnow(std::move(key), made.index);
+  co_await parts_.store.create(webhookKind, hook.id, hook);
   co_return token;
 }
 
 base::Task<> Webhooks::remove(std::string id) {
-  std::string key = std::string(webhookObjects) + id;
-  const cluster::ObjectVersion* version = parts_.objects.findObject(key);
-  if (!version) throw ApiError(404, "no such webhook");
-  cluster::EditResult erased = co_await parts_.objects.eraseObject(key, version->index);
-  if (erased.verdict != Verdict::done) refuseUnkept();
-  co_await parts_.spread.untilAllKnow(std::move(key), 0);
+  if (!parts_.store.get(webhookKind, id)) throw ApiError(404, "no such webhook");
+  co_await parts_.store.erase(webhookKind, id);
 }
 
 std::vector<Webhook> Webhooks::all() const {
   std::vector<Webhook> found;
-  parts_.objects.eachObject(webhookObjects, [&](const std::string& key,
-                                                const cluster::ObjectVersion& version) {
-    std::optional<Webhook> hook = decodeWebhook(key.substr(webhookObjects.size()), version.value);
-    if (hook) found.push_back(std::move(*hook));
-  });
+  for (auto& [id, hook] : parts_.store.list(webhookKind)) found.push_back(std::move(hook));
   return found;
 }
 
 base::Task<Webhooks::Done> Webhooks::call(std::string id, std::string body) {
-  const cluster::ObjectVersion* version =
-      parts_.objects.findObject(std::string(webhookObjects) + id);
-  std::optional<Webhook> hook = version ? decodeWebhook(id, version->value) : std::nullopt;
+  std::optional<Webhook> hook = parts_.store.get(webhookKind, id);
   if (!hook) throw ApiError(404, "no such webhook");
   if (hook->action == Webhook::Action::update) co_return beginUpdates(*hook, body);
   std::optional<uint64_t> asked = replicasIn(body);

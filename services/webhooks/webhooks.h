@@ -10,8 +10,7 @@
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/task.h"
-#include "catalog/object_spread.h"
-#include "cluster/object_service.h"
+#include "catalog/object_store.h"
 #include "services/store/image_update.h"
 #include "services/store/service_directory.h"
 #include "services/store/service_edits.h"
@@ -23,8 +22,7 @@ class Webhooks {
  public:
   struct Parts {
     base::Loop& loop;
-    cluster::ObjectService& objects;
-    catalog::ObjectSpread& spread;
+    catalog::ObjectStore& store;
     const ServiceDirectory& directory;
     ServiceEdits& edits;
     ImageUpdate& images;

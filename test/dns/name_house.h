@@ -30,7 +30,7 @@ struct NameHouse : RuntimeStage {
       network.internal = !isApp;
       if (!isApp) network.pools = {{subnet("10.2.0.0/24"), address("10.2.0.1"), std::nullopt, {}}};
       network.blocks.emplace(1, node('b'));
-      std::string key = std::string(overlay::networkObjects) + network.id;
+      std::string key = std::string(overlay::networkKind.prefix) + network.id;
       objects.all[key].value = overlay::encode(network);
       feed.objectChanged(key);
     }
@@ -63,7 +63,7 @@ struct NameHouse : RuntimeStage {
     return "\"" + network + "\":{\"IPAMConfig\":{\"IPv4Address\":\"" + address + "\"}}";
   }
 
-  overlay::NetworkDirectory networks{objects};
+  overlay::NetworkDirectory networks{store};
   catalog::ContainerIndex index;
   uint64_t version = 0;
 };

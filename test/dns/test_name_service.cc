@@ -175,7 +175,7 @@ Test(name_service, a_service_has_one_address) {
   overlay::Network network = *names.networks.find("app");
   network.virtualIps = {{"s1", address("10.1.0.251")}};
   network.hostIps = {{node('a'), address("10.1.0.253")}};
-  std::string key = std::string(overlay::networkObjects) + network.id;
+  std::string key = std::string(overlay::networkKind.prefix) + network.id;
   names.objects.all[key].value = overlay::encode(network);
   names.feed.objectChanged(key);
   names.run('a', "api", "{" + NameHouse::on("app", "10.1.0.2") + "}");

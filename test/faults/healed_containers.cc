@@ -152,7 +152,7 @@ bool HealedContainers::hasCome(const std::string& name) const {
     if (step_ == 1 && each->host->engine.count("POST /containers/create") > 0) return true;
     bool isTold = false;
     each->host->droverd->agent.eachObject(
-        orchestrator::healedObjects,
+        orchestrator::healedKind.prefix,
         [&](const std::string&, const cluster::ObjectVersion&) { isTold = true; });
     if (step_ == 3 && isTold) return true;
   }

@@ -17,11 +17,9 @@ Test(balancer, sends_to_the_tasks_of_a_service_whatever_comes_first) {
   settings.balanceEntries = "web=80";
   for (bool isSpecLast : {false, true}) {
     NameHouse house;
-    ingress::ClusterCertificates certificates(house.objects);
     ingress::Balancer balancer({house.runtime,
                                 house.index,
-                                house.objects,
-                                certificates,
+                                house.store,
                                 settings,
                                 "",
                                 true,

@@ -18,7 +18,7 @@ std::string fullId(char letter) {
 
 struct Replaced : RuntimeStage {
   catalog::ContainerIndex index;
-  orchestrator::Successors successors{{runtime, objects, index}};
+  orchestrator::Successors successors{{runtime, store, index}};
 
   void replace(const std::string& old, const std::string& by) {
     objects.all["replaced/" + old].value = by;

@@ -1,10 +1,11 @@
-#include "catalog/object_spread.h"
+#include "catalog/object_store.h"
 
 #include <utility>
 #include <vector>
 
 #include "base/json.h"
 #include "catalog/fan_out.h"
+#include "catalog/node_client.h"
 
 namespace catalog {
 namespace {
@@ -13,38 +14,33 @@ constexpr base::milliseconds limit(1'000), lookEvery(2);
 
 }  // namespace
 
-base::Task<> ObjectSpread::untilAllKnow(std::string key, uint64_t index) {
-  std::vector<cluster::Node> others = nodes_.nodes();
+base::Task<> ObjectStore::awaitPropagation(std::string key, uint64_t index) {
+  std::vector<cluster::Node> others = deps_.nodes.nodes();
   std::erase_if(others, [](const cluster::Node& each) { return each.self || !each.up; });
   base::JsonWriter json;
   json.object().member("key", key).member("index", index).endObject();
   base::HttpCall call = changeCall("POST", "/drover/v1/objects/know", json.text(), limit);
   call.idempotent = true;
-  call.headers += cluster::seenLine(causality_);
-  co_await askAll(nodeClient_.engine(), std::move(others), std::move(call));
+  call.headers += cluster::seenLine(deps_.causality);
+  co_await askAll(deps_.engine, std::move(others), std::move(call));
 }
 
-// That there is no object without a key a node knows as soon as it has caught up with us.
-base::Task<> ObjectSpread::untilAllKnowRecords() {
-  return untilAllKnow({}, 0);
-}
-
-base::Task<> ObjectSpread::know(std::string request) {
+base::Task<> ObjectStore::awaitVersion(std::string request) {
   rapidjson::Document json = base::parseJson(request);
   std::string key(base::text(json, "key"));
   uint64_t index = base::number(json, "index");
   auto isKnown = [&] {
-    const cluster::ObjectVersion* version = objects_.findObject(key);
+    const cluster::ObjectVersion* version = deps_.objects.findObject(key);
     return index ? version && version->index >= index : version == nullptr;
   };
-  for (base::Time until = loop_.now() + limit; !isKnown() && loop_.now() < until;)
-    co_await base::sleepFor(loop_, lookEvery);
+  for (base::Time until = deps_.loop.now() + limit; !isKnown() && deps_.loop.now() < until;)
+    co_await base::sleepFor(deps_.loop, lookEvery);
   // Those who follow it hear of it within this turn.
-  co_await loop_.nextTurn();
+  co_await deps_.loop.nextTurn();
 }
 
-base::Task<bool> ObjectSpread::isUnknownToMost(std::string key) {
-  std::vector<cluster::Node> others = nodes_.nodes();
+base::Task<bool> ObjectStore::isUnknownToMost(std::string key) {
+  std::vector<cluster::Node> others = deps_.nodes.nodes();
   const size_t all = others.size();
   std::erase_if(others, [](const cluster::Node& each) { return each.self; });
   base::JsonWriter json;
@@ -52,17 +48,17 @@ base::Task<bool> ObjectSpread::isUnknownToMost(std::string key) {
   base::HttpCall call = changeCall("POST", "/drover/v1/objects/lack", json.text(), limit);
   call.idempotent = true;
   std::vector<NodeReply> replies =
-      co_await askAll(nodeClient_.engine(), std::move(others), std::move(call));
-  size_t lacking = objects_.findObject(key) ? 0 : 1;
+      co_await askAll(deps_.engine, std::move(others), std::move(call));
+  size_t lacking = deps_.objects.findObject(key) ? 0 : 1;
   for (const NodeReply& each : replies)
     lacking += each.done && base::isTrue(base::parseJson(each.body), "lacks");
   co_return lacking * 2 >= all;
 }
 
-std::string ObjectSpread::lacks(std::string_view request) const {
+std::string ObjectStore::lacks(std::string_view request) const {
   std::string key(base::text(base::parseJson(request), "key"));
   base::JsonWriter json;
-  return json.object().member("lacks", objects_.findObject(key) == nullptr).endObject().text();
+  return json.object().member("lacks", deps_.objects.findObject(key) == nullptr).endObject().text();
 }
 
 }  // namespace catalog
