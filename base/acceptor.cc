@@ -126,6 +126,13 @@ std::string peerOf(int fd) {
   return "pid " + std::to_string(who.pid) + " uid " + std::to_string(who.uid);
 }
 
+std::string userOf(int fd) {
+  ucred who{};
+  socklen_t size = sizeof who;
+  if (::getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &who, &size) != 0) return {};
+  return "uid:" + std::to_string(who.uid);
+}
+
 bool isUnixSocket(int fd) {
   int domain = 0;
   socklen_t size = sizeof domain;

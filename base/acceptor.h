@@ -29,6 +29,8 @@ Fd listenUdp(const std::string& host, uint16_t port, bool isAddressLate = false)
 
 // "10.0.0.7:51034", or "pid 314 uid 1000" for a unix socket.
 std::string peerOf(int fd);
+// Returns "uid:1000" for the other end of a unix socket, or an empty string.
+std::string userOf(int fd);
 
 // Whether the other side is on this host, by way of a unix socket.
 bool isUnixSocket(int fd);

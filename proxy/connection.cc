@@ -35,6 +35,15 @@ base::Task<> inspectGrpc(GrpcGuard& guard, base::Stream& upstream,
   co_await next(bytes);
 }
 
+base::Level levelOf(const RequestSummary& request, bool isFromNode) {
+  if (request.cause == RequestSummary::Cause::defect) return base::Level::error;
+  const bool isOrdinary = request.status < 400 || request.status == RequestSummary::clientGone ||
+                          request.cause == RequestSummary::Cause::request ||
+                          (request.status < 500 && request.error.empty());
+  if (!isOrdinary) return base::Level::warn;
+  return isFromNode ? base::Level::debug : base::Level::info;  // nodes talk all the time
+}
+
 // A number for each request, to find its line again.
 uint64_t nextRequestId() {
   static uint64_t last = 0;
@@ -58,17 +67,21 @@ Connection::Connection(std::unique_ptr<base::Stream> stream, Arrival arrival, Ap
       isStranger_(arrival_.tls != nullptr) {
   client_.fromNode = arrival_.atPeersPort;
   client_.seesOneNode = arrival_.seesOneNode;
-  client_.onThisHost = base::isUnixSocket(client_.stream->fd());
+  const int fd = client_.stream->fd();
+  if (!client_.fromNode)
+    client_.principal.sender = base::isUnixSocket(fd) ? Sender::local : Sender::client;
+  if (client_.principal.sender == Sender::local) client_.principal.name = base::userOf(fd);
 }
 
-// Counts and logs one request when it goes, however it ends.
-struct Connection::Record {
-  Record(Connection& connection, size_t route, bool isStream)
-      : self(connection),
-        route(route),
+// Reports one request when it is destroyed, however the request ends.
+struct Connection::Record : RequestSummary {
+  Record(Connection& connection, bool isStream)
+      : RequestSummary{connection.client_.principal, connection.arrival_.peer, &routes().back(),
+                       routes().size() - 1},
+        self(connection),
         isStream(isStream),
         started(connection.client_.stream->loop().clockRead()),
-        bytesOut(connection.client_.stream->bytesWritten()) {
+        writtenBefore(connection.client_.stream->bytesWritten()) {
     if (isStream) self.metrics_.streamOpened();
   }
   Record(const Record&) = delete;
@@ -77,60 +90,56 @@ struct Connection::Record {
     if (isStream) self.metrics_.streamClosed();
     const base::Head& request = self.client_.request();
     base::Stream& stream = *self.client_.stream;
-    base::nanoseconds took(stream.loop().readClock() - started);
-    double seconds = std::chrono::duration<double>(took).count();
+    method = request.method();
+    path = request.target().substr(0, request.target().find('?'));
+    if (self.client_.status) status = self.client_.status;
+    duration = base::nanoseconds(stream.loop().readClock() - started);
     // The head had been read before this record began.
-    uint64_t in = stream.bytesRead() - std::exchange(self.countedIn_, stream.bytesRead());
-    uint64_t out = stream.bytesWritten() - bytesOut;
-    int status = self.client_.status ? self.client_.status : clientGone;
-    self.metrics_.requestDone(route, request.method(), status, seconds, in, out);
-    base::Level level = status >= 500 || !fault.empty() ? base::Level::warn : base::Level::info;
-    if (status == clientGone || status < 400 || isRefusal) level = base::Level::info;
-    if (isOurs) level = base::Level::error;
-    // Nodes talk all the time.
-    if (self.client_.fromNode && level == base::Level::info) level = base::Level::debug;
-    if (!self.log_.enabled(level)) return;
-    // The path without its query, which may hold secrets (build arguments).
-    std::string_view path = request.target().substr(0, request.target().find('?'));
-    base::Field fields[] = {{"id", nextRequestId()},
-                            {"client", self.arrival_.peer},
-                            {"method", request.method()},
-                            {"path", path},
-                            {"route", routes()[route].pattern},
-                            {"status", status},
-                            {"duration_ms", std::chrono::round<std::chrono::microseconds>(took)},
-                            {"bytes_in", in},
-                            {"bytes_out", out},
-                            {"reason", fault}};
-    std::span<const base::Field> shown(fields);
-    if (fault.empty()) shown = shown.first(shown.size() - 1);
-    if (self.isStranger_) {
-      self.quiet_.line(level, "request", shown);
-    } else {
-      self.log_.line(level, "request", shown);
-    }
+    bytesIn = stream.bytesRead() - std::exchange(self.countedIn_, stream.bytesRead());
+    bytesOut = stream.bytesWritten() - writtenBefore;
+    self.report(*this);
   }
 
   void found(const RouteMatch& match) {
-    route = match.index;
-    self.client_.stream->loop().doing(match.route().pattern);
-    if (isStream || match.route().flow == Flow::exchange) return;
+    route = match.row;
+    routeIndex = match.index;
+    self.client_.stream->loop().doing(route->pattern);
+    if (isStream || route->flow == Flow::exchange) return;
     isStream = true;
     self.metrics_.streamOpened();
   }
 
-  // As nginx and dockerd log it: nobody was left to answer.
-  static constexpr int clientGone = 499;
-
   Connection& self;
-  size_t route;
   bool isStream;
-  std::string fault;
-  bool isOurs = false;     // the fault
-  bool isRefusal = false;  // an ordinary client error, such as a 404
-  uint64_t started;
-  uint64_t bytesOut;
+  uint64_t started, writtenBefore;
 };
+
+void Connection::report(const RequestSummary& request) {
+  metrics_.requestDone(request.routeIndex, request.method, request.status,
+                       std::chrono::duration<double>(request.duration).count(), request.bytesIn,
+                       request.bytesOut);
+  const base::Level level = levelOf(request, client_.fromNode);
+  if (!log_.enabled(level)) return;
+  base::Field fields[] = {
+      {"id", nextRequestId()},
+      {"client", request.client},
+      {"method", request.method},
+      {"path", request.path},
+      {"route", request.route->pattern},
+      {"status", request.status},
+      {"duration_ms", std::chrono::round<std::chrono::microseconds>(request.duration)},
+      {"bytes_in", request.bytesIn},
+      {"bytes_out", request.bytesOut},
+      {"principal", request.principal.name},
+      {"action", request.route->action},
+      {"reason", request.error}};
+  const std::span<const base::Field> shown(fields, std::size(fields) - request.error.empty());
+  if (isStranger_) {
+    quiet_.line(level, "request", shown);
+  } else {
+    log_.line(level, "request", shown);
+  }
+}
 
 base::Task<> Connection::serve() {
   try {
@@ -177,7 +186,7 @@ base::Task<bool> Connection::shakeHands() {
   }
   std::string name = client_.stream->peerName();
   arrival_.peer += " " + name;
-  if (client_.fromNode) client_.nodeId = name;
+  client_.principal.name = name;
   isStranger_ = name.empty();
   client_.isStranger = isStranger_;
   if (!isStranger_ && known_) known_();
@@ -274,35 +283,36 @@ base::Task<bool> Connection::readRequest() {
 }
 
 base::Task<> Connection::refuse(base::HttpError malformed) {
-  Record record(*this, routes().size() - 1, false);
-  record.fault = malformed.what();
+  Record record(*this, false);
+  record.error = malformed.what();
   co_await api_.fail(client_, malformed.status(), malformed.what(), true);
 }
 
 base::Task<> Connection::answerRequest() {
   client_.status = 0;
   client_.upstream = engine_.name();
-  Record record(*this, routes().size() - 1, false);
+  Record record(*this, false);
   int status = 0;
   try {
     co_await answer(record);
   } catch (const base::Unreachable& down) {
     status = 503;
-    record.fault = down.what();
+    record.error = down.what();
   } catch (const base::ApiError& error) {
     status = error.status();
-    record.fault = error.what();
-    record.isRefusal = status < 500 && !dynamic_cast<const base::HttpError*>(&error);
+    record.error = error.what();
+    if (status < 500 && !dynamic_cast<const base::HttpError*>(&error))
+      record.cause = Record::Cause::request;
   } catch (const base::StreamError& broken) {
     status = 503;
-    record.fault = client_.upstream + ": " + broken.what();
+    record.error = client_.upstream + ": " + broken.what();
   } catch (const catalog::MergeError& wrong) {
     status = 500;
-    record.fault = wrong.what();
+    record.error = wrong.what();
   } catch (const std::exception& unforeseen) {
     status = 500;
-    record.fault = unforeseen.what();
-    record.isOurs = true;
+    record.error = unforeseen.what();
+    record.cause = Record::Cause::defect;
   }
   if (!status) co_return;
   if (client_.status || client_.stream->peerGone()) {
@@ -310,12 +320,13 @@ base::Task<> Connection::answerRequest() {
     client_.keepAlive = false;
     co_return;
   }
-  co_await api_.fail(client_, status, record.fault, !client_.reader.bodyDone());
+  co_await api_.fail(client_, status, record.error, !client_.reader.bodyDone());
 }
 
 // What passes the gate is answered, and what does not is told why.
 base::Task<> Connection::answer(Record& record) {
-  Passage passage = pass(routes(), api_.senderOf(client_), client_.reader.head());
+  api_.authenticate(client_);
+  Passage passage = pass(routes(), client_.principal.sender, client_.reader.head());
   record.found(passage.route);
   if (passage.status == 301) {
     co_await sendMoved(client_, passage.message);
@@ -350,10 +361,10 @@ base::Task<> Connection::handleWithParameters(RouteMatch route, Parameters read)
 }
 
 base::Task<> Connection::tunnelHttp2() {
-  Record record(*this, routes().size() - 1, true);
-  Sender sender = api_.senderOf(client_);
-  if (!mayTunnelHttp2(sender, api_.engineVersion())) {
-    record.fault = "HTTP/2 is not supported here";
+  Record record(*this, true);
+  api_.authenticate(client_);
+  if (!mayTunnelHttp2(client_.principal.sender, api_.engineVersion())) {
+    record.error = "HTTP/2 is not supported here";
     client_.status = 505;
     client_.keepAlive = false;
     if (!client_.fromNode) co_await sendMoved(client_, http2Moved);
@@ -374,7 +385,7 @@ base::Task<> Connection::tunnelHttp2() {
     client_.status = 101;
     co_await base::tunnel(*client_.stream, *upstream->stream, std::move(inspect));
   } catch (const base::Unreachable& down) {
-    record.fault = down.what();
+    record.error = down.what();
   } catch (const base::StreamError&) {
     if (!guard.hasRefused()) throw;
   }

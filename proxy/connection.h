@@ -11,6 +11,7 @@
 #include "proxy/api/api.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/metrics.h"
+#include "proxy/http/request_summary.h"
 #include "proxy/quiet_log.h"
 
 namespace proxy {
@@ -58,6 +59,7 @@ class Connection {
   struct Record;
 
   base::Task<bool> shakeHands();
+  void report(const RequestSummary& request);
   void tellLost(base::Level level, const char* why);
   base::Task<> serveRequests();
   base::Task<bool> readRequest();

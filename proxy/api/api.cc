@@ -7,12 +7,12 @@
 
 namespace proxy {
 
-Sender Api::senderOf(const Exchange& exchange) const {
-  if (!exchange.fromNode) return exchange.onThisHost ? Sender::local : Sender::client;
-  // Its certificate was good when it connected; what is not a node's id is no node's.
-  std::optional<cluster::NodeId> node = cluster::NodeId::parse(exchange.nodeId);
-  if (!node) return Sender::stranger;
-  return nodes_.wasRemoved(*node) ? Sender::removed : Sender::node;
+void Api::authenticate(Exchange& exchange) const {
+  if (!exchange.fromNode) return;
+  const std::optional<cluster::NodeId> node = cluster::NodeId::parse(exchange.principal.name);
+  exchange.principal.sender = !node                      ? Sender::stranger
+                              : nodes_.wasRemoved(*node) ? Sender::removed
+                                                         : Sender::node;
 }
 
 Parameters Api::parametersOf(const Exchange& exchange, const Route& route) const {
@@ -40,7 +40,7 @@ base::Task<> Api::handle(Exchange& exchange, RouteMatch match) {
 }
 
 base::Task<> Api::handleSeen(Exchange& exchange, RouteMatch match, std::string seen) {
-  std::optional<cluster::NodeId> node = cluster::NodeId::parse(exchange.nodeId);
+  std::optional<cluster::NodeId> node = cluster::NodeId::parse(exchange.principal.name);
   if (node) co_await causality_.catchUp(*node, std::move(seen));
   co_await match.route().answers.node(handlers_, exchange, match);
 }

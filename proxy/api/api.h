@@ -27,8 +27,9 @@ class Api {
         apiVersions_(apiVersions),
         handlers_(handlers) {}
 
-  // Who is at the other end, for the gate.
-  Sender senderOf(const Exchange& exchange) const;
+  // Brings the principal up to date before each request: a node may be removed while it is
+  // connected.
+  void authenticate(Exchange& exchange) const;
   // Of our engine's API; empty while the engine is not there.
   std::string_view engineVersion() const { return local_.engineVersion(); }
 

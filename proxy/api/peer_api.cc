@@ -16,7 +16,7 @@ constexpr size_t maxStrangersBody = 16 * 1024;
 constexpr int settleAttempts = 12;
 
 base::Task<std::string> bodyOf(Exchange& exchange) {
-  return readBody(exchange, exchange.nodeId.empty() ? maxStrangersBody : maxPeerBody);
+  return readBody(exchange, exchange.principal.name.empty() ? maxStrangersBody : maxPeerBody);
 }
 
 // Nothing is said if there is nothing to say.
@@ -28,7 +28,7 @@ base::Task<> sendText(Exchange& exchange, const std::string& text) {
 
 base::Task<> PeerApi::answerNode(Exchange& exchange, Action action) {
   std::string body = co_await bodyOf(exchange);
-  std::optional<cluster::NodeId> from = cluster::NodeId::parse(exchange.nodeId);
+  std::optional<cluster::NodeId> from = cluster::NodeId::parse(exchange.principal.name);
   if (!from) throw base::ApiError(403, "this endpoint is only available to cluster nodes");
   std::string text = co_await (this->*action)(*from, std::move(body));
   co_await sendText(exchange, text);

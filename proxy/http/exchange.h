@@ -8,6 +8,7 @@
 #include "base/http.h"
 #include "base/stream.h"
 #include "base/task.h"
+#include "catalog/principal.h"
 #include "proxy/http/body_budget.h"
 
 namespace proxy {
@@ -27,11 +28,10 @@ struct Exchange {
 
   BodyBudget::Share body;  // what is held of the request's body
 
-  bool isStranger = false;   // has shown no certificate where one could be
-  bool onThisHost = false;   // came over a unix socket
+  catalog::Principal principal;  // see Api::authenticate()
+  bool isStranger = false;       // has shown no certificate where one could be
   bool seesOneNode = false;  // came over a mounted socket that shows only this node's containers
   bool fromNode = false;     // came to where peers come: what it asks for is this host's
-  std::string nodeId;        // then: of the node whose certificate it showed; empty without one
 
   // Set by who answers.
   std::string upstream;   // the server that was asked, for messages

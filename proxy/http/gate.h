@@ -10,18 +10,12 @@
 #include <string_view>
 
 #include "base/http.h"
+#include "catalog/principal.h"
 #include "proxy/http/route.h"
 
 namespace proxy {
 
-// Who sends, by the listener that the connection came to and the certificate that it showed.
-enum class Sender {
-  local,     // a client on this host, by a unix socket
-  client,    // a client with a certificate, by TCP
-  stranger,  // at the peers' port, without a certificate
-  node,      // at the peers' port, a node of the cluster
-  removed,   // the same, of a node that was removed
-};
+using catalog::Sender;
 
 struct Passage {
   RouteMatch route;          // views into the request's target

@@ -65,12 +65,13 @@ constexpr RouteTraits operator|(RouteTraits a, RouteTraits b) {
 }
 
 struct Route : RouteTraits {
-  constexpr Route(std::string_view method, std::string_view pattern, Answers answers,
-                  RouteTraits traits = {})
+  constexpr Route(std::string_view method, std::string_view pattern, std::string_view action,
+                  Answers answers, RouteTraits traits = {})
       : RouteTraits(traits),
         method(method),
         pattern(pattern),
         literal(std::min(pattern.find('{'), pattern.size())),
+        action(action),
         answers(answers) {}
 
   std::string_view method;
@@ -78,7 +79,8 @@ struct Route : RouteTraits {
   // first {x} of calls on containers, networks and volumes may be two, if nothing else fits: names
   // of links ("web/db"), and NODE/NAME.
   std::string_view pattern;
-  size_t literal;  // how much of the pattern stands as it is, before its first {}
+  size_t literal;           // how much of the pattern stands as it is, before its first {}
+  std::string_view action;  // KIND.VERB: what a principal must be allowed to do
   Answers answers;
 };
 

@@ -369,7 +369,7 @@ Test(connection, over_tls_is_served_like_any_other) {
   secured.house.docker.next({hears(getPath("/a")), says(answer(body)), hears(getPath("/b")),
                              says(answer("b")), hearsEnd()});
   finish(secured.house);
-  cr_expect_eq(occurrences(secured.house.logged(), "anna"), 2, "%s",
+  cr_expect_eq(occurrences(secured.house.logged(), "principal=anna"), 2, "%s",
                secured.house.logged().c_str());
 }
 

@@ -121,6 +121,7 @@ Test(routes, every_row_is_reached_by_what_it_describes) {
     }
     std::string what = std::string(route.method) + " " + target;
     cr_expect(seen.insert(what).second, "%s stands twice in the table", what.c_str());
+    cr_expect_eq(std::ranges::count(route.action, '.'), 1, "%s has no action", what.c_str());
     cr_expect_eq(match(route.method, target).index, i, "%s", what.c_str());
     cr_expect_eq(match(route.method, "/v1.41" + target).index, i, "%s", what.c_str());
   }
