@@ -48,6 +48,7 @@
 #include "ingress/ports/port_service.h"
 #include "ingress/tls/certificate_orders.h"
 #include "ingress/tls/cluster_certificates.h"
+#include "ingress/withdrawal.h"
 #include "metadata/metadata_service.h"
 #include "orchestrator/create/catch_up.h"
 #include "orchestrator/create/container_create.h"
@@ -67,7 +68,6 @@
 #include "orchestrator/names/container_rename.h"
 #include "orchestrator/names/name_claims.h"
 #include "orchestrator/names/name_conflicts.h"
-#include "orchestrator/withdrawal.h"
 #include "overlay/datapath/container_sandboxes.h"
 #include "overlay/datapath/data_path.h"
 #include "overlay/datapath/network_metrics.h"
@@ -537,7 +537,7 @@ struct Parts {
 
   // What this node tells the others.
   catalog::Publisher publisher;
-  orchestrator::Withdrawal withdrawal;
+  ingress::Withdrawal withdrawal;
 };
 
 }  // namespace proxy

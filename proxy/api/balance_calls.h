@@ -9,8 +9,8 @@
 #include "catalog/node_client.h"
 #include "catalog/object_store.h"
 #include "ingress/balancer.h"
+#include "ingress/withdrawal.h"
 #include "orchestrator/create/container_create.h"
-#include "orchestrator/withdrawal.h"
 #include "proxy/api/local_api.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
@@ -25,7 +25,7 @@ class BalanceCalls {
     catalog::Locator& locator;
     catalog::ObjectStore& store;
     orchestrator::ContainerCreate& creation;
-    orchestrator::Withdrawal& withdrawal;
+    ingress::Withdrawal& withdrawal;
     const ingress::Balancer& balancer;
   };
   // All must outlive it.

@@ -1,4 +1,4 @@
-#include "orchestrator/withdrawal.h"
+#include "ingress/withdrawal.h"
 
 #include <utility>
 
@@ -10,7 +10,7 @@
 #include "labels/quantity.h"
 #include "overlay/model/network.h"
 
-namespace orchestrator {
+namespace ingress {
 namespace {
 
 // A busy host may take half a second to change its firewall; one that died is known to have soon.
@@ -97,4 +97,4 @@ base::Task<> Withdrawal::tell(cluster::Node node) {
   co_await parts_.nodeClient.call(std::move(node), std::move(call));
 }
 
-}  // namespace orchestrator
+}  // namespace ingress

@@ -19,7 +19,7 @@
 #include "cluster/causality.h"
 #include "cluster/nodes.h"
 
-namespace orchestrator {
+namespace ingress {
 
 class Withdrawal {
  public:
@@ -54,4 +54,4 @@ class Withdrawal {
   Parts parts_;
 };
 
-}  // namespace orchestrator
+}  // namespace ingress
