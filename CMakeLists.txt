@@ -162,15 +162,15 @@ drover_room(overlay USES catalog WITH OpenSSL::SSL PkgConfig::NETLINK
 drover_room(dns USES overlay WITH PkgConfig::LDNS PkgConfig::CARES)
 # c-ares 1.28 deprecates ares_send, but Debian 12's version 1.18 does not have its successor.
 set_property(TARGET PkgConfig::CARES APPEND PROPERTY INTERFACE_COMPILE_DEFINITIONS CARES_NO_DEPRECATED)
-drover_room(health USES catalog)
 drover_room(metadata USES dns)
 drover_room(ingress USES overlay WITH OpenSSL::SSL PkgConfig::NETLINK
             LAYERS "ports tls" routing haproxy .)
+drover_room(health USES ingress)
 drover_room(volumes USES scheduler)
-drover_room(orchestrator USES volumes overlay
+drover_room(orchestrator USES volumes ingress
             LAYERS "model names images" create "global move" failover .)
 drover_room(hooks USES orchestrator)
-drover_room(services USES orchestrator ingress LAYERS spec plan store "node webhooks" leader .)
+drover_room(services USES orchestrator LAYERS spec plan store "node webhooks" leader .)
 drover_room(diagnosis USES services WITH PkgConfig::RE2)
 drover_room(proxy USES cli diagnosis hooks metadata services health
             WITH prometheus-cpp::core PkgConfig::NGHTTP2 PkgConfig::SYSTEMD

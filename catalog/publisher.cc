@@ -35,7 +35,7 @@ constexpr size_t manyContainers = 1000;
 Publisher::Publisher(const Runtime& runtime, docker::Engine& engine, docker::EngineState& state,
                      docker::ContainerListCache& lists, cluster::Records& records,
                      cluster::OwnNode& ownNode, catalog::ContainerIndex& index,
-                     const catalog::TagIndex& tags, Hooks hooks)
+                     const catalog::TagIndex& tags, std::function<std::string()> loadAverage)
     : loop_(runtime.loop),
       engine_(engine),
       state_(state),
@@ -45,10 +45,14 @@ Publisher::Publisher(const Runtime& runtime, docker::Engine& engine, docker::Eng
       ownNode_(ownNode),
       index_(index),
       log_(runtime.log),
-      hooks_(std::move(hooks)),
+      loadAverage_(std::move(loadAverage)),
       trailing_(loop_),
-      objectPublisher_(loop_, engine, nodes_, records, tags, log_, hooks_.isFetched,
-                       [this] { finishReload(); }),
+      objectPublisher_(
+          loop_, engine, nodes_, records, tags, log_,
+          [this](const std::string& name, const std::string& image) {
+            return fetched_ && fetched_->takeFetched(name, image);
+          },
+          [this] { finishReload(); }),
       controller_(runtime,
                   {.name = "records", .delay = soon, .resync = compareEvery, .wakesOnNodes = false},
                   [this] { return publish(); }),
@@ -204,7 +208,7 @@ base::Task<> Publisher::publishContainers() {
     co_await catalog::publishAll(loop_, records_, catalog::containerRecords,
                                  std::move(made.records), goesOn, isGone);
   if (!goesOn()) co_return;
-  hooks_.published();
+  onPublished_();
   // They go by connections, not by datagrams, so they are in nobody's way. Should this host be lost
   // now, its containers can be made again.
   if (own_.hasSpecs()) publishSpecs();
@@ -259,8 +263,7 @@ base::Task<> Publisher::publishFacts() {
       catalog::nodeFacts(info.body, version.body, plugins.body);
   if (!facts || !nodes_.clustered()) co_return;
   facts_ = std::move(facts);
-  std::optional<double> load =
-      catalog::loadPerCpu(hooks_.loadavg ? hooks_.loadavg() : "", facts_->cpus);
+  std::optional<double> load = catalog::loadPerCpu(loadAverage_(), facts_->cpus);
   if (load) facts_->load = load_.take(*load);
   putFacts();
   factsAt_ = loop_.now() + factsEvery;

@@ -22,25 +22,33 @@
 
 namespace catalog {
 
+// Knows which images came from another node, which does not move their tags.
+class FetchedImages {
+ public:
+  virtual ~FetchedImages() = default;
+  // Returns whether this engine received the image under this name from another node. Each is
+  // reported once.
+  virtual bool takeFetched(const std::string& name, const std::string& image) = 0;
+};
+
 class Publisher {
  public:
-  // What others are told, and asked.
-  struct Hooks {
-    std::function<void()> published;       // records of our containers were, as they are listed now
-    catalog::IsFetched isFetched;          // see holdings.h
-    std::function<std::string()> loadavg;  // as /proc/loadavg; empty if load is not to be measured
-  };
-
-  // All must outlive it. Listens to `state` and `lists` from now on.
+  // `loadAverage` is Daemon::loadAverage(). All must outlive it. Listens to `state` and `lists`
+  // from now on.
   Publisher(const Runtime& runtime, docker::Engine& engine, docker::EngineState& state,
             docker::ContainerListCache& lists, cluster::Records& records, cluster::OwnNode& ownNode,
-            catalog::ContainerIndex& index, const catalog::TagIndex& tags, Hooks hooks);
+            catalog::ContainerIndex& index, const catalog::TagIndex& tags,
+            std::function<std::string()> loadAverage);
   // Calls that are under way to our engine may end only after this, and tell `lists`.
   ~Publisher();
 
   // Publishes from now on while this node is in a cluster. The feed must be closed before this
   // goes; `tags` must follow it already.
   void follow(catalog::RecordFeed& feed);
+
+  void setFetchedImages(FetchedImages& images) { fetched_ = &images; }
+  // Calls `listener` after this node's containers were published as the engine lists them now.
+  void onPublished(std::function<void()> listener) { onPublished_ = std::move(listener); }
 
   // One of our containers is about to be stopped: others take it for one that is not healthy until
   // a moment after stopped() was called as often.
@@ -83,7 +91,9 @@ class Publisher {
   cluster::OwnNode& ownNode_;
   catalog::ContainerIndex& index_;
   base::Log& log_;
-  Hooks hooks_;
+  std::function<std::string()> loadAverage_;
+  std::function<void()> onPublished_ = [] {};
+  FetchedImages* fetched_ = nullptr;
   catalog::LocalContainers own_;
   catalog::LocalContainers::Sums sums_;
   std::optional<cluster::NodeRecord> facts_;  // as last published

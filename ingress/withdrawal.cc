@@ -83,7 +83,7 @@ base::Task<> Withdrawal::tellAll() {
   while (!telling.empty() && !isOver) co_await telling.taskEnded().wait();
 }
 
-// What we have published has to be known there first; see proxy/api/peer_api.h.
+// What we have published has to be known there first; see module.cc.
 base::Task<> Withdrawal::tell(cluster::Node node) {
   if (node.self) {
     co_await parts_.settled();

@@ -6,8 +6,9 @@
 // and what it may be; its default is the initialiser beside it. Flags win over the file.
 
 #include "base/setting.h"
+#include "diagnosis/host_checks.h"
 #include "proxy/daemon_settings.h"
-#include "proxy/parts.h"
+#include "proxy/module_settings.h"
 
 #include <stdexcept>
 #include <string>
@@ -16,7 +17,7 @@
 
 namespace proxy {
 
-struct Config : base::SettingGroups<DaemonSettings, PartSettings> {};
+struct Config : base::SettingGroups<DaemonSettings, ModuleSettings> {};
 
 // Settings that cannot be used; what() has one line for each problem, ready to print.
 struct ConfigError : std::runtime_error {

@@ -76,8 +76,8 @@ Connection::Connection(std::unique_ptr<base::Stream> stream, Arrival arrival, Ap
 // Reports one request when it is destroyed, however the request ends.
 struct Connection::Record : RequestSummary {
   Record(Connection& connection, bool isStream)
-      : RequestSummary{connection.client_.principal, connection.arrival_.peer, &routes().back(),
-                       routes().size() - 1},
+      : RequestSummary{connection.client_.principal, connection.arrival_.peer,
+                       &connection.api_.routes().back(), connection.api_.routes().size() - 1},
         self(connection),
         isStream(isStream),
         started(connection.client_.stream->loop().clockRead()),
@@ -326,7 +326,7 @@ base::Task<> Connection::answerRequest() {
 // What passes the gate is answered, and what does not is told why.
 base::Task<> Connection::answer(Record& record) {
   api_.authenticate(client_);
-  Passage passage = pass(routes(), client_.principal.sender, client_.reader.head());
+  Passage passage = pass(api_.routes(), client_.principal.sender, client_.reader.head());
   record.found(passage.route);
   if (passage.status == 301) {
     co_await sendMoved(client_, passage.message);
@@ -354,7 +354,7 @@ base::Task<> Connection::handleWithParameters(RouteMatch route, Parameters read)
     for (std::string_view gone : {"Content-Type", "Content-Length", "Transfer-Encoding", "Expect"})
       request.drop(gone);
   }
-  route = match(routes(), request.method(), request.target());
+  route = match(api_.routes(), request.method(), request.target());
   std::string fault = docker::parseQuery(route.query).fault;
   if (!fault.empty()) throw base::HttpError(400, fault);
   co_await api_.handle(client_, route);

@@ -96,30 +96,31 @@ Parts::Options partsOptions(const Config& config) {
     Address own = *config.webhookListen;
     if (own.host == "0.0.0.0") own.host = "127.0.0.1";
     if (own.host == "::") own.host = "::1";
-    options.webhooks = encode(own);
+    options.ingress.webhooks = encode(own);
   }
   return options;
 }
 
-class Daemon {
+class Daemon : catalog::Daemon {
  public:
   Daemon(CommandLine commandLine, base::Log& log)
       : config_(std::move(commandLine.config)),
         source_(std::move(commandLine.source)),
         log_(log),
-        parts_(loop_, partsOptions(config_), peerHooks(), log_),
+        parts_(loop_, partsOptions(config_), *this, log_),
         clientTls_(config_, parts_.agent, log_),
-        server_(loop_, config_, clientTls_, parts_.api, parts_.engine, log_, parts_.metrics),
-        mountedSockets_(
-            {loop_, server_, parts_.nodeClient, log_, config_.stateDir, config_.engine.path}),
+        server_(loop_, config_, clientTls_, parts_.handlers.api, parts_.engine, log_,
+                parts_.metrics),
+        mountedSockets_({loop_, server_, parts_.context.nodeClient, log_, config_.stateDir,
+                         config_.engine.path}),
         background_([this](std::exception_ptr fault) { faulted(fault); }) {
     if (config_.metricsListen)
       metricsServer_.emplace(
           loop_, *config_.metricsListen, parts_.metrics,
-          [this] { return parts_.balancer.statistics(); },
-          [this] { return balancePage(parts_.balancer.report(), config_.name); }, log_);
+          [this] { return parts_.ingress.balancer.statistics(); },
+          [this] { return balancePage(parts_.ingress.balancer.report(), config_.name); }, log_);
     if (config_.webhookListen)
-      webhookServer_.emplace(loop_, *config_.webhookListen, parts_.webhooks, log_);
+      webhookServer_.emplace(loop_, *config_.webhookListen, parts_.services.webhooks, log_);
   }
 
   void run() {
@@ -135,10 +136,7 @@ class Daemon {
     parts_.state.listen({[this] { parts_.metrics.engineUp(true); }, nullptr,
                          [this] { parts_.metrics.engineUp(false); }});
     parts_.metrics.turnsAre([this] { return loop_.takeTurnTimes(); });
-    parts_.localCreate.onBindMounts(
-        [this](docker::CreateRequest& request, const labels::Policy& policy) {
-          return mountedSockets_.substitute(request, policy);
-        });
+    parts_.orchestrator.localCreate.setSocketMounts(mountedSockets_);
     background_.spawn(parts_.run());
     background_.spawn(mountedSockets_.resume());
     base::dropKeptSockets();
@@ -151,16 +149,16 @@ class Daemon {
   }
 
  private:
-  Parts::Hooks peerHooks() {
-    return {[this](const cluster::Endpoint& listen) {
-              server_.servePeers(
-                  listen.host(), listen.port,
-                  [this]() -> const base::TlsContext& { return parts_.agent.tlsForPeers(); },
-                  [this] { return nodeAddresses(); });
-              releaseMemoryLater();
-            },
-            [this] { server_.stopPeers(); },
-            [this] { return config_.measureLoad ? firstLine("/proc/loadavg") : std::string(); }};
+  void servePeers(const cluster::Endpoint& listen) override {
+    server_.servePeers(
+        listen.host(), listen.port,
+        [this]() -> const base::TlsContext& { return parts_.agent.tlsForPeers(); },
+        [this] { return nodeAddresses(); });
+    releaseMemoryLater();
+  }
+  void stopPeers() override { server_.stopPeers(); }
+  std::string loadAverage() override {
+    return config_.measureLoad ? firstLine("/proc/loadavg") : std::string();
   }
 
   std::set<std::string> nodeAddresses() const {
@@ -175,8 +173,8 @@ class Daemon {
     while (!parts_.agent.clustered()) {
       std::string why;
       try {
-        co_await parts_.swarmApi.join(config_.clusterListen, config_.clusterAdvertise, config_.join,
-                                      readToken(config_.joinTokenFile));
+        co_await parts_.handlers.swarm.join(config_.clusterListen, config_.clusterAdvertise,
+                                            config_.join, readToken(config_.joinTokenFile));
       } catch (const std::exception& failed) {
         why = failed.what();
       }

@@ -16,11 +16,12 @@
 #include "catalog/node_client.h"
 #include "docker/create_request.h"
 #include "labels/policy.h"
+#include "orchestrator/create/local_create.h"
 #include "proxy/server.h"
 
 namespace proxy {
 
-class MountedSockets {
+class MountedSockets : public orchestrator::SocketMounts {
  public:
   struct Parts {
     base::Loop& loop;
@@ -35,9 +36,8 @@ class MountedSockets {
   // Serves the sockets again if any container has ever mounted one.
   base::Task<> resume();
 
-  // Changes each bind mount of the engine's socket in `request`, and returns whether there was one.
   // Throws std::runtime_error.
-  bool substitute(docker::CreateRequest& request, const labels::Policy& policy);
+  bool substitute(docker::CreateRequest& request, const labels::Policy& policy) override;
 
  private:
   bool isEngineSocket(const std::string& path) const;

@@ -11,46 +11,16 @@ namespace proxy {
 namespace {
 
 constexpr std::pair<std::string_view, std::string_view> routeHelp[] = {
-    {"GET /drover/balance", "Lists the load balancer's routes with their backends and errors."},
-    {"GET /drover/balance/weights", "Returns the backend weights that override labels."},
-    {"POST /drover/balance/weights",
-     R"(Changes weights atomically. Body: `{"blue": 0, "green": 1, "old": null}`; `null` restores the default.)"},
     {"POST /containers/{id}/clone",
      "Creates a copy of a container. Query: `name`. Body: a JSON merge patch of its create "
      "request."},
     {"POST /services/{id}/clone",
      "Creates a copy of a service. Body: a JSON merge patch of its spec."},
-    {"GET /drover/certificates", "Lists HTTPS certificates and pending ACME orders."},
-    {"POST /drover/certificates",
-     "Stores a certificate for all nodes. Body: `Name`, and `Certificate` and `Key` in PEM."},
-    {"DELETE /drover/certificates/{name}", "Removes a stored certificate."},
-    {"POST /drover/heal",
-     "Shows where containers would go if their node failed. Query: `dry-run` (required), `node`."},
-    {"POST /drover/notifications/test",
-     "Sends the event `test` to every entry of the setting `hooks`."},
-    {"GET /drover/webhooks", "Lists webhooks."},
-    {"POST /drover/webhooks",
-     "Creates a webhook and returns its token once. Body: `Action` (`scale` or `update`), "
-     "`Service`, `By`, `Min`, `Max`."},
-    {"POST /drover/webhooks/{id}",
-     "Runs a webhook. Body: `Replicas`, for a scale webhook without `By`."},
-    {"DELETE /drover/webhooks/{id}", "Removes a webhook."},
-    {"POST /drover/hook", "Alias of `POST /drover/notifications/test`."},
-    {"GET /drover/hooks", "Alias of `GET /drover/webhooks`."},
-    {"POST /drover/hooks", "Alias of `POST /drover/webhooks`."},
-    {"POST /drover/hooks/{id}", "Alias of `POST /drover/webhooks/{id}`."},
-    {"DELETE /drover/hooks/{id}", "Alias of `DELETE /drover/webhooks/{id}`."},
     {"POST /drover/placement",
      "Shows how the scheduler judges each node, and creates nothing. Query and body: as for `POST "
      "/containers/create`."},
     {"POST /drover/rebalance",
      "Moves containers with `io.drover.rebalance=true` until the load is even."},
-    {"GET /drover/network", "Shows how this node reaches each other node through the mesh."},
-    {"GET /drover/dns",
-     "Shows which containers a DNS name resolves to. Query: `name`, and `as` for the querying "
-     "container."},
-    {"GET /drover/names", "Alias of `GET /drover/dns`."},
-    {"GET /drover/doctor", "Runs the checks of `docker drover doctor`. Query: `node`."},
     {"GET /drover/why", "Explains a container, a service or a URL. Query: `target`."},
     {"GET /drover/logs",
      "Streams merged logs in Docker's multiplexed format; each line starts with "
@@ -63,6 +33,33 @@ constexpr std::pair<std::string_view, std::string_view> routeHelp[] = {
      "(default 1), `Labels`."},
     {"DELETE /drover/join-tokens/{id}", "Revokes a limited join token."}};
 
+// Modules register their routes and metrics when they are built, so this builds them without
+// running them.
+void withModules(const std::function<void(Parts&)>& use) {
+  std::string directory = std::filesystem::temp_directory_path() / "drover-reference-XXXXXX";
+  if (!::mkdtemp(directory.data())) throw std::runtime_error("cannot create " + directory);
+  {
+    base::Loop loop;
+    base::Log log;
+    catalog::Daemon daemon;
+    Parts::Options options;
+    options.agent.stateDir = directory;
+    use(*std::make_unique<Parts>(loop, options, daemon, log));
+  }
+  std::filesystem::remove_all(directory);
+}
+
+std::string helpOf(const Route& route, const std::string& name) {
+  if (route.registered && route.pattern == route.registered->alias)
+    return "Alias of `" + std::string(route.method).append(" ").append(route.registered->pattern) +
+           "`.";
+  if (route.registered) return std::string(route.registered->help);
+  for (const auto& [each, help] : routeHelp) {
+    if (each == name) return std::string(help);
+  }
+  throw std::logic_error(name + " has no description in " __FILE__);
+}
+
 bool isPublicExtension(const Route& route) {
   return route.pattern.ends_with("/clone") ||
          (route.pattern.starts_with("/drover/") && !route.pattern.starts_with("/drover/v1/"));
@@ -71,33 +68,25 @@ bool isPublicExtension(const Route& route) {
 }  // namespace
 
 std::string routeReference() {
+  std::multimap<std::string_view, std::string> rows;  // by pattern
+  withModules([&](Parts& parts) {
+    for (const Route& route : parts.handlers.api.routes()) {
+      if (!isPublicExtension(route)) continue;
+      const std::string name = std::string(route.method).append(" ").append(route.pattern);
+      rows.emplace(route.pattern,
+                   std::string("| `").append(name).append("` | ").append(helpOf(route, name)));
+    }
+  });
   std::string text = "| Route | Description |\n|---|---|\n";
-  for (const Route& route : routes()) {
-    if (!isPublicExtension(route)) continue;
-    const std::string name = std::string(route.method).append(" ").append(route.pattern);
-    const auto* help =
-        std::ranges::find_if(routeHelp, [&](const auto& each) { return each.first == name; });
-    if (help == std::end(routeHelp))
-      throw std::logic_error(name + " has no description in " __FILE__);
-    text.append("| `").append(name).append("` | ").append(help->second).append(" |\n");
-  }
+  for (const auto& [pattern, row] : rows) text.append(row).append(" |\n");
   return text;
 }
 
-// The parts register their metrics when they are built, so this builds them without running them.
 std::string metricReference() {
-  std::string directory = std::filesystem::temp_directory_path() / "drover-reference-XXXXXX";
-  if (!::mkdtemp(directory.data())) throw std::runtime_error("cannot create " + directory);
   std::vector<base::MetricFamily> families = ingress::statisticsFamilies();
-  {
-    base::Loop loop;
-    base::Log log;
-    Parts::Options options;
-    options.agent.stateDir = directory;
-    const auto parts = std::make_unique<Parts>(loop, options, Parts::Hooks(), log);
-    std::ranges::move(parts->metrics.families(), std::back_inserter(families));
-  }
-  std::filesystem::remove_all(directory);
+  withModules([&](Parts& parts) {
+    std::ranges::move(parts.metrics.families(), std::back_inserter(families));
+  });
   std::ranges::sort(families, {}, &base::MetricFamily::name);
   std::string text = "| Metric | Type | Description |\n|---|---|---|\n";
   for (const base::MetricFamily& each : families)

@@ -6,7 +6,6 @@
 #include "base/acceptor.h"
 #include "base/api_error.h"
 #include "docker/heads.h"
-#include "proxy/api/webhook_calls.h"
 
 namespace proxy {
 namespace {
@@ -20,7 +19,7 @@ WebhookServer::WebhookServer(base::Loop& loop, const Address& address, services:
     : webhooks_(webhooks),
       server_(
           loop, base::listenTcp(address.host, address.port),
-          {.askers = 32, .ofOne = 32, .body = maxWebhookBody}, "webhooks",
+          {.askers = 32, .ofOne = 32, .body = services::maxWebhookBody}, "webhooks",
           [this](base::AnswerServer::Question question) { return answer(std::move(question)); },
           log) {
   log.info("serving webhooks", {{"address", encode(address)}});
@@ -35,9 +34,7 @@ base::Task<base::AnswerServer::Answer> WebhookServer::answer(
     if (question.method != "POST" || !path.starts_with(prefix))
       throw base::ApiError(404, "only POST /drover/webhooks/TOKEN is served here");
     std::string id = services::webhookId(path.substr(prefix.size()));
-    services::Webhooks::Done done =
-        co_await webhooks_.call(std::move(id), std::move(question.body));
-    answer.body = shown(done);
+    answer.body = co_await webhooks_.call(std::move(id), std::move(question.body));
   } catch (const base::ApiError& refused) {
     answer.status = refused.status();
     answer.body = docker::errorBody(refused.what());

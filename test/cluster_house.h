@@ -282,19 +282,19 @@ inline ingress::HaproxyControl quietHaproxy() {
 }
 
 // The daemon: its parts with their listeners.
-class Droverd : public proxy::Parts {
+class Droverd : catalog::Daemon, public proxy::Parts {
  public:
   Droverd(Stage& stage, const proxy::Config& config, const cluster::StateOptions& records,
           base::Log& log)
-      : Parts(stage.loop, options(config, records), hooks(), log),
+      : Parts(stage.loop, optionsOf(config, records), *this, log),
         config_(config),
         clientTls_(config_, agent, log),
-        server(stage.loop, config_, clientTls_, api, engine, log, metrics) {
+        server(stage.loop, config_, clientTls_, handlers.api, engine, log, metrics) {
     background_.spawn(run());
   }
 
  private:
-  static Options options(const proxy::Config& config, const cluster::StateOptions& records) {
+  static Options optionsOf(const proxy::Config& config, const cluster::StateOptions& records) {
     Options options;
     options.enginePath = config.engine.path;
     options.connectTimeout = milliseconds(1000);
@@ -304,21 +304,19 @@ class Droverd : public proxy::Parts {
     options.swarmApi = config.swarmApi;
     options.settings = config;
     options.kernel = quietKernel();
-    options.portKernel = quietPortKernel();
-    options.haproxy = quietHaproxy();
+    options.ingress.kernel = quietPortKernel();
+    options.ingress.haproxy = quietHaproxy();
     options.namePort = options.metadataPort = 0;  // whichever is free
     return options;
   }
 
-  Hooks hooks() {
-    return {[this](const cluster::Endpoint& listen) {
-              server.servePeers(
-                  listen.host(), listen.port,
-                  [this]() -> const base::TlsContext& { return agent.tlsForPeers(); },
-                  [] { return std::set<std::string>(); });
-            },
-            [this] { server.stopPeers(); }, nullptr};
+  void servePeers(const cluster::Endpoint& listen) override {
+    server.servePeers(
+        listen.host(), listen.port,
+        [this]() -> const base::TlsContext& { return agent.tlsForPeers(); },
+        [] { return std::set<std::string>(); });
   }
+  void stopPeers() override { server.stopPeers(); }
 
   proxy::Config config_;
   proxy::ClientTls clientTls_;
@@ -471,7 +469,7 @@ class Hosts {
 
   // Until this host's index has the container.
   void knows(Host& host, const std::string& container) {
-    stage.until([&] { return host.droverd->index.find(container).entry != nullptr; });
+    stage.until([&] { return host.droverd->context.index.find(container).entry != nullptr; });
   }
 
   // Until `seen` sees `other` so.

@@ -26,6 +26,7 @@ struct Ground {
   base::Fd logFile{::memfd_create("log", MFD_CLOEXEC)};
   base::Log log{logFile.get()};
   TempDir stateDir;
+  catalog::Daemon daemon;
 
   proxy::Parts::Options options() const {
     proxy::Parts::Options options;
@@ -41,7 +42,7 @@ struct Ground {
 };
 
 struct House : Ground, proxy::Parts {
-  House() : Parts(stage.loop, Ground::options(), {}, log) {}
+  House() : Parts(stage.loop, Ground::options(), daemon, log) {}
   ~House() { stage.cancel(); }  // no task outlives what it uses, be the test failed or not
 
   proxy::ConnectionLimits limits{{}, milliseconds(30'000), milliseconds(30'000)};
@@ -53,9 +54,9 @@ struct House : Ground, proxy::Parts {
   proxy::Connection& accept(base::Fd fd, const base::TlsContext* tls = nullptr) {
     proxy::Arrival arrival{.peer = "client"};
     if (tls) arrival.tls = [tls] { return tls; };
-    std::unique_ptr<proxy::Connection> made =
-        std::make_unique<proxy::Connection>(stage.stream(std::move(fd)), std::move(arrival), api,
-                                            engine, limits, bodies, log, quiet, metrics);
+    std::unique_ptr<proxy::Connection> made = std::make_unique<proxy::Connection>(
+        stage.stream(std::move(fd)), std::move(arrival), handlers.api, engine, limits, bodies, log,
+        quiet, metrics);
     proxy::Connection& connection = *made;
     clients++;
     stage.start(serve(std::move(made)));

@@ -101,7 +101,7 @@ std::vector<std::string> volumeWarnings(const cluster::Nodes& nodes,
       return std::ranges::none_of(usersOn(index, node, each.name),
                                   [](const auto* user) { return user->second.running; });
     });
-    warnings.push_back("WARNING: volume " + each.name + " is on nodes " + namesOf(each, nodes) +
+    warnings.push_back("volume " + each.name + " is on nodes " + namesOf(each, nodes) +
                        "; keep one of them" +
                        (inUse.nodes.empty() ? "" : " (in use on " + namesOf(inUse, nodes) + ")"));
   }

@@ -147,7 +147,7 @@ base::Task<base::HttpReply> LocalCreate::byEngine(const CreateOrder& order,
                                                   std::string publishAddress) {
   EngineRequest asked = co_await engineRequest(order, std::move(publishAddress));
   try {
-    if (substituteSocket_ && substituteSocket_(asked.request, order.asked.policy))
+    if (socketMounts_ && socketMounts_->substitute(asked.request, order.asked.policy))
       asked.body = asked.request.body();
   } catch (const std::runtime_error& failed) {
     co_return refused(500, std::string("cannot provide the cluster's Docker socket: ") +

@@ -57,6 +57,14 @@ struct CreateAttempt {
 // The request as an engine gets it, or a droverd that hands it to one.
 base::HttpCall createCall(const CreateOrder& order, std::string body);
 
+// Serves droverd's API to containers that mount the engine's socket.
+class SocketMounts {
+ public:
+  virtual ~SocketMounts() = default;
+  // Replaces each such mount in `request`, and returns whether there was one.
+  virtual bool substitute(docker::CreateRequest& request, const labels::Policy& policy) = 0;
+};
+
 class LocalCreate {
  public:
   // All must outlive it.
@@ -71,9 +79,8 @@ class LocalCreate {
   using Vacate =
       std::function<base::Task<>(std::string container, std::vector<catalog::HostPort> ports)>;
   void onPublished(Vacate vacate) { vacate_ = std::move(vacate); }
-  // `substitute` replaces mounts of the engine's socket, and returns whether there was one.
-  using SubstituteSocket = std::function<bool(docker::CreateRequest&, const labels::Policy&)>;
-  void onBindMounts(SubstituteSocket substitute) { substituteSocket_ = std::move(substitute); }
+  // `mounts` must outlive every create.
+  void setSocketMounts(SocketMounts& mounts) { socketMounts_ = &mounts; }
 
  private:
   base::Task<> ownFactsKnown();
@@ -96,7 +103,7 @@ class LocalCreate {
   PlacementLog& placements_;
   ImageDigests digests_;
   Vacate vacate_;
-  SubstituteSocket substituteSocket_;
+  SocketMounts* socketMounts_ = nullptr;
   // As whom we knew what our engine has. Who joins another cluster gets a new id, and publishes
   // anew.
   std::optional<cluster::NodeId> factsKnownAs_;

@@ -11,13 +11,14 @@
 #include "base/log.h"
 #include "base/task.h"
 #include "catalog/locator.h"
+#include "catalog/publisher.h"
 #include "cluster/causality.h"
 #include "cluster/nodes.h"
 #include "docker/engine.h"
 
 namespace orchestrator {
 
-class ImageTransfer {
+class ImageTransfer : public catalog::FetchedImages {
  public:
   // All must outlive it. `publishImages` waits until our engine's current images are published.
   ImageTransfer(base::Loop& loop, docker::Engine& engine, const cluster::Nodes& nodes,
@@ -33,9 +34,7 @@ class ImageTransfer {
   // Has the image fetched by `to` from `from`. Throws as fetch() does.
   base::Task<> send(std::string image, cluster::Node from, cluster::Node to);
 
-  // Whether our engine got this image under this name, as it lists it, from another node. Asked
-  // once for each.
-  bool takeFetched(const std::string& name, const std::string& image);
+  bool takeFetched(const std::string& name, const std::string& image) override;
 
  private:
   struct Transfer {

@@ -157,7 +157,7 @@ std::vector<Draining::Remaining> Draining::remaining(const cluster::NodeId& node
       if (!container->second.running || parts_.index.globals().contains(id)) continue;
       // Tasks are moved by whoever drives services.
       const bool isOurs = !isTask(container->second.labels);
-      std::string why = isOurs ? whyItStays(*container) : parts_.whyTaskStays(*container);
+      std::string why = isOurs ? whyItStays(*container) : pins_->whyItStays(*container);
       if (why.empty() && isOurs) why = ofUnit;
       all.push_back({container, why.empty() ? failureOf(id) : std::move(why)});
     }

@@ -19,6 +19,14 @@
 
 namespace orchestrator {
 
+// Knows which service tasks cannot leave their node.
+class TaskPins {
+ public:
+  virtual ~TaskPins() = default;
+  // Returns why a task's container stays on its drained node, or an empty string.
+  virtual std::string whyItStays(const catalog::ContainerIndex::Entry& container) const = 0;
+};
+
 class Draining {
  public:
   // What it is made of; all must outlive it.
@@ -29,10 +37,10 @@ class Draining {
     ContainerMove& moves;
     Relocation& relocation;
     HealingSettings settings;
-    // Returns an empty string for a task that leaves its drained node.
-    std::function<std::string(const catalog::ContainerIndex::Entry&)> whyTaskStays;
   };
   explicit Draining(Parts parts);
+  // Must be called before the node enters a cluster.
+  void setTaskPins(const TaskPins& pins) { pins_ = &pins; }
 
   // A container that still runs on a drained node.
   struct Remaining {
@@ -62,6 +70,7 @@ class Draining {
   Unit next(const cluster::NodeId& node) const;
 
   Parts parts_;
+  const TaskPins* pins_ = nullptr;
   std::set<cluster::NodeId> drained_;               // that are up
   std::map<std::string, base::Time> failedUntil_;   // by container
   std::map<cluster::NodeId, std::string> reports_;  // that were logged

@@ -48,8 +48,6 @@ class Rebalancing {
   base::Task<base::HttpReply> run(std::string& upstream);
   // The same as another node passes it on to us, who drive: the answer's body.
   base::Task<std::string> runAll();
-  // Of another node: a container here takes the name of one that it has moved (container_move.h).
-  base::Task<> takeName(std::string request) { return parts_.moves.takeName(std::move(request)); }
 
  private:
   using Moved = Relocation::Moved;

@@ -20,12 +20,16 @@ class Api {
  public:
   // All must outlive it.
   Api(const cluster::Nodes& nodes, cluster::Causality& causality, LocalApi& local,
-      catalog::ApiVersions& apiVersions, Handlers handlers)
+      catalog::ApiVersions& apiVersions, Handlers handlers, const catalog::ApiRoutes& registered)
       : nodes_(nodes),
         causality_(causality),
         local_(local),
         apiVersions_(apiVersions),
-        handlers_(handlers) {}
+        handlers_(handlers),
+        routes_(routesWith(registered)) {}
+
+  // Every route. The last one takes what no other does.
+  std::span<const Route> routes() const { return routes_; }
 
   // Brings the principal up to date before each request: a node may be removed while it is
   // connected.
@@ -58,6 +62,7 @@ class Api {
   LocalApi& local_;
   catalog::ApiVersions& apiVersions_;
   Handlers handlers_;
+  std::vector<Route> routes_;
 };
 
 }  // namespace proxy

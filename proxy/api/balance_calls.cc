@@ -43,37 +43,6 @@ orchestrator::CreateOrder cloneOrder(const std::string& inspection, std::string_
 
 }  // namespace
 
-base::Task<> BalanceCalls::report(Exchange& exchange, RouteMatch) {
-  std::string report = parts_.balancer.report();
-  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), report);
-}
-
-ingress::Weights BalanceCalls::present() const {
-  return parts_.store.get(ingress::weightsKind).value_or(ingress::Weights());
-}
-
-base::Task<> BalanceCalls::changeWeights(std::string changes) {
-  auto change = [&](std::optional<ingress::Weights>& weights) {
-    base::Result<ingress::Weights> changed = ingress::withChanges(present(), changes);
-    if (!changed.ok()) throw base::ApiError(400, changed.why());
-    weights = std::move(changed.value());
-    return true;
-  };
-  co_await parts_.store.update(ingress::weightsKind, "", change);
-  co_await parts_.withdrawal.tellAll();
-}
-
-base::Task<> BalanceCalls::weights(Exchange& exchange, RouteMatch) {
-  std::string body = ingress::encode(present());
-  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
-}
-
-base::Task<> BalanceCalls::setWeights(Exchange& exchange, RouteMatch match) {
-  std::string changes = co_await readBody(exchange, maxChanges);
-  co_await changeWeights(std::move(changes));
-  co_await weights(exchange, match);
-}
-
 base::Task<> BalanceCalls::clone(Exchange& exchange, RouteMatch match) {
   static constexpr base::GoType anyObject = base::go::object({});
   std::string body = co_await readBody(exchange, maxChanges);
@@ -94,9 +63,10 @@ base::Task<> BalanceCalls::clone(Exchange& exchange, RouteMatch match) {
       co_await parts_.creation.create(std::move(order), exchange.upstream);
   created.refusal.throwIfFailed();
   // An earlier container of that name may have left its weight.
-  if (created.reply.status == 201 && present().contains(name)) {
+  if (created.reply.status == 201 &&
+      parts_.store.get(ingress::weightsKind).value_or(ingress::Weights()).contains(name)) {
     std::string none = "{" + docker::jsonString(name) + ":null}";
-    co_await changeWeights(std::move(none));
+    co_await parts_.ingress.changeWeights(std::move(none));
   }
   co_await sendAnswer(exchange, created.reply.status, created.reply.head, created.reply.body);
 }

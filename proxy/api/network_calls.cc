@@ -408,24 +408,6 @@ bool NetworkCalls::hasLeavingTask(const overlay::Network& network) const {
   return false;
 }
 
-base::Task<> NetworkCalls::report(Exchange& exchange, RouteMatch) {
-  std::string told = co_await parts_.dataPath.report();
-  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), told);
-}
-
-base::Task<> NetworkCalls::explainName(Exchange& exchange, RouteMatch match) {
-  docker::Query query = docker::parseQuery(match.query);
-  std::string name = query.value("name"), container = query.value("as");
-  std::optional<std::string> told = parts_.names.explain(container, name);
-  if (told && !name.empty()) {
-    co_await sendJson(exchange, 200, parts_.local.commonHeaders(), *told);
-    co_return;
-  }
-  base::Status refusal{404, "No such container: " + container};
-  if (name.empty()) refusal = {400, "the name parameter is required"};
-  co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(refusal));
-}
-
 // ---- containers that join and leave
 
 // On that node, whose droverd has the network there; of ours our engine alone does not know.

@@ -14,7 +14,6 @@
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "cluster/nodes.h"
-#include "dns/name_service.h"
 #include "docker/filtered_query.h"
 #include "overlay/network_parts.h"
 #include "overlay/network_service.h"
@@ -37,10 +36,8 @@ class NetworkCalls {
     const cluster::Nodes& nodes;
     const catalog::ContainerIndex& index;
     catalog::Locator& locator;
-    overlay::DataPath& dataPath;
     overlay::NetworkParts& here;
     overlay::NetworkService& networks;
-    const dns::NameService& names;
     ObjectCalls& objects;
     AllNodes& all;
     base::Loop& loop;
@@ -66,10 +63,6 @@ class NetworkCalls {
   base::Task<> joinHere(Exchange& exchange, RouteMatch match);
   // POST /networks/prune
   base::Task<> prune(Exchange& exchange, RouteMatch match);
-  // GET /drover/network: how the nodes reach each other for the sake of networks.
-  base::Task<> report(Exchange& exchange, RouteMatch match);
-  // GET /drover/names?as=CONTAINER&name=NAME: what a name means for a container, and why.
-  base::Task<> explainName(Exchange& exchange, RouteMatch match);
 
  private:
   const overlay::Network* find(std::string_view object) const;

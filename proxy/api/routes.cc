@@ -1,5 +1,8 @@
 #include "proxy/api/routes.h"
 
+#include "base/url.h"
+#include "proxy/http/respond.h"
+
 namespace proxy {
 namespace {
 
@@ -48,12 +51,26 @@ base::Task<> ifShown(const Handlers& handlers, Exchange& exchange, RouteMatch ma
 template <auto method>
 constexpr Answers inSwarm{ifShown<method>, passOn, passOn};
 
-template <PeerApi::Action action>
-base::Task<> toPeer(const Handlers& handlers, Exchange& exchange, RouteMatch) {
-  return std::get<PeerApi&>(handlers.all).answerNode(exchange, action);
+base::Task<> toModule(const Handlers& handlers, Exchange& exchange, RouteMatch match) {
+  const catalog::ApiRoute& route = *match.route().registered;
+  catalog::ApiRequest request{exchange.principal,
+                              base::decodePath(match.object).value_or(std::string(match.object)),
+                              docker::parseQuery(match.query), ""};
+  if (route.maxBody > 0) request.body = co_await readBody(exchange, route.maxBody);
+  const std::string body = co_await route.handler(request);
+  std::string_view headers;
+  if (!route.isForNodes) headers = std::get<LocalApi&>(handlers.all).commonHeaders();
+  if (body.empty()) {
+    co_await sendBare(exchange, 204);
+  } else {
+    co_await sendJson(exchange, route.status, headers, body);
+  }
 }
-template <PeerApi::Action action>
-constexpr Answers peer{passOn, passOn, toPeer<action>};
+
+base::Task<> toModuleUnlessForeign(const Handlers& handlers, Exchange& exchange, RouteMatch match) {
+  bool isForeign = std::get<LocalApi&>(handlers.all).isForeign(match.version);
+  return (isForeign ? passOn : toModule)(handlers, exchange, match);
+}
 
 // ---- what a request does beside
 
@@ -201,40 +218,11 @@ constexpr Route table[] = {
     {"DELETE", "/plugins/{name...}", "plugin.remove", engine},
 
     // The cluster; Docker's swarm mode as droverd understands it
-    {"GET", "/drover/balance", "balancer.read", inCluster<&BalanceCalls::report>, forClients},
-    {"GET", "/drover/balance/weights", "balancer.read", inCluster<&BalanceCalls::weights>,
-     forClients},
-    {"POST", "/drover/balance/weights", "balancer.update", inCluster<&BalanceCalls::setWeights>,
-     forClients},
     {"POST", "/containers/{id}/clone", "container.create", inCluster<&BalanceCalls::clone>,
-     forClients},
-    {"GET", "/drover/certificates", "certificate.read", inCluster<&CertificateCalls::list>,
-     forClients},
-    {"POST", "/drover/certificates", "certificate.create", inCluster<&CertificateCalls::put>,
-     forClients},
-    {"DELETE", "/drover/certificates/{name}", "certificate.remove",
-     inCluster<&CertificateCalls::remove>, forClients},
-    {"POST", "/drover/heal", "cluster.diagnose", inCluster<&SystemCalls::heal>, forClients},
-    {"POST", "/drover/notifications/test", "notification.test", inCluster<&SystemCalls::testHook>,
-     forClients},
-    {"GET", "/drover/webhooks", "webhook.read", inCluster<&WebhookCalls::list>, forClients},
-    {"POST", "/drover/webhooks", "webhook.create", inCluster<&WebhookCalls::create>, forClients},
-    {"POST", "/drover/webhooks/{id}", "webhook.run", inCluster<&WebhookCalls::call>, forClients},
-    {"DELETE", "/drover/webhooks/{id}", "webhook.remove", inCluster<&WebhookCalls::remove>,
-     forClients},
-    {"POST", "/drover/hook", "notification.test", inCluster<&SystemCalls::testHook>, forClients},
-    {"GET", "/drover/hooks", "webhook.read", inCluster<&WebhookCalls::list>, forClients},
-    {"POST", "/drover/hooks", "webhook.create", inCluster<&WebhookCalls::create>, forClients},
-    {"POST", "/drover/hooks/{id}", "webhook.run", inCluster<&WebhookCalls::call>, forClients},
-    {"DELETE", "/drover/hooks/{id}", "webhook.remove", inCluster<&WebhookCalls::remove>,
      forClients},
     {"POST", "/drover/placement", "cluster.diagnose", inCluster<&CreateCalls::explain>, forClients},
     {"POST", "/drover/rebalance", "cluster.rebalance", inCluster<&SystemCalls::rebalance>,
      forClients},
-    {"GET", "/drover/network", "cluster.diagnose", inCluster<&NetworkCalls::report>, forClients},
-    {"GET", "/drover/dns", "cluster.diagnose", inCluster<&NetworkCalls::explainName>, forClients},
-    {"GET", "/drover/names", "cluster.diagnose", inCluster<&NetworkCalls::explainName>, forClients},
-    {"GET", "/drover/doctor", "cluster.diagnose", everywhere<&DoctorCalls::report>, forClients},
     {"GET", "/drover/why", "cluster.diagnose", inCluster<&WhyCalls::explain>, forClients},
     {"GET", "/drover/logs", "container.logs", inCluster<&LogCalls::logs>, stream | forClients},
     {"GET", "/drover/join-tokens", "join-token.read", inCluster<&JoinTokenCalls::list>, forClients},
@@ -280,28 +268,11 @@ constexpr Route table[] = {
     {"POST", "/drover/v1/client-certificate", "client-certificate.create",
      everywhere<&ClientCertificates::handle>, forHost},
 
-    // Between nodes
+    // For hosts that join
     {"GET", "/drover/v1/cluster", "peer.join", atPeersPort<&PeerApi::describe>, forStrangers},
     {"POST", "/drover/v1/join", "peer.join", atPeersPort<&PeerApi::admit>, forStrangers},
     {"GET", "/drover/v1/join-tokens/{id}", "peer.join", atPeersPort<&PeerApi::checkJoinToken>,
      forStrangers},
-    {"POST", "/drover/v1/messages", "peer.call", peer<&PeerApi::takeMessages>},
-    {"GET", "/drover/v1/published", "peer.call", peer<&PeerApi::published>},
-    {"GET", "/drover/v1/doctor", "peer.call", atPeersPort<&DoctorCalls::nodeReport>},
-    {"GET", "/drover/v1/placements/{id}", "peer.call", atPeersPort<&WhyCalls::placement>},
-    {"POST", "/drover/v1/node", "peer.call", peer<&PeerApi::updateNode>},
-    {"POST", "/drover/v1/images/fetch", "peer.call", peer<&PeerApi::fetchImage>},
-    {"POST", "/drover/v1/rebalance", "peer.call", peer<&PeerApi::rebalance>},
-    {"POST", "/drover/v1/take-name", "peer.call", peer<&PeerApi::takeName>},
-    {"POST", "/drover/v1/volumes/move", "peer.call", peer<&PeerApi::moveVolume>},
-    {"POST", "/drover/v1/volumes/take", "peer.call", peer<&PeerApi::takeVolume>},
-    {"POST", "/drover/v1/observation", "peer.call", peer<&PeerApi::observation>},
-    {"POST", "/drover/v1/settle", "peer.call", peer<&PeerApi::settle>},
-    {"POST", "/drover/v1/objects/know", "peer.call", peer<&PeerApi::knowObject>},
-    {"POST", "/drover/v1/objects/lack", "peer.call", peer<&PeerApi::lackObject>},
-    {"POST", "/drover/v1/networks/remove-part", "peer.call", peer<&PeerApi::removeNetworkPart>},
-    {"POST", "/drover/v1/networks/address", "peer.call", peer<&PeerApi::lendAddress>},
-    {"POST", "/drover/v1/tasks/files", "peer.call", peer<&PeerApi::keepFiles>},
 
     // Anything else is the engine's to understand
     {"", "other", "engine.uninspected", engine, forClients},
@@ -313,10 +284,21 @@ std::span<const Route> routes() {
   return table;
 }
 
-std::vector<std::string_view> routeNames() {
-  std::vector<std::string_view> names;
-  for (const Route& route : table) names.push_back(route.pattern);
-  return names;
+std::vector<Route> routesWith(const catalog::ApiRoutes& registered) {
+  std::vector<Route> all(std::begin(table), std::end(table) - 1);
+  for (const catalog::ApiRoute& each : registered.all()) {
+    Answers answers{toModuleUnlessForeign, passOn, passOn};
+    if (!each.needsCluster) answers = {toModule, toModule, passOn};
+    if (each.isForNodes) answers = {passOn, passOn, toModule};
+    for (std::string_view pattern : {each.pattern, each.alias}) {
+      if (pattern.empty()) continue;
+      all.emplace_back(each.method, pattern, each.action, answers,
+                       each.isForNodes ? RouteTraits() : forClients)
+          .registered = &each;
+    }
+  }
+  all.push_back(routes().back());
+  return all;
 }
 
 }  // namespace proxy

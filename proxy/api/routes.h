@@ -8,15 +8,14 @@
 #include <tuple>
 #include <vector>
 
+#include "catalog/api_routes.h"
 #include "proxy/api/balance_calls.h"
 #include "proxy/api/build_calls.h"
-#include "proxy/api/certificate_calls.h"
 #include "proxy/api/client_certificates.h"
 #include "proxy/api/container_calls.h"
 #include "proxy/api/container_list_calls.h"
 #include "proxy/api/create_calls.h"
 #include "proxy/api/data_calls.h"
-#include "proxy/api/doctor_calls.h"
 #include "proxy/api/global_calls.h"
 #include "proxy/api/image_calls.h"
 #include "proxy/api/join_token_calls.h"
@@ -31,7 +30,6 @@
 #include "proxy/api/swarm_api.h"
 #include "proxy/api/system_calls.h"
 #include "proxy/api/volume_calls.h"
-#include "proxy/api/webhook_calls.h"
 #include "proxy/api/why_calls.h"
 #include "proxy/http/route.h"
 
@@ -39,18 +37,17 @@ namespace proxy {
 
 // Those whose members the rows name. All must outlive it.
 struct Handlers {
-  std::tuple<BalanceCalls&, BuildCalls&, CertificateCalls&, ClientCertificates&, ContainerCalls&,
-             ContainerListCalls&, CreateCalls&, DataCalls&, DoctorCalls&, GlobalCalls&, ImageCalls&,
-             JoinTokenCalls&, LocalApi&, LogCalls&, NetworkCalls&, ObjectCalls&, PeerApi&,
-             PruneCalls&, RenameCalls&, ServiceCalls&, SwarmApi&, SystemCalls&, VolumeCalls&,
-             WebhookCalls&, WhyCalls&>
+  std::tuple<BalanceCalls&, BuildCalls&, ClientCertificates&, ContainerCalls&, ContainerListCalls&,
+             CreateCalls&, DataCalls&, GlobalCalls&, ImageCalls&, JoinTokenCalls&, LocalApi&,
+             LogCalls&, NetworkCalls&, ObjectCalls&, PeerApi&, PruneCalls&, RenameCalls&,
+             ServiceCalls&, SwarmApi&, SystemCalls&, VolumeCalls&, WhyCalls&>
       all;
 };
 
-// Every route; the last one takes what no other does.
+// The built-in routes. The last one takes what no other does.
 std::span<const Route> routes();
 
-// Their patterns, in order: labels of metrics.
-std::vector<std::string_view> routeNames();
+// Returns the built-in routes and the registered ones, which must outlive the result.
+std::vector<Route> routesWith(const catalog::ApiRoutes& registered);
 
 }  // namespace proxy

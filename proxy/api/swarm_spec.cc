@@ -164,17 +164,4 @@ cluster::ClusterOptions clusterOptionsOf(const Value& request) {
   return options;
 }
 
-uint64_t taskHistoryLimit(const std::string& spec) {
-  const rapidjson::Document json = base::parseJson(spec.empty() ? defaultSpec : spec);
-  const Value* orchestration = base::member(json, "Orchestration");
-  return orchestration ? base::number(*orchestration, "TaskHistoryRetentionLimit") : 0;
-}
-
-std::string defaultLogDriver(const std::string& spec) {
-  const rapidjson::Document json = base::parseJson(spec);
-  const Value* defaults = base::member(json, "TaskDefaults");
-  const Value* log = defaults ? base::member(*defaults, "LogDriver") : nullptr;
-  return log && log->IsObject() ? base::JsonWriter().value(*log).text() : "{}";
-}
-
 }  // namespace proxy

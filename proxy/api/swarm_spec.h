@@ -15,12 +15,6 @@ namespace proxy {
 // another one. Throws ApiError for what cannot be honoured.
 std::string mergedSpec(const rapidjson::Value& given, const std::string& present);
 
-// How many tasks of each place of a service are kept when they have ended.
-uint64_t taskHistoryLimit(const std::string& spec);
-// With which tasks log whose service does not say: TaskDefaults.LogDriver, or an empty object.
-// JSON.
-std::string defaultLogDriver(const std::string& spec);
-
 // The options of a request to init that are for the whole cluster. Throws ApiError.
 cluster::ClusterOptions clusterOptionsOf(const rapidjson::Value& request);
 

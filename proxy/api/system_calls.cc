@@ -17,7 +17,6 @@
 #include "proxy/merge/image_ids.h"
 #include "proxy/merge/merge_usage.h"
 #include "scheduler/placement_answers.h"
-#include "volumes/volume_conflicts.h"
 
 namespace proxy {
 
@@ -38,12 +37,10 @@ base::Task<> SystemCalls::info(Exchange& exchange, RouteMatch match) {
     std::optional<docker::JsonObject> object = docker::JsonObject::parse(body);
     if (object) object->set("Swarm", swarm);
     if (object) body = object->text();
-    std::vector<std::string> warnings =
-        volumes::volumeWarnings(parts_.agent, parts_.agent, parts_.objects, parts_.index);
-    for (const std::string& each : parts_.dataPath.warnings())
-      warnings.push_back("WARNING: " + each);
-    for (const std::string& each : parts_.balancer.warnings())
-      warnings.push_back("WARNING: " + each);
+    std::vector<std::string> warnings;
+    for (const auto& source : parts_.warnings) {
+      for (const std::string& each : source()) warnings.push_back("WARNING: " + each);
+    }
     if (std::string conflict = parts_.apiVersions.conflict(); !conflict.empty())
       warnings.push_back("WARNING: " + conflict);
     if (std::string waits = parts_.agent.rotationWaits(); !waits.empty())
@@ -150,31 +147,6 @@ base::Task<> SystemCalls::diskUsage(Exchange& exchange, RouteMatch match) {
 
 base::Task<> SystemCalls::pruneBuilds(Exchange& exchange, RouteMatch match) {
   return parts_.all.prune(exchange, match, "build");
-}
-
-base::Task<> SystemCalls::heal(Exchange& exchange, RouteMatch match) {
-  docker::Query query = docker::parseQuery(match.query);
-  std::string name = query.value("node");
-  std::optional<cluster::Node> node;
-  if (!name.empty()) node = catalog::nodeCalled(parts_.agent, name);
-  if (!name.empty() && !node) throw base::ApiError(404, "node " + name + " not found");
-  if (!query.has("dry-run"))
-    throw base::ApiError(
-        400,
-        "the dry-run parameter is required: containers of a lost node are rescheduled "
-        "automatically; use \"docker drover heal\" for a preview");
-  std::optional<cluster::NodeId> id = node ? std::optional(node->id) : std::nullopt;
-  std::string forecast = parts_.healing.forecast(id);
-  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), forecast);
-}
-
-base::Task<> SystemCalls::testHook(Exchange& exchange, RouteMatch) {
-  if (!parts_.hookRunner.isOn())
-    throw base::ApiError(400, "this node has no hooks; add one to the hooks setting");
-  hooks::Event event = parts_.hookWatch.test();
-  base::Status done = co_await parts_.hookRunner.test(std::move(event));
-  if (!done.ok()) throw base::ApiError(502, done.why());
-  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), "{}");
 }
 
 base::Task<> SystemCalls::rebalance(Exchange& exchange, RouteMatch) {

@@ -14,12 +14,7 @@
 #include "cluster/agent/agent.h"
 #include "docker/engine.h"
 #include "health/health_events.h"
-#include "hooks/runner.h"
-#include "hooks/watch.h"
-#include "ingress/balancer.h"
-#include "orchestrator/failover/healing.h"
 #include "orchestrator/move/rebalancing.h"
-#include "overlay/datapath/data_path.h"
 #include "overlay/model/network_directory.h"
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/local_api.h"
@@ -42,14 +37,10 @@ class SystemCalls {
     catalog::ContainerIndex& index;
     catalog::ObjectIndex& objects;
     const overlay::NetworkDirectory& networks;
-    const overlay::DataPath& dataPath;
     health::HealthEvents& healthEvents;
     services::ServiceEvents& serviceEvents;
-    hooks::Runner& hookRunner;
-    const hooks::Watch& hookWatch;
-    orchestrator::Healing& healing;
     orchestrator::Rebalancing& rebalancing;
-    const ingress::Balancer& balancer;
+    const std::vector<std::function<std::vector<std::string>()>>& warnings;
     SwarmApi& swarm;
     AllNodes& all;
     catalog::ApiVersions& apiVersions;
@@ -70,10 +61,6 @@ class SystemCalls {
   base::Task<> diskUsage(Exchange& exchange, RouteMatch match);
   // POST /build/prune
   base::Task<> pruneBuilds(Exchange& exchange, RouteMatch match);
-  // POST /drover/heal?dry-run: what would be made again elsewhere if a node was lost.
-  base::Task<> heal(Exchange& exchange, RouteMatch match);
-  // POST /drover/hook: sends all hooks a test event.
-  base::Task<> testHook(Exchange& exchange, RouteMatch match);
   // POST /drover/rebalance
   base::Task<> rebalance(Exchange& exchange, RouteMatch match);
 

@@ -112,13 +112,6 @@ base::Task<std::string> WhyCalls::placementReason(cluster::Node node, std::strin
   co_return reason;
 }
 
-base::Task<> WhyCalls::placement(Exchange& exchange, RouteMatch match) {
-  base::JsonWriter json;
-  json.object().member("Reason", parts_.placements.find(std::string(match.object)));
-  const std::string body = json.endObject().text();
-  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
-}
-
 base::Task<diagnosis::Explanation> WhyCalls::explainService(std::string id) {
   const services::Service& service = *parts_.services.service(id).object;
   diagnosis::ServiceFacts facts{service, parts_.services.tasksOf(id),

@@ -32,8 +32,6 @@ class WhyCalls {
 
   // GET /drover/why?target=
   base::Task<> explain(Exchange& exchange, RouteMatch match);
-  // GET /drover/v1/placements/{id}, from another node
-  base::Task<> placement(Exchange& exchange, RouteMatch match);
 
  private:
   using Explanation = diagnosis::Explanation;

@@ -228,16 +228,18 @@ struct Metrics::Series {
   std::vector<Listener> listeners;
 };
 
-Metrics::Metrics(std::span<const std::string_view> routes, std::string_view version)
-    : series_(std::make_unique<Series>()) {
-  series_->routeNames.assign(routes.begin(), routes.end());
-  series_->routes.resize(routes.size());
+Metrics::Metrics(std::string_view version) : series_(std::make_unique<Series>()) {
   gauges(series_->registry, "drover_build_info", "Always 1; the labels describe the build.")
       .Add({{"version", std::string(version)}})
       .Set(1);
 }
 
 Metrics::~Metrics() = default;
+
+void Metrics::addRoute(std::string_view name) {
+  series_->routeNames.emplace_back(name);
+  series_->routes.emplace_back();
+}
 
 void Metrics::requestDone(std::size_t index, std::string_view method, int code, double seconds,
                           std::uint64_t bytesIn, std::uint64_t bytesOut) {

@@ -13,7 +13,6 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <span>
 #include <string>
 #include <string_view>
 
@@ -27,11 +26,13 @@ class Metrics : public base::MetricRegistry {
   // The Content-Type of what render() gives.
   static constexpr std::string_view contentType = "text/plain; version=0.0.4; charset=utf-8";
 
-  // Copies the names of the routes, in the order of their indices.
-  Metrics(std::span<const std::string_view> routes, std::string_view version);
+  explicit Metrics(std::string_view version);
   ~Metrics() override;
   Metrics(const Metrics&) = delete;
   Metrics& operator=(const Metrics&) = delete;
+
+  // Routes get their indices in the order of these calls.
+  void addRoute(std::string_view name);
 
   // A request has been answered, or its client or the engine has gone. The bytes are all that it
   // took on the connection, heads included.

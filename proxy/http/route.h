@@ -12,6 +12,10 @@
 #include "docker/effect.h"
 #include "proxy/http/exchange.h"
 
+namespace catalog {
+struct ApiRoute;
+}
+
 namespace proxy {
 
 struct Handlers;  // what the table's rows name members of (proxy/api/routes.h)
@@ -82,6 +86,7 @@ struct Route : RouteTraits {
   size_t literal;           // how much of the pattern stands as it is, before its first {}
   std::string_view action;  // KIND.VERB: what a principal must be allowed to do
   Answers answers;
+  const catalog::ApiRoute* registered = nullptr;  // if a module has added this row
 };
 
 struct RouteMatch {

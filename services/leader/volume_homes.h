@@ -16,12 +16,13 @@
 #include "catalog/object_index.h"
 #include "catalog/object_store.h"
 #include "cluster/records.h"
+#include "orchestrator/move/draining.h"
 #include "services/spec/task_volumes.h"
 #include "services/store/service_directory.h"
 
 namespace services {
 
-class VolumeHomes {
+class VolumeHomes : public orchestrator::TaskPins {
  public:
   struct Parts : catalog::Runtime {
     const cluster::Records& records;
@@ -37,8 +38,7 @@ class VolumeHomes {
   TaskVolumes localVolumesOf(const Service& service, const Task& task) const;
   // Whether the service's tasks stay on a drained node and wait for a lost one.
   bool staysWithData(const Service& service) const;
-  // Returns why a task's container stays on its drained node, or an empty string.
-  std::string whyItStays(const catalog::ContainerIndex::Entry& container) const;
+  std::string whyItStays(const catalog::ContainerIndex::Entry& container) const override;
 
   struct Home {
     std::string volume, node, nodeName;  // node is empty for a new volume

@@ -6,6 +6,7 @@
 
 #include "base/api_error.h"
 #include "base/fault.h"
+#include "base/json.h"
 #include "base/rfc3339.h"
 #include "cluster/ca/join_token.h"
 #include "services/webhooks/push_notice.h"
@@ -35,29 +36,62 @@ base::Task<std::string> Webhooks::create(std::string request) {
     hook.service = service.id;
   }
   co_await parts_.store.create(webhookKind, hook.id, hook);
-  co_return token;
+  base::JsonWriter json;
+  co_return json.object().member("ID", hook.id).member("Token", token).endObject().text() + "\n";
 }
 
-base::Task<> Webhooks::remove(std::string id) {
+base::Task<std::string> Webhooks::remove(std::string id) {
   if (!parts_.store.get(webhookKind, id)) throw ApiError(404, "no such webhook");
   co_await parts_.store.erase(webhookKind, id);
+  co_return "";
 }
 
-std::vector<Webhook> Webhooks::all() const {
-  std::vector<Webhook> found;
-  for (auto& [id, hook] : parts_.store.list(webhookKind)) found.push_back(std::move(hook));
-  return found;
+std::string Webhooks::list() const {
+  base::JsonWriter json;
+  json.list();
+  for (auto& [id, hook] : parts_.store.list(webhookKind)) {
+    if (const Service* service = parts_.directory.service(hook.service).object)
+      hook.service = service->asked.name;
+    json.raw(encode(hook));
+  }
+  return json.endList().text() + "\n";
 }
 
-base::Task<Webhooks::Done> Webhooks::call(std::string id, std::string body) {
+void Webhooks::addRoutes(catalog::ApiRoutes& routes) {
+  constexpr size_t maxWebhook = 64 * 1024;  // bytes
+  routes.add(
+      {"GET", "/drover/webhooks", "webhook.read", "Lists webhooks.", 0, 200, "/drover/hooks"},
+      [this](const auto&) { return list(); });
+  routes.add({"POST", "/drover/webhooks", "webhook.create",
+              "Creates a webhook and returns its token once. Body: `Action` (`scale` or `update`), "
+              "`Service`, `By`, `Min`, `Max`.",
+              maxWebhook, 201, "/drover/hooks"},
+             [this](const auto& request) { return create(request.body); });
+  routes.add({"POST", "/drover/webhooks/{id}", "webhook.run",
+              "Runs a webhook. Body: `Replicas`, for a scale webhook without `By`.", maxWebhookBody,
+              200, "/drover/hooks/{id}"},
+             [this](const auto& request) { return call(request.object, request.body); });
+  routes.add({"DELETE", "/drover/webhooks/{id}", "webhook.remove", "Removes a webhook.", 0, 204,
+              "/drover/hooks/{id}"},
+             [this](const auto& request) { return remove(request.object); });
+}
+
+base::Task<std::string> Webhooks::call(std::string id, std::string body) {
   std::optional<Webhook> hook = parts_.store.get(webhookKind, id);
   if (!hook) throw ApiError(404, "no such webhook");
-  if (hook->action == Webhook::Action::update) co_return beginUpdates(*hook, body);
-  std::optional<uint64_t> asked = replicasIn(body);
-  if (hook->by == 0 && !asked)
-    throw ApiError(400, "the number of tasks is required, such as {\"Replicas\": 3}");
-  Done done = co_await scale(std::move(*hook), asked.value_or(0));
-  co_return done;
+  Done done;
+  if (hook->action == Webhook::Action::update) {
+    done = beginUpdates(*hook, body);
+  } else {
+    std::optional<uint64_t> asked = replicasIn(body);
+    if (hook->by == 0 && !asked)
+      throw ApiError(400, "the number of tasks is required, such as {\"Replicas\": 3}");
+    done = co_await scale(std::move(*hook), asked.value_or(0));
+  }
+  base::JsonWriter json;
+  json.object().members("Services", done.services);
+  if (done.isScaled) json.member("Replicas", done.replicas);
+  co_return json.endObject().text() + "\n";
 }
 
 base::Task<Webhooks::Done> Webhooks::scale(Webhook hook, uint64_t asked) {

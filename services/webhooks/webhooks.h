@@ -10,6 +10,7 @@
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/task.h"
+#include "catalog/api_routes.h"
 #include "catalog/object_store.h"
 #include "services/store/image_update.h"
 #include "services/store/service_directory.h"
@@ -17,6 +18,8 @@
 #include "services/webhooks/webhook.h"
 
 namespace services {
+
+inline constexpr size_t maxWebhookBody = 1024 * 1024;  // bytes; GitHub's are the largest by far
 
 class Webhooks {
  public:
@@ -33,21 +36,23 @@ class Webhooks {
   Webhooks(const Webhooks&) = delete;
   Webhooks& operator=(const Webhooks&) = delete;
 
-  // By a request as webhookFault() has it. Its token, which nobody can be told again.
-  base::Task<std::string> create(std::string request);
-  base::Task<> remove(std::string id);
-  std::vector<Webhook> all() const;
+  // Adds the routes under /drover/webhooks. They name a webhook by its ID, because paths are
+  // logged.
+  void addRoutes(catalog::ApiRoutes& routes);
 
+  // `body`: what the caller sent. Services are updated afterwards, which the log tells of:
+  // registries wait for a fraction of a second. Returns the JSON of the response.
+  base::Task<std::string> call(std::string id, std::string body);
+
+ private:
   struct Done {
     std::vector<std::string> services = {};  // by name
     bool isScaled = false;                   // one was, to so many tasks
     uint64_t replicas = 0;
   };
-  // `body`: what the caller sent. Services are updated afterwards, which the log tells of:
-  // registries wait for a fraction of a second.
-  base::Task<Done> call(std::string id, std::string body);
-
- private:
+  base::Task<std::string> create(std::string request);
+  base::Task<std::string> remove(std::string id);
+  std::string list() const;
   base::Task<Done> scale(Webhook hook, uint64_t asked);
   Done beginUpdates(const Webhook& hook, std::string_view notice);
   base::Task<> update(std::string service);

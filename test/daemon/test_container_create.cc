@@ -176,7 +176,9 @@ Test(container_create, refusals_come_in_order_the_request_then_its_name_then_its
   hosts.two().engine.run("web");
   hosts.knows(hosts.one(), "web");
   hosts.stage.until([&] {
-    return !hosts.one().droverd->objects.holders(docker::ObjectKind::volume, "data").empty();
+    return !hosts.one()
+                .droverd->context.objects.holders(docker::ObjectKind::volume, "data")
+                .empty();
   });
   hosts.settle();
   hosts.two().kill();
@@ -202,7 +204,8 @@ Test(container_create, when_a_node_refuses_the_next_best_one_is_tried) {
   const std::string more = R"("HostConfig":{"PortBindings":{"80/tcp":[{"HostPort":"80"}]}})";
   labels::Policy port80 = labels::decode(create("app", more)).policy;
   // The second has given the port away a moment ago, which the first does not know.
-  scheduler::Scheduler::Admission taken = hosts.two().droverd->scheduler.admit(port80, "other");
+  scheduler::Scheduler::Admission taken =
+      hosts.two().droverd->scheduler.scheduler.admit(port80, "other");
   cr_assert_eq(taken.refusedBy, "");
   HttpReply made = hosts.one().ask("POST", "/containers/create?name=web", create("app", more));
   cr_expect_eq(made.status, 201, "%s", made.body.c_str());
@@ -218,7 +221,7 @@ Test(container_create, when_all_refuse_each_node_and_its_reason_is_told) {
   labels::Policy port80 = labels::decode(create("app", more)).policy;
   std::vector<scheduler::Scheduler::Admission> taken;
   for (const std::unique_ptr<Host>& each : hosts.hosts)
-    taken.push_back(each->droverd->scheduler.admit(port80, "other"));
+    taken.push_back(each->droverd->scheduler.scheduler.admit(port80, "other"));
   const std::string target = "/containers/create?name=web";
   HttpReply reply = hosts.one().ask("POST", target, create("app", more));
   expectRefused(reply, 409, "no node can run this container");
@@ -235,11 +238,12 @@ Test(container_create, a_container_is_expected_before_its_record_comes) {
   const std::string onTwo = R"("Labels":{"io.drover.node":"host-2"})";
   HttpReply made = hosts.one().ask("POST", "/containers/create?name=web", create("app", onTwo));
   cr_assert_eq(made.status, 201, "%s", made.body.c_str());
-  const catalog::ContainerIndex::Entry* entry = hosts.one().droverd->index.find("web").entry;
+  const catalog::ContainerIndex::Entry* entry =
+      hosts.one().droverd->context.index.find("web").entry;
   cr_assert_not_null(entry);
   cr_expect_eq(entry->first, hosts.two().engine.idFor("web"));
   cr_expect(entry->second.owner == hosts.two().agent().self());
-  cr_expect(hosts.one().droverd->scheduler.knows("web"));
+  cr_expect(hosts.one().droverd->scheduler.scheduler.knows("web"));
 }
 
 Test(container_create, an_engine_that_cannot_be_reached_counts_as_a_refusal_of_its_node) {

@@ -38,9 +38,9 @@ Test(name_conflicts, nobody_gives_way_to_one_that_goes_within_a_moment) {
   hosts.one().engine.run("web", early);
   hosts.knows(hosts.two(), "web");
   hosts.two().engine.run("web", late);
-  hosts.stage.until([&] { return hosts.two().droverd->index.named("web").size() == 2; });
+  hosts.stage.until([&] { return hosts.two().droverd->context.index.named("web").size() == 2; });
   hosts.one().engine.remove("web");
-  hosts.stage.until([&] { return hosts.two().droverd->index.named("web").size() == 1; });
+  hosts.stage.until([&] { return hosts.two().droverd->context.index.named("web").size() == 1; });
   base::Timer past(hosts.stage.loop);
   bool over = false;
   past.start(base::milliseconds(1'300), [&] { over = true; });

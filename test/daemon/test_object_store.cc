@@ -17,7 +17,7 @@ namespace {
 constexpr auto noteKind = catalog::textKind("note/");
 
 catalog::ObjectStore& storeOf(Host& host) {
-  return host.droverd->store;
+  return host.droverd->context.store;
 }
 
 base::Task<> appendTo(Host& host, char letter) {

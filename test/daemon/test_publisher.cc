@@ -23,7 +23,7 @@ std::string keys(Host& seen, Host& owner, const std::string& prefix) {
 }
 
 bool holds(Host& seen, ObjectKind kind, const std::string& object) {
-  return !seen.droverd->objects.holders(kind, object).empty();
+  return !seen.droverd->context.objects.holders(kind, object).empty();
 }
 
 }  // namespace
@@ -161,7 +161,7 @@ Test(publisher, what_containers_reserve_is_known_to_all) {
   };
   engine.run("web");
   hosts.stage.until([&] { return reserved(hosts.one()) == "500000000 100 1"; });
-  cr_expect_eq(hosts.one().droverd->index.find("web").entry->second.reserves.memory, 100);
+  cr_expect_eq(hosts.one().droverd->context.index.find("web").entry->second.reserves.memory, 100);
 
   memory = "250";
   hosts.two().docker.emit("{\"Type\":\"container\",\"Action\":\"update\",\"Actor\":{\"ID\":\"" +

@@ -62,8 +62,8 @@ const labels::Policy onSecond =
 // Two nodes; of the first we see what it knows of the second.
 struct Pair {
   Hosts hosts{2};
-  Scheduler& one = hosts.one().droverd->scheduler;
-  Scheduler& two = hosts.two().droverd->scheduler;
+  Scheduler& one = hosts.one().droverd->scheduler.scheduler;
+  Scheduler& two = hosts.two().droverd->scheduler.scheduler;
   std::string second{hosts.two().agent().self().text()};
 
   Scheduler::Admission admit(const labels::Policy& policy, const std::string& name,

@@ -60,7 +60,7 @@ Test(volume_move, what_is_bound_to_its_node_may_not) {
 Test(volume_move, what_makes_no_sense_is_refused) {
   Hosts hosts(1);
   for (const char* request : {"", "[]", "{}", R"({"name":"v"})", R"({"name":"v","to":"x"})"}) {
-    Told told = hosts.stage.run(askToMove(hosts.one().droverd->volumeMove, request));
+    Told told = hosts.stage.run(askToMove(hosts.one().droverd->volumes.moves, request));
     cr_expect_eq(told.status, 400, "%s: %d", request, told.status);
   }
 }
@@ -74,7 +74,7 @@ Test(volume_move, a_volume_goes_to_no_other_node_while_a_container_is_made_with_
                ? answerOf(R"({"Name":"v","Driver":"local","Mountpoint":")" + (content / "") + "\"}")
                : std::string();
   };
-  volumes::VolumeMove& volumes = hosts.one().droverd->volumeMove;
+  volumes::VolumeMove& volumes = hosts.one().droverd->volumes.moves;
   const std::string request = R"({"name":"v","to":")" + hosts.two().id() + "\"}";
   std::unique_ptr<volumes::VolumeMove::Use> use = volumes.use({"v", "w"});
   std::unique_ptr<volumes::VolumeMove::Use> another = volumes.use({"v"});

@@ -71,7 +71,7 @@ void CheckedContainer::fallIll() {
 
 size_t CheckedContainer::showing(std::string_view health) const {
   return std::count_if(machines_.all().begin(), machines_.all().end(), [&](const auto& each) {
-    const auto* entry = each->isUp() ? each->host->droverd->index.find(id_).entry : nullptr;
+    const auto* entry = each->isUp() ? each->host->droverd->context.index.find(id_).entry : nullptr;
     return entry && entry->second.health == health;
   });
 }
@@ -81,7 +81,7 @@ std::vector<size_t> CheckedContainer::observing(bool isWell) const {
   for (size_t i = 0; i < machines_.size(); i++) {
     Machine& machine = *machines_.all()[i];
     if (!machine.isUp()) continue;
-    const health::Observations::ByNode& told = machine.host->droverd->observations.of(id_);
+    const health::Observations::ByNode& told = machine.host->droverd->health.observations.of(id_);
     auto own = told.find(machine.host->agent().self());
     if (own != told.end() && own->second.isWell == isWell) hosts.push_back(i);
   }

@@ -95,7 +95,7 @@ void HealedContainers::start(const std::string& name, size_t machine, bool isFen
   const cluster::NodeId owner = machines_[machine].host->agent().self();
   auto knows = [&](const std::unique_ptr<Machine>& each) {
     return each->host->agent().state().find(owner, "spec/" + id) &&
-           each->host->droverd->index.find(id).entry;
+           each->host->droverd->context.index.find(id).entry;
   };
   auto allKnow = [&] { return std::all_of(machines_.all().begin(), machines_.all().end(), knows); };
   if (!machines_.until(allKnow, seconds(20)))

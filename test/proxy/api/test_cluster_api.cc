@@ -291,7 +291,7 @@ Test(cluster_api, records_tell_whom_to_ask_first) {
   two.volumes = {"data"};
   two.images = {"app"};
   for (const char* kind : {"network", "volume", "image"}) two.tell(kind, "create");
-  const catalog::ObjectIndex& objects = hosts.one().droverd->objects;
+  const catalog::ObjectIndex& objects = hosts.one().droverd->context.objects;
   hosts.stage.until([&] {
     return !objects.holders(docker::ObjectKind::network, "back").empty() &&
            !objects.holders(docker::ObjectKind::volume, "data").empty() &&
@@ -318,7 +318,7 @@ Test(cluster_api, networks_and_volumes_of_a_node_that_is_down_stay_and_images_do
   two.volumes = {"data"};
   two.images = {"far"};
   for (const char* kind : {"network", "volume", "image"}) two.tell(kind, "create");
-  const catalog::ObjectIndex& objects = hosts.one().droverd->objects;
+  const catalog::ObjectIndex& objects = hosts.one().droverd->context.objects;
   hosts.stage.until([&] {
     return !objects.holders(docker::ObjectKind::network, "back").empty() &&
            !objects.holders(docker::ObjectKind::volume, "data").empty() &&

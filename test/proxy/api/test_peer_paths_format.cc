@@ -9,12 +9,14 @@
 #include "orchestrator/create/create_headers.h"
 #include "proxy/api/routes.h"
 #include "test/golden.h"
+#include "test/house.h"
 
 Test(peer_paths_format, those_of_then_have_their_rows) {
   std::istringstream lines(test::golden("peer_paths"));
+  const test::House house;
   int read = 0;
   for (std::string method, path; lines >> method >> path; read++) {
-    const proxy::Route& route = proxy::match(proxy::routes(), method, path).route();
+    const proxy::Route& route = proxy::match(house.handlers.api.routes(), method, path).route();
     cr_expect_eq(route.method, method, "%s", path.c_str());
     cr_expect_eq(route.pattern, path, "%s", path.c_str());
   }

@@ -1,4 +1,5 @@
 #include "proxy/api/routes.h"
+#include "test/house.h"
 
 #include <criterion/criterion.h>
 
@@ -110,9 +111,11 @@ Test(routes, each_request_finds_its_row) {
 }
 
 Test(routes, every_row_is_reached_by_what_it_describes) {
+  const test::House house;
+  const std::span<const Route> table = house.handlers.api.routes();
   std::set<std::string> seen;
-  for (size_t i = 0; i + 1 < routes().size(); i++) {
-    const Route& route = routes()[i];
+  for (size_t i = 0; i + 1 < table.size(); i++) {
+    const Route& route = table[i];
     std::string target(route.pattern);
     for (size_t at; (at = target.find('{')) != std::string::npos;) {
       size_t end = target.find('}');
@@ -122,11 +125,11 @@ Test(routes, every_row_is_reached_by_what_it_describes) {
     std::string what = std::string(route.method) + " " + target;
     cr_expect(seen.insert(what).second, "%s stands twice in the table", what.c_str());
     cr_expect_eq(std::ranges::count(route.action, '.'), 1, "%s has no action", what.c_str());
-    cr_expect_eq(match(route.method, target).index, i, "%s", what.c_str());
-    cr_expect_eq(match(route.method, "/v1.41" + target).index, i, "%s", what.c_str());
+    cr_expect_eq(proxy::match(table, route.method, target).index, i, "%s", what.c_str());
+    cr_expect_eq(proxy::match(table, route.method, "/v1.41" + target).index, i, "%s", what.c_str());
   }
-  cr_expect_eq(routes().back().pattern, "other");
-  cr_expect(routes().back().access == Access::clients);
+  cr_expect_eq(table.back().pattern, "other");
+  cr_expect(table.back().access == Access::clients);
 }
 
 Test(routes, say_what_comes_and_what_changes) {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "proxy/api/routes.h"
+#include "test/house.h"
 
 using namespace proxy;
 
@@ -16,7 +17,9 @@ constexpr Sender senders[] = {Sender::local, Sender::client, Sender::stranger, S
 
 struct Asked {
   explicit Asked(const std::string& text) { reader.feedHead(text); }
-  Passage pass(Sender sender) { return proxy::pass(routes(), sender, reader.head()); }
+  Passage pass(Sender sender, std::span<const Route> table = routes()) {
+    return proxy::pass(table, sender, reader.head());
+  }
   base::MessageReader reader{base::MessageReader::Kind::request, {}};
 };
 
@@ -84,8 +87,10 @@ Test(gate, what_has_been_seen_is_heard_from_nodes_only) {
 }
 
 Test(gate, every_route_is_open_to_those_the_table_says_and_to_nobody_else) {
-  for (size_t i = 0; i < routes().size(); i++) {
-    const Route& route = routes()[i];
+  const test::House house;
+  const std::span<const Route> table = house.handlers.api.routes();
+  for (size_t i = 0; i < table.size(); i++) {
+    const Route& route = table[i];
     std::string method(route.method.empty() ? "GET" : route.method);
     std::string target = targetOf(route);
     char escape[4];
@@ -94,7 +99,8 @@ Test(gate, every_route_is_open_to_those_the_table_says_and_to_nobody_else) {
     for (Sender sender : senders) {
       for (const std::string& each :
            {target, "/v1.41" + target, spelled, "http://host" + target, "/v1.41" + spelled}) {
-        Passage passage = ask(sender, method + " " + each);
+        Asked asked(method + " " + each + " HTTP/1.1\r\nHost: d\r\n\r\n");
+        Passage passage = asked.pass(sender, table);
         cr_expect_eq(passage.route.index, i, "%s", each.c_str());
         bool open = passage.status == 0;
         cr_expect_eq(open, mayPass(sender, route), "sender %d: %s %s", static_cast<int>(sender),

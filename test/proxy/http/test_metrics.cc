@@ -32,7 +32,8 @@ double valueOf(const std::string& text, const std::string& name) {
 }  // namespace
 
 Test(metrics, requests_count_by_route_method_and_code) {
-  Metrics metrics(countedRoutes, "1.2.3");
+  Metrics metrics("1.2.3");
+  for (std::string_view route : countedRoutes) metrics.addRoute(route);
   metrics.requestDone(1, "GET", 200, 0.003, 5, 1000);
   metrics.requestDone(1, "GET", 200, 0.003, 5, 1000);
   metrics.requestDone(1, "GET", 404, 0.2, 0, 30);
@@ -55,7 +56,8 @@ Test(metrics, requests_count_by_route_method_and_code) {
 }
 
 Test(metrics, what_was_shown_counts_on) {
-  Metrics metrics(countedRoutes, "1");
+  Metrics metrics("1");
+  for (std::string_view route : countedRoutes) metrics.addRoute(route);
   for (int i = 1; i <= 3; i++) {
     metrics.requestDone(0, "GET", 200, 100, 5, 7);
     std::string text = metrics.render(), times = std::to_string(i);
@@ -72,13 +74,15 @@ Test(metrics, what_was_shown_counts_on) {
 }
 
 Test(metrics, routes_without_requests_take_no_lines) {
-  Metrics metrics(countedRoutes, "1");
+  Metrics metrics("1");
+  for (std::string_view route : countedRoutes) metrics.addRoute(route);
   metrics.requestDone(0, "GET", 200, 0, 0, 0);
   cr_assert_eq(metrics.render().find("containers/json"), std::string::npos);
 }
 
 Test(metrics, unknown_methods_and_codes_share_a_series) {
-  Metrics metrics(countedRoutes, "1");
+  Metrics metrics("1");
+  for (std::string_view route : countedRoutes) metrics.addRoute(route);
   for (int code = -5; code < 2000; ++code) {
     metrics.requestDone(0, "M" + std::to_string(code), code, 0, 0, 0);
   }
@@ -92,7 +96,8 @@ Test(metrics, unknown_methods_and_codes_share_a_series) {
 }
 
 Test(metrics, connections_are_shown_by_listener) {
-  Metrics metrics(countedRoutes, "1");
+  Metrics metrics("1");
+  for (std::string_view route : countedRoutes) metrics.addRoute(route);
   std::size_t local = metrics.addListener("unix:///a");
   std::size_t tls = metrics.addListener("tcp://0.0.0.0:2376");
   metrics.connectionOpened(local);
@@ -112,7 +117,8 @@ Test(metrics, connections_are_shown_by_listener) {
 }
 
 Test(metrics, streams_engine_and_cache_are_shown) {
-  Metrics metrics(countedRoutes, "1.2.3");
+  Metrics metrics("1.2.3");
+  for (std::string_view route : countedRoutes) metrics.addRoute(route);
   metrics.streamOpened();
   metrics.streamOpened();
   metrics.streamClosed();
@@ -136,7 +142,8 @@ Test(metrics, streams_engine_and_cache_are_shown) {
 }
 
 Test(metrics, the_process_figures_are_those_of_this_process) {
-  Metrics metrics(countedRoutes, "1");
+  Metrics metrics("1");
+  for (std::string_view route : countedRoutes) metrics.addRoute(route);
   double before = valueOf(metrics.render(), "process_open_fds");
   int descriptor = ::dup(0);
   std::string text = metrics.render();
@@ -153,13 +160,15 @@ Test(metrics, the_process_figures_are_those_of_this_process) {
 
 Test(metrics, label_values_are_escaped) {
   constexpr std::string_view odd[] = {"a\"b\\c\nd"};
-  Metrics metrics(odd, "1");
+  Metrics metrics("1");
+  for (std::string_view route : odd) metrics.addRoute(route);
   metrics.requestDone(0, "GET", 200, 0, 0, 0);
   cr_assert(hasLine(metrics.render(), "drover_http_sent_bytes_total{route=\"a\\\"b\\\\c\\nd\"} 0"));
 }
 
 Test(metrics, turns_of_the_loop_are_shown_and_the_longest_since_the_last_scrape) {
-  Metrics metrics(countedRoutes, "1.2.3");
+  Metrics metrics("1.2.3");
+  for (std::string_view route : countedRoutes) metrics.addRoute(route);
   base::TurnTimes turns;
   turns.add({std::chrono::milliseconds(2), {}});
   turns.add({std::chrono::milliseconds(80), std::chrono::milliseconds(60)});
@@ -175,7 +184,8 @@ Test(metrics, turns_of_the_loop_are_shown_and_the_longest_since_the_last_scrape)
 }
 
 Test(metrics, what_parts_register_is_asked_for_at_each_scrape) {
-  Metrics metrics(countedRoutes, "1.2.3");
+  Metrics metrics("1.2.3");
+  for (std::string_view route : countedRoutes) metrics.addRoute(route);
   double level = 3, total = 5;
   metrics.gauge("drover_tank_level", "How full.", [&level] { return level; });
   for (const char* side : {"left", "right"})
@@ -196,7 +206,8 @@ Test(metrics, what_parts_register_is_asked_for_at_each_scrape) {
 }
 
 Test(metrics, renamed_ones_are_served_under_both_names) {
-  Metrics metrics(countedRoutes, "1.2.3");
+  Metrics metrics("1.2.3");
+  for (std::string_view route : countedRoutes) metrics.addRoute(route);
   metrics.gauge("drover_network_peers_unreachable", "Peers.", [] { return 2.0; }, {});
   metrics.counter("drover_list_revalidations_total", "Lists.", [] { return 3.0; }, {});
   const std::string text = metrics.render();

@@ -1,8 +1,9 @@
-#include "dns/name_metrics.h"
+#include "dns/module.h"
 
-#include <utility>
+#include "base/api_error.h"
 
 namespace dns {
+namespace {
 
 void addMetrics(const NameService& names, base::MetricRegistry& metrics) {
   using Counts = QueryCounts;
@@ -31,6 +32,31 @@ void addMetrics(const NameService& names, base::MetricRegistry& metrics) {
   };
   metrics.histogram("drover_dns_query_duration_seconds", "Time from a DNS query to its response.",
                     {Counts::bounds.begin(), Counts::bounds.end()}, std::move(take));
+}
+
+}  // namespace
+
+Module::Module(catalog::Context& c, overlay::Module& overlay, const NameSettings& settings,
+               uint16_t port, const overlay::Kernel& kernel)
+    : sandboxes(overlay.sandboxes),
+      names({c, c.index, overlay.networks, settings, overlay.isOn, port, kernel.putTable}) {
+  overlay.dns = this;
+  names.follow(c.feed);
+  addMetrics(names, c.metrics);
+  c.routes.add({.method = "GET",
+                .pattern = "/drover/dns",
+                .action = "cluster.diagnose",
+                .help = "Shows which containers a DNS name resolves to. Query: `name`, and `as` "
+                        "for the querying container.",
+                .alias = "/drover/names"},
+               [this](const catalog::ApiRequest& request) {
+                 const std::string name = request.query.value("name"),
+                                   container = request.query.value("as");
+                 if (name.empty()) throw base::ApiError(400, "the name parameter is required");
+                 std::optional<std::string> explanation = names.explain(container, name);
+                 if (!explanation) throw base::ApiError(404, "No such container: " + container);
+                 return std::move(*explanation);
+               });
 }
 
 }  // namespace dns

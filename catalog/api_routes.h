@@ -1,0 +1,71 @@
+#pragma once
+
+// The JSON routes that modules add to the API, for clients and for other nodes. Routes that stream,
+// or that take part in Docker's own API, are rows in proxy/api/routes.cc.
+
+#include <cstddef>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/task.h"
+#include "catalog/principal.h"
+#include "docker/query.h"
+
+namespace catalog {
+
+struct ApiRequest {
+  Principal principal;
+  std::string object;  // what stands for {…} in the pattern, decoded
+  docker::Query query;
+  std::string body;
+};
+
+// The strings are literals.
+struct ApiRoute {
+  std::string_view method, pattern;
+  std::string_view action;      // KIND.VERB, as in proxy::Route
+  std::string_view help;        // for docs/reference/api.md
+  size_t maxBody = 0;           // bytes; with 0 the body is not read
+  int status = 200;             // of a success
+  std::string_view alias = {};  // an earlier pattern that keeps working
+  bool needsCluster = true;     // outside of a cluster the request goes to the engine
+  bool isForNodes = false;
+  std::function<base::Task<std::string>(const ApiRequest&)> handler = {};
+};
+
+// A handler takes `const ApiRequest&`, which outlives its task, and throws base::ApiError. It
+// returns the JSON of the response as std::string or base::Task<std::string>, or base::Task<> for
+// an empty object. An empty string is sent as 204.
+class ApiRoutes {
+ public:
+  template <class Handler>
+  void add(ApiRoute route, Handler handler) {
+    route.handler = [handler](const ApiRequest& request) { return asTask(handler(request)); };
+    routes_.push_back(std::move(route));
+  }
+
+  // A route that only other nodes can call. Its pattern starts with /drover/v1/.
+  template <class Handler>
+  void addForNodes(std::string_view method, std::string_view pattern, Handler handler) {
+    add({method, pattern, "peer.call", "", maxPeerBody, 200, "", true, true}, std::move(handler));
+  }
+
+  const std::vector<ApiRoute>& all() const { return routes_; }
+
+  static constexpr size_t maxPeerBody = 8 * 1024 * 1024;  // bytes
+
+ private:
+  static base::Task<std::string> asTask(base::Task<std::string> body) { return body; }
+  static base::Task<std::string> asTask(std::string body) { co_return body; }
+  static base::Task<std::string> asTask(base::Task<> work) {
+    co_await work;
+    co_return "{}";
+  }
+
+  std::vector<ApiRoute> routes_;
+};
+
+}  // namespace catalog

@@ -1,0 +1,57 @@
+#include "catalog/context.h"
+
+#include "base/json.h"
+#include "cluster/agent/agent_metrics.h"
+
+namespace catalog {
+namespace {
+
+// Publishes what this engine has done so far, and returns the version of the records that has it.
+base::Task<std::string> publishNow(Context& context, const ApiRequest&) {
+  co_await context.publisher.published();
+  base::JsonWriter json;
+  co_return json.object().member("seen", context.causality.published()).endObject().text();
+}
+
+}  // namespace
+
+Context::Context(base::Loop& loop, base::Log& log, base::MetricRegistry& metrics,
+                 docker::EngineState& state, docker::ContainerListCache& lists,
+                 docker::LocalEngine& local, cluster::Agent& agent, Daemon& daemon)
+    : Runtime{loop, log, metrics, agent, feed_, leadership_},
+      state(state),
+      lists(lists),
+      local(local),
+      agent(agent),
+      publisher(*this, engine, state, lists, agent, agent, index, objects.tags(),
+                [&daemon] { return daemon.loadAverage(); }) {
+  feed.onMembership(
+      {std::bind_front(&Daemon::servePeers, &daemon), [&daemon] { daemon.stopPeers(); }});
+  index.follow(feed);
+  objects.follow(feed);
+  publisher.follow(feed);
+  agent.lookUpClaims([this](const std::string& claim) { return claimHolders.find(claim); });
+
+  for (auto [name, level] : {std::pair{"warn", base::Level::warn}, {"error", base::Level::error}})
+    metrics.counter("drover_log_lines_total", "Log lines by level.",
+                    [&log, level = level] { return static_cast<double>(log.lines(level)); },
+                    {{"level", name}});
+  cluster::addMetrics(agent, metrics);
+
+  routes.addForNodes("POST", "/drover/v1/messages", [&agent](const ApiRequest& request) {
+    agent.receiveBatch(*cluster::NodeId::parse(request.principal.name), request.body);
+    return std::string();
+  });
+  routes.addForNodes("POST", "/drover/v1/node", [&agent](const ApiRequest& request) {
+    agent.takeNodeUpdate(request.body);
+    return std::string("{}");
+  });
+  routes.addForNodes("GET", "/drover/v1/published", std::bind_front(publishNow, std::ref(*this)));
+  routes.addForNodes("POST", "/drover/v1/objects/know", [this](const ApiRequest& request) {
+    return store.awaitVersion(request.body);
+  });
+  routes.addForNodes("POST", "/drover/v1/objects/lack",
+                     [this](const ApiRequest& request) { return store.lacks(request.body); });
+}
+
+}  // namespace catalog

@@ -1,0 +1,67 @@
+#pragma once
+
+// What every module is built from: this host's engine, the cluster, and the indexes of what all
+// nodes have. A module also registers its metrics, routes and warnings here.
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "catalog/api_routes.h"
+#include "catalog/api_versions.h"
+#include "catalog/claim_holders.h"
+#include "catalog/controller.h"
+#include "catalog/locator.h"
+#include "catalog/node_client.h"
+#include "catalog/object_store.h"
+#include "catalog/publisher.h"
+#include "cluster/agent/agent.h"
+
+namespace catalog {
+
+// What the process around the modules provides. The defaults do nothing.
+class Daemon {
+ public:
+  virtual ~Daemon() = default;
+  // If this throws, the node does not enter the cluster.
+  virtual void servePeers(const cluster::Endpoint& /*listen*/) {}
+  virtual void stopPeers() {}
+  // As in /proc/loadavg, or empty if the load is not measured.
+  virtual std::string loadAverage() { return {}; }
+};
+
+class Context : public Runtime {
+  RecordFeed feed_;
+  Leadership leadership_{loop, nodes, feed_};
+
+ public:
+  // All must outlive it. Close the feed before any module is destroyed.
+  Context(base::Loop& loop, base::Log& log, base::MetricRegistry& metrics,
+          docker::EngineState& state, docker::ContainerListCache& lists, docker::LocalEngine& local,
+          cluster::Agent& agent, Daemon& daemon);
+
+  docker::EngineState& state;
+  docker::ContainerListCache& lists;
+  docker::LocalEngine& local;
+  docker::Engine& engine = local.engine();
+  const NodeClient nodeClient{local};
+
+  cluster::Agent& agent;  // for the cluster's configuration; classes take one of its interfaces
+  cluster::Records& records = agent;
+  cluster::ClaimService& claims = agent;
+  cluster::Causality& causality = agent;
+
+  ContainerIndex index;
+  ObjectIndex objects;  // the images, networks and volumes of each engine
+  ApiVersions apiVersions{nodes};
+  ClaimHolders claimHolders{index, objects, records};
+  Locator locator{engine, nodes, index, objects};
+  ObjectStore store{{*this, engine, agent, claims, causality}};
+  Publisher publisher;
+
+  ApiRoutes routes;
+  // Each function returns warnings for `docker info`.
+  std::vector<std::function<std::vector<std::string>()>> warnings;
+};
+
+}  // namespace catalog

@@ -1,0 +1,30 @@
+#pragma once
+
+// Builds and connects the classes of this folder.
+
+#include "diagnosis/doctor.h"
+#include "services/module.h"
+
+namespace diagnosis {
+
+struct Module {
+  Module(catalog::Context& c, const overlay::Module& overlay, const ingress::Module& ingress,
+         const services::Module& services, const cluster::AgentOptions& node,
+         const overlay::Kernel& kernel, const Settings& settings)
+      : doctor({c.loop, c.engine, c.agent, overlay.networks, overlay.dataPath, ingress.balancer,
+                services.directory, services.volumeHomes, node, kernel, settings}) {
+    c.routes.add(
+        {.method = "GET",
+         .pattern = "/drover/doctor",
+         .action = "cluster.diagnose",
+         .help = "Runs the checks of `docker drover doctor`. Query: `node`.",
+         .needsCluster = false},
+        [this](const auto& request) { return doctor.report(request.query.value("node")); });
+    c.routes.addForNodes("GET", "/drover/v1/doctor",
+                         [this](const auto&) { return doctor.nodeReport(); });
+  }
+
+  Doctor doctor;
+};
+
+}  // namespace diagnosis

@@ -1,0 +1,22 @@
+#pragma once
+
+// Builds and connects the classes of this folder.
+
+#include "health/health_events.h"
+#include "health/local_health.h"
+#include "health/observations.h"
+#include "health/observer.h"
+#include "ingress/module.h"
+
+namespace health {
+
+struct Module {
+  Module(catalog::Context& c, const overlay::Module& overlay, const ingress::Module& ingress);
+
+  Observations observations;
+  HealthEvents events;
+  Observer observer;
+  LocalHealth local;
+};
+
+}  // namespace health

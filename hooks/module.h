@@ -1,0 +1,40 @@
+#pragma once
+
+// Builds and connects the classes of this folder.
+
+#include <string>
+
+#include "hooks/runner.h"
+#include "hooks/settings.h"
+#include "hooks/watch.h"
+#include "ingress/module.h"
+
+namespace hooks {
+
+struct Module {
+  Module(catalog::Context& c, const ingress::Module& ingress, const HookSettings& settings,
+         const std::string& stateDir)
+      : runner(c.loop, c.log, settings.hooks),
+        watch({c, c.state, c.store, c.index, runner, stateDir,
+               [&ingress] { return ingress.certificateEnds(); }}) {
+    c.routes.add({.method = "POST",
+                  .pattern = "/drover/notifications/test",
+                  .action = "notification.test",
+                  .help = "Sends the event `test` to every entry of the setting `hooks`.",
+                  .alias = "/drover/hook"},
+                 [this](const auto&) { return sendTest(); });
+  }
+
+  base::Task<> sendTest() {
+    if (!runner.isOn())
+      throw base::ApiError(400, "this node has no hooks; add one to the hooks setting");
+    Event event = watch.test();
+    const base::Status sent = co_await runner.test(std::move(event));
+    if (!sent.ok()) throw base::ApiError(502, sent.why());
+  }
+
+  Runner runner;
+  Watch watch;
+};
+
+}  // namespace hooks

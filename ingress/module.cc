@@ -1,0 +1,132 @@
+#include "ingress/module.h"
+
+#include "base/json.h"
+#include "ingress/certificate_routes.h"
+#include "ingress/ports/clients.h"
+
+namespace ingress {
+namespace {
+
+constexpr size_t maxWeightChanges = 64 * 1024;  // bytes
+
+Authority authorityOf(const cluster::ClusterConfig& config) {
+  return {config.id, config.authorities.front(), config.authorityKey};
+}
+
+Weights weightsIn(const catalog::ObjectStore& store) {
+  return store.get(weightsKind).value_or(Weights());
+}
+
+base::Task<std::string> setWeights(Module& ingress, std::string changes) {
+  co_await ingress.changeWeights(std::move(changes));
+  co_return encode(weightsIn(ingress.c.store));
+}
+
+// The other node's side of Withdrawal::tellAll(). A busy node may receive the sender's records
+// later than one catch-up allows, so it waits for up to three seconds.
+base::Task<> settleFor(Module& ingress, const catalog::ApiRequest& request) {
+  constexpr int attempts = 12;
+  const cluster::NodeId sender = *cluster::NodeId::parse(request.principal.name);
+  const std::string seen(base::text(base::parseJson(request.body), "seen"));
+  bool isKnown = seen.empty();
+  for (int attempt = 0; attempt < attempts && !isKnown; attempt++)
+    isKnown = co_await ingress.c.causality.catchUp(sender, seen);
+  co_await ingress.ports.settled();
+  co_await ingress.balancer.settled();
+}
+
+void addMetrics(const PortService& ports, const Balancer& balancer, base::MetricRegistry& metrics) {
+  metrics.gauge("drover_shared_ports",
+                "Ports that this node forwards to containers on other nodes.",
+                [&ports] { return static_cast<double>(ports.shared()); });
+  metrics.gauge("drover_shared_ports_sync_failed",
+                "1 if the routing mesh ports could not be configured, otherwise 0.",
+                [&ports] { return ports.fault().empty() ? 0 : 1; });
+  metrics.gauge("drover_balance_routes", "Load balancer routes.",
+                [&balancer] { return static_cast<double>(balancer.routes()); });
+  metrics.gauge("drover_balance_sync_failed",
+                "1 if HAProxy's configuration could not be applied, otherwise 0.",
+                [&balancer] { return balancer.done().fault.empty() ? 0 : 1; });
+  metrics.gauge("drover_balance_update_seconds", "Duration of the last update of HAProxy.",
+                [&balancer] { return balancer.done().took.count(); });
+  auto reloads = [&balancer] { return static_cast<double>(balancer.done().reloads); };
+  metrics.counter("drover_balance_reloads_total", "Starts and reloads of HAProxy.", reloads);
+  metrics.gauge("drover_balance_reloads", "Alias of drover_balance_reloads_total.", reloads);
+}
+
+}  // namespace
+
+Module::Module(catalog::Context& context, overlay::Module& overlay, const BalanceSettings& settings,
+               const std::string& stateDir, const ModuleOptions& options)
+    : c(context),
+      ports({c, overlay.networks, overlay.dataPath, overlay.isOn, options.kernel}),
+      loopbackRelay(c.loop, c.log),
+      containerPorts(
+          {c.nodeClient, c.state, c.nodes, c.index, c.records, ports, c.log, overlay.isOn}),
+      orders({c,
+              c.store,
+              {settings.acmeServer, settings.acmeEmail, settings.acmeDnsHook, settings.acmeTlsAlpn},
+              stateDir + "/acme",
+              [this](const auto& outdated) { return balancer.withoutCertificate(outdated); },
+              [this] { return withdrawal.tellAll(); }}),
+      balancer({c, c.index, c.store, settings, stateDir + "/balance", overlay.isOn,
+                [&overlay] { return overlay.dataPath.isSynced(); },
+                std::bind_front(&PortService::addressOf, &ports),
+                std::bind_front(&PortService::setRoutedPorts, &ports),
+                [this] { return authorityOf(c.agent.config()); },
+                [this] { return orders.challenge(); }, [this] { return orders.thumbprint(); },
+                options.webhooks, options.haproxy}),
+      withdrawal({c.loop, c.nodeClient, c.nodes, c.causality, c.index, c.publisher,
+                  [this] { return settled(); }, clientsOf,
+                  [this](const std::string& id) { return balancer.serves(id) || ports.serves(id); },
+                  c.log}) {
+  ports.follow(c.feed);
+  if (overlay.isOn) loopbackRelay.follow(c.feed);
+  containerPorts.follow(c.feed);
+  orders.follow(c.feed);
+  balancer.follow(c.feed);
+  orders.onChange([this] { balancer.changed(); });
+  balancer.onReconciled([this] { orders.wantedChanged(); });
+  if (overlay.isOn) c.local.beforeStops(std::bind_front(&Withdrawal::withdraw, &withdrawal));
+  c.warnings.emplace_back([this] { return balancer.warnings(); });
+  addMetrics(ports, balancer, c.metrics);
+
+  c.routes.add({"GET", "/drover/balance", "balancer.read",
+                "Lists the load balancer's routes with their backends and errors."},
+               [this](const auto&) { return balancer.report(); });
+  c.routes.add({"GET", "/drover/balance/weights", "balancer.read",
+                "Returns the backend weights that override labels."},
+               [this](const auto&) { return encode(weightsIn(c.store)); });
+  c.routes.add(
+      {"POST", "/drover/balance/weights", "balancer.update",
+       R"(Changes weights atomically. Body: `{"blue": 0, "green": 1, "old": null}`; `null` restores the default.)",
+       maxWeightChanges},
+      [this](const auto& request) { return setWeights(*this, request.body); });
+  addCertificateRoutes(c, balancer, orders);
+  c.routes.addForNodes("POST", "/drover/v1/settle",
+                       [this](const auto& request) { return settleFor(*this, request); });
+}
+
+base::Task<> Module::settled() {
+  co_await balancer.settled();
+  co_await ports.settled();
+}
+
+base::Task<> Module::changeWeights(std::string changes) {
+  auto change = [&changes](std::optional<Weights>& weights) {
+    base::Result<Weights> changed = withChanges(weights.value_or(Weights()), changes);
+    if (!changed.ok()) throw base::ApiError(400, changed.why());
+    weights = std::move(changed.value());
+    return true;
+  };
+  co_await c.store.update(weightsKind, "", change);
+  co_await withdrawal.tellAll();
+}
+
+std::map<std::string, int64_t> Module::certificateEnds() const {
+  std::map<std::string, int64_t> ends;
+  for (const Certificate& each : balancer.done().certificates.all) ends[each.name] = each.until;
+  return ends;
+}
+
+}  // namespace ingress

@@ -1,0 +1,44 @@
+#pragma once
+
+// Builds and connects the classes of this folder.
+
+#include <map>
+#include <string>
+
+#include "ingress/balancer.h"
+#include "ingress/ports/container_ports.h"
+#include "ingress/ports/loopback_relay.h"
+#include "ingress/ports/port_service.h"
+#include "ingress/tls/certificate_orders.h"
+#include "ingress/withdrawal.h"
+#include "overlay/module.h"
+
+namespace ingress {
+
+struct ModuleOptions {
+  std::string webhooks;  // ADDRESS:PORT of the webhook listener, or empty
+  PortKernel kernel = hostPortKernel();
+  HaproxyControl haproxy = hostHaproxy();
+};
+
+struct Module {
+  Module(catalog::Context& context, overlay::Module& overlay, const BalanceSettings& settings,
+         const std::string& stateDir, const ModuleOptions& options);
+
+  // Waits until HAProxy and the kernel do what this node knows now.
+  base::Task<> settled();
+  // Applies changes as withChanges() takes them, and waits until all nodes use the new weights.
+  base::Task<> changeWeights(std::string changes);
+  // Returns when this node's certificates expire, by name, in seconds since 1970.
+  std::map<std::string, int64_t> certificateEnds() const;
+
+  catalog::Context& c;
+  PortService ports;
+  LoopbackRelay loopbackRelay;
+  ContainerPorts containerPorts;
+  CertificateOrders orders;
+  Balancer balancer;
+  Withdrawal withdrawal;
+};
+
+}  // namespace ingress

@@ -1,0 +1,89 @@
+#include "orchestrator/module.h"
+
+#include "base/api_error.h"
+#include "base/json.h"
+
+namespace orchestrator {
+namespace {
+
+std::string forecastFailover(const Healing& healing, const cluster::Nodes& nodes,
+                             const docker::Query& query) {
+  const std::string name = query.value("node");
+  std::optional<cluster::Node> node;
+  if (!name.empty()) node = catalog::nodeCalled(nodes, name);
+  if (!name.empty() && !node) throw base::ApiError(404, "node " + name + " not found");
+  if (!query.has("dry-run"))
+    throw base::ApiError(
+        400,
+        "the dry-run parameter is required: containers of a lost node are rescheduled "
+        "automatically; use \"docker drover heal\" for a preview");
+  return healing.forecast(node ? std::optional(node->id) : std::nullopt);
+}
+
+}  // namespace
+
+Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Module& volumes,
+               overlay::Module& overlay, ingress::Module& ingress, const HealingSettings& failover,
+               const RebalanceSettings& rebalance, const std::string& stateDir)
+    : catchUp({c.loop, c.nodes, c.causality, [&c] { return c.publisher.published(); }, c.log,
+               [&c] { return c.publisher.imagesPublished(); }}),
+      images(
+          c.loop, c.engine, c.nodes, c.causality, c.locator, c.log,
+          [&c] {
+            c.publisher.imagesChanged();
+            return c.publisher.published();
+          },
+          [this](cluster::Node source) { return catchUp.with({std::move(source)}); }),
+      names(c.loop, c.nodeClient, c.nodes, c.agent, c.locator, c.index, placement.scheduler, c.log),
+      nameConflicts(c.loop, c.nodeClient, c.nodes, c.index, c.log),
+      renames({c.nodeClient, c.nodes, c.index, names}),
+      placements(stateDir + "/placements", c.index, c.log),
+      localCreate(c.loop, c.engine, c.local, c.nodes, c.causality, c.locator, placement.scheduler,
+                  names, volumes.moves, overlay.localNetworks, placements),
+      creation(c.loop, c.engine, c.local, c.nodes, c.causality, c.locator, c.index,
+               placement.scheduler, names, volumes.claims, volumes.moves, localCreate, catchUp,
+               images, overlay.localNetworks, overlay.service, c.log),
+      globals({c, c.nodeClient, c.records, c.index, c.locator, placement.scheduler, names, creation,
+               renames}),
+      successors({c, c.store, c.index}),
+      moves({c.loop, c.nodeClient, c.nodes, c.records, c.store, c.causality, c.index, c.locator,
+             placement.scheduler, names, creation, renames, successors, c.log,
+             std::bind_front(&overlay::NetworkAddresses::lend, &overlay.addresses)}),
+      relocation({c.loop, c.nodes, c.records, c.causality, catchUp, c.index, c.locator,
+                  placement.scheduler, moves, c.log}),
+      rebalancing({c, c.nodeClient, c.causality, c.index, c.locator, placement.scheduler, moves,
+                   relocation},
+                  rebalance.rebalanceInterval),
+      draining({c, c.records, c.index, placement.scheduler, moves, relocation, failover}),
+      lostHosts(c.loop, c.nodes, c.log),
+      healing({c, c.nodeClient, c.records, c.claims, c.store, c.index, c.locator,
+               placement.scheduler, names, creation, moves, successors, lostHosts, failover,
+               c.causality}),
+      fencing({c, c.nodeClient, c.store, c.index, failover}),
+      recovery({c, c.nodeClient, c.records, c.index, c.locator, relocation}) {
+  nameConflicts.follow(c.feed);
+  c.publisher.setFetchedImages(images);
+  localCreate.onPublished(std::bind_front(&ingress::Balancer::leavePorts, &ingress.balancer));
+
+  c.routes.add({"POST", "/drover/heal", "cluster.diagnose",
+                "Shows where containers would go if their node failed. Query: `dry-run` "
+                "(required), `node`."},
+               [this, &c](const auto& request) {
+                 return forecastFailover(healing, c.nodes, request.query);
+               });
+  c.routes.addForNodes("POST", "/drover/v1/images/fetch",
+                       [this](const auto& request) { return images.fetch(request.body); });
+  c.routes.addForNodes("POST", "/drover/v1/rebalance",
+                       [this](const auto&) { return rebalancing.runAll(); });
+  c.routes.addForNodes("POST", "/drover/v1/take-name",
+                       [this](const auto& request) { return moves.takeName(request.body); });
+  c.routes.addForNodes("GET", "/drover/v1/placements/{id}", [this](const auto& request) {
+    return base::JsonWriter()
+        .object()
+        .member("Reason", placements.find(request.object))
+        .endObject()
+        .text();
+  });
+}
+
+}  // namespace orchestrator

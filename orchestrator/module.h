@@ -1,0 +1,46 @@
+#pragma once
+
+// Builds and connects the classes of this folder.
+
+#include <string>
+
+#include "ingress/module.h"
+#include "orchestrator/create/container_create.h"
+#include "orchestrator/failover/fencing.h"
+#include "orchestrator/failover/healing.h"
+#include "orchestrator/failover/recovery.h"
+#include "orchestrator/global/global_containers.h"
+#include "orchestrator/move/draining.h"
+#include "orchestrator/move/rebalance_settings.h"
+#include "orchestrator/move/rebalancing.h"
+#include "orchestrator/names/name_conflicts.h"
+#include "volumes/module.h"
+
+namespace orchestrator {
+
+struct Module {
+  Module(catalog::Context& c, scheduler::Module& placement, volumes::Module& volumes,
+         overlay::Module& overlay, ingress::Module& ingress, const HealingSettings& failover,
+         const RebalanceSettings& rebalance, const std::string& stateDir);
+
+  CatchUp catchUp;
+  ImageTransfer images;
+  NameClaims names;
+  NameConflicts nameConflicts;
+  ContainerRename renames;
+  PlacementLog placements;
+  LocalCreate localCreate;
+  ContainerCreate creation;
+  GlobalContainers globals;
+  Successors successors;
+  ContainerMove moves;
+  Relocation relocation;
+  Rebalancing rebalancing;
+  Draining draining;
+  LostHosts lostHosts;
+  Healing healing;
+  Fencing fencing;
+  Recovery recovery;
+};
+
+}  // namespace orchestrator

@@ -1,0 +1,21 @@
+#pragma once
+
+// The settings of all modules. Each group is declared beside the code that uses it.
+
+#include "base/setting.h"
+#include "dns/settings.h"
+#include "hooks/settings.h"
+#include "ingress/routing/settings.h"
+#include "orchestrator/model/healing_settings.h"
+#include "orchestrator/move/rebalance_settings.h"
+#include "overlay/model/settings.h"
+#include "scheduler/placement_settings.h"
+
+namespace proxy {
+
+using ModuleSettings =
+    base::SettingGroups<scheduler::PlacementSettings, orchestrator::RebalanceSettings,
+                        orchestrator::HealingSettings, hooks::HookSettings,
+                        overlay::NetworkSettings, dns::NameSettings, ingress::BalanceSettings>;
+
+}  // namespace proxy

@@ -1,0 +1,62 @@
+#include "services/module.h"
+
+#include "services/node/service_ingress.h"
+#include "services/spec/spec_json.h"
+
+namespace services {
+namespace {
+
+// Both read the cluster's SwarmSpec, which is empty while it has Docker's defaults.
+uint64_t taskHistoryLimit(const std::string& spec) {
+  if (spec.empty()) return 5;
+  return base::number(part(base::parseJson(spec), "Orchestration"), "TaskHistoryRetentionLimit");
+}
+
+std::string defaultLogDriver(const std::string& spec) {
+  return textOf(part(part(base::parseJson(spec), "TaskDefaults"), "LogDriver"));
+}
+
+}  // namespace
+
+Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Module& overlay,
+               ingress::Module& ingress, orchestrator::Module& orchestrator, bool swarmApi)
+    : directory(c.store),
+      events(directory),
+      nodeEvents({c, orchestrator.draining, events, swarmApi}),
+      swarmNetworks(
+          {c.store, overlay.networks, directory, swarmApi && overlay.isOn,
+           [&c] { return c.nodes.clustered() ? c.agent.config().createdAt : std::string(); }}),
+      edits({c.nodes, c.store, directory, overlay.networks, swarmNetworks, c.log}),
+      dataEdits(c.store, edits, directory),
+      images({c.loop, c.nodeClient, directory, edits, c.log}),
+      webhooks({c.loop, c.store, directory, edits, images, c.log}),
+      taskFiles(c),
+      fileDelivery(directory, taskFiles, c.causality),
+      localRestarts({c, c.nodeClient, c.index, directory, fileDelivery}),
+      sidekicks({c, c.nodeClient, c.index, directory}),
+      volumeHomes({c, c.records, c.store, c.objects, c.index, directory}),
+      tasks({c.loop, c.nodeClient, c.nodes, c.records, c.index, c.locator, directory,
+             overlay.networks, placement.scheduler, orchestrator.creation, fileDelivery,
+             volumeHomes, c.log,
+             [this](const std::string& service) { controller.changed(service); },
+             [&c] { return defaultLogDriver(c.agent.config().options.spec); }}),
+      controller({c, c.store, c.index, directory, placement.scheduler, orchestrator.lostHosts,
+                  tasks, volumeHomes,
+                  [&c] { return taskHistoryLimit(c.agent.config().options.spec); }}),
+      autoscaler({c, c.nodeClient, c.locator, directory, edits}),
+      imageWatch({c, directory, images}),
+      virtualIps({c, directory, controller, overlay.networks, overlay.isOn}),
+      templates({c, c.records, c.index, directory, edits}) {
+  directory.follow(c.feed);
+  serveServices(directory, ingress.ports, ingress.containerPorts, ingress.balancer);
+  orchestrator.draining.setTaskPins(volumeHomes);
+  if (swarmApi) overlay.dataPath.onWay(std::bind_front(&NodeEvents::reached, &nodeEvents));
+  ingress.balancer.onExpiring(
+      [this](const auto& each) { nodeEvents.expiring(each.name, each.until); });
+
+  webhooks.addRoutes(c.routes);
+  c.routes.addForNodes("POST", "/drover/v1/tasks/files",
+                       [this](const auto& request) { return taskFiles.keep(request.body); });
+}
+
+}  // namespace services

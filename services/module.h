@@ -1,0 +1,46 @@
+#pragma once
+
+// Builds and connects the classes of this folder.
+
+#include "orchestrator/module.h"
+#include "services/leader/autoscaler.h"
+#include "services/leader/image_watch.h"
+#include "services/leader/service_driver.h"
+#include "services/leader/template_watch.h"
+#include "services/leader/virtual_ips.h"
+#include "services/node/file_keeper.h"
+#include "services/node/local_restarts.h"
+#include "services/node/sidekick_keeper.h"
+#include "services/store/data_edits.h"
+#include "services/store/node_events.h"
+#include "services/webhooks/webhooks.h"
+
+namespace services {
+
+struct Module {
+  // `swarmApi`: clients see an active swarm.
+  Module(catalog::Context& c, scheduler::Module& placement, overlay::Module& overlay,
+         ingress::Module& ingress, orchestrator::Module& orchestrator, bool swarmApi);
+
+  ServiceDirectory directory;
+  ServiceEvents events;
+  NodeEvents nodeEvents;
+  SwarmNetworks swarmNetworks;
+  ServiceEdits edits;
+  DataEdits dataEdits;
+  ImageUpdate images;
+  Webhooks webhooks;
+  FileKeeper taskFiles;
+  FileDelivery fileDelivery;
+  LocalRestarts localRestarts;
+  SidekickKeeper sidekicks;
+  VolumeHomes volumeHomes;
+  TaskRunner tasks;
+  ServiceDriver controller;
+  Autoscaler autoscaler;
+  ImageWatch imageWatch;
+  VirtualIps virtualIps;
+  TemplateWatch templates;
+};
+
+}  // namespace services

@@ -1,0 +1,32 @@
+#pragma once
+
+// Builds and connects the classes of this folder.
+
+#include "catalog/context.h"
+#include "scheduler/module.h"
+#include "volumes/volume_claims.h"
+#include "volumes/volume_conflicts.h"
+#include "volumes/volume_move.h"
+
+namespace volumes {
+
+struct Module {
+  Module(catalog::Context& c, scheduler::Module& placement)
+      : claims(c.loop, c.nodeClient, c.nodes, c.records, c.claims, c.locator, c.objects, c.log),
+        moves({c.nodeClient, c.nodes, c.agent, c.agent, c.locator, c.index, c.objects,
+               placement.scheduler, claims, c.log}),
+        conflicts({c, c.records, c.objects, c.index}) {
+    c.warnings.emplace_back(
+        [&c] { return volumeWarnings(c.nodes, c.records, c.objects, c.index); });
+    c.routes.addForNodes("POST", "/drover/v1/volumes/move",
+                         [this](const auto& request) { return moves.move(request.body); });
+    c.routes.addForNodes("POST", "/drover/v1/volumes/take",
+                         [this](const auto& request) { return moves.take(request.body); });
+  }
+
+  VolumeClaims claims;
+  VolumeMove moves;
+  VolumeConflicts conflicts;
+};
+
+}  // namespace volumes
