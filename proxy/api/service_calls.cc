@@ -15,6 +15,7 @@
 #include "proxy/http/respond.h"
 #include "scheduler/placement_answers.h"
 #include "services/node/service_ingress.h"
+#include "services/spec/spec_json.h"
 #include "services/spec/volume_options.h"
 #include "services/store/clone.h"
 
@@ -71,7 +72,7 @@ base::Task<> ServiceCalls::list(Exchange& exchange, RouteMatch match) {
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
 }
 
-base::Task<std::vector<std::string>> ServiceCalls::warningsFor(std::string spec) {
+base::Task<std::vector<std::string>> ServiceCalls::warningsFor(const services::ServiceSpec& spec) {
   std::vector<std::string> warnings =
       co_await services::volumeOptionWarnings(spec, parts_.locator, parts_.nodeClient);
   for (std::string& each : services::warningsOf(services::readSpec(spec)))
@@ -84,7 +85,7 @@ base::Task<std::vector<std::string>> ServiceCalls::warningsFor(std::string spec)
 base::Task<> ServiceCalls::create(Exchange& exchange, RouteMatch) {
   std::string auth(exchange.request().find("X-Registry-Auth").value_or(""));
   std::string body = co_await readBody(exchange, maxSpec);
-  std::string spec = understoodObject(body, docker::serviceSpecType);
+  services::ServiceSpec spec(understoodObject(body, docker::serviceSpecType));
   const std::vector<std::string> warnings = co_await warningsFor(spec);
   std::string id = co_await parts_.edits.createService(std::move(spec), std::move(auth));
   base::JsonWriter json;
@@ -120,7 +121,7 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
   update.auth = exchange.request().find("X-Registry-Auth").value_or("");
   std::string service = objectOf(match);
   std::string body = co_await readBody(exchange, maxSpec);
-  std::string spec = understoodObject(body, docker::serviceSpecType);
+  services::ServiceSpec spec(understoodObject(body, docker::serviceSpecType));
   const std::vector<std::string> warnings = co_await warningsFor(spec);
   std::string answer = scheduler::withWarnings(R"({"Warnings":null})", warnings) + "\n";
   guardService(exchange, parts_.edits.service(service));
@@ -136,8 +137,8 @@ base::Task<> ServiceCalls::clone(Exchange& exchange, RouteMatch match) {
   std::string changes = understoodObject(body.empty() ? "{}" : body, anyObject);
   const Service& service = parts_.edits.service(original);
   if (auth.empty()) auth = service.auth;
-  std::string spec =
-      understoodObject(services::cloneSpec(service.spec, changes), docker::serviceSpecType);
+  services::ServiceSpec spec(
+      understoodObject(services::cloneSpec(service.spec, changes), docker::serviceSpecType));
   std::string id = co_await parts_.edits.createService(std::move(spec), std::move(auth));
   base::JsonWriter json;
   std::string answer = json.object().member("ID", id).endObject().text() + "\n";

@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "services/spec/spec_json.h"
+
 namespace services {
 namespace {
 
@@ -302,7 +304,7 @@ base::Task<> ServiceDriver::keepStatus(std::string id, uint64_t written, UpdateS
     if (!now || now->written != written) return false;
     now->status = status;
     if (rollsBack) {
-      setSpec(*now, std::exchange(now->previous, {}));
+      setSpec(*now, ServiceSpec(std::exchange(now->previous, {})));
       now->auth = std::exchange(now->previousAuth, {});
       keepPorts(*now);
       now->written = now->index + 1;

@@ -6,6 +6,7 @@
 #include "base/api_error.h"
 #include "catalog/container_spec.h"
 #include "services/spec/container_template.h"
+#include "services/spec/spec_json.h"
 
 namespace services {
 namespace {
@@ -85,15 +86,16 @@ void TemplateWatch::reconcile() {
 base::Task<> TemplateWatch::apply(std::string name, std::string spec) {
   const Service* service = parts_.directory.service(name).object;
   const bool isOurs = service && service->asked.name == name && !service->asked.madeOf.empty();
+  ServiceSpec document(spec);
   try {
     if (spec.empty()) {
       co_await parts_.edits.removeService(name);
     } else if (isOurs) {
       ServiceEdits::Update update{service->index};
-      co_await parts_.edits.updateService(name, std::move(spec), std::move(update));
+      co_await parts_.edits.updateService(name, std::move(document), std::move(update));
     } else {
       std::string noAuth;
-      co_await parts_.edits.createService(std::move(spec), std::move(noAuth));
+      co_await parts_.edits.createService(std::move(document), std::move(noAuth));
     }
   } catch (const base::ApiError& refused) {
     pausedUntil_[name] = parts_.loop.now() + pauseAfterRefusal;

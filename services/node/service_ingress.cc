@@ -60,9 +60,9 @@ std::set<uint16_t> routedPorts(const labels::Labels& labels) {
 
 }  // namespace
 
-std::vector<std::string> routeWarnings(const std::string& spec, const ingress::Balancer& balancer) {
-  if (!labels::mayAskForRoutes(spec) || !balancer.hasEntries()) return {};
-  const rapidjson::Document json = base::parseJson(spec);
+std::vector<std::string> routeWarnings(const ServiceSpec& spec, const ingress::Balancer& balancer) {
+  if (!balancer.hasEntries() || !labels::mayAskForRoutes(spec.text())) return {};
+  const rapidjson::Value& json = spec.json;
   labels::RouteSource source;
   source.name = base::text(json, "Name");
   for (const rapidjson::Value* owner : std::initializer_list<const rapidjson::Value*>{

@@ -16,6 +16,6 @@ void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
                    ingress::ContainerPorts& containerPorts, ingress::Balancer& balancer);
 
 // Returns what the load balancer would ignore or not serve of the labels in a ServiceSpec.
-std::vector<std::string> routeWarnings(const std::string& spec, const ingress::Balancer& balancer);
+std::vector<std::string> routeWarnings(const ServiceSpec& spec, const ingress::Balancer& balancer);
 
 }  // namespace services

@@ -64,11 +64,11 @@ std::string_view Service::templateOf(std::string_view of) const {
   return known == templates.end() ? std::string_view("{}") : std::string_view(known->json);
 }
 
-void setSpec(Service& service, std::string spec) {
-  service.spec = std::move(spec);
-  service.asked = readSpec(service.spec);
-  service.revision = revisionOf(service.spec);
-  std::string own = memberText(base::parseJson(service.spec), "TaskTemplate");
+void setSpec(Service& service, const ServiceSpec& spec) {
+  service.spec = spec.text();
+  service.asked = readSpec(spec);
+  service.revision = revisionOf(spec);
+  std::string own = memberText(spec.json, "TaskTemplate");
   std::erase_if(service.templates,
                 [&](const Template& each) { return each.revision == service.revision; });
   service.templates.insert(service.templates.begin(), {service.revision, std::move(own)});
@@ -119,13 +119,13 @@ std::string encode(const Service& service) {
 
 std::optional<Service> decodeService(std::string_view id, uint64_t index, std::string_view value) {
   const rapidjson::Document json = base::parseJson(value);
-  std::string spec = memberText(json, "Spec");
-  if (spec.empty() || id.empty()) return std::nullopt;
+  const rapidjson::Value &spec = base::child(json, "Spec"),
+                         &previous = base::child(json, "Previous");
+  if (!spec.IsObject() || id.empty()) return std::nullopt;
   Service service;
   service.id = id;
   service.index = index;
-  if (std::string previous = memberText(json, "Previous"); !previous.empty())
-    service.previous = specWithMode(previous);
+  if (previous.IsObject()) service.previous = specWithMode(ServiceSpec(previous)).text();
   service.created = base::text(json, "Created");
   service.updated = base::text(json, "Updated");
   service.written = base::number(json, "Written");
@@ -146,7 +146,7 @@ std::optional<Service> decodeService(std::string_view id, uint64_t index, std::s
       service.templates.push_back(
           {std::string(base::text(each, "Revision")), memberText(each, "Template")});
   }
-  setSpec(service, specWithMode(spec));
+  setSpec(service, specWithMode(ServiceSpec(spec)));
   return service;
 }
 

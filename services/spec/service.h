@@ -78,9 +78,9 @@ struct Service {
   bool operator==(const Service&) const = default;
 };
 
-// With this spec, JSON, and what is read of it. The template joins the others, of which only as
+// With this spec, and what is read of it. The template joins the others, of which only as
 // many are kept as there is room for.
-void setSpec(Service& service, std::string spec);
+void setSpec(Service& service, const ServiceSpec& spec);
 
 // The ports of its spec, with the numbers that they had already.
 void keepPorts(Service& service);

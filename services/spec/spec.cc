@@ -15,6 +15,7 @@
 #include "labels/text.h"
 #include "services/spec/constraint.h"
 #include "services/spec/predefined_networks.h"
+#include "services/spec/rpc_error.h"
 #include "services/spec/spec_json.h"
 
 namespace services {
@@ -343,8 +344,8 @@ void readAnsweredBy(std::string_view value, Spec& spec) {
   spec.answeredShare = static_cast<uint32_t>(*share);
 }
 
-Spec readSpec(std::string_view text_) {
-  const rapidjson::Document json = base::parseJson(text_);
+Spec readSpec(const ServiceSpec& document) {
+  const Value& json = document.json;
   const Value& task = part(json, "TaskTemplate");
   Spec spec;
   spec.name = text(json, "Name");
@@ -416,19 +417,20 @@ std::vector<std::string> warningsOf(const Spec& spec) {
   return warnings;
 }
 
-std::string specFault(std::string_view text_) {
-  const rapidjson::Document json = base::parseJson(text_);
-  if (!json.IsObject()) return "invalid JSON";
+// dockerd itself finds the errors without a gRPC code, before it asks its managers.
+base::Status validate(const ServiceSpec& document) {
+  const Value& json = document.json;
+  if (!json.IsObject()) return rpcError(400, "InvalidArgument", "invalid JSON");
   const Value& task = part(json, "TaskTemplate");
-  Spec spec = readSpec(text_);
+  Spec spec = readSpec(document);
   std::string_view runtime = text(task, "Runtime");
   if (!isGiven(task, "ContainerSpec") || (!runtime.empty() && runtime != "container"))
-    return "mismatched Runtime and *Spec fields";
+    return {400, "mismatched Runtime and *Spec fields"};
   const Value& mode = part(json, "Mode");
   int modes = 0;
   for (const char* name : {"Replicated", "Global", "ReplicatedJob", "GlobalJob"})
     modes += isGiven(mode, name);
-  if (modes > 1) return "must specify only one service mode";
+  if (modes > 1) return {400, "must specify only one service mode"};
   std::string fault = nameFault(spec.name);
   if (fault.empty()) fault = labels::protectionFault(json);
   if (fault.empty()) fault = labelsFault(part(json, "Labels"), spec);
@@ -437,15 +439,19 @@ std::string specFault(std::string_view text_) {
   if (fault.empty()) fault = updateFault(json, spec.mode);
   if (fault.empty()) fault = portsFault(part(json, "EndpointSpec"));
   if (fault.empty()) fault = hostNetworkFault(spec);
+  if (!fault.empty()) return rpcError(400, "InvalidArgument", fault);
   for (const std::string& constraint : spec.constraints) {
-    if (fault.empty()) fault = readConstraint(constraint).fault;
+    fault = readConstraint(constraint).fault;
+    if (!fault.empty())
+      return rpcError(400, fault.starts_with("constraint expected") ? "Unknown" : "InvalidArgument",
+                      fault);
   }
-  return fault;
+  return {};
 }
 
-std::string normalizedSpec(std::string_view text_) {
-  rapidjson::Document json = base::parseJson(text_);
-  if (!json.IsObject()) return "{}";
+ServiceSpec normalizedSpec(ServiceSpec spec) {
+  rapidjson::Document& json = spec.json;
+  if (!json.IsObject()) return ServiceSpec("{}");
   Allocator& memory = json.GetAllocator();
   fill(json, "Labels", Value(rapidjson::kObjectType), memory);
   Value& task = childOf(json, "TaskTemplate", memory);
@@ -458,19 +464,19 @@ std::string normalizedSpec(std::string_view text_) {
   }
   if (isGiven(task, "RestartPolicy")) fill(task["RestartPolicy"], "MaxAttempts", Value(0), memory);
   if (isGiven(json, "EndpointSpec")) fillEndpoint(json["EndpointSpec"], memory);
-  return textOf(json);
+  return spec;
 }
 
-std::string specWithMode(std::string_view text_) {
-  rapidjson::Document json = base::parseJson(text_);
-  if (!json.IsObject()) return "{}";
+ServiceSpec specWithMode(ServiceSpec spec) {
+  rapidjson::Document& json = spec.json;
+  if (!json.IsObject()) return ServiceSpec("{}");
   fillMode(json, json.GetAllocator());
-  return textOf(json);
+  return spec;
 }
 
-std::string specWithDefaults(std::string_view text_) {
-  rapidjson::Document json = base::parseJson(text_);
-  if (!json.IsObject()) return "{}";
+ServiceSpec specWithDefaults(ServiceSpec spec) {
+  rapidjson::Document& json = spec.json;
+  if (!json.IsObject()) return ServiceSpec("{}");
   Allocator& memory = json.GetAllocator();
   Value& task = childOf(json, "TaskTemplate", memory);
   Value& container = childOf(task, "ContainerSpec", memory);
@@ -490,12 +496,12 @@ std::string specWithDefaults(std::string_view text_) {
     fillUpdate(update, memory);
   }
   fillEndpoint(childOf(json, "EndpointSpec", memory), memory);
-  return textOf(json);
+  return spec;
 }
 
-std::string revisionOf(std::string_view spec) {
+std::string revisionOf(const ServiceSpec& spec) {
   // Clients read specs with defaults and write them back so.
-  rapidjson::Document json = base::parseJson(specWithDefaults(spec));
+  rapidjson::Document json = specWithDefaults(spec).json;
   base::JsonWriter writer;
   writer.object();
   if (Value* task = const_cast<Value*>(member(json, "TaskTemplate")); task && task->IsObject()) {

@@ -7,9 +7,9 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
+#include "base/status.h"
 #include "docker/protection.h"
 #include "labels/autoscale.h"
 #include "labels/resources.h"
@@ -101,25 +101,25 @@ struct Spec {
   bool operator==(const Spec&) const = default;
 };
 
-// Of JSON that specFault() has nothing against; what makes no sense is as if it was not there.
-Spec readSpec(std::string_view json);
+struct ServiceSpec;  // spec_json.h
 
-// Why no service can be made of this ServiceSpec, in dockerd's words; empty if one can. It may be
-// without a name.
-std::string specFault(std::string_view json);
+// Ignores members that are invalid.
+Spec readSpec(const ServiceSpec& spec);
 
-// What will be done otherwise than it asks.
+// Fails with dockerd's error if no service can be created from the spec. The name may be missing.
+base::Status validate(const ServiceSpec& spec);
+
+// Returns what drover does differently than the spec requests.
 std::vector<std::string> warningsOf(const Spec& spec);
 
-// The spec as it is kept and shown: with what swarm mode fills in.
-std::string normalizedSpec(std::string_view json);
-// The same with the defaults of what was not given (insertDefaults).
-std::string specWithDefaults(std::string_view json);
-// Returns the spec with the defaults of its Mode, which earlier versions of droverd did not store.
-std::string specWithMode(std::string_view json);
+// Returns the spec as it is stored and shown, with the members that swarm mode fills in.
+ServiceSpec normalizedSpec(ServiceSpec spec);
+// Adds the defaults of all other members (insertDefaults).
+ServiceSpec specWithDefaults(ServiceSpec spec);
+// Adds the defaults of its Mode, which earlier versions of droverd did not store.
+ServiceSpec specWithMode(ServiceSpec spec);
 
-// A name for all that makes tasks different from those of another spec: a change of anything else
-// replaces no task. 16 hexadecimal digits.
-std::string revisionOf(std::string_view spec);
+// Returns 16 hexadecimal digits that change only if the spec's tasks must be replaced.
+std::string revisionOf(const ServiceSpec& spec);
 
 }  // namespace services

@@ -53,4 +53,16 @@ inline std::string textOf(const rapidjson::Value& json) {
   return writer.value(json).text();
 }
 
+// A ServiceSpec of Docker's API. A request parses it once, and passes it on as this document.
+struct ServiceSpec {
+  explicit ServiceSpec(std::string_view text) : json(base::parseJson(text)) {}
+  explicit ServiceSpec(const rapidjson::Value& value) { json.CopyFrom(value, json.GetAllocator()); }
+  ServiceSpec(const ServiceSpec& other) : ServiceSpec(other.json) {}
+  ServiceSpec(ServiceSpec&&) = default;
+
+  std::string text() const { return textOf(json); }
+
+  rapidjson::Document json;  // not an object if the text is not JSON
+};
+
 }  // namespace services

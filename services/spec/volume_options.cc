@@ -30,10 +30,9 @@ VolumeConfig volumeConfig(const rapidjson::Value& json, const char* driverMember
 
 // By volume name. A mount without a driver configuration accepts any volume, and a template has
 // another value in each task.
-std::map<std::string, VolumeConfig> requestedVolumes(const std::string& spec) {
+std::map<std::string, VolumeConfig> requestedVolumes(const ServiceSpec& spec) {
   std::map<std::string, VolumeConfig> volumes;
-  const rapidjson::Document json = base::parseJson(spec);
-  const rapidjson::Value& container = part(part(json, "TaskTemplate"), "ContainerSpec");
+  const rapidjson::Value& container = part(part(spec.json, "TaskTemplate"), "ContainerSpec");
   each(container, "Mounts", [&](const rapidjson::Value& mount) {
     const rapidjson::Value& driver = part(part(mount, "VolumeOptions"), "DriverConfig");
     std::string name(base::text(mount, "Source"));
@@ -47,7 +46,7 @@ std::map<std::string, VolumeConfig> requestedVolumes(const std::string& spec) {
 
 }  // namespace
 
-base::Task<std::vector<std::string>> volumeOptionWarnings(std::string spec,
+base::Task<std::vector<std::string>> volumeOptionWarnings(const ServiceSpec& spec,
                                                           catalog::Locator& locator,
                                                           catalog::NodeClient nodeClient) {
   std::vector<std::string> warnings;

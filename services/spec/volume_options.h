@@ -9,12 +9,13 @@
 #include "base/task.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
+#include "services/spec/spec.h"
 
 namespace services {
 
 // Returns one warning for each such volume of the ServiceSpec `spec`. A warning names the nodes,
 // and never the options, which may contain a password. `locator` must outlive the task.
-base::Task<std::vector<std::string>> volumeOptionWarnings(std::string spec,
+base::Task<std::vector<std::string>> volumeOptionWarnings(const ServiceSpec& spec,
                                                           catalog::Locator& locator,
                                                           catalog::NodeClient nodeClient);
 

@@ -18,15 +18,6 @@ std::optional<docker::ImageReference> imageIn(const Service& service) {
       base::text(part(part(spec, "TaskTemplate"), "ContainerSpec"), "Image"));
 }
 
-// The spec with this image instead.
-std::string withImage(const std::string& spec, const std::string& image) {
-  rapidjson::Document json = base::parseJson(spec);
-  rapidjson::Value name(image.data(), static_cast<rapidjson::SizeType>(image.size()),
-                        json.GetAllocator());
-  json["TaskTemplate"]["ContainerSpec"]["Image"] = name;
-  return textOf(json);
-}
-
 }  // namespace
 
 std::optional<docker::ImageReference> imageAskedFor(const Service& service) {
@@ -79,7 +70,9 @@ base::Task<base::Result<ImageUpdate::Found>> ImageUpdate::apply(std::string id,
   if (imageAskedFor(*service) != image || found.digest == imageIn(*service)->digest)
     co_return found;
   std::string name = image.familiar() + "@" + found.digest;
-  std::string spec = withImage(service->spec, name);
+  ServiceSpec spec(service->spec);
+  spec.json["TaskTemplate"]["ContainerSpec"]["Image"].SetString(name.c_str(),
+                                                                spec.json.GetAllocator());
   ServiceEdits::Update update{.version = service->index};
   parts_.log.info("service updated to a new image from its registry",
                   {{"service", service->asked.name}, {"image", name}});

@@ -23,42 +23,10 @@ using base::ApiError;
 // Those that nobody asks for by number; as in swarm mode.
 constexpr uint16_t firstPort = 30'000, lastPort = 32'767;
 
-// Some of them dockerd finds before it asks its managers.
-void refuseFault(const std::string& fault) {
-  if (fault.starts_with("mismatched") || fault.starts_with("must specify"))
-    throw ApiError(400, fault);
-  if (fault.starts_with("constraint expected")) refuse(400, "Unknown", fault);
-  if (!fault.empty()) refuse(400, "InvalidArgument", fault);
-}
-
-bool isSame(const std::string& one, const std::string& other) {
-  return base::parseJson(one) == base::parseJson(other);
-}
-
-std::string withName(const std::string& spec, const std::string& name) {
-  rapidjson::Document json = base::parseJson(spec);
-  if (json.HasMember("Name")) json.RemoveMember("Name");
-  json.AddMember("Name", rapidjson::Value(name.c_str(), json.GetAllocator()), json.GetAllocator());
-  return textOf(json);
-}
-
-// `spec` with the Mode of `from`.
-std::string withModeOf(const std::string& spec, const std::string& from) {
-  rapidjson::Document json = base::parseJson(spec), other = base::parseJson(from);
-  if (!json.IsObject() || !base::member(other, "Mode")) return spec;
-  json.RemoveMember("Mode");
-  json.AddMember("Mode", rapidjson::Value(other["Mode"], json.GetAllocator()), json.GetAllocator());
-  return textOf(json);
-}
-
-std::string withReplicas(const std::string& spec, uint64_t replicas) {
-  rapidjson::Document json = base::parseJson(spec);
-  rapidjson::Value mode(rapidjson::kObjectType), replicated(rapidjson::kObjectType);
-  replicated.AddMember("Replicas", replicas, json.GetAllocator());
-  mode.AddMember("Replicated", replicated, json.GetAllocator());
-  json.RemoveMember("Mode");
-  json.AddMember("Mode", mode, json.GetAllocator());
-  return textOf(json);
+void setMember(ServiceSpec& spec, const char* name, const rapidjson::Value& value) {
+  rapidjson::Document::AllocatorType& memory = spec.json.GetAllocator();
+  spec.json.RemoveMember(name);
+  spec.json.AddMember(rapidjson::StringRef(name), rapidjson::Value(value, memory), memory);
 }
 
 }  // namespace
@@ -84,26 +52,20 @@ std::string ServiceEdits::networkId(const std::string& reference) const {
   throw ApiError(404, "network " + reference + " not found");
 }
 
-// With the ids of its networks, as reads have them.
-std::string ServiceEdits::resolved(const std::string& spec) const {
-  rapidjson::Document json = base::parseJson(spec);
-  eachAttachment(json, [&](rapidjson::Value& attachment) {
+// Returns the spec as it is stored, with the IDs of its networks. Throws if it refers to a network,
+// a secret or a config that does not exist.
+ServiceSpec ServiceEdits::resolved(ServiceSpec given) const {
+  ServiceSpec spec = normalizedSpec(std::move(given));
+  eachAttachment(spec.json, [&](rapidjson::Value& attachment) {
     std::string id = networkId(std::string(base::text(attachment, "Target")));
-    attachment["Target"].SetString(id.c_str(), json.GetAllocator());
+    attachment["Target"].SetString(id.c_str(), spec.json.GetAllocator());
   });
-  return textOf(json);
-}
-
-void ServiceEdits::requireData(const std::string& spec) const {
-  const rapidjson::Document json = base::parseJson(spec);
-  const rapidjson::Value* task = base::member(json, "TaskTemplate");
-  const rapidjson::Value* container = task ? base::member(*task, "ContainerSpec") : nullptr;
-  if (!container) return;
-  for (const TaskFile& file : filesOf(*container)) {
+  for (const TaskFile& file : filesOf(part(part(spec.json, "TaskTemplate"), "ContainerSpec"))) {
     DataKind kind = file.kind == "secret" ? DataKind::secret : DataKind::config;
     if (!parts_.directory.all(kind).contains(file.object))
       refuse(400, "InvalidArgument", file.kind + " not found: " + file.object);
   }
+  return spec;
 }
 
 // What would only be found out when the first container is made: templates and labels that nobody
@@ -172,19 +134,18 @@ void ServiceEdits::choosePorts(Service& service) const {
   }
 }
 
-base::Task<std::string> ServiceEdits::createService(std::string spec, std::string auth) {
-  std::string fault = specFault(spec);
-  refuseFault(fault);
+base::Task<std::string> ServiceEdits::createService(ServiceSpec spec, std::string auth) {
+  validate(spec).throwIfFailed();
   Service service;
   service.id = catalog::randomId();
   service.created = service.updated = base::rfc3339Now();
   service.executed = service.created;
   service.written = 1;
   service.auth = std::move(auth);
-  setSpec(service, resolved(normalizedSpec(spec)));
-  if (service.asked.name.empty())
-    setSpec(service, withName(service.spec, service.id.substr(0, 12)));
-  requireData(service.spec);
+  ServiceSpec stored = resolved(std::move(spec));
+  if (base::text(stored.json, "Name").empty())
+    setMember(stored, "Name", rapidjson::Value(service.id.c_str(), 12, stored.json.GetAllocator()));
+  setSpec(service, stored);
   tryContainer(service);
   std::function<base::Task<>()> make = [this, &service]() -> base::Task<> {
     return makeService(service);
@@ -216,17 +177,17 @@ base::Task<> ServiceEdits::edit(std::string id, std::function<void(Service&)> ch
                              service(id).asked.name);
 }
 
-void ServiceEdits::takeSpec(Service& service, std::string spec, const Update& update) const {
+void ServiceEdits::takeSpec(Service& service, const ServiceSpec& spec, const Update& update) const {
   Mode mode = service.asked.mode;
   std::string name = service.asked.name, before = service.spec;
   std::string auth = update.keepsPreviousAuth ? service.previousAuth : service.auth;
   if (!update.auth.empty()) auth = update.auth;
   service.previousAuth = std::exchange(service.auth, std::move(auth));
-  if (isSame(before, spec)) {
+  if (ServiceSpec(before).json == spec.json) {
     if (service.status.isPaused()) service.status = {};  // it goes on
     return;
   }
-  setSpec(service, std::move(spec));
+  setSpec(service, spec);
   tryContainer(service);
   if (service.asked.name != name)
     refuse(501, "Unimplemented", "renaming services is not supported");
@@ -242,21 +203,20 @@ void ServiceEdits::goBack(Service& service) const {
   if (service.previous.empty())
     refuse(400, "FailedPrecondition", "service " + service.id + " does not have a previous spec");
   std::string before = std::move(service.spec);
-  std::string next = withModeOf(service.previous, before);
-  if (isSame(next, before)) next = std::move(service.previous);
-  setSpec(service, std::move(next));
+  const ServiceSpec current(before), previous(service.previous);
+  ServiceSpec next = previous;
+  setMember(next, "Mode", current.json["Mode"]);
+  setSpec(service, next.json == current.json ? previous : next);
   service.previous = std::move(before);
   std::swap(service.auth, service.previousAuth);
   service.status = {UpdateStatus::State::rollbackStarted, instantNow(), Instant(0),
                     "manually requested rollback", 0};
 }
 
-base::Task<> ServiceEdits::updateService(std::string reference, std::string spec, Update update) {
-  std::string fault = specFault(spec);
-  refuseFault(fault);
+base::Task<> ServiceEdits::updateService(std::string reference, ServiceSpec spec, Update update) {
+  validate(spec).throwIfFailed();
   std::string id = service(reference).id;
-  std::string next = resolved(normalizedSpec(spec));
-  requireData(next);
+  const ServiceSpec next = resolved(std::move(spec));
   std::function<void(Service&)> change = [this, &next, &update](Service& now) {
     // An update's progress is written, too, of which its client need not have heard.
     if (update.version < now.written || update.version > now.index)
@@ -280,7 +240,10 @@ base::Task<> ServiceEdits::updateService(std::string reference, std::string spec
 
 base::Task<> ServiceEdits::scaleService(std::string id, Count count) {
   std::function<void(Service&)> change = [this, &count](Service& now) {
-    setSpec(now, withReplicas(now.spec, count(now.asked.replicas)));
+    ServiceSpec spec(now.spec);
+    const std::string replicas = std::to_string(count(now.asked.replicas));
+    setMember(spec, "Mode", base::parseJson(R"({"Replicated":{"Replicas":)" + replicas + "}}"));
+    setSpec(now, spec);
     tryAnswerer(now);
   };
   co_await edit(std::move(id), std::move(change));
@@ -296,7 +259,7 @@ base::Task<> ServiceEdits::replaceData(std::string before, std::string next) {
       std::string spec = now.spec;
       for (size_t at = 0; (at = spec.find(before, at)) != std::string::npos; at += next.size())
         spec.replace(at, before.size(), next);
-      takeSpec(now, std::move(spec), Update());
+      takeSpec(now, ServiceSpec(spec), Update());
       now.written = now.index + 1;
     };
     try {

@@ -32,15 +32,15 @@ class ServiceEdits {
   // All must outlive it.
   explicit ServiceEdits(Parts parts) : parts_(parts) {}
 
-  // `spec`: ServiceSpec, JSON. `auth`: X-Registry-Auth, may be empty. The new one's id.
-  base::Task<std::string> createService(std::string spec, std::string auth);
+  // `auth`: X-Registry-Auth, may be empty. The new one's id.
+  base::Task<std::string> createService(ServiceSpec spec, std::string auth);
   struct Update {
     uint64_t version = 0;  // that the client has seen
     bool rollsBack = false;
     bool keepsPreviousAuth = false;  // registryAuthFrom=previous-spec
     std::string auth = {};           // empty: the one that there is
   };
-  base::Task<> updateService(std::string service, std::string spec, Update update);
+  base::Task<> updateService(std::string service, ServiceSpec spec, Update update);
   // As many tasks as `count` makes of how many there are to be, of a replicated one. The spec
   // before stays the one to go back to.
   using Count = std::function<uint64_t(uint64_t present)>;
@@ -55,12 +55,11 @@ class ServiceEdits {
 
  private:
   std::string networkId(const std::string& reference) const;
-  std::string resolved(const std::string& spec) const;
-  void requireData(const std::string& spec) const;
+  ServiceSpec resolved(ServiceSpec given) const;
   void tryContainer(const Service& service) const;
   void tryAnswerer(const Service& service) const;
   void choosePorts(Service& service) const;
-  void takeSpec(Service& service, std::string spec, const Update& update) const;
+  void takeSpec(Service& service, const ServiceSpec& spec, const Update& update) const;
   void goBack(Service& service) const;
   base::Task<> makeService(Service& service);
   base::Task<> edit(std::string id, std::function<void(Service&)> change);

@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "docker/merge_json.h"
+#include "services/spec/spec_json.h"
 
 namespace services {
 namespace {
@@ -143,7 +144,8 @@ std::string shown(const Service& service, const ShownService& how) {
   json.object().member("ID", service.id);
   json.object("Version").member("Index", service.index).endObject();
   json.member("CreatedAt", service.created).member("UpdatedAt", service.updated);
-  json.raw("Spec", how.withDefaults ? specWithDefaults(service.spec) : service.spec);
+  json.raw("Spec",
+           how.withDefaults ? specWithDefaults(ServiceSpec(service.spec)).text() : service.spec);
   if (!service.previous.empty()) json.raw("PreviousSpec", service.previous);
   writeEndpoint(json, service, how.networks);
   writeStatus(json, service.status);

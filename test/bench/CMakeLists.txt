@@ -14,6 +14,7 @@ target_link_libraries(drover-bench-balance PRIVATE drover-ingress)
 
 # What is next for each service; test/bench/services builds and runs it.
 add_executable(drover-bench-services EXCLUDE_FROM_ALL services.cc)
+target_include_directories(drover-bench-services SYSTEM PRIVATE ${RapidJSON_INCLUDE_DIRS})
 target_link_libraries(drover-bench-services PRIVATE drover-services)
 
 # The memory of many names; test/bench/dns builds and runs it.

@@ -21,6 +21,7 @@
 #include "services/webhooks/push_notice.h"
 #include "services/webhooks/webhook.h"
 #include "test/fuzz/feed.h"
+#include "test/services/spec_text.h"
 
 namespace {
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "services/plan/plan.h"
+#include "test/services/spec_text.h"
 
 namespace test {
 

@@ -6,6 +6,7 @@
 #include "services/spec/service.h"
 #include "services/spec/task.h"
 #include "test/services/service_stage.h"
+#include "test/services/spec_text.h"
 
 using namespace services;
 using namespace test;

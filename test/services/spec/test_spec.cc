@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "services/spec/constraint.h"
 #include "test/services/service_stage.h"
+#include "test/services/spec_text.h"
 
 using namespace services;
 using namespace test;
@@ -168,5 +169,6 @@ Test(service_spec, renamed_labels_are_read_under_either_name_and_the_current_one
   const Spec read = readSpec(labeled(earlier));
   cr_expect(read.keepsOld == seconds(7) && read.answeredBy == "b");
   cr_expect_eq(specFault(labeled(R"("io.drover.update.keep":"long")")),
+               "rpc error: code = InvalidArgument desc = "
                "label io.drover.update.keep must be a duration, such as 5m or 24h");
 }

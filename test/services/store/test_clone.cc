@@ -6,6 +6,7 @@
 
 #include "base/json.h"
 #include "test/services/service_stage.h"
+#include "test/services/spec_text.h"
 
 using namespace services;
 using namespace test;
