@@ -4,30 +4,16 @@
 #include <utility>
 
 #include "base/fault.h"
-#include "base/json.h"
 #include "cluster/ca/draw.h"
-#include "labels/decode.h"
-#include "labels/fields.h"
-#include "services/node/task_containers.h"
-#include "services/spec/constraint.h"
-#include "services/spec/predefined_networks.h"
-#include "services/spec/sidekicks.h"
-#include "services/spec/task_request.h"
 #include "services/store/dependencies.h"
-#include "services/store/swarm_networks.h"
 
 namespace services {
 namespace {
 
 // Engines make containers one after the other, more or less.
 constexpr size_t madeAtOnce = 16;
-constexpr base::milliseconds pauseAfterFailure(1'000);
 // For so long after its end a task's container may be said to run by who has not heard of it.
 constexpr base::milliseconds saidToRun(3'000);
-
-bool isToldToStop(const Task& task) {
-  return task.desired == Desired::shutdown || task.desired == Desired::remove;
-}
 
 }  // namespace
 
@@ -219,51 +205,6 @@ base::Task<> TaskRunner::carry(std::string id) {
   }
 }
 
-std::string TaskRunner::networkName(const std::string& reference) const {
-  if (const overlay::Network* network = parts_.networks.find(reference)) return network->name;
-  std::optional<overlay::Network> local = nodeLocalNetwork(reference);
-  return local ? local->name : reference;
-}
-
-TaskRequest TaskRunner::request(const Service& service, const Task& task) const {
-  auto name = [this](const std::string& reference) { return networkName(reference); };
-  TaskNode node = taskNode(parts_.nodes, task.node);
-  TaskRequest request = requestOf(service, task, node, name, parts_.logDriver());
-  if (service.asked.protection == docker::Protection::none) return request;
-  docker::CreateRequest marked(request.body);
-  marked.setLabel(docker::protectionMarkLabel,
-                  docker::protectionMark(service.asked.protection, parts_.nodes.clusterId()));
-  request.body = marked.body();
-  return request;
-}
-
-labels::Policy TaskRunner::policyOf(const Service& service, const Task& task) const {
-  TaskRequest request = this->request(service, task);
-  labels::Policy policy = labels::decode(docker::CreateRequest(request.body)).policy;
-  policy.bind = labels::Bind::any;
-  if (policy.labels.contains(sidekicksLabel)) policy.containers.clear();  // they come with it
-  for (const std::string& each : service.asked.constraints)
-    policy.constraints.push_back(readConstraint(each).rule);
-  for (const std::string& each : service.asked.spreadOver) {
-    std::string label = spreadLabel(each);
-    if (label.empty()) continue;
-    policy.spreadBy = std::move(label);
-    break;
-  }
-  if (service.asked.maxPerNode) policy.maxPerNode = service.asked.maxPerNode;
-  for (const std::string& each : service.asked.platforms)
-    policy.platform += (policy.platform.empty() ? "" : ",") + each;
-  policy.reserve = service.asked.reserve;
-  // With io.drover.volumes=empty, the task still prefers the node that has its volume.
-  if (service.asked.replicas == 1) {
-    for (const std::string& each : policy.volumes)
-      policy.affinities.push_back({.field = std::string(labels::field::volume),
-                                   .values = {labels::Pattern::literal(each)},
-                                   .soft = true});
-  }
-  return policy;
-}
-
 // Whether there is a node; it is reserved there.
 bool TaskRunner::place(Task& task) {
   const Service* service = parts_.directory.service(task.service).object;
@@ -295,194 +236,6 @@ bool TaskRunner::place(Task& task) {
   tasks_.enter(task, State::assigned);
   making_++;
   return true;
-}
-
-// Its container, on the node that was found.
-base::Task<> TaskRunner::make(std::string id) {
-  struct Done {
-    size_t& making;
-    ~Done() { making -= making > 0; }
-  } done{making_};
-  Task* task = tasks_.find(id);
-  const Service* service = parts_.directory.service(task->service).object;
-  std::optional<cluster::Node> node = parts_.locator.node(*cluster::NodeId::parse(task->node));
-  scheduler::Scheduler::Reservation reservation = std::move(reserved_[id]);
-  reserved_.erase(id);
-  if (!service || !node) {
-    tasks_.enter(*task, State::rejected, "its node has left the cluster");
-    co_return;
-  }
-  TaskRequest request = this->request(*service, *task);
-  task->image = request.image;
-  tasks_.enter(*task, State::preparing);
-  std::string auth = service->auth;
-  labels::Policy policy = policyOf(*service, *task);
-  std::string fault = std::move(request.fault);
-  if (fault.empty()) {
-    base::Status sent =
-        co_await parts_.files.send(*service, *task, taskNode(parts_.nodes, task->node), *node);
-    fault = sent.why();
-  }
-  orchestrator::CreateAttempt made;
-  if (fault.empty()) {
-    PlacedTask placed{std::move(request.body), std::move(policy), *node,
-                      std::move(reservation),  std::move(auth),   parts_.directory.term()};
-    made = co_await createContainers(parts_.creation, std::move(placed));
-    if (!made.isDone()) fault = made.why();
-  }
-  // By then it is known if the node is down, or that there is a container after all.
-  if (made.isNodesFault()) co_await base::sleepFor(parts_.loop, pauseAfterFailure);
-  task = tasks_.find(id);
-  if (!task) co_return;
-  if (!made.isDone()) {
-    if (!task->container.empty()) co_return;
-    // Another one follows at once, and to an update it is none that failed.
-    if (made.isNodesFault() && isWanted(*task)) task->desired = Desired::shutdown;
-    placement_.rejected(*task);
-    tasks_.enter(*task, State::rejected, std::move(fault));
-    co_return;
-  }
-  // Its record may have come before, or that of one which the driver before us had made.
-  if (task->container.empty()) tasks_.setContainer(*task, made.id());
-  if (task->state == State::preparing) tasks_.enter(*task, State::ready);
-}
-
-// Returns false if the task has volumes whose node could not be stored.
-base::Task<bool> TaskRunner::storeHomes(Task task, bool onlyUnknown) {
-  const Service* service = parts_.directory.service(task.service).object;
-  std::vector<std::string> volumes;
-  if (service) volumes = parts_.homes.localVolumesOf(*service, task).single;
-  if (onlyUnknown)
-    std::erase_if(volumes, [this](const std::string& each) { return parts_.homes.isStored(each); });
-  const bool isStored = co_await parts_.homes.store(std::move(volumes), task.node);
-  co_return isStored;
-}
-
-// For a task that an earlier version of droverd has started.
-base::Task<> TaskRunner::storeUnknownHomes(Task task) {
-  co_await storeHomes(std::move(task), true);
-}
-
-base::Task<> TaskRunner::start(std::string id) {
-  const bool isStored = co_await storeHomes(*tasks_.find(id), false);
-  if (!isStored) pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
-  const Task* task = tasks_.find(id);
-  if (!isStored || !task || nextStep(*task) != &TaskRunner::start) co_return;
-  std::string container = task->container;
-  std::optional<cluster::Node> node = parts_.locator.node(*cluster::NodeId::parse(task->node));
-  const Service* service = parts_.directory.service(task->service).object;
-  std::string asked = service ? request(*service, *task).body : "{}";
-  catalog::NodeReply reply =
-      co_await startContainers(parts_.nodeClient, std::move(*node), std::move(asked), container);
-  Task* now = tasks_.find(id);
-  if (!now || isOver(now->state)) co_return;
-  if (reply.done) {
-    if (now->state == State::ready) tasks_.enter(*now, State::starting);
-  } else if (reply.status == 0 || reply.outcomeUnknown()) {
-    pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
-  } else {
-    placement_.rejected(*now);
-    tasks_.enter(*now, State::failed, "starting container failed: " + reply.why());
-  }
-}
-
-base::Task<> TaskRunner::stop(std::string id) {
-  const Task* task = tasks_.find(id);
-  std::string container = task->container;
-  if (container.empty()) {
-    tasks_.enter(*tasks_.find(id), State::shutdown);
-    co_return;
-  }
-  std::optional<cluster::Node> node = parts_.locator.node(*cluster::NodeId::parse(task->node));
-  catalog::NodeReply reply = co_await parts_.nodeClient.stop(std::move(*node), container);
-  Task* now = tasks_.find(id);
-  if (!now || isOver(now->state)) co_return;
-  if (!reply.done && reply.status != 404) {
-    pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
-  } else if (isToldToStop(*now)) {
-    tasks_.enter(*now, State::shutdown);
-  } else {
-    co_await end(id);
-  }
-}
-
-// Nobody tells of its container: it was removed, or its node died before it could tell.
-base::Task<> TaskRunner::lookFor(std::string id) {
-  const Task* task = tasks_.find(id);
-  std::optional<cluster::NodeId> home = cluster::NodeId::parse(task->node);
-  std::optional<cluster::Node> node = home ? parts_.locator.node(*home) : std::nullopt;
-  int status = 404;
-  if (node) {
-    std::string container = task->container;
-    catalog::NodeReply reply =
-        co_await parts_.nodeClient.inspect(std::move(*node), std::move(container));
-    status = reply.status;
-  }
-  Task* now = tasks_.find(id);
-  if (!now || !missing_.contains(id)) co_return;
-  if (status != 200 && status != 404) {
-    pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
-    co_return;
-  }
-  missing_.erase(id);
-  if (status == 404 && isLive(*now)) tasks_.enter(*now, State::failed, "its container was removed");
-}
-
-// A host that was cut off starts what has ended there (local_restarts.h), and did not know that
-// this was to end.
-base::Task<> TaskRunner::stopAgain(std::string id) {
-  const Task* task = tasks_.find(id);
-  std::optional<cluster::Node> node = parts_.locator.node(*cluster::NodeId::parse(task->node));
-  catalog::NodeReply reply =
-      co_await parts_.nodeClient.stop(std::move(*node), std::string(task->container));
-  if (reply.done || reply.status == 404) runAgain_.erase(id);
-  if (runAgain_.contains(id)) pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
-}
-
-base::Task<> TaskRunner::remove(std::string id) {
-  const Task* task = tasks_.find(id);
-  std::optional<cluster::NodeId> home = cluster::NodeId::parse(task->node);
-  std::optional<cluster::Node> node = home ? parts_.locator.node(*home) : std::nullopt;
-  std::string container = task->container;
-  if (node && !container.empty()) {
-    if (!isOver(task->state)) co_await parts_.nodeClient.stop(*node, container);
-    catalog::NodeReply reply =
-        co_await parts_.nodeClient.removeWithVolumes(std::move(*node), container);
-    if (!reply.done) {
-      pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
-      co_return;
-    }
-    parts_.index.remove(*home, container);
-  }
-  erase(id);
-}
-
-// How it ended only its engine can tell.
-base::Task<> TaskRunner::end(std::string id) {
-  const Task* task = tasks_.find(id);
-  std::optional<cluster::Node> node = parts_.locator.node(*cluster::NodeId::parse(task->node));
-  if (!node) co_return;
-  catalog::NodeReply reply =
-      co_await parts_.nodeClient.inspect(std::move(*node), std::string(task->container));
-  Task* now = tasks_.find(id);
-  if (!now || isOver(now->state)) co_return;
-  const rapidjson::Document json = base::parseJson(reply.body);
-  const rapidjson::Value* state = base::member(json, "State");
-  bool runsAgain = state && base::isTrue(*state, "Running") && !unhealthy_.contains(id);
-  if (runsAgain) co_return;
-  bool wasUnhealthy = unhealthy_.erase(id) > 0;
-  now->exitCode = state ? static_cast<int>(base::number(*state, "ExitCode")) : 0;
-  std::string why(state ? base::text(*state, "Error") : "its container was removed");
-  if (wasUnhealthy) why = "dockerexec: unhealthy container";
-  if (state && base::isTrue(*state, "OOMKilled")) why = "out of memory";
-  if (isToldToStop(*now)) {
-    tasks_.enter(*now, State::shutdown);
-  } else if (now->exitCode == 0 && why.empty()) {
-    tasks_.enter(*now, State::complete);
-  } else {
-    std::string error = "task: non-zero exit (" + std::to_string(now->exitCode) + ")";
-    tasks_.enter(*now, State::failed, why.empty() ? error : error + ": " + why);
-  }
 }
 
 // ---- what is heard of containers
@@ -535,21 +288,6 @@ void TaskRunner::learn(const cluster::NodeId& owner, const std::string& containe
   } else if (task->state < State::running && facts.health != catalog::stoppingHealth) {
     tasks_.enter(*task, State::running);
   }
-}
-
-// Two drivers in turn have each made a container for one task. The first that was heard of stays.
-base::Task<> TaskRunner::removeDuplicate(cluster::NodeId owner, std::string container) {
-  for (;;) {
-    std::optional<cluster::Node> node = parts_.locator.node(owner);
-    if (!node || tasks_.ofContainer(container)) co_return;
-    co_await parts_.nodeClient.stop(*node, container);
-    catalog::NodeReply reply =
-        co_await parts_.nodeClient.removeWithVolumes(std::move(*node), container);
-    if (reply.done) break;
-    co_await base::sleepFor(parts_.loop, pauseAfterFailure);
-  }
-  parts_.index.remove(owner, container);
-  parts_.log.info("removed a duplicate container of a task", {{"container", container}});
 }
 
 base::Task<> TaskRunner::endAlone(std::string id) {

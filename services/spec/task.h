@@ -108,4 +108,8 @@ std::string nameOf(const Task& task, std::string_view service);
 std::optional<Task> taskOf(const std::string& container, const catalog::ContainerFacts& facts,
                            const std::string& node);
 
+inline bool isToldToStop(const Task& task) {
+  return task.desired == Desired::shutdown || task.desired == Desired::remove;
+}
+
 }  // namespace services
