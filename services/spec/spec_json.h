@@ -16,6 +16,22 @@ inline const rapidjson::Value& part(const rapidjson::Value& object, const char* 
   return found && found->IsObject() ? *found : nothing;
 }
 
+// A whole number that may be below 0; `otherwise` if there is none.
+inline int64_t whole(const rapidjson::Value& object, const char* name, int64_t otherwise = 0) {
+  const rapidjson::Value* found = base::member(object, name);
+  return found && found->IsInt64() ? found->GetInt64() : otherwise;
+}
+
+inline double real(const rapidjson::Value& object, const char* name) {
+  const rapidjson::Value* found = base::member(object, name);
+  return found && found->IsNumber() ? found->GetDouble() : 0;
+}
+
+inline bool isGiven(const rapidjson::Value& object, const char* name) {
+  const rapidjson::Value* found = base::member(object, name);
+  return found && !found->IsNull();
+}
+
 // The first thousand elements of a list.
 template <class Visit>
 void each(const rapidjson::Value& object, const char* name, Visit visit) {
@@ -52,6 +68,10 @@ inline std::string textOf(const rapidjson::Value& json) {
   base::JsonWriter writer;
   return writer.value(json).text();
 }
+
+struct ServicePort;
+// Reads one element of EndpointSpec.Ports.
+ServicePort readPort(const rapidjson::Value& json);
 
 // A ServiceSpec of Docker's API. A request parses it once, and passes it on as this document.
 struct ServiceSpec {
