@@ -5,7 +5,7 @@
 #include "orchestrator/module.h"
 #include "services/leader/autoscaler.h"
 #include "services/leader/image_watch.h"
-#include "services/leader/service_driver.h"
+#include "services/leader/service_controller.h"
 #include "services/leader/template_watch.h"
 #include "services/leader/virtual_ips.h"
 #include "services/node/file_keeper.h"
@@ -36,7 +36,7 @@ struct Module {
   SidekickKeeper sidekicks;
   VolumeHomes volumeHomes;
   TaskRunner tasks;
-  ServiceDriver controller;
+  ServiceController controller;
   Autoscaler autoscaler;
   ImageWatch imageWatch;
   VirtualIps virtualIps;

@@ -32,7 +32,7 @@ std::map<std::string, VirtualIps::Wanted> VirtualIps::wanted() const {
   std::map<std::string, Wanted> all;
   for (const auto& [id, network] : parts_.networks.all()) {
     Wanted& wanted = all[id];
-    if (parts_.driver.knowsServices()) continue;
+    if (parts_.services.knowsServices()) continue;
     // Services and nodes that we do not know of yet keep what they have.
     for (const auto& [service, address] : network.virtualIps) wanted.services.insert(service);
     for (const auto& [host, address] : network.hostIps) wanted.hosts.insert(host);
@@ -51,7 +51,7 @@ std::map<std::string, VirtualIps::Wanted> VirtualIps::wanted() const {
 }
 
 base::Task<> VirtualIps::reconcile() {
-  if (!parts_.driver.knowsServices()) controller_.wakeAfter(retryAllocationAfter);
+  if (!parts_.services.knowsServices()) controller_.wakeAfter(retryAllocationAfter);
   std::map<std::string, Wanted> all = wanted();
   for (const auto& each : all) {
     const Wanted& wanted = each.second;

@@ -11,7 +11,7 @@
 
 #include "catalog/controller.h"
 #include "overlay/model/network_directory.h"
-#include "services/leader/service_driver.h"
+#include "services/leader/service_controller.h"
 #include "services/store/service_directory.h"
 
 namespace services {
@@ -20,7 +20,7 @@ class VirtualIps {
  public:
   struct Parts : catalog::Runtime {
     ServiceDirectory& directory;
-    const ServiceDriver& driver;
+    const ServiceController& services;
     overlay::NetworkDirectory& networks;
     bool isOn = false;
   };

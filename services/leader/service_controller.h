@@ -24,7 +24,7 @@
 
 namespace services {
 
-class ServiceDriver {
+class ServiceController {
  public:
   struct Parts : catalog::Runtime {
     catalog::ObjectStore& store;
@@ -37,7 +37,7 @@ class ServiceDriver {
     std::function<uint64_t()> kept;  // tasks of each place that have ended
   };
   // All must outlive it.
-  explicit ServiceDriver(Parts parts);
+  explicit ServiceController(Parts parts);
   // A task of the service has changed.
   void changed(const std::string& service);
   // Whether a service that we do not know is gone.

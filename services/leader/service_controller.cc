@@ -1,4 +1,4 @@
-#include "services/leader/service_driver.h"
+#include "services/leader/service_controller.h"
 
 #include <algorithm>
 #include <utility>
@@ -27,7 +27,7 @@ Instant bootedAt() {
 
 }  // namespace
 
-ServiceDriver::ServiceDriver(Parts parts)
+ServiceController::ServiceController(Parts parts)
     : parts_(std::move(parts)),
       planner_(parts_, {.name = "services", .runsOn = catalog::RunsOn::demand, .delay = together},
                [this] { return work(); }),
@@ -54,26 +54,26 @@ ServiceDriver::ServiceDriver(Parts parts)
   });
 }
 
-void ServiceDriver::reset() {
+void ServiceController::reset() {
   isTakingOver_ = false;
   writing_.clear();
   if (leads()) parts_.runner.giveUp(false);
   parts_.leadership.setServiceLeader(false);
 }
 
-void ServiceDriver::changed(const std::string& service) {
+void ServiceController::changed(const std::string& service) {
   if (!leads()) return;
   changed_.insert(service);
   planner_.wake();
 }
 
-bool ServiceDriver::knowsServices() const {
+bool ServiceController::knowsServices() const {
   return leads() && parts_.loop.now() >= since_ + knownWithin;
 }
 
 // ---- who does it
 
-void ServiceDriver::supervise() {
+void ServiceController::supervise() {
   const bool isNamed = parts_.directory.driver() == parts_.nodes.self();
   const bool hasQuorum = parts_.leadership.hasQuorum();
   if (!hasQuorum) inMinorityAt_ = parts_.loop.now();
@@ -94,7 +94,7 @@ void ServiceDriver::supervise() {
 }
 
 // Plans all services again after a node has changed in a way that matters to placement.
-void ServiceDriver::compareNodes() {
+void ServiceController::compareNodes() {
   std::map<cluster::NodeId, std::string> fleet;
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     bool isLost = parts_.hosts.isLost(each);
@@ -112,7 +112,7 @@ void ServiceDriver::compareNodes() {
 }
 
 // As long as there is nothing to drive nobody needs to.
-bool ServiceDriver::mayTakeOver() const {
+bool ServiceController::mayTakeOver() const {
   if (parts_.directory.services().empty() && parts_.directory.term() == 0) return false;
   const cluster::NodeId& driver = parts_.directory.driver();
   if (driver == parts_.nodes.self()) return true;
@@ -123,7 +123,7 @@ bool ServiceDriver::mayTakeOver() const {
   return parts_.leadership.isLeader();
 }
 
-base::Task<> ServiceDriver::takeOver() {
+base::Task<> ServiceController::takeOver() {
   const uint64_t term = parts_.directory.term();
   bool isOpen = false;  // no other node has won the next term
   auto elect = [&](std::optional<ServiceLeader>& leader) {
@@ -146,7 +146,7 @@ base::Task<> ServiceDriver::takeOver() {
 }
 
 // What the one before us has told; and containers that it may not have told of yet.
-void ServiceDriver::adoptAll() {
+void ServiceController::adoptAll() {
   std::vector<Task> told;
   std::vector<std::string> own;  // that we have told, be it long ago
   const ServiceDirectory& directory = parts_.directory;
@@ -173,7 +173,7 @@ void ServiceDriver::adoptAll() {
 }
 
 // Another one has our records' place, or will have.
-void ServiceDriver::resign() {
+void ServiceController::resign() {
   parts_.log.info("this node is no longer the leader for services");
   parts_.leadership.setServiceLeader(false);
   bool isReplaced = parts_.directory.driver() != parts_.nodes.self();
@@ -185,13 +185,13 @@ void ServiceDriver::resign() {
 
 // Plans go by the wall clock. When it is set we take over from ourselves, as from a node with
 // another clock.
-bool ServiceDriver::hasClockJumped() const {
+bool ServiceController::hasClockJumped() const {
   return std::chrono::abs(bootedAt() - bootedAt_) > leastJump;
 }
 
 // Tasks belong to an update if they were made since it began, so that cannot lie ahead. Nothing if
 // it does not.
-std::optional<UpdateStatus> ServiceDriver::statusByOurClock(const Service& service) {
+std::optional<UpdateStatus> ServiceController::statusByOurClock(const Service& service) {
   const Instant latest = ahead_.erase(service.id) ? sinceByDate_ : instantNow();
   if (!service.status.isUnderWay() || service.status.started <= latest) return std::nullopt;
   UpdateStatus status = service.status;
@@ -203,7 +203,7 @@ std::optional<UpdateStatus> ServiceDriver::statusByOurClock(const Service& servi
 
 // After all droverds were started anew, nodes have yet to tell of their containers: what nobody
 // knows of would be made once more.
-bool ServiceDriver::isSynced() {
+bool ServiceController::isSynced() {
   if (isSynced_) return true;
   isSynced_ = parts_.leadership.isSynced(since_ + allTellWithin, [this](const cluster::Node& node) {
     return node.complete || parts_.hosts.isLost(node);
@@ -212,7 +212,7 @@ bool ServiceDriver::isSynced() {
   return isSynced_;
 }
 
-base::Task<> ServiceDriver::work() {
+base::Task<> ServiceController::work() {
   supervisor_.wakeAfter(superviseEvery);
   if (!leads() || !isSynced()) co_return;
   std::set<std::string> now = std::exchange(changed_, {});
@@ -226,7 +226,7 @@ base::Task<> ServiceDriver::work() {
 
 // What a service of thousands of tasks needs takes several turns, in which others may change it:
 // then the rest is void, and it is planned anew.
-base::Task<> ServiceDriver::workOn(std::string id) {
+base::Task<> ServiceController::workOn(std::string id) {
   if (!leads() || hasClockJumped()) co_return;
   const std::vector<Order> orders = ordersFor(id);
   Service service;
@@ -240,7 +240,7 @@ base::Task<> ServiceDriver::workOn(std::string id) {
   }
 }
 
-std::vector<Order> ServiceDriver::ordersFor(const std::string& id) {
+std::vector<Order> ServiceController::ordersFor(const std::string& id) {
   due_.erase(id);
   const Service* service = parts_.directory.service(id).object;
   if (!service) return removals(id);
@@ -262,7 +262,7 @@ std::vector<Order> ServiceDriver::ordersFor(const std::string& id) {
 }
 
 // Its service is not there. As long as we have not seen it go, we may be who does not know of it.
-std::vector<Order> ServiceDriver::removals(const std::string& service) {
+std::vector<Order> ServiceController::removals(const std::string& service) {
   std::vector<Order> orders;
   base::Time since = unknown_.try_emplace(service, parts_.loop.now()).first->second;
   if (!removed_.contains(service) && parts_.loop.now() < since + knownWithin) {
@@ -278,7 +278,7 @@ std::vector<Order> ServiceDriver::removals(const std::string& service) {
   return orders;
 }
 
-PlanNodes ServiceDriver::nodesFor(const Service& service, bool staysWithData) {
+PlanNodes ServiceController::nodesFor(const Service& service, bool staysWithData) {
   PlanNodes nodes;
   scheduler::Scheduler::Fitting fitting =
       parts_.scheduler.fitting(parts_.runner.policyOf(service, Task()));
@@ -297,8 +297,8 @@ PlanNodes ServiceDriver::nodesFor(const Service& service, bool staysWithData) {
   return nodes;
 }
 
-base::Task<> ServiceDriver::keepStatus(std::string id, uint64_t written, UpdateStatus status,
-                                       bool rollsBack) {
+base::Task<> ServiceController::keepStatus(std::string id, uint64_t written, UpdateStatus status,
+                                           bool rollsBack) {
   auto setStatus = [&](std::optional<Service>& now) {
     // A client has written another spec meanwhile.
     if (!now || now->written != written) return false;
