@@ -20,6 +20,10 @@ struct ObjectVersion {
   bool deleted = false;       // a tombstone, without a value
   bool confidential = false;  // never goes into a datagram
   uint64_t edit = 0;          // drawn for this edit, so that who made it knows it again
+  // The node that created the object and its serial number there, the same in all versions. Unset
+  // if the object was created before the cluster's first collection of tombstones.
+  NodeId creator = {};
+  uint64_t serial = 0;
   bool operator==(const ObjectVersion&) const = default;
 };
 
@@ -33,7 +37,9 @@ struct EditResult {
   };
   Verdict verdict = Verdict::unreachable;
   uint64_t index = 0;
-  std::vector<NodeId> silent;  // nodes that count and did not answer
+  // Voters that did not respond. If a create is refused because there are too many objects: the
+  // nodes that block the collection of tombstones, because they are down or need an upgrade.
+  std::vector<NodeId> silent;
 };
 
 class ObjectService {
@@ -46,7 +52,8 @@ class ObjectService {
   virtual base::Task<EditResult> createObject(std::string key, std::string value,
                                               bool confidential) = 0;
   // In place of the version of this index; a conflict if it has another one by now. With index 0 it
-  // is made if there never was one: of several who do that at once one succeeds.
+  // is made if there is none: of several who do that at once one succeeds. An erased key is a
+  // conflict until its tombstone is collected; after that, it starts again at index 1.
   virtual base::Task<EditResult> editObject(std::string key, uint64_t index, std::string value) = 0;
   virtual base::Task<EditResult> eraseObject(std::string key, uint64_t index) = 0;
 

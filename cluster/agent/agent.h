@@ -158,6 +158,7 @@ class Agent : public Nodes,
   void eachObject(std::string_view prefix, const TakeObject& take) const override;
   // The nodes of which an edit needs a majority; none while we are in no cluster.
   std::set<NodeId> objectVoters() const;
+  Objects::Tombstones tombstones() const;
 
   // ---- what is seen (causality.h)
   std::string seen() const override;

@@ -10,7 +10,16 @@ base::Task<EditResult> Agent::createObject(std::string key, std::string value, b
   BeginEdit begin = [&](Running& run, EditDone done) {
     run.objects.create(run.now(), key, std::move(value), confidential, std::move(done));
   };
-  co_return co_await edited(std::move(begin));
+  EditResult result = co_await edited(std::move(begin));
+  if (result.verdict != EditResult::Verdict::refused) co_return result;
+  for (const NodeId& id : result.silent) {
+    const Member* member = running_ ? running_->membership.find(id) : nullptr;
+    log_.warn(
+        "the cluster has too many objects, and a node blocks the collection of erased ones; start "
+        "it, upgrade it, or remove it with \"docker node rm\"",
+        {{"node", id.text()}, {"name", member ? member->name : ""}});
+  }
+  co_return result;
 }
 
 base::Task<EditResult> Agent::editObject(std::string key, uint64_t index, std::string value) {
@@ -52,6 +61,10 @@ std::set<NodeId> Agent::objectVoters() const {
   return running_ ? running_->objects.voters() : std::set<NodeId>();
 }
 
+Objects::Tombstones Agent::tombstones() const {
+  return running_ ? running_->objects.tombstones() : Objects::Tombstones();
+}
+
 // What cannot be read was promised to somebody: then nothing is to be said at all.
 Slots Agent::keptObjects() {
   ObjectLimits limits{options_.objects.maxKey, options_.objects.maxValue};
@@ -73,7 +86,7 @@ void Agent::Running::objectChanged(const std::string& key, const ObjectVersion& 
 
 bool Agent::Running::keep(const Slots& slots) {
   Store::Objects kept;
-  for (const auto& [key, slot] : slots) kept[key] = encodeSlot(key, slot);
+  for (const auto& [key, slot] : slots) kept[key] = slot.isEmpty() ? "" : encodeSlot(key, slot);
   try {
     agent.store_.saveObjects(kept);
     return true;

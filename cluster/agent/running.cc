@@ -339,6 +339,7 @@ void Agent::Running::membersChanged() {
     if (each->status != Status::left) counting.push_back(each->id);
     if (lives && each->id != self) peers.push_back({each->id, each->gossip});
     if (lives) all.living.emplace(each->id, each->gossip);
+    if (each->wireVersion < wireCollectsTombstones) all.outdated.insert(each->id);
   }
   all.counting.insert(counting.begin(), counting.end());
   // Who counts for claims is on disk before: a node that restarts without knowing of the others

@@ -19,7 +19,8 @@ namespace cluster {
 namespace {
 
 constexpr int applicationId = 0x64727672;  // "drvr"
-constexpr int schemaVersion = 3;           // since 3, keys and objects are sealed
+// Since version 3, keys and objects are encrypted. Since version 4, tombstones are collected.
+constexpr int schemaVersion = 4;
 
 // Single values are in `setting` under a name; what there may be many of has a table.
 constexpr const char* schema =
@@ -165,7 +166,12 @@ class Store::Impl {
   void saveObjects(const Objects& objects) {
     Transaction transaction(database_);
     Statement statement(database_, "INSERT OR REPLACE INTO object VALUES (?, ?)");
+    Statement erase(database_, "DELETE FROM object WHERE key = ?");
     for (const auto& [key, slot] : objects) {
+      if (slot.empty()) {
+        erase.bind(key).run();
+        continue;
+      }
       std::string sealed = seal(key, slot);
       statement.bind(key).bindBlob(sealed).run();
     }
@@ -242,8 +248,12 @@ class Store::Impl {
     }
     if (from < 2) database_.run(addedByVersion2);
     if (from == 1) addVoters();
-    put(valueKeyName, Secret::random(valueKeySize).reveal());
-    sealAll();
+    if (from < 3) {
+      put(valueKeyName, Secret::random(valueKeySize).reveal());
+      sealAll();
+    }
+    // An earlier release may have stored a collection, but has not applied it.
+    if (from < 4) Statement(database_, "DELETE FROM object WHERE key = ?").bind(collectedKey).run();
     database_.run(("PRAGMA application_id=" + std::to_string(applicationId)).c_str());
     database_.run(("PRAGMA user_version=" + std::to_string(schemaVersion)).c_str());
     transaction.commit();

@@ -90,7 +90,7 @@ class Store {
   // What a member has of objects of the cluster as a whole, by key; not looked into.
   using Objects = std::map<std::string, std::string>;
   Objects loadObjects();
-  // Adds these, or replaces what is there of them, in one transaction.
+  // Adds or replaces these in one transaction. An empty value deletes the object.
   void saveObjects(const Objects& objects);
 
   // Erases everything, and overwrites it: for `docker swarm leave`. The store remains usable.

@@ -52,10 +52,11 @@ Acceptor::Answer Acceptor::accept(const std::string& key, const Accepted& propos
   return put({{key, std::move(slot)}}) ? Answer::done : Answer::unwritable;
 }
 
-bool Acceptor::take(const Slots& slots) {
+bool Acceptor::take(const Slots& slots, const std::set<std::string>& dropped) {
   Slots news;
+  for (const std::string& key : dropped) news[key] = Slot();
   for (const auto& [key, theirs] : slots) {
-    const Slot* found = find(key);
+    const Slot* found = dropped.contains(key) ? nullptr : find(key);
     Slot slot = found ? *found : Slot();
     bool isNews = false;
     for (const Accepted* each : {&theirs.accepted, &theirs.committed}) {
@@ -68,7 +69,7 @@ bool Acceptor::take(const Slots& slots) {
       isNews = true;
     }
     slot.promised = std::max(slot.promised, slot.accepted.ballot);
-    if (isNews) news.emplace(key, std::move(slot));
+    if (isNews) news[key] = std::move(slot);
   }
   return news.empty() || put(std::move(news));
 }
@@ -79,6 +80,7 @@ bool Acceptor::put(Slots slots) {
     Slot& here = slots_[key];
     buckets_[bucketOf(key)] ^= hashOfSlot(key, here) ^ hashOfSlot(key, slot);
     here = std::move(slot);
+    if (here.isEmpty()) slots_.erase(key);
   }
   return true;
 }

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 
 #include "cluster/objects/object.h"
@@ -19,7 +20,8 @@ using Slots = std::map<std::string, Slot>;
 class ObjectStore {
  public:
   virtual ~ObjectStore() = default;
-  // Whether all of these are on the disk now; if not, nothing has changed there.
+  // Writes `slots` in one transaction, and deletes the empty ones. Returns false if that failed;
+  // nothing has changed then.
   virtual bool keep(const Slots& slots) = 0;
 };
 
@@ -40,7 +42,8 @@ class Acceptor {
   // Copies what another member has accepted and what was committed, each if it is higher than ours.
   // It is as if we had been asked late; that helps no proposal to a majority, since nobody is told.
   // False if the disk does not take it.
-  bool take(const Slots& slots);
+  // The slots of `dropped` are deleted first, in the same transaction.
+  bool take(const Slots& slots, const std::set<std::string>& dropped = {});
 
   // Digests of what was accepted and committed, by which members compare what they have.
   static constexpr size_t bucketCount = 64;

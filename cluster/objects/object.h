@@ -6,6 +6,7 @@
 #include <compare>
 #include <cstdint>
 #include <memory>
+#include <string>
 
 #include "cluster/object_service.h"
 #include "cluster/types.h"
@@ -32,9 +33,18 @@ struct Slot {
   Ballot promised;     // what is below is not accepted any more
   Accepted accepted;   // by the highest ballot so far; perhaps nobody else has it
   Accepted committed;  // a majority has it; never above `accepted`
+
+  bool isEmpty() const { return promised.counter == 0; }
+  bool isTombstone() const { return committed.version && committed.version->deleted; }
 };
 
 // Who counts for majorities is an object, too.
 constexpr const char* votersKey = "voters";
+// The last collection of tombstones (objects_collection.cc).
+constexpr const char* collectedKey = "collected";
+
+inline bool isInternalKey(const std::string& key) {
+  return key == votersKey || key == collectedKey;
+}
 
 }  // namespace cluster

@@ -23,6 +23,7 @@ void writeVersion(wire::ObjectVersion& to, const ObjectVersion& version) {
   to.set_deleted(version.deleted);
   to.set_confidential(version.confidential);
   to.set_edit(version.edit);
+  if (version.serial > 0) writeBallot(*to.mutable_origin(), {version.serial, version.creator});
 }
 
 void writeSlot(wire::ObjectSlot& to, const std::string& key, const Slot& slot) {
@@ -47,13 +48,16 @@ std::shared_ptr<const ObjectVersion> readVersion(const wire::ObjectVersion& from
                                                  const ObjectLimits& limits) {
   bool isBad = from.index() == 0 || from.index() > maxCounter ||
                from.value().size() > limits.maxValue || (from.deleted() && !from.value().empty());
-  if (isBad) return nullptr;
+  std::optional<Ballot> origin = readBallot(from.origin());
+  if (isBad || !origin) return nullptr;
   ObjectVersion version;
   version.index = from.index();
   version.value = from.value();
   version.deleted = from.deleted();
   version.confidential = from.confidential();
   version.edit = from.edit();
+  version.creator = origin->node;
+  version.serial = origin->counter;
   return std::make_shared<const ObjectVersion>(std::move(version));
 }
 

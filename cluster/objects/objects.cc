@@ -14,8 +14,15 @@ Objects::Impl::Impl(NodeId self, ObjectOptions options, uint64_t seed, Network& 
 
 void Objects::Impl::start(Time now, Slots slots, ObjectStore* store) {
   acceptor_.start(std::move(slots), store);
-  if (const Slot* slot = acceptor_.find(votersKey); slot && slot->committed.version)
-    committedChanged(votersKey);
+  for (const char* key : {votersKey, collectedKey}) {
+    if (const Slot* slot = acceptor_.find(key); slot && slot->committed.version)
+      committedChanged(key);
+  }
+  for (const auto& [key, slot] : acceptor_.slots()) {
+    const ObjectVersion* version = slot.accepted.version.get();
+    if (version && version->creator == self_ && version->serial >> 32 == generation_)
+      lastSerial_ = std::max(lastSerial_, version->serial);
+  }
   compareAt_ = now;
 }
 
@@ -25,22 +32,44 @@ void Objects::Impl::found() {
 
 // ---- what is kept
 
-// False if the disk does not take them, or there are too many.
+// False if the disk does not take them, or there are too many. A new collection is applied alone,
+// because the other slots belong to the generation that it ends.
 bool Objects::Impl::take(const Slots& slots) {
-  std::map<std::string, Ballot> known;
+  auto collection = slots.find(collectedKey);
+  uint64_t generation = collection == slots.end() ? 0 : collection->second.committed.index();
+  if (generation > generation_)
+    return generation == generation_ + 1 && advance({*collection}) && slots.size() == 1;
   size_t fresh = 0;
-  for (const auto& [key, slot] : slots) {
-    const Slot* before = acceptor_.find(key);
-    if (!before) fresh++;
-    known[key] = before ? before->committed.ballot : Ballot();
+  for (const auto& [key, slot] : slots) fresh += key != collectedKey && !acceptor_.find(key);
+  return fresh <= capacityLeft() && store(slots, {});
+}
+
+// Deletes `dropped`, merges `slots`, and notifies the listener.
+bool Objects::Impl::store(const Slots& slots, const std::set<std::string>& dropped) {
+  std::map<std::string, Accepted> known;
+  for (const auto& [key, slot] : slots) known[key];
+  for (const std::string& key : dropped) known[key];
+  for (auto& [key, before] : known) {
+    if (const Slot* slot = acceptor_.find(key)) before = slot->committed;
   }
-  if (acceptor_.slots().size() + fresh > options_.maxObjects) return false;
-  if (!acceptor_.take(slots)) return false;
-  for (const auto& [key, ballot] : known) {
+  if (!acceptor_.take(slots, dropped)) return false;
+  for (const auto& [key, before] : known) {
     const Slot* after = acceptor_.find(key);
-    if (after && after->committed.ballot != ballot) committedChanged(key);
+    if (after && after->committed.version) {
+      if (after->committed.version != before.version) committedChanged(key);
+    } else if (before.version && before.version->deleted) {
+      collected_++;
+    } else if (before.version) {
+      listener_.objectChanged(key, {.index = before.index() + 1, .value = {}, .deleted = true});
+    }
   }
   return true;
+}
+
+// `collected` does not count, so that a full cluster can still collect.
+size_t Objects::Impl::capacityLeft() const {
+  size_t count = acceptor_.slots().size() - (acceptor_.find(collectedKey) ? 1 : 0);
+  return options_.maxObjects - std::min(count, options_.maxObjects);
 }
 
 // False also if one of them makes no sense.
@@ -65,6 +94,8 @@ void Objects::Impl::committedChanged(const std::string& key) {
     voters_ = Voters::parse(version.value).value_or(Voters());
     votersIndex_ = version.index;
     followAt_ = Time(0);
+  } else if (key == collectedKey) {
+    generation_ = version.index;
   } else {
     listener_.objectChanged(key, version);
   }
@@ -77,7 +108,7 @@ uint64_t Objects::Impl::acceptedVoters() const {
 }
 
 void Objects::Impl::tellAll(const std::string& key, const Accepted& decided) {
-  wire::Message message = envelope(self_);
+  wire::Message message = newMessage();
   writeSlot(*message.mutable_object_news()->add_slots(), key, {decided.ballot, decided, decided});
   for (const auto& [id, gossip] : members_.living) {
     if (id != self_) network_.stream(id, message);
@@ -86,13 +117,31 @@ void Objects::Impl::tellAll(const std::string& key, const Accepted& decided) {
 
 // ---- messages and time
 
+wire::Message Objects::Impl::newMessage() const {
+  wire::Message message = envelope(self_);
+  message.set_object_generation(generation_);
+  if (generation_ > 0) message.set_oldest_reader(wireCollectsTombstones);
+  return message;
+}
+
 void Objects::Impl::receive(Time now, const NodeId& sender, const wire::Message& message) {
-  if (message.has_object_ask()) {
-    wire::Message reply = envelope(self_);
+  if (message.body_case() < wire::Message::kObjectAsk ||
+      message.body_case() > wire::Message::kObjectSnapshot)
+    return;
+  if (message.object_generation() < generation_) {
+    serveEarlierGeneration(sender, message);
+  } else if (message.object_generation() > generation_) {
+    followLaterGeneration(now, sender, message);
+  } else if (message.has_object_ask()) {
+    wire::Message reply = newMessage();
     *reply.mutable_object_answer() = answer(message.object_ask());
     if (reply.object_answer().number() != 0) network_.stream(sender, std::move(reply));
   } else if (message.has_object_answer()) {
-    answered(now, sender, message.object_answer());
+    // The promise of a member that cannot apply a collection must not count toward one.
+    auto key = byNumber_.find(message.object_answer().number());
+    bool isCollection = key != byNumber_.end() && key->second == collectedKey;
+    if (!isCollection || message.version() >= wireCollectsTombstones)
+      answered(now, sender, message.object_answer());
   } else if (message.has_object_news()) {
     takeSlots(message.object_news().slots());
   } else if (message.has_object_digest()) {
@@ -181,7 +230,7 @@ void Objects::each(std::string_view prefix, const ObjectService::TakeObject& tak
   for (auto slot = slots.lower_bound(std::string(prefix));
        slot != slots.end() && slot->first.starts_with(prefix); ++slot) {
     const Accepted& committed = slot->second.committed;
-    if (slot->first != votersKey && committed.version && !committed.version->deleted)
+    if (!isInternalKey(slot->first) && committed.version && !committed.version->deleted)
       take(slot->first, *committed.version);
   }
 }
@@ -190,6 +239,12 @@ uint64_t Objects::hash() const {
 }
 std::set<NodeId> Objects::voters() const {
   return impl_->voters().members();
+}
+uint64_t Objects::generation() const {
+  return impl_->generation();
+}
+Objects::Tombstones Objects::tombstones() const {
+  return impl_->tombstones();
 }
 void Objects::receive(Time now, const NodeId& sender, const wire::Message& message) {
   impl_->receive(now, sender, message);

@@ -15,6 +15,9 @@
 // - Whoever changes them copies what that majority has.
 // - A majority of the next ones copies it from there. Then the change is committed, and counts.
 // Members that the operator removed do not count from then on: he says that they are gone.
+//
+// An erased object leaves a tombstone until all members agree to collect it
+// (objects_collection.cc).
 
 #include <cstdint>
 #include <functional>
@@ -41,6 +44,7 @@ struct ObjectOptions {
   size_t maxKey = 512;
   size_t maxValue = 1024 * 1024;
   size_t maxObjects = 100'000;
+  size_t collectAt = 1'000;      // tombstones that start a collection
   size_t maxDelta = 256 * 1024;  // bytes of values in one answer
 };
 
@@ -48,7 +52,8 @@ struct ObjectOptions {
 class ObjectListener {
  public:
   virtual ~ObjectListener() = default;
-  // A majority has this version. Versions may be skipped, but never go back.
+  // A majority has this version. Versions may be skipped, but never go back. If a member
+  // missed an erasure whose tombstone was collected, it reports a tombstone whose `edit` is 0.
   virtual void objectChanged(const std::string& key, const ObjectVersion& version) = 0;
 };
 
@@ -73,6 +78,7 @@ class Objects {
     std::set<NodeId> counting;          // all but those that left or were removed
     std::map<NodeId, Endpoint> living;  // those of them that are not failed; to their UDP ports
     std::set<NodeId> removed;           // by the operator
+    std::set<NodeId> outdated = {};     // run a release that does not collect tombstones
     bool operator==(const Members&) const = default;
   };
   void setMembers(Time now, Members members);
@@ -81,7 +87,7 @@ class Objects {
   // A new object under a key that is used for no other, ever. Without a majority it is made all the
   // same, and told to the others as they come back; `done` then names the silent ones.
   void create(Time now, const std::string& key, std::string value, bool confidential, Done done);
-  // In place of the version of this index; 0: it is made if there never was one.
+  // In place of the version of this index; 0: it is created if the key has no version or tombstone.
   void edit(Time now, const std::string& key, uint64_t index, std::string value, Done done);
   void erase(Time now, const std::string& key, uint64_t index, Done done);
 
@@ -95,6 +101,13 @@ class Objects {
   uint64_t hash() const;
   // Those that count; none while we know of none.
   std::set<NodeId> voters() const;
+  // Returns the number of collections that this member has applied.
+  uint64_t generation() const;
+  struct Tombstones {
+    size_t stored = 0;
+    uint64_t collected = 0;  // by this process
+  };
+  Tombstones tombstones() const;
 
   // Messages whose body is one of objects'; others are left alone.
   void receive(Time now, const NodeId& sender, const wire::Message& message);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/envelope.h"
 #include "cluster/objects/objects_impl.h"
 
 namespace cluster {
@@ -29,10 +28,11 @@ void Objects::Impl::edit(Time now, const std::string& key, uint64_t index, Objec
 
 void Objects::Impl::enqueue(Time now, const std::string& key, Proposal proposal) {
   bool isOurs = proposal.aim == Aim::create || proposal.aim == Aim::edit;
-  bool isFull = proposal.aim == Aim::create && acceptor_.slots().size() >= options_.maxObjects;
+  bool isFull = proposal.aim == Aim::create && capacityLeft() == 0;
   bool isTooLarge = !isKey(key, limits()) || proposal.next.value.size() > options_.maxValue;
-  if (isOurs && (isTooLarge || isFull || key == votersKey)) {
-    if (proposal.done) proposal.done({Verdict::refused, 0, {}});
+  if (isOurs && (isTooLarge || isFull || isInternalKey(key))) {
+    EditResult refusal{Verdict::refused, 0, isFull ? blockers() : std::vector<NodeId>()};
+    if (proposal.done) proposal.done(refusal);
     return;
   }
   proposal.until = now + options_.answerWithin;
@@ -54,6 +54,7 @@ void Objects::Impl::begin(Time now, const std::string& key) {
   proposal.votersIndex = votersIndex_;
   proposal.voters = voters_;
   proposal.said.clear();
+  if (proposal.index == 0 && !proposal.mayBeIn) setOrigin(proposal.next);
   bool isUnsettled = key != votersKey && acceptedVoters() > votersIndex_;
   if (isUnsettled) finishVoters(now);
   if (isUnsettled || votersIndex_ == 0) return;
@@ -75,15 +76,16 @@ void Objects::Impl::begin(Time now, const std::string& key) {
   }
   const Slot* slot = acceptor_.find(key);
   uint64_t highest = std::max(proposal.ballot.counter, slot ? slot->promised.counter : 0);
-  proposal.ballot = {highest + 1, self_};
+  proposal.ballot = {std::max(highest, counterFloor()) + 1, self_};
   proposal.phase = Phase::preparing;
   ask(now, key, asked(key, proposal), false);
 }
 
-// Ourselves always: what we have is known to us. When voters change, also those who are to count.
+// Ourselves always: what we have is known to us. Non-voters take part in changes of the voters and
+// in collections.
 std::set<NodeId> Objects::Impl::asked(const std::string& key, const Proposal& proposal) const {
   std::set<NodeId> whom = proposal.voters.members();
-  if (key == votersKey) whom.insert(members_.counting.begin(), members_.counting.end());
+  if (isInternalKey(key)) whom.insert(members_.counting.begin(), members_.counting.end());
   for (const NodeId& id : members_.removed) whom.erase(id);
   whom.insert(self_);
   return whom;
@@ -103,7 +105,7 @@ void Objects::Impl::askAgain(Time now, const std::string& key) {
 void Objects::Impl::ask(Time now, const std::string& key, const std::set<NodeId>& whom,
                         bool withVoters) {
   const Proposal& proposal = queues_.at(key).front();
-  wire::Message message = envelope(self_);
+  wire::Message message = newMessage();
   wire::ObjectAsk& ask = *message.mutable_object_ask();
   ask.set_number(proposal.number);
   ask.set_key(key);
@@ -127,7 +129,7 @@ wire::ObjectAnswer Objects::Impl::answer(const wire::ObjectAsk& ask) {
   if (ask.has_accept() && !proposal.version) return answer;
   bool isOfVoters = ask.key() == votersKey;
   if (isOfVoters && proposal.version && !Voters::parse(proposal.version->value)) return answer;
-  bool isFull = acceptor_.slots().size() >= options_.maxObjects && !acceptor_.find(ask.key());
+  bool isFull = capacityLeft() == 0 && ask.key() != collectedKey && !acceptor_.find(ask.key());
   if (isFull) return answer;
 
   if (ask.has_voters_slot()) takeVoters(ask.voters_slot());
@@ -224,7 +226,7 @@ void Objects::Impl::proceed(Time now, const std::string& key) {
 // may have been decided, or what comes after it.
 void Objects::Impl::choose(Time now, const std::string& key) {
   Proposal& proposal = queues_.at(key).front();
-  if (proposal.aim == Aim::edit) return chooseEdit(now, key);
+  if (proposal.aim == Aim::edit || proposal.aim == Aim::collect) return chooseEdit(now, key);
   bool isOpen = proposal.best.ballot > proposal.bestCommitted;
   if (isOpen) return propose(now, key, proposal.best.version);
   bool isDue = proposal.aim == Aim::changeVoters && proposal.votersIndex == proposal.index &&
@@ -245,6 +247,10 @@ void Objects::Impl::chooseEdit(Time now, const std::string& key) {
     ObjectVersion next = proposal.next;
     next.index = proposal.index + 1;
     next.confidential = isThere && best.version->confidential;
+    if (isThere) {
+      next.creator = best.version->creator;
+      next.serial = best.version->serial;
+    }
     proposal.mayBeIn = true;
     return propose(now, key, std::make_shared<const ObjectVersion>(std::move(next)));
   }

@@ -1,7 +1,8 @@
 #pragma once
 
 // The inside of Objects. objects.cc has messages, time and what is kept; objects_edits.cc the
-// proposer's two phases; objects_voters.cc who counts; objects_sync.cc what is copied from others.
+// proposer's two phases; objects_voters.cc who counts; objects_sync.cc what is copied from others;
+// objects_collection.cc the collection of tombstones.
 
 #include <deque>
 #include <map>
@@ -38,6 +39,8 @@ class Objects::Impl {
   const Acceptor& acceptor() const { return acceptor_; }
   // Those that are committed, and their index; none and 0 while we know of none.
   const Voters& voters() const { return voters_; }
+  uint64_t generation() const { return generation_; }
+  Tombstones tombstones() const;
 
  private:
   using Verdict = EditResult::Verdict;
@@ -45,7 +48,8 @@ class Objects::Impl {
     create,
     edit,
     changeVoters,
-    finish,  // what somebody proposed and perhaps did not bring to an end
+    collect,  // an edit of `collected` that needs a promise from every member
+    finish,   // what somebody proposed and perhaps did not bring to an end
   };
   enum class Phase {
     waiting,
@@ -87,14 +91,25 @@ class Objects::Impl {
     bool toldVoters = false;
     Time until{0};
   };
+  struct Snapshot {
+    NodeId from;
+    uint64_t generation = 0;
+    Time until{0};
+    Slots slots = {};  // received so far
+
+    std::string lastKey() const { return slots.empty() ? "" : slots.rbegin()->first; }
+  };
 
   // ---- what is kept
   // Copies these, as Acceptor::take does, and tells of what was committed.
   bool take(const Slots& slots);
+  bool store(const Slots& slots, const std::set<std::string>& dropped);
+  size_t capacityLeft() const;
   bool takeSlots(const google::protobuf::RepeatedPtrField<wire::ObjectSlot>& slots);
   void takeVoters(const wire::ObjectSlot& slot);
   void committedChanged(const std::string& key);
   void tellAll(const std::string& key, const Accepted& decided);
+  wire::Message newMessage() const;
   ObjectLimits limits() const { return {options_.maxKey, options_.maxValue}; }
   uint64_t acceptedVoters() const;
 
@@ -143,6 +158,16 @@ class Objects::Impl {
   void takeDelta(Time now, const NodeId& sender, const wire::ObjectDelta& delta);
   void pulled(Time now, const NodeId& from);
 
+  // ---- collection of tombstones
+  // Ballots and serial numbers of this generation are above this value.
+  uint64_t counterFloor() const { return generation_ << 32; }
+  void setOrigin(ObjectVersion& first);
+  std::vector<NodeId> blockers() const;
+  void collect(Time now);
+  bool advance(const Slots& slots);
+  void serveEarlierGeneration(const NodeId& sender, const wire::Message& message);
+  void followLaterGeneration(Time now, const NodeId& sender, const wire::Message& message);
+
   NodeId self_;
   ObjectOptions options_;
   std::mt19937_64 random_;
@@ -165,6 +190,11 @@ class Objects::Impl {
   std::map<NodeId, Pull> pulls_;
   Time compareAt_ = Time::max();
   std::optional<Time> missedUntil_;  // when we last were among too few to hear of decisions
+
+  uint64_t generation_ = 0;  // the committed index of `collected`
+  uint64_t lastSerial_ = 0;  // of the objects that this node created
+  uint64_t collected_ = 0;
+  std::optional<Snapshot> snapshot_;
 };
 
 }  // namespace cluster

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/envelope.h"
 #include "cluster/objects/objects_impl.h"
 
 namespace cluster {
@@ -32,7 +31,7 @@ void Objects::Impl::compare(Time now) {
   }
   if (!catchesUp) finishLeft(now);
   if (others.empty()) return;
-  wire::Message message = envelope(self_);
+  wire::Message message = newMessage();
   message.mutable_object_digest()->set_voters(votersIndex_);
   message.mutable_object_digest()->set_hash(acceptor_.hash());
   const Receiver& other = others[draw() % others.size()];
@@ -45,7 +44,7 @@ void Objects::Impl::compare(Time now) {
 
 // Whoever proposed something may have died when a majority had accepted it, and before it told them
 // that. So what was accepted and is not committed for long is brought to an end, by the first of
-// the voters that live.
+// the voters that live. The same node collects tombstones.
 void Objects::Impl::finishLeft(Time now) {
   std::map<std::string, Ballot> before = std::exchange(left_, {});
   for (const NodeId& id : voters_.members()) {
@@ -64,11 +63,12 @@ void Objects::Impl::finishLeft(Time now) {
     proposal.aim = Aim::finish;
     enqueue(now, key, std::move(proposal));
   }
+  collect(now);
 }
 
 void Objects::Impl::answerCompare(const NodeId& sender, const wire::ObjectDigest& digest) {
   if (digest.hash() == acceptor_.hash()) return;
-  wire::Message message = envelope(self_);
+  wire::Message message = newMessage();
   message.mutable_object_copy()->set_voters(digest.voters());
   network_.stream(sender, std::move(message));
 }
@@ -87,7 +87,7 @@ void Objects::Impl::pull(Time now, const NodeId& from, uint64_t votersIndex, uin
 }
 
 void Objects::Impl::sendDigest(const NodeId& to, const Pull& pull, bool withVoters) {
-  wire::Message message = envelope(self_);
+  wire::Message message = newMessage();
   wire::ObjectDigest& digest = *message.mutable_object_digest();
   digest.set_number(pull.number);
   digest.set_voters(pull.votersIndex);
@@ -110,7 +110,7 @@ void Objects::Impl::sendDigest(const NodeId& to, const Pull& pull, bool withVote
 void Objects::Impl::answerDigest(const NodeId& sender, const wire::ObjectDigest& digest) {
   if (digest.number() == 0) return answerCompare(sender, digest);
   if (digest.has_voters_slot()) takeVoters(digest.voters_slot());
-  wire::Message message = envelope(self_);
+  wire::Message message = newMessage();
   wire::ObjectDelta& delta = *message.mutable_object_delta();
   delta.set_number(digest.number());
   delta.set_voters(acceptedVoters());
@@ -174,7 +174,7 @@ void Objects::Impl::takeDelta(Time now, const NodeId& sender, const wire::Object
 void Objects::Impl::pulled(Time now, const NodeId& from) {
   Pull pull = pulls_.extract(from).mapped();
   if (pull.tell != 0) {
-    wire::Message message = envelope(self_);
+    wire::Message message = newMessage();
     message.mutable_object_answer()->set_number(pull.tell);
     message.mutable_object_answer()->set_verdict(wire::ObjectAnswer::COPIED);
     network_.stream(from, std::move(message));

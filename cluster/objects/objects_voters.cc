@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/envelope.h"
 #include "cluster/objects/objects_impl.h"
 
 namespace cluster {
@@ -81,8 +80,13 @@ void Objects::Impl::finishVoters(Time now) {
 }
 
 // New voters are proposed only while a majority of them answers: those before decide nothing more
-// from then on until it has copied what they have.
+// from then on until it has copied what they have. A collection is proposed only after every member
+// has promised, which shows that all of them have applied the previous one.
 bool Objects::Impl::nextAreThere(const Proposal& proposal) const {
+  if (proposal.aim == Aim::collect) {
+    std::set<NodeId> all = asked(collectedKey, proposal);
+    return std::includes(proposal.said.begin(), proposal.said.end(), all.begin(), all.end());
+  }
   if (proposal.aim != Aim::changeVoters) return true;
   std::optional<Voters> next = Voters::parse(proposal.next.value);
   return next && next->isMajority(proposal.said, members_.removed);
@@ -122,7 +126,7 @@ void Objects::Impl::spread(Time now) {
   std::optional<Voters> next = Voters::parse(proposal.proposed->value);
   if (next && next->isMajority(proposal.copied, members_.removed)) return commit(now, votersKey);
   if (!next) return;
-  wire::Message message = envelope(self_);
+  wire::Message message = newMessage();
   message.mutable_object_copy()->set_number(proposal.number);
   message.mutable_object_copy()->set_voters(proposal.proposed->index);
   for (const NodeId& id : next->members()) {

@@ -175,6 +175,14 @@ std::map<std::string, wire::Message> messages() {
   wire::ObjectCopy& objectCopy = *next("object_copy").mutable_object_copy();
   objectCopy.set_number(7);
   objectCopy.set_voters(300);
+  next("object_snapshot_request").mutable_object_snapshot_request()->set_after("network/n0");
+  wire::Message& later = next("object_snapshot");
+  later.set_object_generation(305);
+  wire::ObjectSnapshot& snapshot = *later.mutable_object_snapshot();
+  snapshot.set_after("network/n0");
+  fill(*snapshot.add_slots());
+  fill(*snapshot.mutable_slots(0)->mutable_version()->mutable_origin(), 306);
+  snapshot.set_more(true);
   return all;
 }
 
@@ -253,7 +261,7 @@ Test(wire_format, unknown_fields_and_bodies_are_skipped) {
 }
 
 // A new version needs a line in docs/design/formats.md, and golden files beside those of before.
-Test(wire_format, is_version_1) {
-  cr_expect_eq(wireVersion, 1);
+Test(wire_format, is_version_2) {
+  cr_expect_eq(wireVersion, 2);
   cr_expect_eq(wireOldestReader, 1);
 }

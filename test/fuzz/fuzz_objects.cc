@@ -76,7 +76,10 @@ struct World : cluster::Network, cluster::ObjectListener, cluster::ObjectStore {
   }
   bool keep(const cluster::Slots& news) override {
     if (isDiskFull) return false;
-    for (const auto& [key, slot] : news) disk[key] = slot;
+    for (const auto& [key, slot] : news) {
+      disk[key] = slot;
+      if (slot.isEmpty()) disk.erase(key);
+    }
     return true;
   }
 

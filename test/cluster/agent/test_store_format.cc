@@ -99,7 +99,7 @@ Test(store_format, what_was_saved_then_is_read) {
 }
 
 Test(store_format, those_of_former_versions_are_read_and_brought_up) {
-  for (int version : {1, 2}) {
+  for (int version : {1, 2, 3}) {
     CopyOfThen then(former + std::to_string(version) + ".db");
     {
       Store store(then.directory);
@@ -110,12 +110,26 @@ Test(store_format, those_of_former_versions_are_read_and_brought_up) {
       cr_expect_eq(objects.begin()->first, version == 1 ? std::string(votersKey) : "network/n1");
       store.saveObjects({{"network/n1", "slot"}});
     }
-    cr_expect_eq(ask(then.file, "PRAGMA user_version"), "3\n");
+    cr_expect_eq(ask(then.file, "PRAGMA user_version"), "4\n");
     cr_expect_eq(ask(then.file, schemaOf), ask(golden, schemaOf));
     for (const char* sealed :
          {"SELECT value FROM setting WHERE name = 'config'", "SELECT slot FROM object"})
       cr_expect_neq(ask(then.file, sealed).find_first_not_of("slot{\"id:c}\n"), std::string::npos);
   }
+}
+
+Test(store_format, a_collection_that_version_3_stored_is_discarded) {
+  CopyOfThen then;
+  Store(then.directory).saveObjects({{collectedKey, "slot"}});
+  ask(then.file, "PRAGMA user_version=3");
+  Store::Objects objects = {{"network/n1", "slot"}};
+  cr_expect(Store(then.directory).loadObjects() == objects);
+}
+
+Test(store_format, an_object_saved_without_a_value_is_deleted) {
+  CopyOfThen then;
+  Store(then.directory).saveObjects({{"network/n1", ""}, {"network/n2", "slot"}, {"other", ""}});
+  cr_expect_eq(ask(then.file, "SELECT key FROM object"), "network/n2\n");
 }
 
 Test(store_format, tables_and_their_version_are_as_they_were) {
@@ -127,7 +141,7 @@ Test(store_format, tables_and_their_version_are_as_they_were) {
   cr_expect_eq(today, before, "%s instead of %s", today.c_str(), before.c_str());
   for (const char* number : {"PRAGMA user_version", "PRAGMA application_id"})
     cr_expect_eq(ask(now, number), ask(then.file, number), "%s", number);
-  cr_expect_eq(ask(now, "PRAGMA user_version"), "3\n");
+  cr_expect_eq(ask(now, "PRAGMA user_version"), "4\n");
   // Names of settings and counters are part of it.
   for (const char* names :
        {"SELECT name FROM setting ORDER BY 1", "SELECT name FROM counter ORDER BY 1"})
@@ -136,7 +150,7 @@ Test(store_format, tables_and_their_version_are_as_they_were) {
 
 Test(store_format, one_of_a_newer_version_is_refused_and_left_as_it_is) {
   CopyOfThen then;
-  ask(then.file, "PRAGMA user_version=4; CREATE TABLE news (id TEXT)");
+  ask(then.file, "PRAGMA user_version=5; CREATE TABLE news (id TEXT)");
   std::string why;
   try {
     Store store(then.directory);
@@ -144,7 +158,7 @@ Test(store_format, one_of_a_newer_version_is_refused_and_left_as_it_is) {
     why = refused.what();
   }
   for (const std::string& part :
-       {then.file, std::string("version 4"), std::string("version 3"),
+       {then.file, std::string("version 5"), std::string("version 4"),
         std::string("reinstall the newer release"), std::string("move the file away and join")})
     cr_expect(why.find(part) != std::string::npos, "\"%s\" is not in \"%s\"", part.c_str(),
               why.c_str());

@@ -39,14 +39,19 @@ class ObjectStage {
       }
     }
     void objectChanged(const std::string& key, const cluster::ObjectVersion& version) override {
+      if (version.index == 1 && stage.reused.contains(key)) seen.erase(key);
       cr_assert_geq(version.index, seen[key], "site %zu sees %s go back", number, key.c_str());
       seen[key] = version.index;
+      if (version.deleted && version.edit == 0) return;  // the real tombstone was collected
       auto first = stage.edits[key].emplace(version.index, version.edit).first;
       cr_assert_eq(first->second, version.edit, "site %zu sees another %s", number, key.c_str());
     }
     bool keep(const cluster::Slots& news) override {
       if (isDiskFull) return false;
-      for (const auto& [key, slot] : news) disk[key] = slot;
+      for (const auto& [key, slot] : news) {
+        disk[key] = slot;
+        if (slot.isEmpty()) disk.erase(key);
+      }
       return true;
     }
 
@@ -145,6 +150,11 @@ class ObjectStage {
   void makeDone(const Result& result) {
     cr_assert(end(result).verdict == cluster::EditResult::Verdict::done);
   }
+  // Allows a collected key to start again at index 1.
+  void allowReuse(const std::string& key) {
+    reused.insert(key);
+    edits.erase(key);
+  }
   // As a site sees it, "3=value"; empty if there is none.
   std::string shown(size_t site, const std::string& key) {
     const cluster::ObjectVersion* version = (*this)[site].find(key);
@@ -217,6 +227,7 @@ class ObjectStage {
   size_t sent = 0;
   // By key and index: which edit it is.
   std::map<std::string, std::map<uint64_t, uint64_t>> edits;
+  std::set<std::string> reused;
 
  private:
   static cluster::Objects::Done telling(const Result& result) {
