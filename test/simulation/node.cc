@@ -29,7 +29,7 @@ Node::Node(const Member& self, const cluster::MembershipOptions& options, uint64
       state_(self.id, past.startVersion, stateOptions(std::move(past.maxVersion)), seed + 1,
              network, *this),
       claims_(self.id, cluster::ClaimOptions(), network, *this),
-      objects_(self.id, cluster::ObjectOptions(), seed + 2, network, *this) {}
+      objects_(self.id, cluster::ObjectOptions{.collectAt = 1}, seed + 2, network, *this) {}
 
 void Node::begin(Time now, const std::vector<Member>& others) {
   membership_.start(now, others);

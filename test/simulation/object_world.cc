@@ -49,7 +49,10 @@ void ObjectWorld::stopped(size_t place) {
 }
 
 bool ObjectWorld::Disk::keep(const cluster::Slots& news) {
-  for (const auto& [key, slot] : news) slots[key] = slot;
+  for (const auto& [key, slot] : news) {
+    slots[key] = slot;
+    if (slot.isEmpty()) slots.erase(key);
+  }
   return true;
 }
 
@@ -132,6 +135,8 @@ void ObjectWorld::committed(size_t place, const std::string& key,
     wrong(host + " sees " + key + " go back from " + std::to_string(seen) + " to " +
           std::to_string(version.index));
   seen = version.index;
+  if (version.deleted) truths_[key].isErased = true;
+  if (version.deleted && version.edit == 0) return;  // the real tombstone was collected
   auto [edit, isFirst] = truths_[key].edits.emplace(version.index, version.edit);
   if (edit->second != version.edit)
     wrong(host + " sees another version " + std::to_string(version.index) + " of " + key);
@@ -191,7 +196,8 @@ void ObjectWorld::check(std::vector<std::string>& problems) const {
     for (const auto& [key, truth] : truths_) {
       auto slot = place.disk.slots.find(key);
       uint64_t index = slot == place.disk.slots.end() ? 0 : slot->second.committed.index();
-      if (index < truth.done && hasMajority())
+      bool isCollected = truth.isErased && index == 0;
+      if (index < truth.done && !isCollected && hasMajority())
         problems.push_back(host + " has " + key + " of index " + std::to_string(index) +
                            ", though " + std::to_string(truth.done) + " was done");
       if (truth.isErased && hasMajority() && place.node->objects().find(key))

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "test/simulation/collection_world.h"
 #include "test/simulation/detection.h"
 #include "test/simulation/world.h"
 
@@ -24,6 +25,7 @@ struct Wishes {
   size_t members = 0;
   bool isVerbose = false;
   bool isDetection = false;
+  bool isCollectionOnly = false;
 };
 
 std::optional<uint64_t> number(std::string_view text) {
@@ -55,6 +57,8 @@ std::optional<Wishes> readArguments(const std::vector<std::string_view>& argumen
       wishes.isVerbose = true;
     } else if (name == "--detection") {
       wishes.isDetection = true;
+    } else if (name == "--collection") {
+      wishes.isCollectionOnly = true;
     } else if (name == "--seeds" || name == "--seed") {
       if (!readSeeds(value, wishes)) return std::nullopt;
       i++;
@@ -79,6 +83,29 @@ std::vector<std::string> runWorld(simulation::World& world) {
   }
 }
 
+void printProblems(uint64_t seed, const std::string& summary,
+                   const std::vector<std::string>& problems, const std::string& options) {
+  std::printf("seed %llu failed: %s\n", static_cast<unsigned long long>(seed), summary.c_str());
+  for (size_t i = 0; i < problems.size() && i < problemsShown; i++) {
+    std::printf("  %s\n", problems[i].c_str());
+  }
+  if (problems.size() > problemsShown) {
+    std::printf("  and %zu more\n", problems.size() - problemsShown);
+  }
+  std::printf("replay: drover-simulation --seed %llu%s --verbose\n",
+              static_cast<unsigned long long>(seed), options.c_str());
+  std::fflush(stdout);
+}
+
+bool runCollectionSeed(uint64_t seed, const Wishes& wishes) {
+  simulation::CollectionWorld world(seed);
+  std::vector<std::string> problems = world.run();
+  if (wishes.isVerbose)
+    std::printf("seed %llu: %s\n", static_cast<unsigned long long>(seed), world.summary().c_str());
+  if (!problems.empty()) printProblems(seed, world.summary(), problems, " --collection");
+  return problems.empty();
+}
+
 bool runSeed(uint64_t seed, const Wishes& wishes) {
   simulation::World world(seed, wishes.members);
   std::vector<std::string> problems = runWorld(world);
@@ -93,19 +120,9 @@ bool runSeed(uint64_t seed, const Wishes& wishes) {
   }
   if (problems.empty()) return true;
 
-  std::printf("seed %llu failed: %s\n", static_cast<unsigned long long>(seed),
-              world.summary().c_str());
-  for (size_t i = 0; i < problems.size() && i < problemsShown; i++) {
-    std::printf("  %s\n", problems[i].c_str());
-  }
-  if (problems.size() > problemsShown) {
-    std::printf("  and %zu more\n", problems.size() - problemsShown);
-  }
   std::string members =
       wishes.members > 0 ? " --members " + std::to_string(wishes.members) : std::string();
-  std::printf("replay: drover-simulation --seed %llu%s --verbose\n",
-              static_cast<unsigned long long>(seed), members.c_str());
-  std::fflush(stdout);
+  printProblems(seed, world.summary(), problems, members);
   return false;
 }
 
@@ -117,9 +134,11 @@ int main(int count, char** arguments) {
     std::fprintf(
         stderr,
         "usage: drover-simulation [--seeds FROM..TO | --seed N] [--members N] [--verbose]\n"
+        "       drover-simulation --collection [--seeds FROM..TO | --seed N] [--verbose]\n"
         "       drover-simulation --detection [--seeds FROM..TO]\n"
-        "The first checks the cluster's invariants; the second prints how long it takes\n"
-        "until all members know of one that was killed, and of a new record.\n");
+        "The first checks the cluster's invariants; the second only those of the collection\n"
+        "of tombstones; the third prints how long it takes until all members know of one\n"
+        "that was killed, and of a new record.\n");
     return 2;
   }
   if (wishes->isDetection) {
@@ -128,7 +147,8 @@ int main(int count, char** arguments) {
   }
   uint64_t failed = 0;
   for (uint64_t seed = wishes->from; seed <= wishes->to; seed++) {
-    if (!runSeed(seed, *wishes)) failed++;
+    bool passed = wishes->isCollectionOnly || runSeed(seed, *wishes);
+    if (!runCollectionSeed(seed, *wishes) || !passed) failed++;
   }
   std::printf("%llu seeds, %llu failed\n",
               static_cast<unsigned long long>(wishes->to - wishes->from + 1),
