@@ -20,3 +20,7 @@ target_link_libraries(drover-bench-services PRIVATE drover-services)
 # The memory of many names; test/bench/dns builds and runs it.
 add_executable(drover-bench-names EXCLUDE_FROM_ALL names.cc)
 target_link_libraries(drover-bench-names PRIVATE drover-dns)
+
+# Memory and disk use while objects are created and erased; docs/benchmarks.md has the command.
+add_executable(drover-bench-tombstones EXCLUDE_FROM_ALL tombstones.cc)
+target_link_libraries(drover-bench-tombstones PRIVATE drover-cluster)
