@@ -151,6 +151,7 @@ Member joinerOf(std::string_view request, const ClusterConfig& config,
   }
   if (removed.contains(joiner->id))
     throw base::ApiError(403, "node " + std::string(joiner->id.text()) + " was removed");
+  joiner->wireVersion = static_cast<uint32_t>(base::number(json, "wireVersion"));
   return std::move(*joiner);
 }
 

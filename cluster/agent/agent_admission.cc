@@ -5,6 +5,7 @@
 #include "cluster/agent/limited_token.h"
 #include "cluster/agent/running.h"
 #include "cluster/ca/join_token.h"
+#include "cluster/wire_version.h"
 
 namespace cluster {
 namespace {
@@ -54,6 +55,11 @@ base::Task<std::string> Agent::admit(std::string request) {
   const std::string tokenId = presentedTokenId(request);
   const bool isLimited = findObject(joinTokenKey(tokenId)) != nullptr;
   const Member joiner = joinerOf(request, running().config, removed_, isLimited);
+  // Such a node could read no object of this cluster.
+  if (running().objects.generation() > 0 && joiner.wireVersion < wireCollectsTombstones)
+    throw base::ApiError(400,
+                         "the cluster's droverd is too new for the joining node; install the "
+                         "same release on the joining node");
   Admission admission;
   admission.certificate = certify(request, joiner, running().config, wallNow());
   if (isLimited) admission.labels = co_await useJoinToken(tokenId);
