@@ -26,6 +26,16 @@ std::string actionOn(const char* verb, std::string label) {
   throw base::ApiError(400, "rpc error: code = ResourceExhausted desc = " + why);
 }
 
+// Returns the names of these nodes and of those that are down.
+std::string namesOf(const cluster::Nodes& nodes, const std::vector<cluster::NodeId>& ids) {
+  std::string names;
+  for (const cluster::Node& node : nodes.nodes()) {
+    if (!node.up || std::ranges::count(ids, node.id) > 0)
+      names.append(names.empty() ? "" : ", ").append(node.name);
+  }
+  return names;
+}
+
 }  // namespace
 
 std::string randomId() {
@@ -34,11 +44,7 @@ std::string randomId() {
 
 void ObjectStore::throwNoQuorum(const std::string& action,
                                 const std::vector<cluster::NodeId>& silent) const {
-  std::string names;
-  for (const cluster::Node& node : deps_.nodes.nodes()) {
-    if (!node.up || std::ranges::count(silent, node.id) > 0)
-      names.append(names.empty() ? "" : ", ").append(node.name);
-  }
+  const std::string names = namesOf(deps_.nodes, silent);
   std::string why = "cannot " + action + ": no quorum";
   if (!names.empty()) why += " (" + names + " unreachable)";
   throw base::ApiError(503, why + "; see \"docker node ls\"");
@@ -47,8 +53,13 @@ void ObjectStore::throwNoQuorum(const std::string& action,
 base::Task<> ObjectStore::createValue(Target target, std::string value, bool isConfidential) {
   const cluster::EditResult result =
       co_await deps_.objects.createObject(target.key, std::move(value), isConfidential);
-  if (result.verdict == WriteVerdict::refused)
-    throwLimit("the object is larger than 1 MiB, or the cluster has too many objects");
+  if (result.verdict == WriteVerdict::refused) {
+    throwLimit(result.silent.empty()
+                   ? "the object is larger than 1 MiB, or the cluster has too many objects"
+                   : "the cluster has too many objects, and it cannot free the removed ones until "
+                     "these nodes are up and upgraded, or removed: " +
+                         namesOf(deps_.nodes, result.silent));
+  }
   if (result.verdict != WriteVerdict::done)
     throwNoQuorum(actionOn("create", target.label), result.silent);
   if (target.wait == Wait::allNodes) co_await awaitPropagation(target.key, result.index);
