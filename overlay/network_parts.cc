@@ -55,6 +55,8 @@ NetworkParts::NetworkParts(Parts parts)
 // Its engine keeps it while a container is on it.
 base::Task<> NetworkParts::removeLeft(Network network) {
   base::Status refusal = co_await remove(network);
+  unused_.erase(network.id);
+  parts_.addresses.forget(network.id);
   // After this node has left the cluster, its containers may still use the part.
   if (!refusal.ok() && parts_.nodes.clustered())
     parts_.log.warn("failed to remove the local bridge of a deleted network",
