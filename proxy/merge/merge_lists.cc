@@ -207,15 +207,6 @@ std::string mergeNetworks(std::span<const catalog::NodeAnswer> answers,
   return joined(shown) + "\n";
 }
 
-std::string mergeNetwork(std::span<const catalog::NodeAnswer> answers) {
-  Network network;
-  for (const catalog::NodeAnswer& node : answers) {
-    network.parts.push_back({&node, node.body});
-    network.objects.push_back(catalog::objectOf(node, node.body, "its response"));
-  }
-  return unitedNetwork(network);
-}
-
 std::vector<std::string> unitedVolumes(const std::vector<NodeElement>& elements) {
   std::vector<std::string> shown;
   std::unordered_set<std::string> global;

@@ -27,8 +27,6 @@ std::string unitedImages(const std::vector<NodeElement>& images);
 // with those of the others.
 std::string mergeNetworks(std::span<const catalog::NodeAnswer> answers,
                           std::string_view clusterLabel);
-// GET /networks/{id}, of the nodes that have it.
-std::string mergeNetwork(std::span<const catalog::NodeAnswer> answers);
 
 // GET /volumes. Local volumes of the same name are different ones: each is shown, with its node.
 // One of global scope is shown once for its driver, with the first node that has it.

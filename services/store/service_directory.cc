@@ -48,7 +48,6 @@ void ServiceDirectory::follow(catalog::RecordFeed& feed) {
              const std::string& service = record.value.service;
              told_[record.owner][service][record.name] = record.value;
              serviceOf_[{record.owner, record.name}] = service;
-             if (record.owner == driver_) tellTasks(service);
            },
            [this](const cluster::NodeId& owner, const std::string& id) { forgetTask(owner, id); }});
 }
@@ -59,7 +58,6 @@ void ServiceDirectory::forgetTask(const cluster::NodeId& owner, const std::strin
   auto tasks = told_[owner].find(known.mapped());
   tasks->second.erase(id);
   if (tasks->second.empty()) told_[owner].erase(tasks);
-  if (owner == driver_) tellTasks(known.mapped());
 }
 
 void ServiceDirectory::serviceChanged(const std::string& id, std::optional<Service> now) {
@@ -98,7 +96,6 @@ void ServiceDirectory::dataChanged(DataKind kind, const std::string& id,
 void ServiceDirectory::leaderChanged(const ServiceLeader& leader) {
   if (std::exchange(term_, leader.term) != leader.term)
     former_ = std::exchange(driver_, leader.node);
-  for (const auto& [id, service] : services_) tellTasks(id);
 }
 
 ServiceDirectory::Found<Service> ServiceDirectory::service(std::string_view reference) const {
@@ -129,10 +126,6 @@ const ServiceDirectory::Tasks& ServiceDirectory::tasksOf(std::string_view servic
 
 void ServiceDirectory::tell(const Change& change) const {
   for (const Listener& each : listeners_) each(change);
-}
-
-void ServiceDirectory::tellTasks(const std::string& service) const {
-  for (const auto& each : taskListeners_) each(service);
 }
 
 }  // namespace services

@@ -53,10 +53,6 @@ class ServiceDirectory {
   };
   using Listener = std::function<void(const Change& change)>;
   void onChange(Listener listener) { listeners_.push_back(std::move(listener)); }
-  // The tasks of a service, by its id.
-  void onTasks(std::function<void(const std::string& service)> listener) {
-    taskListeners_.push_back(std::move(listener));
-  }
 
   // As dockerd looks them up: by id, by name, then by the beginning of an id. All pointers are
   // valid until the next change.
@@ -100,7 +96,6 @@ class ServiceDirectory {
   void dataChanged(DataKind kind, const std::string& id, std::optional<DataObject> now);
   void leaderChanged(const ServiceLeader& leader);
   void tell(const Change& change) const;
-  void tellTasks(const std::string& service) const;
   void forgetTask(const cluster::NodeId& owner, const std::string& id);
 
   catalog::ObjectStore& store_;
@@ -112,7 +107,6 @@ class ServiceDirectory {
   cluster::NodeId driver_, former_;
   uint64_t term_ = 0;
   std::vector<Listener> listeners_;
-  std::vector<std::function<void(const std::string&)>> taskListeners_;
 };
 
 }  // namespace services

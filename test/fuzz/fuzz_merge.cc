@@ -108,7 +108,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       tryMerge(nodes, [](const Nodes& all) { return proxy::mergeNetworks(all, "x"); });
       return 0;
     case 4:
-      tryMerge(nodes, [](const Nodes& all) { return proxy::mergeNetwork(all); });
       tryMerge(nodes, [](const Nodes& all) { return proxy::inspectionOn(all.front(), {}); });
       return 0;
     case 5:

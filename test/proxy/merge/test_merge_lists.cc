@@ -52,8 +52,6 @@ Test(merge_lists, one_nodes_answers_stay_as_they_are) {
   cr_expect_eq(mergeImages(one), bodies::images);
   one[0].body = bodies::networks;
   cr_expect_eq(networksOf(one), bodies::networks);
-  one[0].body = network("app", "1", "2026-11-21T05:42:17Z") + "\n";
-  cr_expect_eq(mergeNetwork(one), one[0].body);
   one[0].body = bodies::volumes;
   std::string volumes = mergeVolumes(one);
   cr_expect_eq(bodies::without(volumes, bodies::nodeMember(one[0])), bodies::volumes, "%s",
@@ -164,9 +162,10 @@ Test(merge_lists, moments_are_compared_in_any_time_zone) {
   };
   for (const auto& each : cases) {
     for (bool swapped : {false, true}) {
-      NodeAnswer a = from(swapped ? "n2" : "n1", network("app", "earlier", each.earlier));
-      NodeAnswer b = from(swapped ? "n1" : "n2", network("app", "later", each.later));
-      std::string shown = mergeNetwork(swapped ? Nodes{b, a} : Nodes{a, b});
+      NodeAnswer a =
+          from(swapped ? "n2" : "n1", "[" + network("app", "earlier", each.earlier) + "]");
+      NodeAnswer b = from(swapped ? "n1" : "n2", "[" + network("app", "later", each.later) + "]");
+      std::string shown = networksOf(swapped ? Nodes{b, a} : Nodes{a, b});
       cr_expect(has(shown, "\"Id\":\"earlier\""), "%s", shown.c_str());
     }
   }
@@ -195,7 +194,6 @@ Test(merge_lists, volumes_are_each_shown_with_their_node) {
 
 Test(merge_lists, senseless_answers_are_told_with_their_node) {
   auto images = [](const Nodes& nodes) { return mergeImages(nodes); };
-  auto network = [](const Nodes& nodes) { return mergeNetwork(nodes); };
   auto volumes = [](const Nodes& nodes) { return mergeVolumes(nodes); };
   cr_expect_eq(failure(images, "{}"), "node bad: its response is not a JSON list");
   cr_expect_eq(failure(images, "[{}]"), "node bad: an image in its list has no Id");
@@ -207,7 +205,6 @@ Test(merge_lists, senseless_answers_are_told_with_their_node) {
   cr_expect_eq(failure(networksOf, "[{}]"), "node bad: a network in its list has no Name");
   cr_expect_eq(failure(networksOf, "[{\"Name\":\"x\",\"Labels\":[]}]"),
                "node bad: Labels is not a JSON object");
-  cr_expect_eq(failure(network, "{\"Name\":"), "node bad: its response is not a JSON object");
   cr_expect_eq(failure(volumes, "[]"), "node bad: its response is not a JSON object");
   cr_expect_eq(failure(volumes, "{\"Volumes\":{}}"), "node bad: Volumes is not a JSON list");
   cr_expect_eq(failure(volumes, "{\"Volumes\":[1]}"),
