@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/wall_clock.h"
 #include "catalog/leadership.h"
 #include "catalog/locator.h"
 
@@ -9,11 +10,6 @@ namespace diagnosis {
 namespace {
 
 constexpr base::milliseconds pathTimeout(1'500), nodeReportTimeout(5'000);
-
-uint64_t wallMilliseconds() {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return static_cast<uint64_t>(std::chrono::duration_cast<base::milliseconds>(now).count());
-}
 
 // Runs tasks side by side. Unlike a plain Scope, it passes a task's exception on to the waiter.
 struct Parallel {
@@ -72,7 +68,7 @@ base::Task<> Doctor::collect(cluster::Node node, MemberFacts& member, Findings& 
     co_return;
   }
   catalog::NodeReply reply;
-  const uint64_t sent = wallMilliseconds();
+  const auto sent = static_cast<uint64_t>(base::unixTime<base::milliseconds>());
   if (node.self) {
     reply.body = co_await nodeReport();
   } else {
@@ -80,7 +76,7 @@ base::Task<> Doctor::collect(cluster::Node node, MemberFacts& member, Findings& 
     call.isProbe = true;  // a node whose engine hangs still reports
     co_await catalog::receive(reply, node.http->call(std::move(call)));
   }
-  const uint64_t received = wallMilliseconds();
+  const auto received = static_cast<uint64_t>(base::unixTime<base::milliseconds>());
   if (reply.status == 403 || reply.status == 404) {
     found.push_back(warning("node", "its version of droverd cannot run these checks",
                             "upgrade it with \"docker drover node upgrade\""));
@@ -99,7 +95,7 @@ base::Task<> Doctor::collect(cluster::Node node, MemberFacts& member, Findings& 
 }
 
 base::Task<std::string> Doctor::nodeReport() {
-  const uint64_t started = wallMilliseconds();
+  const auto started = static_cast<uint64_t>(base::unixTime<base::milliseconds>());
   Findings found, paths;
   Parallel checking;
   checking.scope.spawn(checkThisHost(found));
@@ -111,7 +107,7 @@ base::Task<std::string> Doctor::nodeReport() {
   writeFindings(json.object(), "Checks", found);
   json.members("Settings", parts_.settings);
   co_return json.member("Started", started)
-      .member("Finished", wallMilliseconds())
+      .member("Finished", base::unixTime<base::milliseconds>())
       .endObject()
       .text();
 }
@@ -126,8 +122,7 @@ Findings Doctor::checkDataPlane() const {
   std::map<std::string, int64_t> ends;
   for (const ingress::Certificate& each : balancer.certificates.all) ends[each.name] = each.until;
   const cluster::Validity own = cluster::validityOf(parts_.agent.clientTrust()->certificate);
-  Findings found = checkCertificates(own.until.time_since_epoch().count(), ends,
-                                     static_cast<int64_t>(wallMilliseconds() / 1000));
+  Findings found = checkCertificates(own.until.time_since_epoch().count(), ends, base::unixTime());
   if (parts_.dataPath.meshPort() == 0) return found;
 
   std::vector<std::pair<overlay::Subnet, std::string>> subnets;

@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "base/offload.h"
 #include "base/url.h"
+#include "base/wall_clock.h"
 #include "docker/list_query.h"
 #include "docker/socket_mounts.h"
 #include "docker/version.h"
@@ -23,12 +24,6 @@ constexpr base::milliseconds settleTime(1000);
 constexpr base::milliseconds pauseAfterFailure(5'000);
 // Whatever events tell, the whole list is compared with the engine's this often.
 constexpr base::milliseconds compareEvery(60'000);
-
-int64_t wallClock() {
-  return std::chrono::duration_cast<std::chrono::nanoseconds>(
-             std::chrono::system_clock::now().time_since_epoch())
-      .count();
-}
 
 // Events that come often and change nothing that a list shows.
 bool isSilent(std::string_view action) {
@@ -152,7 +147,8 @@ base::Task<std::optional<RenderedList>> ContainerListCache::answer(std::string_v
   if (!parsed) co_return std::nullopt;
   bool fresh = co_await makeFresh();
   if (!fresh) co_return std::nullopt;
-  co_return kept_.render(cache_, query, *parsed, wallClock(), listForm(version, withTimes));
+  co_return kept_.render(cache_, query, *parsed, base::wallTime().count(),
+                         listForm(version, withTimes));
 }
 
 base::Task<base::HttpReply> ContainerListCache::askEngine(std::string target,
@@ -178,7 +174,7 @@ bool ContainerListCache::understands(std::string_view version) const {
 bool ContainerListCache::isStill(std::string_view version, std::string_view query,
                                  std::string_view tag) {
   return understands(version) && isFresh() &&
-         kept_.isStill(cache_, query, wallClock(), listForm(version, true), tag);
+         kept_.isStill(cache_, query, base::wallTime().count(), listForm(version, true), tag);
 }
 
 // Whether the cache knows all that is true now, without asking the engine.
@@ -248,9 +244,9 @@ base::Task<> ContainerListCache::refreshOnce(ContainerTable::Need need) {
     }
     target += "&filters=" + base::encodeQueryValue(filter + "]}");
   }
-  fresh.asked = wallClock();
+  fresh.asked = base::wallTime().count();
   base::HttpReply reply = co_await engine_.call(base::httpGet(target, listTimeout, maxBody_));
-  fresh.answered = wallClock();
+  fresh.answered = base::wallTime().count();
   std::optional<std::vector<ListedContainer>> listed;
   reply.body = withGivenSockets(std::move(reply.body));
   bool isLong = reply.body.size() >= longAnswer;

@@ -1,8 +1,8 @@
 #include "health/health_events.h"
 
+#include "base/wall_clock.h"
 #include "catalog/recovery_step.h"
 #include "health/shown_health.h"
-#include "health/wall_clock.h"
 
 namespace health {
 namespace {
@@ -23,9 +23,7 @@ void HealthEvents::follow(catalog::RecordFeed& feed) {
             if (const catalog::ContainerIndex::Entry* entry = index_.find(step.container).entry)
               add({++number_, step.at, *entry, "recovery: " + step.action, step.reason});
           }});
-  feed.onMembership({[this](const cluster::Endpoint&) {
-                       enteredAt_ = static_cast<int64_t>(wallClock() / second);
-                     },
+  feed.onMembership({[this](const cluster::Endpoint&) { enteredAt_ = base::unixTime(); },
                      [this] { health_.clear(); }});
 }
 
@@ -40,7 +38,11 @@ void HealthEvents::learn(const std::string& container) {
   if (isKnown) return;
   known->second = health;
   if (health != "healthy" && health != "unhealthy") return;
-  add({++number_, wallClock(), *entry, "health_status: " + health, {}});
+  add({++number_,
+       static_cast<uint64_t>(base::wallTime().count()),
+       *entry,
+       "health_status: " + health,
+       {}});
 }
 
 void HealthEvents::add(Change change) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/json.h"
+#include "base/wall_clock.h"
 #include "labels/health_labels.h"
 
 namespace health {
@@ -25,8 +26,8 @@ constexpr std::string_view hint = "health";
 
 // For how long it is still in its start period.
 milliseconds leftToStart(const Target& target) {
-  auto now = std::chrono::system_clock::now().time_since_epoch();
-  auto left = std::chrono::nanoseconds(target.check.run) + target.how.startPeriod - now;
+  auto left =
+      std::chrono::nanoseconds(target.check.run) + target.how.startPeriod - base::wallTime();
   return std::clamp(std::chrono::duration_cast<milliseconds>(left), milliseconds(0),
                     target.how.startPeriod);
 }

@@ -9,9 +9,9 @@
 #include "base/hash.h"
 #include "base/http_client.h"
 #include "base/json.h"
+#include "base/wall_clock.h"
 #include "catalog/node_client.h"
 #include "health/probe.h"
-#include "health/wall_clock.h"
 #include "labels/decode.h"
 
 namespace health {
@@ -31,7 +31,8 @@ constexpr size_t maxPingAnswer = 4'096;
 // Whether it runs for so long that it is no longer about to start.
 bool hasStarted(const Check& check, const labels::HealthCheck& how) {
   std::chrono::nanoseconds period = how.startPeriod;
-  return wallClock() > check.run + static_cast<uint64_t>(period.count());
+  return static_cast<uint64_t>(base::wallTime().count()) >
+         check.run + static_cast<uint64_t>(period.count());
 }
 
 // Leaves `seen` as it is unless the node answers.
@@ -135,7 +136,7 @@ base::Task<Finding> Observer::look(const Watch& watch) {
   uint16_t port = 0;
   std::tie(address, port) = whereToAsk(watch);
   Finding finding;
-  finding.at = wallClock();
+  finding.at = static_cast<uint64_t>(base::wallTime().count());
   if (address.empty() || port == 0) {
     finding.said = "it is not on a network that probes can reach";
     co_return finding;
@@ -146,9 +147,9 @@ base::Task<Finding> Observer::look(const Watch& watch) {
     explicit Turn(size_t& count) : underWay(count) { underWay++; }
     ~Turn() { underWay--; }
   } turn{underWay_};
-  finding.at = wallClock();
+  finding.at = static_cast<uint64_t>(base::wallTime().count());
   Probed probed = co_await probe(parts_.loop, watch.how, std::move(address), port);
-  finding.took = wallClock() - finding.at;
+  finding.took = static_cast<uint64_t>(base::wallTime().count()) - finding.at;
   finding.passed = probed.passed;
   finding.said = std::move(probed.said);
   co_return finding;

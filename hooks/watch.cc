@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/json.h"
+#include "base/wall_clock.h"
 #include "orchestrator/model/healed.h"
 #include "orchestrator/move/relocation.h"
 
@@ -75,8 +76,7 @@ std::string Watch::here() const {
 
 Event Watch::made(std::string name, std::string text) const {
   Event event{std::move(name), std::move(text), here()};
-  auto now = std::chrono::system_clock::now().time_since_epoch();
-  event.time = std::chrono::duration_cast<std::chrono::seconds>(now).count();
+  event.time = base::unixTime();
   return event;
 }
 

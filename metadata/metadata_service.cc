@@ -7,6 +7,7 @@
 
 #include "base/acceptor.h"
 #include "base/json.h"
+#include "base/wall_clock.h"
 #include "docker/query.h"
 
 namespace metadata {
@@ -49,15 +50,13 @@ base::milliseconds waitOf(const docker::Query& query) {
   return base::milliseconds(1'000 * std::min<int64_t>(seconds, maxWait.count() / 1'000));
 }
 
-std::string startOfLife() {
-  auto now = std::chrono::system_clock::now().time_since_epoch();
-  return std::to_string(std::chrono::duration_cast<std::chrono::seconds>(now).count());
-}
-
 }  // namespace
 
 MetadataService::MetadataService(Parts parts)
-    : parts_(std::move(parts)), life_(startOfLife()), soon_(parts_.loop), again_(parts_.loop) {}
+    : parts_(std::move(parts)),
+      life_(std::to_string(base::unixTime())),
+      soon_(parts_.loop),
+      again_(parts_.loop) {}
 
 void MetadataService::follow(catalog::RecordFeed& feed) {
   if (!parts_.isOn) return;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/json.h"
+#include "base/wall_clock.h"
 
 namespace overlay {
 namespace {
@@ -102,9 +103,7 @@ base::Task<std::string> DataPath::report() {
   changed();
   co_await settled();
   asksPeers_ = false;
-  int64_t now = std::chrono::duration_cast<std::chrono::seconds>(
-                    std::chrono::system_clock::now().time_since_epoch())
-                    .count();
+  int64_t now = base::unixTime();
   base::JsonWriter json;
   json.object().member("Error", fault_).member("Fault", fault_);
   json.member("MTU", own_.mtu).list("Peers");

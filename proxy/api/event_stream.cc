@@ -7,6 +7,7 @@
 
 #include "base/fault.h"
 #include "base/http_heads.h"
+#include "base/wall_clock.h"
 #include "catalog/node_client.h"
 #include "docker/protection.h"
 #include "health/shown_health.h"
@@ -37,7 +38,7 @@ std::optional<double> secondsOf(std::string_view target, std::string_view name) 
 
 // Whether all that is asked for has happened.
 bool isOver(std::string_view target) {
-  std::chrono::duration<double> now = std::chrono::system_clock::now().time_since_epoch();
+  std::chrono::duration<double> now = base::wallTime();
   std::optional<double> until = secondsOf(target, "until");
   return until && *until <= now.count();
 }

@@ -1,6 +1,7 @@
 #include "proxy/api/join_token_calls.h"
 
 #include "base/json.h"
+#include "base/wall_clock.h"
 #include "catalog/leadership.h"
 #include "cluster/agent/limited_token.h"
 #include "cluster/ca/join_token.h"
@@ -58,7 +59,7 @@ constexpr catalog::ObjectKind<cluster::LimitedToken> joinTokenKind{
 
 base::Task<> JoinTokenCalls::create(Exchange& exchange, RouteMatch) {
   const std::string request = co_await readBody(exchange, maxTokenRequest);
-  const int64_t now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
+  const int64_t now = base::unixTime();
   const cluster::LimitedToken token = requestedToken(request, now);
   if (!catalog::hasQuorum(agent_))
     throw base::ApiError(503,

@@ -7,6 +7,7 @@
 
 #include "base/fault.h"
 #include "base/http_heads.h"
+#include "base/wall_clock.h"
 #include "docker/status_text.h"
 #include "docker/version.h"
 
@@ -58,8 +59,7 @@ void MergedLogs::followNew() {
     followed.version = source.version;
     std::string target = targetOf(source.container, followed.since);
     // No line will mark the end of the old lines, which the client does not want.
-    if (!isBegun_ && query_.number("tail") == 0)
-      followed.since = sinceText(std::chrono::system_clock::now().time_since_epoch());
+    if (!isBegun_ && query_.number("tail") == 0) followed.since = sinceText(base::wallTime());
     streams_.spawn(follow(std::move(source), std::move(*node), std::move(target)));
   }
 }

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/wall_clock.h"
 #include "services/spec/spec_json.h"
 
 namespace services {
@@ -22,7 +23,7 @@ constexpr std::chrono::seconds leastJump(1);
 
 // It changes only when the wall clock is set.
 Instant bootedAt() {
-  return instantNow() - std::chrono::steady_clock::now().time_since_epoch();
+  return base::wallTime() - std::chrono::steady_clock::now().time_since_epoch();
 }
 
 }  // namespace
@@ -84,7 +85,7 @@ void ServiceController::supervise() {
   if (parts_.leadership.isDegraded() || wasInMinority) supervisor_.wakeAfter(superviseEvery);
   if (!leads()) return;
   compareNodes();
-  const Instant now = instantNow();
+  const Instant now = base::wallTime();
   for (const auto& [id, when] : due_) {
     if (when <= now) changed_.insert(id);
     if (when > now) supervisor_.wakeAfter(std::chrono::ceil<base::milliseconds>(when - now));
@@ -140,7 +141,7 @@ base::Task<> ServiceController::takeOver() {
   parts_.leadership.setServiceLeader(true);
   isSynced_ = false;
   since_ = parts_.loop.now();
-  sinceByDate_ = instantNow();
+  sinceByDate_ = base::wallTime();
   bootedAt_ = bootedAt();
   adoptAll();
 }
@@ -192,7 +193,7 @@ bool ServiceController::hasClockJumped() const {
 // Tasks belong to an update if they were made since it began, so that cannot lie ahead. Nothing if
 // it does not.
 std::optional<UpdateStatus> ServiceController::statusByOurClock(const Service& service) {
-  const Instant latest = ahead_.erase(service.id) ? sinceByDate_ : instantNow();
+  const Instant latest = ahead_.erase(service.id) ? sinceByDate_ : base::wallTime();
   if (!service.status.isUnderWay() || service.status.started <= latest) return std::nullopt;
   UpdateStatus status = service.status;
   status.started = latest;
@@ -251,7 +252,7 @@ std::vector<Order> ServiceController::ordersFor(const std::string& id) {
   next.status = statusByOurClock(*service);
   const bool staysWithData = parts_.homes.staysWithData(*service);
   if (!next.status)
-    next = plan(*service, tasks, nodesFor(*service, staysWithData), instantNow(), parts_.kept(),
+    next = plan(*service, tasks, nodesFor(*service, staysWithData), base::wallTime(), parts_.kept(),
                 staysWithData);
   if (next.next != Instant::max()) due_[id] = next.next;
   if (!next.status) return std::move(next.orders);
@@ -266,7 +267,7 @@ std::vector<Order> ServiceController::removals(const std::string& service) {
   std::vector<Order> orders;
   base::Time since = unknown_.try_emplace(service, parts_.loop.now()).first->second;
   if (!removed_.contains(service) && parts_.loop.now() < since + knownWithin) {
-    due_[service] = instantNow() + knownWithin;
+    due_[service] = base::wallTime() + knownWithin;
     return orders;
   }
   for (const auto& [id, task] : parts_.runner.tasks().tasksOf(service))

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "base/wall_clock.h"
+
 namespace services {
 
 const ServiceDirectory::Tasks& TaskBook::tasksOf(const std::string& service) const {
@@ -59,7 +61,7 @@ void TaskBook::put(const Task& task) {
 void TaskBook::enter(Task& task, State state, std::string error) {
   task.state = state;
   task.error = std::move(error);
-  task.changed = instantNow();
+  task.changed = base::wallTime();
   if (state == State::running && task.ran.count() == 0) task.ran = task.changed;
   put(task);
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/fault.h"
+#include "base/wall_clock.h"
 #include "cluster/ca/draw.h"
 #include "services/store/dependencies.h"
 
@@ -42,7 +43,7 @@ void TaskRunner::adopt(Task task) {
     if (task.slot) task.node.clear();
   }
   // Whose clock may be another. Tasks keep their order, and deadlines begin anew.
-  Instant now = instantNow();
+  Instant now = base::wallTime();
   if (task.created > now && task.notBefore.count()) task.notBefore -= task.created - now;
   if (task.created > now) task.created = std::max(now, latest_ + Instant(1));
   task.changed = task.state < State::running ? now : std::min(task.changed, now);
@@ -83,7 +84,7 @@ void TaskRunner::carryOut(const Service& service, const Order& order) {
     task.desired = order.waits ? Desired::ready : Desired::running;
     task.notBefore = order.notBefore;
     // Clients sort by it.
-    task.created = task.changed = latest_ = std::max(instantNow(), latest_ + Instant(1));
+    task.created = task.changed = latest_ = std::max(base::wallTime(), latest_ + Instant(1));
     adopt(std::move(task));
     return;
   }
@@ -91,7 +92,7 @@ void TaskRunner::carryOut(const Service& service, const Order& order) {
   if (!task) return;
   if (order.what == What::revive) {
     task->desired = order.waits ? Desired::ready : Desired::running;
-    task->created = latest_ = std::max(instantNow(), latest_ + Instant(1));
+    task->created = latest_ = std::max(base::wallTime(), latest_ + Instant(1));
     task->ran = Instant(0);
     task->notBefore = order.notBefore;
     runAgain_.erase(order.task);
@@ -158,7 +159,7 @@ TaskRunner::Step TaskRunner::nextStep(const Task& task) const {
     return isGone || isReached ? &TaskRunner::remove : nullptr;
   }
   if (isOver(task.state)) {
-    bool isLeft = runAgain_.contains(task.id) && instantNow() >= task.changed + saidToRun;
+    bool isLeft = runAgain_.contains(task.id) && base::wallTime() >= task.changed + saidToRun;
     return isLeft && isReached ? &TaskRunner::stopAgain : nullptr;
   }
   if (task.desired == Desired::shutdown)
@@ -166,7 +167,7 @@ TaskRunner::Step TaskRunner::nextStep(const Task& task) const {
   if (missing_.contains(task.id)) return isReached || !node ? &TaskRunner::lookFor : nullptr;
   if (unhealthy_.contains(task.id)) return isReached ? &TaskRunner::stop : nullptr;
   if (task.state == State::assigned) return &TaskRunner::make;
-  bool isDue = task.desired == Desired::running && instantNow() >= task.notBefore;
+  bool isDue = task.desired == Desired::running && base::wallTime() >= task.notBefore;
   return task.state == State::ready && isDue && isReached ? &TaskRunner::start : nullptr;
 }
 

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/wall_clock.h"
 #include "catalog/volume_record.h"
 #include "services/spec/spec_json.h"
 #include "volumes/volume_conflicts.h"
@@ -137,7 +138,7 @@ base::Task<bool> VolumeHomes::store(std::vector<std::string> volumes, std::strin
   };
   std::erase_if(volumes, isThere);
   if (volumes.empty()) co_return true;
-  for (const std::string& each : volumes) unwritten_[each] = {node, nameOf(node), instantNow()};
+  for (const std::string& each : volumes) unwritten_[each] = {node, nameOf(node), base::wallTime()};
   writes_.wake();
   co_await writes_.settled();
   co_return std::all_of(volumes.begin(), volumes.end(), isThere);
@@ -150,7 +151,7 @@ base::Task<> VolumeHomes::write() {
     if (!homes) homes.emplace();
     for (const auto& [volume, home] : fresh) (*homes)[volume] = home;
     std::erase_if(*homes, [this](const auto& each) {
-      return instantNow() > each.second.since + recordedWithin &&
+      return base::wallTime() > each.second.since + recordedWithin &&
              parts_.held.holders(docker::ObjectKind::volume, each.first).empty() &&
              stateOf(each.second.node) == VolumeEvidence::Node::reporting;
     });

@@ -20,9 +20,6 @@ namespace services {
 
 // Since 1970; 0: never.
 using Instant = std::chrono::nanoseconds;
-inline Instant instantNow() {
-  return std::chrono::duration_cast<Instant>(std::chrono::system_clock::now().time_since_epoch());
-}
 
 // In swarm mode's order and words. A task goes back only when a rollback revives it.
 enum class State : uint8_t {

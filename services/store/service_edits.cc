@@ -7,6 +7,7 @@
 #include "base/api_error.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
+#include "base/wall_clock.h"
 #include "labels/decode.h"
 #include "services/spec/predefined_networks.h"
 #include "services/spec/rpc_error.h"
@@ -209,7 +210,7 @@ void ServiceEdits::goBack(Service& service) const {
   setSpec(service, next.json == current.json ? previous : next);
   service.previous = std::move(before);
   std::swap(service.auth, service.previousAuth);
-  service.status = {UpdateStatus::State::rollbackStarted, instantNow(), Instant(0),
+  service.status = {UpdateStatus::State::rollbackStarted, base::wallTime(), Instant(0),
                     "manually requested rollback", 0};
 }
 

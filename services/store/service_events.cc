@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/rfc3339.h"
+#include "base/wall_clock.h"
 #include "services/spec/spec_json.h"
 
 namespace services {
@@ -77,7 +78,7 @@ void ServiceEvents::learn(const ServiceDirectory::Change& change) {
   ServiceEvent event;
   // What was there before this node came is told to it as new.
   const std::string& created = change.service ? change.service->created : change.data->created;
-  bool isOld = created < base::rfc3339(instantNow() - newFor);
+  bool isOld = created < base::rfc3339(base::wallTime() - newFor);
   if (isOld && change.what == ServiceDirectory::Change::What::create) return;
   event.action = actions[static_cast<size_t>(change.what)];
   if (change.service) {
@@ -95,7 +96,7 @@ void ServiceEvents::learn(const ServiceDirectory::Change& change) {
 
 void ServiceEvents::add(ServiceEvent event) {
   event.number = ++number_;
-  event.at = instantNow();
+  event.at = base::wallTime();
   events_.push_back(std::move(event));
   if (events_.size() > maxEvents) events_.pop_front();
   changed_.fire();

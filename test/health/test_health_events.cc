@@ -6,8 +6,8 @@
 
 #include <string>
 
+#include "base/wall_clock.h"
 #include "catalog/recovery_step.h"
-#include "health/wall_clock.h"
 #include "test/node_id.h"
 
 using test::node;
@@ -24,7 +24,7 @@ struct Told {
   // `age`: seconds before now that it was created.
   void say(const std::string& id, const std::string& health, int64_t age = 0,
            const std::string& label = "io.drover.health.tcp") {
-    int64_t created = static_cast<int64_t>(health::wallClock() / 1'000'000'000) - age;
+    int64_t created = base::unixTime() - age;
     std::string entry = "{\"Id\":\"" + id + "\",\"Names\":[\"/" + id +
                         "\"],\"Created\":" + std::to_string(created) +
                         ",\"State\":\"running\",\"Labels\":{\"" + label + "\":\"80\"}}";
