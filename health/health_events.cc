@@ -9,7 +9,6 @@ namespace {
 
 // As many as an engine.
 constexpr size_t maxRemembered = 256;
-constexpr uint64_t second = 1'000'000'000;  // nanoseconds
 
 }  // namespace
 

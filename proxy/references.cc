@@ -26,12 +26,7 @@ constexpr std::pair<std::string_view, std::string_view> routeHelp[] = {
      "Streams merged logs in Docker's multiplexed format; each line starts with "
      "`name=NAME,node=NODE`. Query: `filters` (`target`, `name`, `id`, `label`, `service`, "
      "`stack`, `node`), `follow`, `since`, `tail`, `timestamps`, `stdout`, `stderr`. The header "
-     "`Drover-Unreachable` names each node that is down."},
-    {"GET /drover/join-tokens", "Lists limited join tokens, without their secrets."},
-    {"POST /drover/join-tokens",
-     "Creates a limited join token and returns it once. Body: `ValidFor` (default `1h`), `Uses` "
-     "(default 1), `Labels`."},
-    {"DELETE /drover/join-tokens/{id}", "Revokes a limited join token."}};
+     "`Drover-Unreachable` names each node that is down."}};
 
 // Modules register their routes and metrics when they are built, so this builds them without
 // running them.

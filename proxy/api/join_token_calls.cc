@@ -7,7 +7,6 @@
 #include "cluster/ca/join_token.h"
 #include "labels/node_rules.h"
 #include "labels/quantity.h"
-#include "proxy/http/respond.h"
 
 namespace proxy {
 namespace {
@@ -55,63 +54,66 @@ constexpr catalog::ObjectKind<cluster::LimitedToken> joinTokenKind{
     [](std::string_view, const auto& stored) { return cluster::decodeLimitedToken(stored.value); },
     cluster::encode, true};
 
-}  // namespace
-
-base::Task<> JoinTokenCalls::create(Exchange& exchange, RouteMatch) {
-  const std::string request = co_await readBody(exchange, maxTokenRequest);
+base::Task<std::string> createToken(catalog::Context& c, std::string_view request) {
   const int64_t now = base::unixTime();
   const cluster::LimitedToken token = requestedToken(request, now);
-  if (!catalog::hasQuorum(agent_))
+  if (!catalog::hasQuorum(c.nodes))
     throw base::ApiError(503,
                          "cannot create the join token: the cluster has no quorum; restore or "
                          "remove the nodes that \"docker node ls\" shows as down");
-  co_await eraseExpired(now);
+  const std::map<std::string, cluster::LimitedToken> earlier = c.store.list(joinTokenKind);
+  for (const auto& each : earlier) {
+    if (each.second.expires + expiredTokensKept < now)
+      co_await c.store.erase(joinTokenKind, each.first);
+  }
   const cluster::Secret secret = cluster::makeTokenSecret();
   const std::string id = cluster::joinTokenId(secret.reveal());
-  co_await store_.create(joinTokenKind, id, token);
+  co_await c.store.create(joinTokenKind, id, token);
 
   std::vector<std::string> addresses;
-  for (const cluster::NodeView& node : agent_.nodeViews()) {
+  for (const cluster::NodeView& node : c.agent.nodeViews()) {
     if (node.status == cluster::Status::alive)
       addresses.insert(node.self ? addresses.begin() : addresses.end(), node.api.text());
   }
   base::JsonWriter json;
   writeToken(json.object(), id, token);
-  json.member("Token", agent_.joinTokenWith(secret)).members("Addresses", addresses);
-  const std::string body = json.endObject().text() + "\n";
-  co_await sendJson(exchange, 201, local_.commonHeaders(), body);
+  json.member("Token", c.agent.joinTokenWith(secret)).members("Addresses", addresses);
+  co_return json.endObject().text() + "\n";
 }
 
-base::Task<> JoinTokenCalls::eraseExpired(int64_t now) {
-  const std::map<std::string, cluster::LimitedToken> tokens = store_.list(joinTokenKind);
-  for (const auto& each : tokens) {
-    if (each.second.expires + expiredTokensKept < now)
-      co_await store_.erase(joinTokenKind, each.first);
-  }
-}
-
-base::Task<> JoinTokenCalls::list(Exchange& exchange, RouteMatch) {
+std::string listTokens(const catalog::ObjectStore& store) {
   base::JsonWriter json;
   json.list();
-  for (const auto& [id, token] : store_.list(joinTokenKind)) {
+  for (const auto& [id, token] : store.list(joinTokenKind)) {
     writeToken(json.object(), id, token);
     json.endObject();
   }
-  const std::string body = json.endList().text() + "\n";
-  co_await sendJson(exchange, 200, local_.commonHeaders(), body);
+  return json.endList().text() + "\n";
 }
 
-base::Task<> JoinTokenCalls::remove(Exchange& exchange, RouteMatch match) {
-  const std::string prefix(match.object);
-  std::vector<std::string> matches;
-  for (const auto& [id, token] : store_.list(joinTokenKind)) {
-    if (id.starts_with(prefix)) matches.push_back(id);
-  }
+base::Task<std::string> removeToken(catalog::ObjectStore& store, std::string prefix) {
+  const std::map<std::string, cluster::LimitedToken> matches = store.list(joinTokenKind, prefix);
   if (matches.empty()) throw base::ApiError(404, "No such join token: " + prefix);
   if (matches.size() > 1)
     throw base::ApiError(400, "join token " + prefix + " is ambiguous; use more of its ID");
-  co_await store_.erase(joinTokenKind, matches.front());
-  co_await sendBare(exchange, 204);
+  co_await store.erase(joinTokenKind, matches.begin()->first);
+  co_return "";
+}
+
+}  // namespace
+
+void addJoinTokenRoutes(catalog::Context& c) {
+  c.routes.add({"GET", "/drover/join-tokens", "join-token.read",
+                "Lists limited join tokens, without their secrets."},
+               [&c](const auto&) { return listTokens(c.store); });
+  c.routes.add({"POST", "/drover/join-tokens", "join-token.create",
+                "Creates a limited join token and returns it once. Body: `ValidFor` (default "
+                "`1h`), `Uses` (default 1), `Labels`.",
+                maxTokenRequest, 201},
+               [&c](const auto& request) { return createToken(c, request.body); });
+  c.routes.add(
+      {"DELETE", "/drover/join-tokens/{id}", "join-token.remove", "Revokes a limited join token."},
+      [&c](const auto& request) { return removeToken(c.store, request.object); });
 }
 
 }  // namespace proxy

@@ -1,6 +1,16 @@
 #include "proxy/api/module.h"
 
+#include "proxy/api/join_token_calls.h"
+
 namespace proxy {
+namespace {
+
+const catalog::ApiRoutes& withJoinTokens(catalog::Context& c) {
+  addJoinTokenRoutes(c);
+  return c.routes;
+}
+
+}  // namespace
 
 ApiModule::ApiModule(Foundation& host, catalog::Context& c, scheduler::Module& placement,
                      volumes::Module& volumes, overlay::Module& overlay, ingress::Module& ingress,
@@ -41,7 +51,6 @@ ApiModule::ApiModule(Foundation& host, catalog::Context& c, scheduler::Module& p
                     services.directory, services.edits, orchestrator.draining, ingress.balancer,
                     c.log}),
       data(host.local, services.directory, services.dataEdits),
-      joinTokens(host.local, c.agent, c.store),
       prunes({host.local, c.nodeClient, c.nodes, c.agent, c.index, allNodes, c.log,
               host.maxBodyBytes}),
       why({c.loop, host.local, c.nodeClient, c.nodes, c.index, c.locator, placement.scheduler,
@@ -49,15 +58,10 @@ ApiModule::ApiModule(Foundation& host, catalog::Context& c, scheduler::Module& p
            containers}),
       logs({c.loop, c.nodeClient, c.locator, c.log}, host.local, c.nodes, c.records, c.index),
       api(c.nodes, c.causality, host.local, c.apiVersions,
-          {{clones,     builds,         clientCertificates,
-            containers, containerLists, creates,
-            data,       globals,        images,
-            joinTokens, host.local,     logs,
-            networks,   objects,        peers,
-            prunes,     renames,        serviceCalls,
-            swarm,      system,         volumeCalls,
-            why}},
-          c.routes) {
+          {{clones,  builds,  clientCertificates, containers, containerLists, creates,     data,
+            globals, images,  host.local,         logs,       networks,       objects,     peers,
+            prunes,  renames, serviceCalls,       swarm,      system,         volumeCalls, why}},
+          withJoinTokens(c)) {
   for (const Route& route : api.routes()) host.metrics.addRoute(route.pattern);
   c.agent.answerFreshness(std::bind_front(&LocalApi::isStill, &host.local));
 }

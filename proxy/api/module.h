@@ -59,7 +59,6 @@ struct ApiModule {
   BalanceCalls clones;
   ServiceCalls serviceCalls;
   DataCalls data;
-  JoinTokenCalls joinTokens;
   PruneCalls prunes;
   WhyCalls why;
   LogCalls logs;

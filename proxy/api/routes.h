@@ -18,7 +18,6 @@
 #include "proxy/api/data_calls.h"
 #include "proxy/api/global_calls.h"
 #include "proxy/api/image_calls.h"
-#include "proxy/api/join_token_calls.h"
 #include "proxy/api/local_api.h"
 #include "proxy/api/log_calls.h"
 #include "proxy/api/network_calls.h"
@@ -38,9 +37,9 @@ namespace proxy {
 // Those whose members the rows name. All must outlive it.
 struct Handlers {
   std::tuple<BalanceCalls&, BuildCalls&, ClientCertificates&, ContainerCalls&, ContainerListCalls&,
-             CreateCalls&, DataCalls&, GlobalCalls&, ImageCalls&, JoinTokenCalls&, LocalApi&,
-             LogCalls&, NetworkCalls&, ObjectCalls&, PeerApi&, PruneCalls&, RenameCalls&,
-             ServiceCalls&, SwarmApi&, SystemCalls&, VolumeCalls&, WhyCalls&>
+             CreateCalls&, DataCalls&, GlobalCalls&, ImageCalls&, LocalApi&, LogCalls&,
+             NetworkCalls&, ObjectCalls&, PeerApi&, PruneCalls&, RenameCalls&, ServiceCalls&,
+             SwarmApi&, SystemCalls&, VolumeCalls&, WhyCalls&>
       all;
 };
 
