@@ -35,11 +35,11 @@ base::Task<> AllNodes::answer(Exchange& exchange, RouteMatch match, Options opti
   call.target = exchange.request().target();
   if (query && options.takesNodeFilter)
     call.target = takeNodeFilter(exchange.request().target(), *query, wanted);
-  if (exchange.seesOneNode && options.walksDisk) wanted = {std::string(nodes_.self().text())};
+  if (exchange.seesOneNode && options.walksDisk) wanted = {std::string(parts_.nodes.self().text())};
   call.timeout = options.walksDisk ? diskTimeout : catalog::listTimeout;
-  call.maxAnswer = maxBody_;
+  call.maxAnswer = parts_.maxBody;
   call.idempotent = call.method == "GET";
-  std::vector<cluster::Node> nodes = nodes_.nodes();
+  std::vector<cluster::Node> nodes = parts_.nodes.nodes();
   std::erase_if(nodes, [&](const cluster::Node& node) {
     return !docker::wantsNode(wanted, node.id.text(), node.name);
   });
@@ -47,27 +47,27 @@ base::Task<> AllNodes::answer(Exchange& exchange, RouteMatch match, Options opti
   // version` go on without it, because they explain the conflict.
   for (const cluster::Node& node : nodes) {
     std::string why =
-        options.takesNodeFilter ? apiVersions_.whyNotServed(match.version, &node.id) : "";
+        options.takesNodeFilter ? parts_.apiVersions.whyNotServed(match.version, &node.id) : "";
     if (!why.empty()) throw base::ApiError(400, why);
   }
-  docker::ContainerListCache::Change change(lists_, match.route().effect, match.object);
+  docker::ContainerListCache::Change change(parts_.lists, match.route().effect, match.object);
   std::vector<catalog::NodeReply> replies =
-      co_await catalog::askAll(engine_, std::move(nodes), std::move(call));
+      co_await catalog::askAll(parts_.engine, std::move(nodes), std::move(call));
   std::vector<catalog::NodeAnswer> known = recorded(replies, options, query);
   change.answered(200, {});
   catalog::Chosen chosen = catalog::chooseList(catalog::outcomesOf(replies));
   if (chosen.status != 200 && !replies.empty()) {
-    co_await sendChosen(exchange, chosen, replies, local_.commonHeaders());
+    co_await sendChosen(exchange, chosen, replies, parts_.local.commonHeaders());
     co_return;
   }
   std::vector<catalog::NodeAnswer> answers = catalog::successesOf(std::move(replies));
   std::move(known.begin(), known.end(), std::back_inserter(answers));
   std::string body =
       catalog::mergeSound(std::move(answers), merge, [this](const catalog::MergeError& wrong) {
-        log_.warn("node did not respond, list is incomplete",
-                  {{"node", wrong.nodeName()}, {"reason", wrong.what()}});
+        parts_.log.warn("node did not respond, list is incomplete",
+                        {{"node", wrong.nodeName()}, {"reason", wrong.what()}});
       });
-  co_await sendJson(exchange, 200, local_.commonHeaders(), body);
+  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
 }
 
 // What is known of those that did not answer. Networks and volumes are where they are, so they stay
@@ -79,11 +79,11 @@ std::vector<catalog::NodeAnswer> AllNodes::recorded(
   for (const catalog::NodeReply& each : replies) {
     if (!catalog::isSilence(each.status)) continue;
     std::string reason = each.status ? docker::errorMessage(each.body) : each.fault;
-    log_.warn("node did not respond, list is incomplete",
-              {{"node", each.node.name}, {"reason", reason}});
+    parts_.log.warn("node did not respond, list is incomplete",
+                    {{"node", each.node.name}, {"reason", reason}});
     if (!options.listed || !query) continue;
     std::optional<std::string> list =
-        catalog::recordedHeld(*options.listed, records_, index_, each.node.id, *query);
+        catalog::recordedHeld(*options.listed, parts_.records, parts_.index, each.node.id, *query);
     if (list)
       answers.push_back(
           {std::string(each.node.id.text()), each.node.name, each.node.address, std::move(*list)});

@@ -10,21 +10,12 @@
 #include <string_view>
 #include <vector>
 
-#include "base/log.h"
-#include "base/task.h"
 #include "catalog/api_versions.h"
-#include "catalog/container_index.h"
 #include "catalog/fan_out.h"
 #include "catalog/merge.h"
-#include "cluster/nodes.h"
-#include "cluster/records.h"
-#include "docker/container_list_cache.h"
-#include "docker/engine.h"
 #include "docker/filtered_query.h"
 #include "docker/object_kind.h"
-#include "proxy/api/local_api.h"
-#include "proxy/http/exchange.h"
-#include "proxy/http/route.h"
+#include "proxy/api/api_context.h"
 
 namespace proxy {
 
@@ -34,19 +25,10 @@ inline constexpr base::milliseconds diskTimeout(120'000);
 class AllNodes {
  public:
   // All must outlive it. Bodies that have to be understood may have `maxBody` bytes.
-  AllNodes(docker::Engine& engine, LocalApi& local, docker::ContainerListCache& lists,
-           const cluster::Nodes& nodes, const cluster::Records& records,
-           catalog::ContainerIndex& index, catalog::ApiVersions& apiVersions, base::Log& log,
-           size_t maxBody)
-      : engine_(engine),
-        local_(local),
-        lists_(lists),
-        nodes_(nodes),
-        records_(records),
-        index_(index),
-        apiVersions_(apiVersions),
-        log_(log),
-        maxBody_(maxBody) {}
+  struct Parts : ApiContext {
+    catalog::ApiVersions& apiVersions;
+  };
+  explicit AllNodes(Parts parts) : parts_(parts) {}
 
   // Makes one answer of those that the nodes gave.
   using Merge = std::function<std::string(const std::vector<catalog::NodeAnswer>& answers)>;
@@ -67,15 +49,7 @@ class AllNodes {
                                             const Options& options,
                                             const std::optional<docker::FilteredQuery>& query);
 
-  docker::Engine& engine_;
-  LocalApi& local_;
-  docker::ContainerListCache& lists_;
-  const cluster::Nodes& nodes_;
-  const cluster::Records& records_;
-  catalog::ContainerIndex& index_;
-  catalog::ApiVersions& apiVersions_;
-  base::Log& log_;
-  size_t maxBody_;
+  Parts parts_;
 };
 
 }  // namespace proxy

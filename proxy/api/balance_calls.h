@@ -4,24 +4,16 @@
 
 #include <string>
 
-#include "base/task.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
 #include "catalog/object_store.h"
 #include "ingress/module.h"
 #include "orchestrator/create/container_create.h"
-#include "proxy/api/local_api.h"
-#include "proxy/http/exchange.h"
-#include "proxy/http/route.h"
+#include "proxy/api/api_context.h"
 
 namespace proxy {
 
 class BalanceCalls {
  public:
-  struct Parts {
-    LocalApi& local;
-    catalog::NodeClient nodeClient;
-    catalog::Locator& locator;
+  struct Parts : ApiContext {
     catalog::ObjectStore& store;
     orchestrator::ContainerCreate& creation;
     ingress::Module& ingress;

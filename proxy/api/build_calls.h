@@ -12,31 +12,21 @@
 #include <string>
 #include <string_view>
 
-#include "base/log.h"
-#include "base/task.h"
 #include "base/transfer.h"
-#include "catalog/locator.h"
-#include "cluster/nodes.h"
 #include "docker/dockerfile_scanner.h"
 #include "orchestrator/images/image_transfer.h"
-#include "proxy/api/local_api.h"
+#include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
-#include "proxy/http/exchange.h"
-#include "proxy/http/route.h"
 #include "scheduler/scheduler.h"
 
 namespace proxy {
 
 class BuildCalls {
  public:
-  struct Parts {
-    LocalApi& local;
-    const cluster::Nodes& nodes;
-    catalog::Locator& locator;
+  struct Parts : ApiContext {
     orchestrator::ImageTransfer& transfer;
     scheduler::Scheduler& scheduler;
     ObjectCalls& objects;
-    base::Log& log;
   };
   // All parts must outlive it.
   explicit BuildCalls(Parts parts) : parts_(parts) {}

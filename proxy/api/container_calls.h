@@ -4,23 +4,15 @@
 
 #include <string>
 
-#include "base/task.h"
-#include "catalog/container_index.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
-#include "cluster/nodes.h"
-#include "cluster/records.h"
 #include "health/observations.h"
 #include "health/observer.h"
 #include "labels/policy.h"
 #include "orchestrator/move/successors.h"
 #include "orchestrator/names/name_claims.h"
 #include "overlay/model/network_directory.h"
+#include "proxy/api/api_context.h"
 #include "proxy/api/global_calls.h"
-#include "proxy/api/local_api.h"
 #include "proxy/api/object_calls.h"
-#include "proxy/http/exchange.h"
-#include "proxy/http/route.h"
 #include "scheduler/scheduler.h"
 
 namespace proxy {
@@ -28,12 +20,7 @@ namespace proxy {
 class ContainerCalls {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    LocalApi& local;
-    catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
-    catalog::ContainerIndex& index;
-    catalog::Locator& locator;
+  struct Parts : ApiContext {
     const overlay::NetworkDirectory& networks;
     const health::Observations& observations;
     const health::Observer& observer;
@@ -42,8 +29,6 @@ class ContainerCalls {
     scheduler::Scheduler& scheduler;
     ObjectCalls& objects;
     GlobalCalls& globals;
-    const cluster::Records& records;
-    size_t maxBody;       // bytes that a body may have which we have to understand
     bool hasSharedPorts;  // published ports answer on every node
   };
   explicit ContainerCalls(Parts parts) : parts_(parts) {}

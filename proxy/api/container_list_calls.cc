@@ -45,12 +45,12 @@ base::Task<> ContainerListCalls::answer(Exchange& exchange, RouteMatch match) {
     co_await refuse(exchange, match);
     co_return;
   }
-  if (exchange.seesOneNode) plan->nodes = {std::string(nodes_.self().text())};
+  if (exchange.seesOneNode) plan->nodes = {std::string(parts_.nodes.self().text())};
   if (hidesSystemObjects(exchange, plan->rest)) hideSystemContainers(*plan);
   catalog::Located missing = co_await anchor(*plan);
   if (missing.status == 200) missing = co_await ancestors(*plan);
   if (missing.status != 200) {
-    co_await sendJson(exchange, missing.status, local_.commonHeaders(), missing.body);
+    co_await sendJson(exchange, missing.status, parts_.local.commonHeaders(), missing.body);
     co_return;
   }
   std::vector<Part> parts = co_await ask(match, *plan);
@@ -65,14 +65,14 @@ base::Task<> ContainerListCalls::answer(Exchange& exchange, RouteMatch match) {
   }
   std::string target = std::string(exchange.request().target()) + " " + plan->hiddenMark;
   Body body = merged(target, *plan, std::move(parts));
-  co_await sendJson(exchange, 200, local_.commonHeaders(), *body);
+  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), *body);
 }
 
 void ContainerListCalls::hideSystemContainers(ContainerListPlan& plan) const {
-  plan.hiddenMark = docker::protectionMark(docker::Protection::system, nodes_.clusterId());
+  plan.hiddenMark = docker::protectionMark(docker::Protection::system, parts_.nodes.clusterId());
   if (plan.limit == 0) return;
-  for (const cluster::Node& node : nodes_.nodes()) {
-    for (const auto& [id, entry] : index_.of(node.id))
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    for (const auto& [id, entry] : parts_.index.of(node.id))
       plan.hasHidden =
           plan.hasHidden || catalog::findLabel(entry->second.labels, docker::protectionMarkLabel);
   }
@@ -83,12 +83,12 @@ void ContainerListCalls::hideSystemContainers(ContainerListPlan& plan) const {
 base::Task<> ContainerListCalls::refuse(Exchange& exchange, RouteMatch match) {
   std::string target = listTarget(match, std::string(match.query));
   base::HttpReply reply =
-      co_await engine_.call(base::httpGet(target, catalog::listTimeout, maxBody_));
+      co_await parts_.engine.call(base::httpGet(target, catalog::listTimeout, parts_.maxBody));
   if (reply.status >= 400) {
     co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
     co_return;
   }
-  co_await sendError(exchange, 400, local_.commonHeaders(),
+  co_await sendError(exchange, 400, parts_.local.commonHeaders(),
                      "droverd cannot parse this query, so it cannot apply it to all nodes", false);
 }
 
@@ -104,15 +104,15 @@ base::Task<catalog::Located> ContainerListCalls::anchor(ContainerListPlan& plan)
   for (auto& each : anchors) {
     if (each.object.empty()) continue;
     std::string object = base::encodeQueryValue(each.object);
-    catalog::Located located = co_await locator_.find(catalog::Kind::container, object);
+    catalog::Located located = co_await parts_.locator.find(catalog::Kind::container, object);
     if (!located.node && catalog::isSilence(located.status)) co_return located;
     std::optional<docker::ContainerTimes> times;
     std::string id;
     if (located.node) {
       base::HttpCall call =
-          base::httpGet("/containers/" + object + "/json", catalog::inspectTimeout, maxBody_);
+          base::httpGet("/containers/" + object + "/json", catalog::inspectTimeout, parts_.maxBody);
       base::HttpReply reply =
-          co_await catalog::clientFor(engine_, *located.node).call(std::move(call));
+          co_await catalog::clientFor(parts_.engine, *located.node).call(std::move(call));
       times = docker::parseInspect(reply.body);
       id = base::text(base::parseJson(reply.body), "Id");
     }
@@ -135,7 +135,7 @@ base::Task<catalog::Located> ContainerListCalls::ancestors(ContainerListPlan& pl
   catalog::ImageIds ids;
   for (const std::string& each : named) {
     catalog::Located located =
-        co_await locator_.find(catalog::Kind::image, base::encodeQueryValue(each));
+        co_await parts_.locator.find(catalog::Kind::image, base::encodeQueryValue(each));
     if (!located.node && catalog::isSilence(located.status)) co_return located;
     if (located.node) {
       ids.emplace(base::text(base::parseJson(located.body), "Id"));
@@ -143,12 +143,12 @@ base::Task<catalog::Located> ContainerListCalls::ancestors(ContainerListPlan& pl
     }
     // Nodes that are down may have it, and containers of it. One that nobody has is passed over, as
     // by engines.
-    for (std::string& id : locator_.recordedImages(each)) ids.insert(std::move(id));
+    for (std::string& id : parts_.locator.recordedImages(each)) ids.insert(std::move(id));
   }
-  base::HttpCall call = base::httpGet("/images/json?all=1", catalog::listTimeout, maxBody_);
-  std::vector<cluster::Node> nodes = nodes_.nodes();
+  base::HttpCall call = base::httpGet("/images/json?all=1", catalog::listTimeout, parts_.maxBody);
+  std::vector<cluster::Node> nodes = parts_.nodes.nodes();
   std::vector<catalog::NodeReply> replies =
-      co_await catalog::askAll(engine_, std::move(nodes), std::move(call));
+      co_await catalog::askAll(parts_.engine, std::move(nodes), std::move(call));
   std::vector<catalog::NodeAnswer> images = catalog::successesOf(std::move(replies));
   plan.images = withCopies(catalog::withDescendants(withCopies(std::move(ids)), images));
   plan.rest.erase("ancestor");
@@ -156,7 +156,7 @@ base::Task<catalog::Located> ContainerListCalls::ancestors(ContainerListPlan& pl
 }
 
 catalog::ImageIds ContainerListCalls::withCopies(catalog::ImageIds ids) const {
-  const std::shared_ptr<const catalog::ShownImageIds> shownIds = locator_.shownImageIds();
+  const std::shared_ptr<const catalog::ShownImageIds> shownIds = parts_.locator.shownImageIds();
   for (const auto& [copy, shown] : *shownIds) {
     if (ids.contains(copy)) ids.insert(shown);
   }
@@ -170,7 +170,7 @@ catalog::ImageIds ContainerListCalls::withCopies(catalog::ImageIds ids) const {
 base::Task<std::vector<ContainerListCalls::Part>> ContainerListCalls::ask(
     RouteMatch match, const ContainerListPlan& plan) {
   std::vector<Part> parts;
-  for (cluster::Node& node : nodes_.nodes()) {
+  for (cluster::Node& node : parts_.nodes.nodes()) {
     if (!docker::wantsNode(plan.nodes, node.id.text(), node.name)) continue;
     parts.emplace_back();
     parts.back().node = std::move(node);
@@ -180,7 +180,7 @@ base::Task<std::vector<ContainerListCalls::Part>> ContainerListCalls::ask(
   base::Scope asking([](std::exception_ptr) {});
   size_t asked = 0;
   for (Part& part : parts) {
-    if (++asked % askedInATurn == 0) co_await loop_.nextTurn();
+    if (++asked % askedInATurn == 0) co_await parts_.loop.nextTurn();
     if (part.node.self) {
       asking.spawn(askSelf(match, query, part));
     } else if (part.node.up) {
@@ -193,14 +193,16 @@ base::Task<std::vector<ContainerListCalls::Part>> ContainerListCalls::ask(
 
 base::Task<> ContainerListCalls::askSelf(RouteMatch match, std::string query, Part& part) {
   std::string target = listTarget(match, query);
-  std::optional<docker::RenderedList> list = co_await lists_.answer(match.version, query, true);
+  std::optional<docker::RenderedList> list =
+      co_await parts_.lists.answer(match.version, query, true);
   if (list) {
     part.status = 200;
     part.body = std::move(list->body);
     co_return;
   }
   try {
-    base::HttpReply reply = co_await lists_.askEngine(std::move(target), catalog::listTimeout);
+    base::HttpReply reply =
+        co_await parts_.lists.askEngine(std::move(target), catalog::listTimeout);
     part.status = reply.status;
     part.head = std::move(reply.head);
     part.body = std::make_shared<const std::string>(std::move(reply.body));
@@ -213,11 +215,11 @@ base::Task<> ContainerListCalls::askSelf(RouteMatch match, std::string query, Pa
 // be replaced while we ask, by an answer that is older than ours.
 base::Task<> ContainerListCalls::askOther(std::string target, Part& part) {
   std::pair<cluster::NodeId, std::string> key(part.node.id, target);
-  base::HttpCall call = base::httpGet(std::move(target), catalog::listTimeout, maxBody_);
+  base::HttpCall call = base::httpGet(std::move(target), catalog::listTimeout, parts_.maxBody);
   Kept known;
   if (auto kept = kept_.find(key); kept != kept_.end()) known = kept->second;
   if (known.body) {
-    bool isStill = co_await freshness_.isStill(part.node.id, key.second, known.tag);
+    bool isStill = co_await parts_.freshness.isStill(part.node.id, key.second, known.tag);
     if (isStill) {
       part.status = 200;
       part.body = known.body;
@@ -256,10 +258,10 @@ ContainerListCalls::Body ContainerListCalls::merged(const std::string& target,
   for (const Part& each : parts) {
     bodies.push_back(each.body);
     if (each.status == 0)
-      down.push_back(
-          answerOf(each.node, catalog::recordedContainers(records_, index_, nodes_, each.node.id)));
+      down.push_back(answerOf(each.node, catalog::recordedContainers(parts_.records, parts_.index,
+                                                                     parts_.nodes, each.node.id)));
   }
-  const std::shared_ptr<const catalog::ShownImageIds> imageIds = locator_.shownImageIds();
+  const std::shared_ptr<const catalog::ShownImageIds> imageIds = parts_.locator.shownImageIds();
   auto kept = keptMerges_.find(target);
   if (down.empty() && kept != keptMerges_.end() && kept->second.parts == bodies &&
       kept->second.images == plan.images && kept->second.shownImageIds == imageIds)
@@ -270,8 +272,8 @@ ContainerListCalls::Body ContainerListCalls::merged(const std::string& target,
     if (each.status == 200) answers.push_back(answerOf(each.node, *each.body));
   }
   PublishedPorts ports;
-  ports.asked = nodes_.self().text();
-  ports.rewrite = !hasSharedPorts_;
+  ports.asked = parts_.nodes.self().text();
+  ports.rewrite = !parts_.hasSharedPorts;
   bool isWhole = down.empty();
   auto merge = [&](const std::vector<catalog::NodeAnswer>& sound) {
     return docker::withoutProtectionMarks(docker::withGivenSockets(
@@ -279,8 +281,8 @@ ContainerListCalls::Body ContainerListCalls::merged(const std::string& target,
   };
   auto isWrong = [&](const catalog::MergeError& wrong) {
     isWhole = false;
-    log_.warn("node did not respond, list is incomplete",
-              {{"node", wrong.nodeName()}, {"reason", wrong.what()}});
+    parts_.log.warn("node did not respond, list is incomplete",
+                    {{"node", wrong.nodeName()}, {"reason", wrong.what()}});
   };
   Body body =
       std::make_shared<const std::string>(catalog::mergeSound(std::move(answers), merge, isWrong));

@@ -10,20 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
-#include "catalog/container_index.h"
-#include "catalog/locator.h"
 #include "catalog/merge.h"
 #include "cluster/freshness.h"
-#include "cluster/nodes.h"
-#include "cluster/records.h"
-#include "docker/container_list_cache.h"
-#include "docker/engine.h"
-#include "proxy/api/local_api.h"
-#include "proxy/http/exchange.h"
-#include "proxy/http/route.h"
+#include "proxy/api/api_context.h"
 #include "proxy/merge/merge_plan.h"
 
 namespace proxy {
@@ -32,23 +21,11 @@ class ContainerListCalls {
  public:
   // All must outlive it. Bodies that have to be understood may have `maxBody` bytes. With
   // `hasSharedPorts` published ports answer on every node.
-  ContainerListCalls(base::Loop& loop, docker::Engine& engine, LocalApi& local,
-                     docker::ContainerListCache& lists, const cluster::Nodes& nodes,
-                     cluster::Freshness& freshness, const cluster::Records& records,
-                     catalog::ContainerIndex& index, catalog::Locator& locator, base::Log& log,
-                     size_t maxBody, bool hasSharedPorts)
-      : loop_(loop),
-        engine_(engine),
-        local_(local),
-        lists_(lists),
-        nodes_(nodes),
-        freshness_(freshness),
-        records_(records),
-        index_(index),
-        locator_(locator),
-        log_(log),
-        maxBody_(maxBody),
-        hasSharedPorts_(hasSharedPorts) {}
+  struct Parts : ApiContext {
+    cluster::Freshness& freshness;
+    bool hasSharedPorts;
+  };
+  explicit ContainerListCalls(Parts parts) : parts_(parts) {}
 
   base::Task<> answer(Exchange& exchange, RouteMatch match);
 
@@ -85,18 +62,7 @@ class ContainerListCalls {
   Kept& keep(std::pair<cluster::NodeId, std::string> key);
   Body merged(const std::string& target, const ContainerListPlan& plan, std::vector<Part> parts);
 
-  base::Loop& loop_;
-  docker::Engine& engine_;
-  LocalApi& local_;
-  docker::ContainerListCache& lists_;
-  const cluster::Nodes& nodes_;
-  cluster::Freshness& freshness_;
-  const cluster::Records& records_;
-  catalog::ContainerIndex& index_;
-  catalog::Locator& locator_;
-  base::Log& log_;
-  size_t maxBody_;
-  bool hasSharedPorts_;
+  Parts parts_;
   // By node and target, what it said last.
   std::map<std::pair<cluster::NodeId, std::string>, Kept> kept_;
   std::map<std::string, KeptMerge> keptMerges_;  // by the client's target

@@ -16,16 +16,16 @@ namespace proxy {
 base::Task<> CreateCalls::create(Exchange& exchange, RouteMatch match) {
   orchestrator::CreateOrder order = co_await read(exchange, match);
   if (!order.isSaidToBeJson) {
-    co_await refuseContentType(exchange, local_.engine());
+    co_await refuseContentType(exchange, parts_.local.engine());
     co_return;
   }
-  for (std::string& each : balancer_.warningsFor(order.asked.routes))
+  for (std::string& each : parts_.balancer.warningsFor(order.asked.routes))
     order.asked.warnings.push_back(std::move(each));
-  if (exchange.seesOneNode) order.asked.policy.node = creation_.ownNode();
+  if (exchange.seesOneNode) order.asked.policy.node = parts_.creation.ownNode();
   orchestrator::ContainerCreate::Created created =
-      co_await creation_.create(std::move(order), exchange.upstream);
+      co_await parts_.creation.create(std::move(order), exchange.upstream);
   if (!created.refusal.ok()) {
-    co_await sendRefusal(exchange, local_.commonHeaders(), std::move(created.refusal));
+    co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(created.refusal));
     co_return;
   }
   const base::HttpReply& reply = created.reply;
@@ -46,13 +46,13 @@ base::Task<> CreateCalls::createHere(Exchange& exchange, RouteMatch match) {
   if (isOfFormerDriver(exchange.request())) {
     made.refuse("term", "another node is now the leader");
   } else {
-    made = co_await here_.create(order);
+    made = co_await parts_.here.create(order);
   }
   if (made.refusedBy.empty()) {
     co_await sendAnswer(exchange, made.reply.status, made.reply.head, made.reply.body);
     co_return;
   }
-  std::string common = local_.commonHeaders();
+  std::string common = parts_.local.commonHeaders();
   common.append(orchestrator::refusedHeader).append(": ").append(made.refusedBy).append("\r\n");
   co_await sendJson(exchange, 409, common, made.reply.body);
 }
@@ -61,31 +61,32 @@ bool CreateCalls::isOfFormerDriver(const base::Head& request) const {
   std::string_view given = request.find(orchestrator::termHeader).value_or("");
   uint64_t term = 0;
   std::from_chars(given.data(), given.data() + given.size(), term);
-  return term > 0 && term < services_.term();
+  return term > 0 && term < parts_.services.term();
 }
 
 base::Task<> CreateCalls::explain(Exchange& exchange, RouteMatch match) {
   orchestrator::CreateOrder order = co_await read(exchange, match);
   std::vector<std::string> warnings = order.asked.warnings;
-  orchestrator::ContainerCreate::Explained explained = co_await creation_.explain(std::move(order));
+  orchestrator::ContainerCreate::Explained explained =
+      co_await parts_.creation.explain(std::move(order));
   if (!explained.refusal.ok()) {
-    co_await sendRefusal(exchange, local_.commonHeaders(), std::move(explained.refusal));
+    co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(explained.refusal));
     co_return;
   }
   std::string answer = scheduler::explanation(explained.placement, warnings);
-  co_await sendJson(exchange, 200, local_.commonHeaders(), answer);
+  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), answer);
 }
 
 base::Task<orchestrator::CreateOrder> CreateCalls::read(Exchange& exchange, RouteMatch match) {
   orchestrator::CreateOrder head = orchestrator::readHead(exchange.request(), match.query);
-  head.balances = balances_;
-  std::string body = co_await readBody(exchange, maxBody_);
+  head.balances = parts_.balances;
+  std::string body = co_await readBody(exchange, parts_.maxBody);
   head.isSaidToBeJson = isSaidToBeJson(exchange.request(), body);
   if (body.size() < orchestrator::longBody) co_return orchestrator::withBody(std::move(head), body);
   auto work = [head = std::move(head), body = std::move(body)]() mutable {
     return orchestrator::withBody(std::move(head), body);
   };
-  orchestrator::CreateOrder order = co_await base::offload(loop_, std::move(work));
+  orchestrator::CreateOrder order = co_await base::offload(parts_.loop, std::move(work));
   co_return order;
 }
 

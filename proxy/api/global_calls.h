@@ -8,33 +8,20 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
 #include "base/status.h"
-#include "base/task.h"
-#include "catalog/container_index.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
-#include "cluster/nodes.h"
 #include "orchestrator/global/global_plan.h"
 #include "orchestrator/names/name_claims.h"
+#include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
-#include "proxy/http/exchange.h"
-#include "proxy/http/route.h"
 
 namespace proxy {
 
 class GlobalCalls {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
-    catalog::ContainerIndex& index;
-    catalog::Locator& locator;
+  struct Parts : ApiContext {
     orchestrator::NameClaims& names;
     ObjectCalls& objects;
-    base::Log& log;
-    size_t maxBody;  // bytes of a request's body
   };
   explicit GlobalCalls(Parts parts) : parts_(parts) {}
 

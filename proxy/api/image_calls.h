@@ -7,21 +7,13 @@
 #include <vector>
 
 #include "base/status.h"
-#include "base/task.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
 #include "catalog/stale_tags.h"
-#include "cluster/nodes.h"
-#include "docker/container_list_cache.h"
-#include "docker/engine.h"
 #include "docker/filtered_query.h"
 #include "orchestrator/create/container_create.h"
 #include "orchestrator/images/image_transfer.h"
 #include "proxy/api/all_nodes.h"
-#include "proxy/api/local_api.h"
+#include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
-#include "proxy/http/exchange.h"
-#include "proxy/http/route.h"
 #include "proxy/merge/image_filter.h"
 
 namespace proxy {
@@ -29,18 +21,11 @@ namespace proxy {
 class ImageCalls {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    docker::Engine& engine;
-    LocalApi& local;
-    catalog::NodeClient nodeClient;
-    docker::ContainerListCache& lists;
-    const cluster::Nodes& nodes;
-    catalog::Locator& locator;
+  struct Parts : ApiContext {
     orchestrator::ImageTransfer& transfer;
     orchestrator::ContainerCreate& creation;
     ObjectCalls& objects;
     AllNodes& all;
-    size_t maxBody;  // bytes that a body may have which we have to understand
   };
   explicit ImageCalls(Parts parts) : parts_(parts) {}
 

@@ -15,15 +15,15 @@ constexpr size_t maxLogSources = 1000;
 std::vector<LogSource> LogCalls::select(const LogSelection& selection,
                                         std::set<std::string>& down) const {
   std::vector<LogSource> sources;
-  for (const cluster::Node& node : nodes_.nodes()) {
-    for (const auto& [id, entry] : index_.of(node.id)) {
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    for (const auto& [id, entry] : parts_.index.of(node.id)) {
       const catalog::ContainerFacts& facts = entry->second;
       if (facts.names.empty() || !selection.includes(id, facts, node.id.text(), node.name))
         continue;
       if (!node.up) down.insert(node.name);
       if (sources.size() > maxLogSources) continue;
       const cluster::Record* record =
-          records_.find(node.id, std::string(catalog::containerRecords).append(id));
+          parts_.records.find(node.id, std::string(catalog::containerRecords).append(id));
       sources.push_back({entry->first, std::string(node.id.text()),
                          "name=" + base::encodeQueryValue(facts.names.front()) +
                              ",node=" + base::encodeQueryValue(node.name),
@@ -62,7 +62,7 @@ base::Task<> LogCalls::logs(Exchange& exchange, RouteMatch match) {
                          "\"docker drover why\" for a service without containers");
   if (count > maxLogSources)
     throw base::ApiError(400, "more than 1000 containers match the selection; add a filter");
-  std::string headers = local_.commonHeaders();
+  std::string headers = parts_.local.commonHeaders();
   for (const std::string& each : down)
     headers.append("Drover-Unreachable: ").append(each).append("\r\n");
 

@@ -4,10 +4,8 @@
 
 #include <set>
 
-#include "cluster/records.h"
-#include "docker/local_engine.h"
+#include "proxy/api/api_context.h"
 #include "proxy/api/merged_logs.h"
-#include "proxy/http/route.h"
 #include "proxy/merge/log_selection.h"
 
 namespace proxy {
@@ -15,9 +13,7 @@ namespace proxy {
 class LogCalls {
  public:
   // All must outlive it.
-  LogCalls(MergedLogs::Parts parts, docker::LocalEngine& local, const cluster::Nodes& nodes,
-           const cluster::Records& records, const catalog::ContainerIndex& index)
-      : parts_(parts), local_(local), nodes_(nodes), records_(records), index_(index) {}
+  explicit LogCalls(const ApiContext& parts) : parts_(parts) {}
 
   base::Task<> logs(Exchange& exchange, RouteMatch match);
 
@@ -25,11 +21,7 @@ class LogCalls {
   // Adds the names of nodes that are down and have selected containers to `down`.
   std::vector<LogSource> select(const LogSelection& selection, std::set<std::string>& down) const;
 
-  MergedLogs::Parts parts_;
-  docker::LocalEngine& local_;
-  const cluster::Nodes& nodes_;
-  const cluster::Records& records_;
-  const catalog::ContainerIndex& index_;
+  ApiContext parts_;
 };
 
 }  // namespace proxy

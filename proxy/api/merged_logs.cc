@@ -26,7 +26,8 @@ std::string sinceText(std::chrono::nanoseconds time) {
 
 }  // namespace
 
-MergedLogs::MergedLogs(Parts parts, Sources sources, docker::Query query, LogFormat format)
+MergedLogs::MergedLogs(const ApiContext& parts, Sources sources, docker::Query query,
+                       LogFormat format)
     : parts_(parts),
       sources_(std::move(sources)),
       query_(std::move(query)),

@@ -9,11 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
 #include "docker/query.h"
-#include "proxy/http/exchange.h"
+#include "proxy/api/api_context.h"
 #include "proxy/merge/merge_logs.h"
 
 namespace proxy {
@@ -27,16 +24,9 @@ struct LogSource {
 
 class MergedLogs {
  public:
-  // All must outlive it.
-  struct Parts {
-    base::Loop& loop;
-    catalog::NodeClient nodeClient;
-    const catalog::Locator& locator;
-    base::Log& log;
-  };
   // `sources` is called again and again while the client follows.
   using Sources = std::function<std::vector<LogSource>()>;
-  MergedLogs(Parts parts, Sources sources, docker::Query query, LogFormat format);
+  MergedLogs(const ApiContext& parts, Sources sources, docker::Query query, LogFormat format);
 
   // Streams until all logs have ended, or the client disconnects.
   base::Task<> run(Exchange& exchange, std::string_view common, std::string_view version);
@@ -55,7 +45,7 @@ class MergedLogs {
     uint64_t version = 0;               // of its source when the last stream was opened
   };
 
-  Parts parts_;
+  ApiContext parts_;
   Sources sources_;
   docker::Query query_;
   LogFormat format_;

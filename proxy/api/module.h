@@ -41,6 +41,7 @@ struct ApiModule {
             health::Module& health, orchestrator::Module& orchestrator, services::Module& services,
             bool swarmApi);
 
+  const ApiContext shared;
   ObjectCalls objects;
   AllNodes allNodes;
   ContainerListCalls containerLists;

@@ -9,19 +9,12 @@
 #include <utility>
 #include <vector>
 
-#include "base/log.h"
-#include "base/task.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
-#include "cluster/nodes.h"
 #include "docker/filtered_query.h"
 #include "overlay/network_parts.h"
 #include "overlay/network_service.h"
 #include "proxy/api/all_nodes.h"
-#include "proxy/api/local_api.h"
+#include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
-#include "proxy/http/exchange.h"
-#include "proxy/http/route.h"
 #include "services/store/service_directory.h"
 #include "services/store/swarm_networks.h"
 
@@ -30,22 +23,14 @@ namespace proxy {
 class NetworkCalls {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    LocalApi& local;
-    catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
-    const catalog::ContainerIndex& index;
-    catalog::Locator& locator;
+  struct Parts : ApiContext {
     overlay::NetworkParts& here;
     overlay::NetworkService& networks;
     ObjectCalls& objects;
     AllNodes& all;
-    base::Loop& loop;
     const services::ServiceDirectory& services;
     services::SwarmNetworks& swarmNetworks;
-    base::Log& log;
-    size_t maxBody;  // bytes that a body may have which we have to understand
-    bool span;       // new networks are the cluster's
+    bool span;  // new networks are the cluster's
   };
   explicit NetworkCalls(Parts parts) : parts_(std::move(parts)) {}
 

@@ -37,12 +37,13 @@ base::Task<> ObjectCalls::createExec(Exchange& exchange, RouteMatch match) {
   Owner found = co_await owner(exchange, match, catalog::Kind::container);
   if (!found.node) co_return;
   if (found.node->self) {
-    co_await local_.passThrough(exchange, match);
+    co_await parts_.local.passThrough(exchange, match);
     co_return;
   }
   RelayOptions options;
   options.onAnswer = [this, id = found.node->id](int status, std::string_view body) {
-    if (status == 201) locator_.execMade(std::string(base::text(base::parseJson(body), "Id")), id);
+    if (status == 201)
+      parts_.locator.execMade(std::string(base::text(base::parseJson(body), "Id")), id);
   };
   co_await relay(exchange, *found.node->http, std::move(options));
 }
@@ -64,7 +65,7 @@ base::Task<ObjectCalls::Owner> ObjectCalls::owner(Exchange& exchange, RouteMatch
 
 base::Task<ObjectCalls::Owner> ObjectCalls::ownerOf(Exchange& exchange, catalog::Kind kind,
                                                     std::string object) {
-  catalog::Located located = co_await locator_.find(kind, object);
+  catalog::Located located = co_await parts_.locator.find(kind, object);
   // Of what nobody has our engine tells in its words for this call, which may be about more than
   // that.
   bool isImage = kind == catalog::Kind::image;
@@ -72,9 +73,9 @@ base::Task<ObjectCalls::Owner> ObjectCalls::ownerOf(Exchange& exchange, catalog:
       !located.node && (isImage ? !catalog::isSilence(located.status) : located.status == 404);
   bool isStale = false;
   if (isRefused && isImage)
-    isStale = co_await locator_.isStaleHere(base::decodePath(object).value_or(object));
+    isStale = co_await parts_.locator.isStaleHere(base::decodePath(object).value_or(object));
   if (isRefused && !isStale) {
-    located.node = locator_.node(nodes_.self());
+    located.node = parts_.locator.node(parts_.nodes.self());
     located.body.clear();
   }
   Owner found;
@@ -94,7 +95,7 @@ base::Task<ObjectCalls::Named> ObjectCalls::named(Exchange& exchange, RouteMatch
   named.node = takeNode(exchange, match, kind);
   if (!named.node) co_return named;
   const catalog::ContainerIndex::Entry* entry =
-      kind == catalog::Kind::container ? index_.find(match.object).entry : nullptr;
+      kind == catalog::Kind::container ? parts_.index.find(match.object).entry : nullptr;
   bool isElsewhere = entry && entry->second.owner != named.node->id;
   if (named.node->up && !isElsewhere) co_return named;
   const cluster::Node& node = *named.node;
@@ -110,8 +111,8 @@ base::Task<ObjectCalls::Named> ObjectCalls::named(Exchange& exchange, RouteMatch
 }
 
 void ObjectCalls::takeSuccessor(Exchange& exchange, RouteMatch& match) {
-  if (index_.find(match.object).entry) return;
-  std::optional<std::string> successor = successors_.find(match.object);
+  if (parts_.index.find(match.object).entry) return;
+  std::optional<std::string> successor = parts_.successors.find(match.object);
   if (!successor) return;
   std::string target(exchange.request().target());
   target.replace(static_cast<size_t>(match.object.data() - exchange.request().target().data()),
@@ -126,9 +127,10 @@ std::optional<cluster::Node> ObjectCalls::takeNode(Exchange& exchange, RouteMatc
   bool mayBe = kind == catalog::Kind::container || kind == catalog::Kind::network ||
                kind == catalog::Kind::volume;
   if (!mayBe || slash == std::string_view::npos) return std::nullopt;
-  if (kind == catalog::Kind::container && index_.find(match.object).entry) return std::nullopt;
+  if (kind == catalog::Kind::container && parts_.index.find(match.object).entry)
+    return std::nullopt;
   std::optional<orchestrator::NodeName> named =
-      orchestrator::parseNodeName(nodes_, base::decodePath(match.object).value_or(""));
+      orchestrator::parseNodeName(parts_.nodes, base::decodePath(match.object).value_or(""));
   if (!named) return std::nullopt;
   std::string target(exchange.request().target());
   target.erase(static_cast<size_t>(match.object.data() - exchange.request().target().data()),
@@ -142,7 +144,7 @@ std::optional<cluster::Node> ObjectCalls::takeNode(Exchange& exchange, RouteMatc
 
 base::Task<> ObjectCalls::send(Exchange& exchange, RouteMatch match, cluster::Node node) {
   if (node.self) {
-    co_await local_.passThrough(exchange, match);
+    co_await parts_.local.passThrough(exchange, match);
     co_return;
   }
   RelayOptions options;
@@ -154,7 +156,7 @@ base::Task<> ObjectCalls::sendLocated(Exchange& exchange, const catalog::Located
   // Whatever body the request still has is not read, so the connection cannot go on.
   bool whole = exchange.reader.bodyDone();
   if (!whole) exchange.keepAlive = false;
-  co_await sendJson(exchange, located.status, local_.commonHeaders(), located.body);
+  co_await sendJson(exchange, located.status, parts_.local.commonHeaders(), located.body);
 }
 
 }  // namespace proxy

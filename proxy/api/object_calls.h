@@ -6,23 +6,18 @@
 #include <optional>
 #include <string>
 
-#include "base/task.h"
-#include "catalog/container_index.h"
-#include "catalog/locator.h"
-#include "cluster/nodes.h"
 #include "orchestrator/move/successors.h"
-#include "proxy/api/local_api.h"
-#include "proxy/http/exchange.h"
-#include "proxy/http/route.h"
+#include "proxy/api/api_context.h"
 
 namespace proxy {
 
 class ObjectCalls {
  public:
   // All must outlive it.
-  ObjectCalls(LocalApi& local, const cluster::Nodes& nodes, catalog::ContainerIndex& index,
-              catalog::Locator& locator, const orchestrator::Successors& successors)
-      : local_(local), nodes_(nodes), index_(index), locator_(locator), successors_(successors) {}
+  struct Parts : ApiContext {
+    const orchestrator::Successors& successors;
+  };
+  explicit ObjectCalls(Parts parts) : parts_(parts) {}
 
   // Handlers of calls that are merely passed on to the node that has the object.
   base::Task<> container(Exchange& exchange, RouteMatch match);
@@ -60,11 +55,7 @@ class ObjectCalls {
   void takeSuccessor(Exchange& exchange, RouteMatch& match);
   std::optional<cluster::Node> takeNode(Exchange& exchange, RouteMatch& match, catalog::Kind kind);
 
-  LocalApi& local_;
-  const cluster::Nodes& nodes_;
-  catalog::ContainerIndex& index_;
-  catalog::Locator& locator_;
-  const orchestrator::Successors& successors_;
+  Parts parts_;
 };
 
 }  // namespace proxy

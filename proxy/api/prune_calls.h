@@ -3,10 +3,8 @@
 // Prunes containers and volumes. If nothing is locked, the engines do it. Otherwise droverd lists
 // and removes the objects itself (proxy/merge/prune_plan.h).
 
-#include "catalog/container_index.h"
-#include "catalog/node_client.h"
-#include "cluster/records.h"
 #include "proxy/api/all_nodes.h"
+#include "proxy/api/api_context.h"
 #include "proxy/merge/prune_plan.h"
 
 namespace proxy {
@@ -14,15 +12,8 @@ namespace proxy {
 class PruneCalls {
  public:
   // All must outlive it.
-  struct Parts {
-    LocalApi& local;
-    catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
-    const cluster::Records& records;
-    const catalog::ContainerIndex& index;
+  struct Parts : ApiContext {
     AllNodes& all;
-    base::Log& log;
-    size_t maxBody;
   };
   explicit PruneCalls(Parts parts) : parts_(parts) {}
 

@@ -2,26 +2,18 @@
 
 // POST /containers/{id}/rename: the name is claimed from the cluster before the engine is asked.
 
-#include "base/task.h"
-#include "catalog/container_index.h"
-#include "cluster/nodes.h"
 #include "orchestrator/names/name_claims.h"
-#include "proxy/api/local_api.h"
+#include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
-#include "proxy/http/exchange.h"
-#include "proxy/http/route.h"
 
 namespace proxy {
 
 class RenameCalls {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    LocalApi& local;
-    catalog::ContainerIndex& index;
+  struct Parts : ApiContext {
     orchestrator::NameClaims& names;
     ObjectCalls& objects;
-    const cluster::Nodes& nodes;
   };
   explicit RenameCalls(Parts parts) : parts_(parts) {}
 

@@ -339,8 +339,7 @@ base::Task<> ServiceCalls::sendLogs(Exchange& exchange, RouteMatch match, std::s
     }
     return found;
   };
-  MergedLogs logs({parts_.loop, parts_.nodeClient, parts_.locator, parts_.log}, std::move(sources),
-                  std::move(query), format);
+  MergedLogs logs(parts_, std::move(sources), std::move(query), format);
   co_await logs.run(exchange, parts_.local.commonHeaders(), match.version);
 }
 

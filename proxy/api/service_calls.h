@@ -4,18 +4,10 @@
 
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "catalog/container_index.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
-#include "cluster/nodes.h"
 #include "ingress/balancer.h"
 #include "orchestrator/move/draining.h"
 #include "overlay/model/network_directory.h"
-#include "proxy/api/local_api.h"
-#include "proxy/http/exchange.h"
-#include "proxy/http/route.h"
+#include "proxy/api/api_context.h"
 #include "services/store/service_directory.h"
 #include "services/store/service_edits.h"
 #include "services/store/shown.h"
@@ -24,19 +16,12 @@ namespace proxy {
 
 class ServiceCalls {
  public:
-  struct Parts {
-    base::Loop& loop;
-    LocalApi& local;
-    catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
-    const catalog::ContainerIndex& index;
-    catalog::Locator& locator;
+  struct Parts : ApiContext {
     const overlay::NetworkDirectory& networks;
     const services::ServiceDirectory& directory;
     services::ServiceEdits& edits;
     const orchestrator::Draining& draining;
     const ingress::Balancer& balancer;
-    base::Log& log;
   };
   // All must outlive it.
   explicit ServiceCalls(Parts parts) : parts_(parts) {}

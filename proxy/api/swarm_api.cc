@@ -219,44 +219,44 @@ bool passes(const docker::FilteredQuery& query, const NodeView& view) {
 }  // namespace
 
 base::Task<> SwarmApi::answer(Exchange& exchange, RouteMatch match, When when, Action action) {
-  bool isIn = agent_.clustered() || isWaiting();
-  bool isOurs = when == When::always || (isIn && (shown_ || when == When::member));
+  bool isIn = parts_.agent.clustered() || isWaiting();
+  bool isOurs = when == When::always || (isIn && (parts_.shown || when == When::member));
   if (!isOurs) {
-    co_await local_.passThrough(exchange, match);
+    co_await parts_.local.passThrough(exchange, match);
     co_return;
   }
-  std::string body = co_await readBody(exchange, maxBody_);
+  std::string body = co_await readBody(exchange, parts_.maxBody);
   bool isForLocked = action == &SwarmApi::unlock || action == &SwarmApi::leave;
-  if (!agent_.isLocked() || !isForLocked) agent_.refuseWhileWaiting();
+  if (!parts_.agent.isLocked() || !isForLocked) parts_.agent.refuseWhileWaiting();
   Reply reply;
   try {
     reply = co_await (this->*action)(match, std::move(body));
   } catch (const base::StreamError& broken) {
     throw ApiError(503, broken.what());  // with another node
   }
-  co_await sendJson(exchange, reply.status, local_.commonHeaders(), reply.body);
+  co_await sendJson(exchange, reply.status, parts_.local.commonHeaders(), reply.body);
 }
 
 // An engine in swarm mode would answer what is ours to answer, and moves containers itself.
 base::Task<> SwarmApi::refuseSwarmEngine() {
   base::HttpReply info =
-      co_await engine_.call(base::httpGet("/info", catalog::listTimeout, maxBody_));
+      co_await parts_.engine.call(base::httpGet("/info", catalog::listTimeout, parts_.maxBody));
   rapidjson::Document json = base::parseJson(info.body);
   const rapidjson::Value* swarm = base::member(json, "Swarm");
   std::string_view state = swarm ? base::text(*swarm, "LocalNodeState") : "";
   if (!state.empty() && state != "inactive")
     throw ApiError(503, "this host's Docker Engine is in swarm mode (" + std::string(state) +
-                            "), which drover replaces; run \"docker -H " + engine_.url() +
+                            "), which drover replaces; run \"docker -H " + parts_.engine.url() +
                             " swarm leave --force\" first");
 }
 
 base::Task<SwarmApi::Reply> SwarmApi::init(RouteMatch, std::string body) {
   rapidjson::Document json = base::parseJson(understoodObject(body, docker::swarmInitType));
-  if (agent_.clustered() && base::isTrue(json, "ForceNewCluster"))
+  if (parts_.agent.clustered() && base::isTrue(json, "ForceNewCluster"))
     throw ApiError(400,
                    "--force-new-cluster is not supported; to restore quorum, remove the lost "
                    "nodes with \"docker node rm --force\"");
-  if (agent_.clustered())
+  if (parts_.agent.clustered())
     throw ApiError(503,
                    "This node is already part of a swarm. Use \"docker swarm leave\" to "
                    "leave this swarm and join another one.");
@@ -266,7 +266,7 @@ base::Task<SwarmApi::Reply> SwarmApi::init(RouteMatch, std::string body) {
   std::string availability = availabilityOf(base::text(json, "Availability"));
   cluster::ClusterOptions options = clusterOptionsOf(json);
   co_await refuseSwarmEngine();
-  cluster::NodeId id = agent_.init(place, std::move(options), availability);
+  cluster::NodeId id = parts_.agent.init(place, std::move(options), availability);
   Reply reply;
   reply.body = "\"" + std::string(id.text()) + "\"\n";
   co_return reply;
@@ -281,7 +281,7 @@ base::Task<SwarmApi::Reply> SwarmApi::join(RouteMatch, std::string body) {
   std::vector<std::string> remotes = base::texts(json, "RemoteAddrs");
   std::string token(base::text(json, "JoinToken"));
   co_await refuseSwarmEngine();
-  co_await agent_.join(place, std::move(remotes), std::move(token), std::move(availability));
+  co_await parts_.agent.join(place, std::move(remotes), std::move(token), std::move(availability));
   co_return Reply();
 }
 
@@ -289,58 +289,58 @@ base::Task<> SwarmApi::join(std::string listen, std::string advertise,
                             std::vector<std::string> remotes, std::string token) {
   cluster::NodeAddresses place = placeOf(listen, advertise, false);
   co_await refuseSwarmEngine();
-  co_await agent_.join(place, std::move(remotes), std::move(token), "active");
+  co_await parts_.agent.join(place, std::move(remotes), std::move(token), "active");
 }
 
 base::Task<SwarmApi::Reply> SwarmApi::update(RouteMatch match, std::string body) {
   rapidjson::Document spec = base::parseJson(understoodObject(body, docker::swarmSpecType));
-  rapidjson::Document present = base::parseJson(agent_.config().options.spec);
+  rapidjson::Document present = base::parseJson(parts_.agent.config().options.spec);
   auto force = [](const rapidjson::Value& json) {
     const rapidjson::Value* ca = base::member(json, "CAConfig");
     return ca ? base::number(*ca, "ForceRotate") : 0;
   };
   bool rotate = force(spec) != force(present);
-  if (rotate && agent_.config().authorities.size() > 1)
+  if (rotate && parts_.agent.config().authorities.size() > 1)
     throw ApiError(503, "a CA rotation is already in progress");
-  std::string merged = mergedSpec(spec, agent_.config().options.spec);
+  std::string merged = mergedSpec(spec, parts_.agent.config().options.spec);
   bool worker = rotates(docker::parseQuery(match.query), "rotateWorkerToken");
   bool manager = rotates(docker::parseQuery(match.query), "rotateManagerToken");
   bool unlockKey = rotates(docker::parseQuery(match.query), "rotateManagerUnlockKey");
-  agent_.changeConfig([&](cluster::ClusterConfig& config) {
+  parts_.agent.changeConfig([&](cluster::ClusterConfig& config) {
     config.options.spec = merged;
     if (worker) config.workerSecret = cluster::makeTokenSecret().reveal();
     if (manager) config.managerSecret = cluster::makeTokenSecret().reveal();
     if (unlockKey) config.unlockKey.clear();  // another one is drawn
   });
-  if (rotate) agent_.rotateAuthority();
+  if (rotate) parts_.agent.rotateAuthority();
   co_return Reply();
 }
 
 base::Task<SwarmApi::Reply> SwarmApi::leave(RouteMatch match, std::string) {
   bool isForced = docker::parseQuery(match.query).flag("force");
-  if (agent_.isLocked() && !isForced)
+  if (parts_.agent.isLocked() && !isForced)
     throw ApiError(503,
                    "Swarm is encrypted and locked. Please unlock it first or use `--force` to "
                    "ignore this message.");
-  bool last = agent_.nodes().size() == 1;
+  bool last = parts_.agent.nodes().size() == 1;
   if (last && !isForced)
     throw ApiError(503,
                    "You are attempting to leave the swarm on its last node. Leaving erases all "
                    "current state of the swarm. Use `--force` to ignore this message.");
-  co_await agent_.leave();
-  co_await services::removeTasksAndNetworks(catalog::NodeClient(local_), log_);
+  co_await parts_.agent.leave();
+  co_await services::removeTasksAndNetworks(catalog::NodeClient(parts_.local), parts_.log);
   co_return Reply();
 }
 
 base::Task<SwarmApi::Reply> SwarmApi::inspect(RouteMatch, std::string) {
   base::JsonWriter json;
   json.object();
-  putCluster(json, agent_, true);
+  putCluster(json, parts_.agent, true);
   co_return Reply{200, json.endObject().text()};
 }
 
 base::Task<SwarmApi::Reply> SwarmApi::unlockKey(RouteMatch, std::string) {
-  const std::string& key = agent_.config().unlockKey;
+  const std::string& key = parts_.agent.config().unlockKey;
   base::JsonWriter json;
   json.object().member("UnlockKey", key.empty() ? "" : cluster::unlockKeyText(key));
   co_return Reply{200, json.endObject().text()};
@@ -349,7 +349,7 @@ base::Task<SwarmApi::Reply> SwarmApi::unlockKey(RouteMatch, std::string) {
 // ---- nodes
 
 std::string SwarmApi::messageOf(const NodeView& view) const {
-  return view.record.availability == "drain" ? draining_.report(view.id) : std::string();
+  return view.record.availability == "drain" ? parts_.draining.report(view.id) : std::string();
 }
 
 base::Task<SwarmApi::Reply> SwarmApi::nodeList(RouteMatch match, std::string) {
@@ -362,9 +362,9 @@ base::Task<SwarmApi::Reply> SwarmApi::nodeList(RouteMatch match, std::string) {
   }
   base::JsonWriter json;
   json.list();
-  const CommonNodeFields common(agent_);
-  for (const NodeView& view : agent_.nodeViews()) {
-    if (passes(*parsed, view)) putNode(json, agent_, common, view, messageOf(view));
+  const CommonNodeFields common(parts_.agent);
+  for (const NodeView& view : parts_.agent.nodeViews()) {
+    if (passes(*parsed, view)) putNode(json, parts_.agent, common, view, messageOf(view));
   }
   co_return Reply{200, json.endList().text()};
 }
@@ -372,18 +372,18 @@ base::Task<SwarmApi::Reply> SwarmApi::nodeList(RouteMatch match, std::string) {
 base::Task<SwarmApi::Reply> SwarmApi::inspectNode(RouteMatch match, std::string) {
   NodeView view = findNode(match.object);
   base::JsonWriter json;
-  putNode(json, agent_, CommonNodeFields(agent_), view, messageOf(view));
+  putNode(json, parts_.agent, CommonNodeFields(parts_.agent), view, messageOf(view));
   co_return Reply{200, json.text()};
 }
 
 base::Task<SwarmApi::Reply> SwarmApi::removeNode(RouteMatch match, std::string) {
-  agent_.removeNode(findNode(match.object).id, docker::parseQuery(match.query).flag("force"));
+  parts_.agent.removeNode(findNode(match.object).id, docker::parseQuery(match.query).flag("force"));
   co_return Reply();
 }
 
 // By id, then name, then a prefix of one id; "self" is this one.
 NodeView SwarmApi::findNode(std::string_view object) const {
-  std::vector<NodeView> views = agent_.nodeViews();
+  std::vector<NodeView> views = parts_.agent.nodeViews();
   std::vector<NodeView> named, prefixed;
   for (NodeView& view : views) {
     if (view.id.text() == object || (object == "self" && view.self)) return view;
@@ -424,16 +424,16 @@ base::Task<SwarmApi::Reply> SwarmApi::updateNode(RouteMatch match, std::string b
   std::string_view before = roleOf(view);
   if (role == "worker" || !before.empty())
     labels[std::string(labels::roleLabel)] = role.empty() ? before : role;
-  co_await agent_.updateNode(view.id, std::move(availability), std::move(labels));
+  co_await parts_.agent.updateNode(view.id, std::move(availability), std::move(labels));
   co_return Reply();
 }
 
 base::Task<SwarmApi::Reply> SwarmApi::unlock(RouteMatch, std::string body) {
-  if (!agent_.isLocked()) throw ApiError(409, "swarm is not locked");
+  if (!parts_.agent.isLocked()) throw ApiError(409, "swarm is not locked");
   rapidjson::Document json = base::parseJson(understoodObject(body, docker::swarmUnlockType));
   std::optional<std::string> key = cluster::parseUnlockKey(base::text(json, "UnlockKey"));
   if (!key) throw ApiError(400, "invalid key string");
-  agent_.unlock(*key);
+  parts_.agent.unlock(*key);
   co_return Reply();
 }
 
@@ -441,18 +441,18 @@ base::Task<SwarmApi::Reply> SwarmApi::unlock(RouteMatch, std::string body) {
 
 base::Task<> SwarmApi::hostInfo(Exchange& exchange, RouteMatch match) {
   if (!isWaiting()) {
-    co_await local_.passThrough(exchange, match);
+    co_await parts_.local.passThrough(exchange, match);
     co_return;
   }
   std::string target(exchange.request().target());
   base::HttpReply reply =
-      co_await engine_.call(base::httpGet(target, catalog::listTimeout, maxBody_));
+      co_await parts_.engine.call(base::httpGet(target, catalog::listTimeout, parts_.maxBody));
   std::optional<docker::JsonObject> info = docker::JsonObject::parse(reply.body);
   std::string body = reply.body;
   if (reply.status == 200 && info) {
     info->set("Swarm", infoSection());
-    std::string warning = "WARNING: " + agent_.waitsForStore();
-    if (!agent_.isLocked())
+    std::string warning = "WARNING: " + parts_.agent.waitsForStore();
+    if (!parts_.agent.isLocked())
       warning += "; this host runs standalone until its state directory is writable";
     body = scheduler::withWarnings(info->text(), {warning});
   }
@@ -462,31 +462,31 @@ base::Task<> SwarmApi::hostInfo(Exchange& exchange, RouteMatch match) {
 std::string SwarmApi::infoSection() const {
   base::JsonWriter json;
   json.object();
-  if (isWaiting() && shown_) {
+  if (isWaiting() && parts_.shown) {
     json.member("NodeID", "").member("NodeAddr", "");
-    json.member("LocalNodeState", agent_.isLocked() ? "locked" : "pending");
-    json.member("ControlAvailable", false).member("Error", agent_.waitsForStore());
+    json.member("LocalNodeState", parts_.agent.isLocked() ? "locked" : "pending");
+    json.member("ControlAvailable", false).member("Error", parts_.agent.waitsForStore());
     return json.endObject().text();
   }
-  if (!agent_.clustered() || !shown_) {
+  if (!parts_.agent.clustered() || !parts_.shown) {
     json.member("NodeID", "").member("NodeAddr", "").member("LocalNodeState", "inactive");
     json.member("ControlAvailable", false).member("Error", "");
     return json.endObject().text();
   }
-  std::vector<NodeView> views = agent_.nodeViews();
+  std::vector<NodeView> views = parts_.agent.nodeViews();
   std::erase_if(views, [](const NodeView& view) { return view.status == Status::left; });
   for (const NodeView& view : views) {
     if (!view.self) continue;
     json.member("NodeID", view.id.text()).member("NodeAddr", view.api.host());
   }
   json.member("LocalNodeState", "active").member("ControlAvailable", true);
-  json.member("Error", agent_.error()).list("RemoteManagers");
+  json.member("Error", parts_.agent.error()).list("RemoteManagers");
   for (const NodeView& view : views) {
     json.object().member("NodeID", view.id.text()).member("Addr", view.api.text()).endObject();
   }
   json.endList().member("Nodes", views.size()).member("Managers", views.size());
   json.object("Cluster");
-  putCluster(json, agent_, false);
+  putCluster(json, parts_.agent, false);
   return json.endObject().endObject().text();
 }
 

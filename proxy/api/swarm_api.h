@@ -6,28 +6,21 @@
 #include <map>
 #include <string>
 
-#include "base/log.h"
-#include "base/task.h"
 #include "cluster/agent/agent.h"
 #include "orchestrator/move/draining.h"
-#include "proxy/api/local_api.h"
-#include "proxy/http/exchange.h"
-#include "proxy/http/route.h"
+#include "proxy/api/api_context.h"
 
 namespace proxy {
 
 class SwarmApi {
  public:
   // All must outlive it. `shown`: clients see an active swarm (setting swarm_api).
-  SwarmApi(docker::Engine& engine, LocalApi& local, cluster::Agent& agent,
-           const orchestrator::Draining& draining, base::Log& log, bool shown, size_t maxBody)
-      : engine_(engine),
-        local_(local),
-        agent_(agent),
-        draining_(draining),
-        log_(log),
-        shown_(shown),
-        maxBody_(maxBody) {}
+  struct Parts : ApiContext {
+    cluster::Agent& agent;
+    const orchestrator::Draining& draining;
+    bool shown;
+  };
+  explicit SwarmApi(Parts parts) : parts_(parts) {}
 
   struct Reply {
     int status = 200;
@@ -57,9 +50,9 @@ class SwarmApi {
   base::Task<Reply> updateNode(RouteMatch match, std::string body);
   base::Task<Reply> unlock(RouteMatch match, std::string body);
 
-  bool isShown() const { return shown_; }
+  bool isShown() const { return parts_.shown; }
   // Whether we are to be in a cluster as soon as the state directory can be written.
-  bool isWaiting() const { return !agent_.waitsForStore().empty(); }
+  bool isWaiting() const { return !parts_.agent.waitsForStore().empty(); }
   // GET /info of a host in no cluster: the engine's, and what is missing if it is to be in one.
   base::Task<> hostInfo(Exchange& exchange, RouteMatch match);
 
@@ -75,13 +68,7 @@ class SwarmApi {
   std::string messageOf(const cluster::NodeView& view) const;
   cluster::NodeView findNode(std::string_view object) const;
 
-  docker::Engine& engine_;
-  LocalApi& local_;
-  cluster::Agent& agent_;
-  const orchestrator::Draining& draining_;
-  base::Log& log_;
-  bool shown_;
-  size_t maxBody_;
+  Parts parts_;
 };
 
 }  // namespace proxy

@@ -4,23 +4,16 @@
 
 #include <vector>
 
-#include "base/log.h"
-#include "base/task.h"
 #include "catalog/api_versions.h"
-#include "catalog/container_index.h"
-#include "catalog/locator.h"
 #include "catalog/merge.h"
 #include "catalog/object_index.h"
 #include "cluster/agent/agent.h"
-#include "docker/engine.h"
 #include "health/health_events.h"
 #include "orchestrator/move/rebalancing.h"
 #include "overlay/model/network_directory.h"
 #include "proxy/api/all_nodes.h"
-#include "proxy/api/local_api.h"
+#include "proxy/api/api_context.h"
 #include "proxy/api/swarm_api.h"
-#include "proxy/http/exchange.h"
-#include "proxy/http/route.h"
 #include "proxy/merge/merge_info.h"
 #include "services/store/service_events.h"
 
@@ -29,12 +22,8 @@ namespace proxy {
 class SystemCalls {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    base::Loop& loop;
-    docker::Engine& engine;
-    LocalApi& local;
+  struct Parts : ApiContext {
     cluster::Agent& agent;
-    catalog::ContainerIndex& index;
     catalog::ObjectIndex& objects;
     const overlay::NetworkDirectory& networks;
     health::HealthEvents& healthEvents;
@@ -44,8 +33,6 @@ class SystemCalls {
     SwarmApi& swarm;
     AllNodes& all;
     catalog::ApiVersions& apiVersions;
-    const catalog::Locator& locator;
-    base::Log& log;
   };
   explicit SystemCalls(Parts parts) : parts_(parts) {}
 

@@ -41,9 +41,9 @@ std::string nodeWanted(const rapidjson::Value& request) {
 }  // namespace
 
 base::Task<> VolumeCalls::create(Exchange& exchange, RouteMatch) {
-  std::string body = co_await readBody(exchange, maxBody_);
+  std::string body = co_await readBody(exchange, parts_.maxBody);
   if (!isSaidToBeJson(exchange.request(), body)) {
-    co_await refuseContentType(exchange, local_.engine());
+    co_await refuseContentType(exchange, parts_.local.engine());
     co_return;
   }
   std::optional<std::string> asked = orchestrator::requestedName(body);
@@ -55,9 +55,10 @@ base::Task<> VolumeCalls::create(Exchange& exchange, RouteMatch) {
     throw base::ApiError(400, fault);
   std::string name = std::move(*asked);
   std::string wanted = nodeWanted(base::parseJson(body));
-  std::optional<cluster::Node> node =
-      wanted.empty() ? locator_.node(nodes_.self()) : catalog::nodeCalled(nodes_, wanted);
-  if (std::optional<orchestrator::NodeName> named = orchestrator::parseNodeName(nodes_, name)) {
+  std::optional<cluster::Node> node = wanted.empty() ? parts_.locator.node(parts_.nodes.self())
+                                                     : catalog::nodeCalled(parts_.nodes, wanted);
+  if (std::optional<orchestrator::NodeName> named =
+          orchestrator::parseNodeName(parts_.nodes, name)) {
     name = named->name;
     body = orchestrator::withText(body, "Name", name);
     node = std::move(named->node);
@@ -65,9 +66,9 @@ base::Task<> VolumeCalls::create(Exchange& exchange, RouteMatch) {
   volumes::VolumeClaims::Found found;
   if (!node) found.refusal = {409, "there is no node " + wanted + " for this volume"};
   // One without a name gets its own, and what is no name the engine refuses.
-  if (node && !name.empty()) found = co_await claims_.find(name);
+  if (node && !name.empty()) found = co_await parts_.claims.find(name);
   if (!found.refusal.ok()) {
-    co_await sendRefusal(exchange, local_.commonHeaders(), std::move(found.refusal));
+    co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(found.refusal));
     co_return;
   }
   // The engine says whether that one is what is asked for.
@@ -82,13 +83,14 @@ base::Task<> VolumeCalls::makeOn(Exchange& exchange, cluster::Node node, std::st
                                  volumes::VolumeClaims::Claim claim) {
   std::vector<volumes::VolumeClaims::Claim> claims;
   if (claim.held) claims.push_back(std::move(claim));
-  exchange.upstream = nodeClient_.clientFor(node).name();
-  base::HttpCall call = passedOn(exchange.request(), std::move(body), createTimeout, maxBody_);
-  catalog::NodeReply reply = co_await nodeClient_.call(node, std::move(call));
-  if (reply.outcomeUnknown()) claims_.made(std::move(claims), node.id, false);
+  exchange.upstream = parts_.nodeClient.clientFor(node).name();
+  base::HttpCall call =
+      passedOn(exchange.request(), std::move(body), createTimeout, parts_.maxBody);
+  catalog::NodeReply reply = co_await parts_.nodeClient.call(node, std::move(call));
+  if (reply.outcomeUnknown()) parts_.claims.made(std::move(claims), node.id, false);
   reply.throwFault();
   if (reply.status == 201) {
-    claims_.made(std::move(claims), node.id, true);
+    parts_.claims.made(std::move(claims), node.id, true);
     reply.body = shownOn(node, std::move(reply.body));
   }
   co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
@@ -97,38 +99,38 @@ base::Task<> VolumeCalls::makeOn(Exchange& exchange, cluster::Node node, std::st
 base::Task<> VolumeCalls::list(Exchange& exchange, RouteMatch match) {
   AllNodes::Options options;
   options.listed = docker::ObjectKind::volume;
-  return all_.answer(exchange, match, options,
-                     [](const auto& answers) { return mergeVolumes(answers); });
+  return parts_.all.answer(exchange, match, options,
+                           [](const auto& answers) { return mergeVolumes(answers); });
 }
 
 base::Task<> VolumeCalls::inspect(Exchange& exchange, RouteMatch match) {
-  ObjectCalls::Named named = co_await objects_.named(exchange, match, catalog::Kind::volume);
+  ObjectCalls::Named named = co_await parts_.objects.named(exchange, match, catalog::Kind::volume);
   if (named.isAnswered) co_return;
   if (named.node) {
     co_await inspectOn(exchange, std::move(*named.node));
     co_return;
   }
   catalog::Located located =
-      co_await locator_.find(catalog::Kind::volume, std::string(match.object));
+      co_await parts_.locator.find(catalog::Kind::volume, std::string(match.object));
   if (!located.node) {
-    co_await sendJson(exchange, located.status, local_.commonHeaders(), located.body);
+    co_await sendJson(exchange, located.status, parts_.local.commonHeaders(), located.body);
     co_return;
   }
   co_await inspectOn(exchange, std::move(*located.node));
 }
 
 base::Task<> VolumeCalls::inspectOn(Exchange& exchange, cluster::Node node) {
-  exchange.upstream = nodeClient_.clientFor(node).name();
-  base::HttpCall call =
-      base::httpGet(std::string(exchange.request().target()), catalog::lookupTimeout, maxBody_);
-  catalog::NodeReply reply = co_await nodeClient_.call(std::move(node), std::move(call));
+  exchange.upstream = parts_.nodeClient.clientFor(node).name();
+  base::HttpCall call = base::httpGet(std::string(exchange.request().target()),
+                                      catalog::lookupTimeout, parts_.maxBody);
+  catalog::NodeReply reply = co_await parts_.nodeClient.call(std::move(node), std::move(call));
   reply.throwFault();
   if (reply.status == 200) reply.body = shownOn(reply.node, std::move(reply.body));
   co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
 }
 
 base::Task<> VolumeCalls::change(Exchange& exchange, RouteMatch match) {
-  ObjectCalls::Named named = co_await objects_.named(exchange, match, catalog::Kind::volume);
+  ObjectCalls::Named named = co_await parts_.objects.named(exchange, match, catalog::Kind::volume);
   if (named.isAnswered) co_return;
   catalog::Located located;
   located.node = std::move(named.node);
@@ -138,10 +140,11 @@ base::Task<> VolumeCalls::change(Exchange& exchange, RouteMatch match) {
   }
   if (!located.node) located = co_await holder(std::string(match.object));
   if (located.node) {
-    guardVolume(exchange, base::decodePath(match.object).value_or(""), *located.node, records_);
-    co_await objects_.send(exchange, match, std::move(*located.node));
+    guardVolume(exchange, base::decodePath(match.object).value_or(""), *located.node,
+                parts_.records);
+    co_await parts_.objects.send(exchange, match, std::move(*located.node));
   } else {
-    co_await objects_.sendLocated(exchange, located);
+    co_await parts_.objects.sendLocated(exchange, located);
   }
 }
 
@@ -149,27 +152,28 @@ base::Task<> VolumeCalls::change(Exchange& exchange, RouteMatch match) {
 // because its service had a single replica at first. Removes none while any is in use.
 base::Task<bool> VolumeCalls::removePerNode(Exchange& exchange, std::string object) {
   const std::string name = base::decodePath(object).value_or(object);
-  catalog::Locator::Holders holders = co_await locator_.holders(catalog::Kind::volume, object);
+  catalog::Locator::Holders holders =
+      co_await parts_.locator.holders(catalog::Kind::volume, object);
   if (holders.down) holders.up.push_back(*holders.down);
   const auto unmarked = std::ranges::count_if(holders.up, [&](const cluster::Node& each) {
-    return !catalog::volumeFactsOn(records_, each.id, name).isPerNode;
+    return !catalog::volumeFactsOn(parts_.records, each.id, name).isPerNode;
   });
   if (holders.up.size() < 2 || unmarked > 1) co_return false;
   base::Status refusal;
   if (holders.down) refusal = {503, holders.fault};
   for (const cluster::Node& each : holders.up) {
-    guardVolume(exchange, name, each, records_);
-    for (const auto* user : volumes::usersOn(index_, each.id, name))
+    guardVolume(exchange, name, each, parts_.records);
+    for (const auto* user : volumes::usersOn(parts_.index, each.id, name))
       refusal = {409, "remove " + name + ": volume is in use - [" + user->first + "]"};
   }
   if (!refusal.ok()) {
-    co_await sendRefusal(exchange, local_.commonHeaders(), std::move(refusal));
+    co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(refusal));
     co_return true;
   }
   catalog::NodeReply reply;
   for (const cluster::Node& each : holders.up) {
-    base::HttpCall call = passedOn(exchange.request(), {}, createTimeout, maxBody_);
-    reply = co_await nodeClient_.call(each, std::move(call));
+    base::HttpCall call = passedOn(exchange.request(), {}, createTimeout, parts_.maxBody);
+    reply = co_await parts_.nodeClient.call(each, std::move(call));
     reply.throwFault();
     if (reply.status != 204) break;
   }
@@ -178,15 +182,18 @@ base::Task<bool> VolumeCalls::removePerNode(Exchange& exchange, std::string obje
 }
 
 base::Task<catalog::Located> VolumeCalls::holder(std::string object) {
-  catalog::Locator::Holders holders = co_await locator_.holders(catalog::Kind::volume, object);
+  catalog::Locator::Holders holders =
+      co_await parts_.locator.holders(catalog::Kind::volume, object);
   catalog::Located located;
   std::string name = base::decodePath(object).value_or(object);
   std::vector<cluster::Node> all = std::move(holders.up);
   if (holders.down) all.push_back(std::move(*holders.down));
   if (all.empty()) {
-    located.node = locator_.node(nodes_.self());  // whose engine says that there is none
-  } else if (all.size() == 1 || catalog::volumeFactsOn(records_, all.front().id, name).isShared) {
-    located = co_await locator_.find(catalog::Kind::volume, std::move(object));
+    located.node =
+        parts_.locator.node(parts_.nodes.self());  // whose engine says that there is none
+  } else if (all.size() == 1 ||
+             catalog::volumeFactsOn(parts_.records, all.front().id, name).isShared) {
+    located = co_await parts_.locator.find(catalog::Kind::volume, std::move(object));
   } else {
     located.status = 409;
     std::vector<std::string> nodes;

@@ -6,17 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "base/task.h"
 #include "catalog/held_claim.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
-#include "cluster/nodes.h"
-#include "cluster/records.h"
-#include "docker/local_engine.h"
 #include "proxy/api/all_nodes.h"
+#include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
-#include "proxy/http/exchange.h"
-#include "proxy/http/route.h"
 #include "volumes/volume_claims.h"
 
 namespace proxy {
@@ -24,20 +17,12 @@ namespace proxy {
 class VolumeCalls {
  public:
   // All must outlive it. Bodies may have `maxBody` bytes.
-  VolumeCalls(docker::LocalEngine& local, const cluster::Nodes& nodes,
-              const cluster::Records& records, const catalog::ContainerIndex& index,
-              catalog::Locator& locator, volumes::VolumeClaims& claims, ObjectCalls& objects,
-              AllNodes& all, size_t maxBody)
-      : local_(local),
-        nodeClient_(local),
-        nodes_(nodes),
-        records_(records),
-        index_(index),
-        locator_(locator),
-        claims_(claims),
-        objects_(objects),
-        all_(all),
-        maxBody_(maxBody) {}
+  struct Parts : ApiContext {
+    volumes::VolumeClaims& claims;
+    ObjectCalls& objects;
+    AllNodes& all;
+  };
+  explicit VolumeCalls(Parts parts) : parts_(parts) {}
 
   // GET /volumes
   base::Task<> list(Exchange& exchange, RouteMatch match);
@@ -56,16 +41,7 @@ class VolumeCalls {
                       volumes::VolumeClaims::Claim claim);
   base::Task<bool> removePerNode(Exchange& exchange, std::string object);
 
-  docker::LocalEngine& local_;
-  catalog::NodeClient nodeClient_;
-  const cluster::Nodes& nodes_;
-  const cluster::Records& records_;
-  const catalog::ContainerIndex& index_;
-  catalog::Locator& locator_;
-  volumes::VolumeClaims& claims_;
-  ObjectCalls& objects_;
-  AllNodes& all_;
-  size_t maxBody_;
+  Parts parts_;
 };
 
 }  // namespace proxy

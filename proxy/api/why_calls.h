@@ -6,6 +6,7 @@
 #include "diagnosis/url_steps.h"
 #include "ingress/balancer.h"
 #include "orchestrator/create/placement_log.h"
+#include "proxy/api/api_context.h"
 #include "proxy/api/container_calls.h"
 #include "services/leader/task_runner.h"
 
@@ -14,13 +15,7 @@ namespace proxy {
 class WhyCalls {
  public:
   // All must outlive it.
-  struct Parts {
-    base::Loop& loop;
-    LocalApi& local;
-    catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
-    const catalog::ContainerIndex& index;
-    const catalog::Locator& locator;
+  struct Parts : ApiContext {
     scheduler::Scheduler& scheduler;
     const orchestrator::PlacementLog& placements;
     const services::ServiceDirectory& services;

@@ -1,0 +1,25 @@
+#pragma once
+
+// What nearly every handler of the Docker API uses. All of it outlives the handlers.
+
+#include "catalog/container_index.h"
+#include "catalog/controller.h"
+#include "catalog/locator.h"
+#include "catalog/node_client.h"
+#include "cluster/records.h"
+#include "proxy/api/local_api.h"
+
+namespace proxy {
+
+struct ApiContext : catalog::Runtime {
+  docker::Engine& engine;
+  LocalApi& local;
+  docker::ContainerListCache& lists;
+  catalog::NodeClient nodeClient;
+  const cluster::Records& records;
+  catalog::ContainerIndex& index;
+  catalog::Locator& locator;
+  size_t maxBody;  // bytes of a body that has to be parsed
+};
+
+}  // namespace proxy
