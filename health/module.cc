@@ -6,8 +6,7 @@ namespace health {
 
 Module::Module(catalog::Context& c, const overlay::Module& overlay, const ingress::Module& ingress)
     : events(c.index),
-      observer({c.loop, c.nodes, c.records, c.log,
-                std::bind_front(&ingress::PortService::addressOf, &ingress.ports)}),
+      observer({c, c.records, std::bind_front(&ingress::PortService::addressOf, &ingress.ports)}),
       local({c, c.nodeClient, c.state, c.lists, c.records, observations,
              std::bind_front(&ingress::ContainerPorts::meshPortOf, &ingress.containerPorts),
              overlay.isOn}) {

@@ -11,11 +11,7 @@
 #include <string>
 #include <utility>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
+#include "catalog/controller.h"
 #include "cluster/records.h"
 #include "health/check.h"
 #include "health/observations.h"
@@ -26,11 +22,8 @@ namespace health {
 
 class Observer {
  public:
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     cluster::Records& records;
-    base::Log& log;
     // Another node's address in the mesh; empty: none.
     std::function<std::string(const cluster::NodeId& node)> addressOf;
   };

@@ -61,8 +61,7 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
     : c(context),
       ports({c, overlay.networks, overlay.dataPath, overlay.isOn, options.kernel}),
       loopbackRelay(c.loop, c.log),
-      containerPorts(
-          {c.nodeClient, c.state, c.nodes, c.index, c.records, ports, c.log, overlay.isOn}),
+      containerPorts({c, c.nodeClient, c.state, c.index, c.records, ports, overlay.isOn}),
       orders({c,
               c.store,
               {settings.acmeServer, settings.acmeEmail, settings.acmeDnsHook, settings.acmeTlsAlpn},
@@ -76,10 +75,10 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
                 [this] { return authorityOf(c.agent.config()); },
                 [this] { return orders.challenge(); }, [this] { return orders.thumbprint(); },
                 options.webhooks, options.haproxy}),
-      withdrawal({c.loop, c.nodeClient, c.nodes, c.causality, c.index, c.publisher,
-                  [this] { return settled(); }, clientsOf,
-                  [this](const std::string& id) { return balancer.serves(id) || ports.serves(id); },
-                  c.log}) {
+      withdrawal(
+          {c, c.nodeClient, c.causality, c.index, c.publisher, [this] { return settled(); },
+           clientsOf,
+           [this](const std::string& id) { return balancer.serves(id) || ports.serves(id); }}) {
   ports.follow(c.feed);
   if (overlay.isOn) loopbackRelay.follow(c.feed);
   containerPorts.follow(c.feed);

@@ -10,24 +10,19 @@
 #include <optional>
 #include <string>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
+#include "catalog/controller.h"
 #include "catalog/node_client.h"
 #include "catalog/publisher.h"
 #include "cluster/causality.h"
-#include "cluster/nodes.h"
 
 namespace ingress {
 
 class Withdrawal {
  public:
   // What it is made of; all must outlive it, and what withdraw() gives.
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
     const cluster::Causality& causality;
     const catalog::ContainerIndex& index;
     catalog::Publisher& publisher;
@@ -36,7 +31,6 @@ class Withdrawal {
     // cannot be said. Blocks.
     std::function<std::optional<size_t>(int64_t process)> clientsOf;
     std::function<bool(const std::string& container)> takesRequests;  // by balancing
-    base::Log& log;
   };
   explicit Withdrawal(Parts parts) : parts_(std::move(parts)) {}
 

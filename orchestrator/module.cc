@@ -25,7 +25,7 @@ std::string forecastFailover(const Healing& healing, const cluster::Nodes& nodes
 Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Module& volumes,
                overlay::Module& overlay, ingress::Module& ingress, const HealingSettings& failover,
                const RebalanceSettings& rebalance, const std::string& stateDir)
-    : catchUp({c.loop, c.nodes, c.causality, [&c] { return c.publisher.published(); }, c.log,
+    : catchUp({c, c.causality, [&c] { return c.publisher.published(); },
                [&c] { return c.publisher.imagesPublished(); }}),
       images(
           c.loop, c.engine, c.nodes, c.causality, c.locator, c.log,
@@ -46,11 +46,11 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Modul
       globals({c, c.nodeClient, c.records, c.index, c.locator, placement.scheduler, names, creation,
                renames}),
       successors({c, c.store, c.index}),
-      moves({c.loop, c.nodeClient, c.nodes, c.records, c.store, c.causality, c.index, c.locator,
-             placement.scheduler, names, creation, renames, successors, c.log,
+      moves({c, c.nodeClient, c.records, c.store, c.causality, c.index, c.locator,
+             placement.scheduler, names, creation, renames, successors,
              std::bind_front(&overlay::NetworkAddresses::lend, &overlay.addresses)}),
-      relocation({c.loop, c.nodes, c.records, c.causality, catchUp, c.index, c.locator,
-                  placement.scheduler, moves, c.log}),
+      relocation(
+          {c, c.records, c.causality, catchUp, c.index, c.locator, placement.scheduler, moves}),
       rebalancing({c, c.nodeClient, c.causality, c.index, c.locator, placement.scheduler, moves,
                    relocation},
                   rebalance.rebalanceInterval),

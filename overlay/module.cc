@@ -8,11 +8,11 @@ Module::Module(catalog::Context& c, const NetworkSettings& settings,
                const cluster::AgentOptions& node, const Kernel& kernel)
     : isOn(settings.spanningNetworks),
       networks(c.store),
-      addresses({c.loop, c.nodes, c.causality, c.index, networks}),
+      addresses({c, c.causality, c.index, networks}),
       dataPath({c, c.records, c.index, networks, settings, node.stateDir, node.gossipPort, kernel,
                 [this] { return addresses.beingMade(); }, [this] { return sandboxes.all(); },
                 [&c] { return c.agent.dataPathAddress(); }}),
-      sandboxes({c.nodeClient, c.state, c.nodes, networks, c.log,
+      sandboxes({c, c.nodeClient, c.state, networks,
                  [this] {
                    dataPath.changed();
                    dns->sandboxesChanged();
@@ -21,8 +21,8 @@ Module::Module(catalog::Context& c, const NetworkSettings& settings,
       localNetworks({c, c.local, c.nodeClient, networks, addresses, dataPath,
                      [this] { return dns->fallbackServers(); },
                      [&c] { return c.publisher.published(); }}),
-      service({c.loop, c.nodeClient, c.nodes, c.claims, c.store, c.objects, networks, localNetworks,
-               dataPath, c.log, settings, [&c] { return c.agent.config().options; }}) {
+      service({c, c.nodeClient, c.claims, c.store, c.objects, networks, localNetworks, dataPath,
+               settings, [&c] { return c.agent.config().options; }}) {
   networks.follow(c.feed);
   addresses.follow(c.feed);
   sandboxes.follow(c.feed);

@@ -12,13 +12,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/loop.h"
 #include "base/status.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
-#include "catalog/record_feed.h"
+#include "catalog/controller.h"
 #include "cluster/causality.h"
-#include "cluster/nodes.h"
 #include "overlay/kernel/tunnel.h"
 #include "overlay/model/network_directory.h"
 
@@ -26,9 +23,7 @@ namespace overlay {
 
 class NetworkAddresses {
  public:
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     const cluster::Causality& causality;
     const catalog::ContainerIndex& index;
     NetworkDirectory& directory;

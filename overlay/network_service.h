@@ -9,16 +9,12 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
 #include "base/status.h"
-#include "base/task.h"
 #include "catalog/node_client.h"
 #include "catalog/object_index.h"
 #include "catalog/object_store.h"
 #include "cluster/ca/cluster_config.h"
 #include "cluster/claim_service.h"
-#include "cluster/nodes.h"
 #include "docker/create_request.h"
 #include "overlay/datapath/data_path.h"
 #include "overlay/model/network_directory.h"
@@ -29,17 +25,14 @@ namespace overlay {
 
 class NetworkService {
  public:
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
     cluster::ClaimService& claims;
     catalog::ObjectStore& store;
     const catalog::ObjectIndex& held;  // networks of single engines
     const NetworkDirectory& directory;
     NetworkParts& here;
     const DataPath& dataPath;
-    base::Log& log;
     NetworkSettings settings;
     std::function<cluster::ClusterOptions()> clusterOptions;  // of `docker swarm init`
   };

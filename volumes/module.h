@@ -13,8 +13,8 @@ namespace volumes {
 struct Module {
   Module(catalog::Context& c, scheduler::Module& placement)
       : claims(c.loop, c.nodeClient, c.nodes, c.records, c.claims, c.locator, c.objects, c.log),
-        moves({c.nodeClient, c.nodes, c.agent, c.agent, c.locator, c.index, c.objects,
-               placement.scheduler, claims, c.log}),
+        moves({c, c.nodeClient, c.agent, c.agent, c.locator, c.index, c.objects,
+               placement.scheduler, claims}),
         conflicts({c, c.records, c.objects, c.index}) {
     c.warnings.emplace_back(
         [&c] { return volumeWarnings(c.nodes, c.records, c.objects, c.index); });

@@ -12,15 +12,13 @@
 #include <string_view>
 #include <vector>
 
-#include "base/log.h"
 #include "base/status.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
+#include "catalog/controller.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
 #include "catalog/object_index.h"
 #include "cluster/causality.h"
-#include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "labels/policy.h"
 #include "scheduler/scheduler.h"
@@ -37,9 +35,8 @@ std::optional<std::string> movableContent(std::string_view inspection);
 
 class VolumeMove {
  public:
-  struct Parts {
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
     const cluster::Records& records;
     cluster::Causality& causality;
     catalog::Locator& locator;
@@ -47,7 +44,6 @@ class VolumeMove {
     const catalog::ObjectIndex& objects;
     scheduler::Scheduler& scheduler;
     VolumeClaims& claims;
-    base::Log& log;
   };
   // All must outlive it.
   explicit VolumeMove(Parts parts) : parts_(parts) {}

@@ -10,13 +10,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
+#include "catalog/controller.h"
 #include "catalog/node_client.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "docker/engine_state.h"
 #include "ingress/ports/exposure.h"
@@ -28,14 +24,12 @@ namespace ingress {
 
 class ContainerPorts {
  public:
-  struct Parts {
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
     docker::EngineState& state;
-    const cluster::Nodes& nodes;
     const catalog::ContainerIndex& index;
     cluster::Records& records;
     PortService& ports;
-    base::Log& log;
     bool isOn = false;  // there is a mesh
   };
   // All must outlive it. Listens to the engine's events from now on.

@@ -7,24 +7,18 @@
 #include <functional>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
+#include "catalog/controller.h"
 #include "cluster/causality.h"
-#include "cluster/nodes.h"
 
 namespace orchestrator {
 
 class CatchUp {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     cluster::Causality& causality;
     // The same of ourselves: waits until what our engine has done is published.
     std::function<base::Task<>()> publish;
-    base::Log& log;
     std::function<base::Task<>()> publishImages;
   };
   explicit CatchUp(Parts parts) : parts_(std::move(parts)) {}

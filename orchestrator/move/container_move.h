@@ -24,16 +24,13 @@
 #include <utility>
 #include <vector>
 
-#include "base/log.h"
 #include "base/status.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
 #include "catalog/locator.h"
 #include "catalog/moving_name.h"
 #include "catalog/node_client.h"
 #include "catalog/object_store.h"
 #include "cluster/causality.h"
-#include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "docker/create_request.h"
 #include "orchestrator/create/container_create.h"
@@ -59,10 +56,8 @@ std::vector<FixedAddress> fixedAddresses(const docker::CreateRequest& spec);
 class ContainerMove {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
     const cluster::Records& records;
     catalog::ObjectStore& store;
     cluster::Causality& causality;
@@ -73,7 +68,6 @@ class ContainerMove {
     ContainerCreate& creation;
     ContainerRename& renames;
     Successors& successors;
-    base::Log& log;
     // NetworkAddresses::lend, for ourselves.
     std::function<base::Task<>(cluster::NodeId asking, std::string request)> lendAddress;
   };

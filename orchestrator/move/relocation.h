@@ -7,14 +7,11 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
 #include "base/status.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
+#include "catalog/controller.h"
 #include "catalog/locator.h"
 #include "cluster/causality.h"
-#include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "orchestrator/create/catch_up.h"
 #include "orchestrator/move/container_move.h"
@@ -30,9 +27,7 @@ inline std::string calledName(const catalog::ContainerIndex::Entry& container) {
 class Relocation {
  public:
   // What it is made of; all must outlive it.
-  struct Parts {
-    base::Loop& loop;
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     const cluster::Records& records;
     cluster::Causality& causality;
     CatchUp& catchUp;
@@ -40,7 +35,6 @@ class Relocation {
     const catalog::Locator& locator;
     scheduler::Scheduler& scheduler;
     ContainerMove& moves;
-    base::Log& log;
   };
   explicit Relocation(Parts parts) : parts_(parts) {}
 

@@ -11,11 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/log.h"
-#include "base/task.h"
+#include "catalog/controller.h"
 #include "catalog/node_client.h"
-#include "catalog/record_feed.h"
-#include "cluster/nodes.h"
 #include "docker/engine_state.h"
 #include "overlay/kernel/bridge_ports.h"
 #include "overlay/model/network_directory.h"
@@ -24,12 +21,10 @@ namespace overlay {
 
 class ContainerSandboxes {
  public:
-  struct Parts {
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
     docker::EngineState& state;
-    const cluster::Nodes& nodes;
     const NetworkDirectory& networks;
-    base::Log& log;
     std::function<void()> changed;  // what is told here
     bool isOn = false;              // networks span
   };

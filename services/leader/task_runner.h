@@ -11,14 +11,11 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/container_index.h"
 #include "catalog/container_record.h"
+#include "catalog/controller.h"
 #include "catalog/locator.h"
 #include "catalog/node_client.h"
-#include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "orchestrator/create/container_create.h"
 #include "overlay/model/network_directory.h"
@@ -35,10 +32,8 @@ namespace services {
 
 class TaskRunner {
  public:
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
-    const cluster::Nodes& nodes;
     cluster::Records& records;
     catalog::ContainerIndex& index;
     const catalog::Locator& locator;
@@ -48,7 +43,6 @@ class TaskRunner {
     orchestrator::ContainerCreate& creation;
     FileDelivery& files;
     VolumeHomes& homes;
-    base::Log& log;
     std::function<void(const std::string& service)> changed;  // a task of it
     std::function<std::string()> logDriver;                   // TaskDefaults.LogDriver, JSON
   };

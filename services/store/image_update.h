@@ -9,10 +9,8 @@
 #include <optional>
 #include <string>
 
-#include "base/log.h"
-#include "base/loop.h"
 #include "base/status.h"
-#include "base/task.h"
+#include "catalog/controller.h"
 #include "catalog/node_client.h"
 #include "docker/image_reference.h"
 #include "services/store/registry_lookup.h"
@@ -26,12 +24,10 @@ std::optional<docker::ImageReference> imageAskedFor(const Service& service);
 
 class ImageUpdate {
  public:
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     catalog::NodeClient nodeClient;
     const ServiceDirectory& directory;
     ServiceEdits& edits;
-    base::Log& log;
   };
   // All must outlive it.
   explicit ImageUpdate(Parts parts) : parts_(parts) {}

@@ -9,10 +9,7 @@
 #include <functional>
 #include <string>
 
-#include "base/log.h"
-#include "base/task.h"
 #include "catalog/object_store.h"
-#include "cluster/nodes.h"
 #include "overlay/model/network_directory.h"
 #include "services/store/service_directory.h"
 #include "services/store/swarm_networks.h"
@@ -21,13 +18,11 @@ namespace services {
 
 class ServiceEdits {
  public:
-  struct Parts {
-    const cluster::Nodes& nodes;
+  struct Parts : catalog::Runtime {
     catalog::ObjectStore& store;
     const ServiceDirectory& directory;
     const overlay::NetworkDirectory& networks;
     const SwarmNetworks& swarmNetworks;
-    base::Log& log;
   };
   // All must outlive it.
   explicit ServiceEdits(Parts parts) : parts_(parts) {}

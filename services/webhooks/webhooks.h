@@ -7,9 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "base/loop.h"
-#include "base/task.h"
 #include "catalog/api_routes.h"
 #include "catalog/object_store.h"
 #include "services/store/image_update.h"
@@ -23,13 +20,11 @@ inline constexpr size_t maxWebhookBody = 1024 * 1024;  // bytes; GitHub's are th
 
 class Webhooks {
  public:
-  struct Parts {
-    base::Loop& loop;
+  struct Parts : catalog::Runtime {
     catalog::ObjectStore& store;
     const ServiceDirectory& directory;
     ServiceEdits& edits;
     ImageUpdate& images;
-    base::Log& log;
   };
   // All must outlive it.
   explicit Webhooks(Parts parts);
