@@ -111,6 +111,8 @@ bool Membership::Impl::receive(Time now, const NodeId& sender, std::optional<End
   if (sender == table_.self().member.id)
     return false;  // a clone: what it is after is in its updates
   lastHeard_ = now;
+  callsIntoSilence_ = 0;
+  if (nextListen_ != Time::max()) nextListen_ = now + options_.silence;
   switch (message.body_case()) {
     case wire::Message::kPing:
       receivePing(sender, from, message.ping(), spokenOf);
