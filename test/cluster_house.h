@@ -271,7 +271,7 @@ inline overlay::Kernel quietKernel() {
 
 inline ingress::PortKernel quietPortKernel() {
   return {[](const ingress::PortPlan&, ingress::PortsDone) { return ingress::PortsDone(); },
-          [] { return ingress::PortsDone(); }};
+          [] { return ingress::PortsDone(); }, [] { return ingress::HostPorts(); }};
 }
 
 inline ingress::HaproxyControl quietHaproxy() {

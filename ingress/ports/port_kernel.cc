@@ -5,7 +5,6 @@
 
 #include "base/command.h"
 #include "ingress/ports/flows.h"
-#include "ingress/ports/host_ports.h"
 #include "overlay/kernel/firewall.h"
 #include "overlay/kernel/mesh.h"
 #include "overlay/kernel/netlink.h"
@@ -120,7 +119,7 @@ PortsDone removeAll() {
 }  // namespace
 
 PortKernel hostPortKernel() {
-  return {carryOut, removeAll};
+  return {carryOut, removeAll, hostPorts};
 }
 
 }  // namespace ingress

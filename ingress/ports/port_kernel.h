@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/loop.h"
+#include "ingress/ports/host_ports.h"
 #include "ingress/ports/port_rules.h"
 #include "ingress/ports/published_ports.h"
 #include "ingress/ports/taken_ports.h"
@@ -43,6 +44,7 @@ struct PortKernel {
   std::function<PortsDone(const PortPlan& plan, PortsDone before)> carryOut;
   // Removes all that is ours.
   std::function<PortsDone()> removeAll;
+  std::function<HostPorts()> listeners;
 };
 PortKernel hostPortKernel();
 

@@ -23,7 +23,9 @@ PortService::PortService(Parts parts)
                    .runsOn = parts_.isOn ? catalog::RunsOn::everyHost : catalog::RunsOn::demand,
                    .delay = together,
                    .resync = std::chrono::minutes(5)},
-                  [this] { return reconcile(); }) {}
+                  [this] { return reconcile(); }),
+      listenerCheck_(parts_, {.name = "host-ports", .runsOn = catalog::RunsOn::demand},
+                     [this] { return checkListeners(); }) {}
 
 void PortService::follow(catalog::RecordFeed& feed) {
   if (!parts_.isOn) return;
@@ -202,7 +204,17 @@ base::Task<> PortService::reconcile() {
   bool hasAny = !publications_.empty() || !meshPorts_.empty() || !services_.ports.empty() ||
                 !routedPorts_.empty() || !done_.virtualIps.empty();
   bool isCalm = taken_.empty() && !done_.taken.isDoubtful();
-  if (isActive_ && hasAny) controller_.wakeAfter(isCalm ? listenersEvery : takersEvery);
+  if (!isActive_ || !hasAny) co_return;
+  controller_.wakeAt(rulesSeenAt_ + rulesEvery);
+  if (!isCalm || !fault_.empty()) controller_.wakeAfter(isCalm ? listenersEvery : takersEvery);
+  if (!done_.ports.empty()) listenerCheck_.wakeAfter(listenersEvery);
+}
+
+// This is much cheaper than a pass, which builds the rules of all services.
+base::Task<> PortService::checkListeners() {
+  const HostPorts now = co_await base::offload(parts_.loop, parts_.kernel.listeners);
+  if (std::exchange(listeners_, now) != now) controller_.wake();
+  if (isActive_ && !done_.ports.empty()) listenerCheck_.wakeAfter(listenersEvery);
 }
 
 void PortService::tell(const PortsDone& done) {

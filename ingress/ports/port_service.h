@@ -59,6 +59,7 @@ class PortService {
   std::set<cluster::NodeId> nodesUp() const;
   MeshHosts meshHosts() const;
   base::Task<> reconcile();
+  base::Task<> checkListeners();
   void tell(const PortsDone& done);
 
   Parts parts_;
@@ -74,7 +75,8 @@ class PortService {
   std::string fault_;
   std::set<Port> taken_;  // that were told of
   base::Time rulesSeenAt_;
-  catalog::Controller controller_;
+  HostPorts listeners_;  // at the last check
+  catalog::Controller controller_, listenerCheck_;
 };
 
 }  // namespace ingress
