@@ -130,7 +130,8 @@ endfunction()
 
 # A library for each room, of all sources in its folder and below, which links the rooms that it may
 # use, and an executable of its tests. contrib/check-layers reads these lines, and LAYERS, the folders
-# within a room from the bottom up, and watches that no include goes another way.
+# within a room from the bottom up, and watches that no include goes another way. `USES all` stands
+# for every room that is declared earlier.
 function(drover_room name)
   cmake_parse_arguments(ROOM "" "" "USES;WITH;LAYERS" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cc)
@@ -138,6 +139,10 @@ function(drover_room name)
   add_library(drover-${name} STATIC ${sources})
   drover_precompile(drover-${name})
   target_include_directories(drover-${name} SYSTEM PRIVATE ${RapidJSON_INCLUDE_DIRS})
+  if(ROOM_USES STREQUAL all)
+    set(ROOM_USES ${DROVER_ROOMS})
+  endif()
+  set(DROVER_ROOMS ${DROVER_ROOMS} ${name} PARENT_SCOPE)
   list(TRANSFORM ROOM_USES PREPEND drover-)
   target_link_libraries(drover-${name} PUBLIC ${ROOM_USES} PRIVATE ${ROOM_WITH})
   if(DROVER_TESTS AND EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/test/${name})
@@ -172,7 +177,7 @@ drover_room(orchestrator USES volumes ingress
 drover_room(hooks USES orchestrator)
 drover_room(services USES orchestrator LAYERS spec plan store "node webhooks" leader .)
 drover_room(diagnosis USES services WITH PkgConfig::RE2)
-drover_room(proxy USES cli diagnosis hooks metadata services health
+drover_room(proxy USES all
             WITH prometheus-cpp::core PkgConfig::NGHTTP2 PkgConfig::SYSTEMD
             LAYERS "merge http" api .)
 
