@@ -1,13 +1,11 @@
 #include "docker/engine_state.h"
 
-#include <algorithm>
 #include <random>
 
 #include "base/backoff.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "docker/heads.h"
-#include "docker/version.h"
 
 namespace docker {
 namespace {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <chrono>
 #include <csignal>
-#include <optional>
 #include <utility>
 
 #include "base/json.h"

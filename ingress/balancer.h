@@ -4,7 +4,6 @@
 // HAProxy on this one serve what they ask for together.
 
 #include <functional>
-#include <map>
 #include <set>
 #include <string>
 #include <vector>

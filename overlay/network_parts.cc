@@ -7,7 +7,6 @@
 #include "base/json.h"
 #include "base/url.h"
 #include "docker/drawn_address.h"
-#include "docker/heads.h"
 #include "docker/kept_names.h"
 #include "docker/merge_json.h"
 #include "docker/version.h"

@@ -5,7 +5,6 @@
 #include <charconv>
 #include <utility>
 
-#include "base/api_error.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "catalog/fan_out.h"

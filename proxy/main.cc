@@ -13,7 +13,6 @@
 #include <optional>
 #include <set>
 #include <utility>
-#include <vector>
 
 #include "base/kept_sockets.h"
 #include "base/log.h"

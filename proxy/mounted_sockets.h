@@ -8,7 +8,6 @@
 // restarts those containers once.
 
 #include <string>
-#include <vector>
 
 #include "base/log.h"
 #include "base/loop.h"

@@ -5,7 +5,6 @@
 #include "base/backoff.h"
 #include "base/fault.h"
 #include "base/url.h"
-#include "catalog/fan_out.h"
 #include "catalog/leadership.h"
 #include "catalog/merge_errors.h"
 #include "cluster/ca/join_token.h"

@@ -4,7 +4,6 @@
 #include <map>
 #include <utility>
 
-#include "base/json.h"
 #include "catalog/volume_record.h"
 
 namespace volumes {

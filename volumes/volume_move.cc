@@ -8,7 +8,6 @@
 #include "base/api_error.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "docker/heads.h"
 #include "docker/merge_json.h"
 
 namespace volumes {

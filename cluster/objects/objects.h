@@ -26,7 +26,6 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "cluster/network.h"
 #include "cluster/object_service.h"

@@ -1,7 +1,5 @@
 #include "cluster/transport/questions.h"
 
-#include <algorithm>
-
 namespace cluster {
 namespace {
 

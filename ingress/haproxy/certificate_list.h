@@ -3,7 +3,6 @@
 // Which certificate HAProxy shows for which host: its crt-list, and the files that this names.
 // Blocks: for base::offload.
 
-#include <functional>
 #include <map>
 #include <string>
 #include <vector>

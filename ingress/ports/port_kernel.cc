@@ -1,7 +1,6 @@
 #include "ingress/ports/port_kernel.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "base/command.h"
 #include "ingress/ports/flows.h"

@@ -4,10 +4,8 @@
 // does not have itself, and shares with them what containers of one service have in common. It
 // follows the records of all nodes. What is in the kernel works on while we are away.
 
-#include <map>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "catalog/controller.h"
 #include "ingress/ports/port_kernel.h"

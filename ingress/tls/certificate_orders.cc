@@ -1,6 +1,5 @@
 #include "ingress/tls/certificate_orders.h"
 
-#include <algorithm>
 #include <cstdlib>
 #include <ctime>
 #include <stdexcept>
@@ -12,7 +11,6 @@
 #include "base/json.h"
 #include "base/offload.h"
 #include "base/status.h"
-#include "cluster/ca/draw.h"
 #include "ingress/tls/certificates.h"
 
 namespace ingress {

@@ -4,7 +4,6 @@
 
 #include "base/http_heads.h"
 #include "base/url.h"
-#include "catalog/moving_name.h"
 #include "catalog/node_client.h"
 #include "docker/heads.h"
 #include "docker/image_pull.h"

@@ -7,7 +7,6 @@
 
 #include "base/json.h"
 #include "catalog/moving_name.h"
-#include "docker/filtered_query.h"
 #include "docker/query.h"
 #include "docker/version.h"
 #include "labels/protection_labels.h"

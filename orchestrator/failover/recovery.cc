@@ -1,6 +1,5 @@
 #include "orchestrator/failover/recovery.h"
 
-#include <algorithm>
 #include <chrono>
 #include <utility>
 

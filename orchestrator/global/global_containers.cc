@@ -6,7 +6,6 @@
 #include "base/url.h"
 #include "catalog/container_record.h"
 #include "catalog/container_spec.h"
-#include "docker/heads.h"
 #include "docker/merge_json.h"
 #include "labels/decode.h"
 #include "orchestrator/global/global_sidekicks.h"

@@ -5,7 +5,6 @@
 #include "base/json.h"
 #include "base/transfer.h"
 #include "base/url.h"
-#include "catalog/image_record.h"
 #include "docker/heads.h"
 #include "docker/image_reference.h"
 

@@ -1,10 +1,6 @@
 #include "orchestrator/model/healed.h"
 
-#include <algorithm>
-
 #include "base/json.h"
-#include "labels/decode.h"
-#include "labels/health_labels.h"
 
 namespace orchestrator {
 

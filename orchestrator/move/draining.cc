@@ -1,7 +1,6 @@
 #include "orchestrator/move/draining.h"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 #include <vector>
 

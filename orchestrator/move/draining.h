@@ -4,7 +4,6 @@
 // let them leave are moved to other nodes, one unit after the other, each without a gap
 // (container_move.h). The others go on where they are.
 
-#include <functional>
 #include <map>
 #include <set>
 #include <string>

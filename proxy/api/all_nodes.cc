@@ -1,6 +1,5 @@
 #include "proxy/api/all_nodes.h"
 
-#include <algorithm>
 #include <iterator>
 #include <utility>
 

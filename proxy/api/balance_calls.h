@@ -2,8 +2,6 @@
 
 // Clones of containers, which take requests once the load balancer gives them a weight.
 
-#include <string>
-
 #include "catalog/object_store.h"
 #include "ingress/module.h"
 #include "orchestrator/create/container_create.h"

@@ -6,7 +6,6 @@
 // with those is logged, and told where the answer has Warnings.
 
 #include <string>
-#include <vector>
 
 #include "base/status.h"
 #include "orchestrator/global/global_plan.h"

@@ -2,7 +2,6 @@
 
 // What is asked about images of all hosts: each may be on any of them, or on several.
 
-#include <span>
 #include <string>
 #include <vector>
 

@@ -8,7 +8,6 @@
 #include "base/json.h"
 #include "base/url.h"
 #include "catalog/fan_out.h"
-#include "catalog/merge_errors.h"
 #include "catalog/network_record.h"
 #include "catalog/object_filters.h"
 #include "docker/heads.h"

@@ -4,7 +4,6 @@
 // the members that answer, and what a request does beside.
 
 #include <span>
-#include <string_view>
 #include <tuple>
 #include <vector>
 

@@ -8,7 +8,6 @@
 #include "docker/query.h"
 #include "docker/request_types.h"
 #include "orchestrator/model/container_labels.h"
-#include "orchestrator/model/healed.h"
 #include "proxy/api/merged_logs.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/http/json_body.h"

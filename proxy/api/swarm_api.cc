@@ -7,7 +7,6 @@
 
 #include "base/base64.h"
 #include "base/json.h"
-#include "catalog/fan_out.h"
 #include "catalog/leadership.h"
 #include "cluster/ca/certificates.h"
 #include "cluster/ca/join_token.h"

@@ -3,7 +3,6 @@
 // /swarm, /nodes and what belongs to them: Docker's own commands form, show and change the cluster.
 // There are no managers, every node answers as one.
 
-#include <map>
 #include <string>
 
 #include "cluster/agent/agent.h"

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/api_error.h"
-#include "catalog/locator.h"
 #include "docker/filtered_query.h"
 #include "docker/merge_json.h"
 #include "docker/protection.h"

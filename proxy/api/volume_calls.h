@@ -4,7 +4,6 @@
 // asks, unless it is there already, and is shown with its node.
 
 #include <string>
-#include <vector>
 
 #include "catalog/held_claim.h"
 #include "proxy/api/all_nodes.h"

@@ -6,7 +6,6 @@
 // records. The leader therefore stores each volume's node in the object `volume-homes` before a
 // task starts with it.
 
-#include <functional>
 #include <map>
 #include <string>
 #include <vector>

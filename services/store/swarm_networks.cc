@@ -1,8 +1,6 @@
 #include "services/store/swarm_networks.h"
 
 #include <algorithm>
-#include <functional>
-#include <utility>
 
 #include "base/api_error.h"
 #include "base/rfc3339.h"
