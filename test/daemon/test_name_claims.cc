@@ -29,8 +29,8 @@ Test(name_claims, an_empty_name_is_never_refused) {
   Hosts hosts(1);
   NameClaims::Claim first(hosts.one().droverd->orchestrator.names),
       second(hosts.one().droverd->orchestrator.names);
-  cr_expect_eq(take(hosts, first, "").status, 0);
-  cr_expect_eq(take(hosts, second, "").status, 0);
+  cr_expect_eq(take(hosts, first, "").code(), 0);
+  cr_expect_eq(take(hosts, second, "").code(), 0);
   cr_expect_eq(first.name(), "");
 }
 
@@ -39,7 +39,7 @@ Test(name_claims, a_name_that_another_create_holds_is_refused_and_its_holder_may
   NameClaims::Claim first(hosts.one().droverd->orchestrator.names),
       again(hosts.two().droverd->orchestrator.names);
   NameClaims::Claim other(hosts.two().droverd->orchestrator.names);
-  cr_expect_eq(take(hosts, first, "web", "holder").status, 0);
+  cr_expect_eq(take(hosts, first, "web", "holder").code(), 0);
   cr_expect_eq(first.name(), "web");
   cr_expect_eq(take(hosts, again, "web", "holder").code(), 0);
   base::Status refusal = take(hosts, other, "web");
@@ -53,8 +53,8 @@ Test(name_claims, who_waits_gets_a_name_as_soon_as_it_is_given_back) {
   Hosts hosts(2);
   std::optional<NameClaims::Claim> first(std::in_place, hosts.one().droverd->orchestrator.names);
   NameClaims::Claim second(hosts.two().droverd->orchestrator.names);
-  cr_expect_eq(take(hosts, *first, "web").status, 0);
-  std::optional<Status> refusal;
+  cr_expect_eq(take(hosts, *first, "web").code(), 0);
+  std::optional<base::Status> refusal;
   hosts.stage.start(taken(second, "web", refusal));
   hosts.stage.until([&] { return hosts.one().engine.count("GET /containers/web/json") > 0; });
   cr_expect_not(refusal.has_value());
@@ -68,7 +68,7 @@ Test(name_claims, a_name_is_refused_with_the_id_of_the_container_that_has_it) {
   hosts.two().engine.run("web");
   hosts.knows(hosts.one(), "web");
   NameClaims::Claim claim(hosts.one().droverd->orchestrator.names);
-  Status refusal = take(hosts, claim, "web");
+  base::Status refusal = take(hosts, claim, "web");
   cr_expect_eq(refusal.code(), 409);
   cr_expect(holds(refusal.why(), "container \"" + hosts.two().engine.idFor("web") + "\""), "%s",
             refusal.why().c_str());
@@ -83,7 +83,7 @@ Test(name_claims, a_container_of_a_node_that_is_down_keeps_its_name) {
   for (Host* each : {&hosts.one(), &hosts.three()})
     hosts.sees(*each, "host-2", cluster::Status::failed);
   NameClaims::Claim claim(hosts.one().droverd->orchestrator.names);
-  Status refusal = take(hosts, claim, "web");
+  base::Status refusal = take(hosts, claim, "web");
   cr_expect_eq(refusal.code(), 409);
   cr_expect(holds(refusal.why(), hosts.two().engine.idFor("web")), "%s", refusal.why().c_str());
   cr_expect_eq(take(hosts, claim, "db").code(), 0);
@@ -94,7 +94,7 @@ Test(name_claims, without_a_majority_a_name_is_given_all_the_same_and_the_log_sa
   hosts.two().kill();
   hosts.sees(hosts.one(), "host-2", cluster::Status::failed);
   NameClaims::Claim claim(hosts.one().droverd->orchestrator.names);
-  cr_expect_eq(take(hosts, claim, "web").status, 0);
+  cr_expect_eq(take(hosts, claim, "web").code(), 0);
   cr_expect(holds(hosts.one().logged(), "container name reserved without quorum"), "%s",
             hosts.one().logged().c_str());
 }
@@ -114,7 +114,7 @@ Test(name_claims, the_name_of_a_container_that_was_made_stays_its_own_before_its
   cr_assert_eq(made.status, 201, "%s", made.body.c_str());
   std::string id(base::text(base::parseJson(made.body), "Id"));
   NameClaims::Claim claim(hosts.two().droverd->orchestrator.names);
-  Status refusal = take(hosts, claim, "web");
+  base::Status refusal = take(hosts, claim, "web");
   cr_expect_eq(refusal.code(), 409);
   cr_expect(holds(refusal.why(), id), "%s", refusal.why().c_str());
 }
@@ -132,7 +132,7 @@ Test(name_claims, a_name_is_kept_while_nobody_knows_what_came_of_its_create) {
       hosts.one().ask("POST", target, create("app", R"("Labels":{"io.drover.node":"host-1"})")),
       503, "broken off");
   NameClaims::Claim claim(hosts.two().droverd->orchestrator.names);
-  Status refusal = take(hosts, claim, "web");
+  base::Status refusal = take(hosts, claim, "web");
   cr_expect_eq(refusal.code(), 409);
   cr_expect(holds(refusal.why(), "being created"), "%s", refusal.why().c_str());
 }
