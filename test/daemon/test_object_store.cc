@@ -91,6 +91,6 @@ Test(object_store, keeps_out_a_node_that_cannot_read_objects_after_a_collection)
     hosts.stage.run(storeOf(hosts.one()).create(noteKind, id, id, catalog::Wait::quorum));
     hosts.stage.run(storeOf(hosts.one()).erase(noteKind, id, catalog::Wait::quorum));
   }
-  hosts.stage.run(base::sleepFor(hosts.stage.loop, std::chrono::seconds(30)));
+  hosts.stage.until([&] { return agent.tombstones().collected > 0; });
   cr_expect(isTooOld());
 }
