@@ -29,6 +29,12 @@ base::Task<> appendTo(Host& host, char letter) {
   return storeOf(host).update(noteKind, "one", append);
 }
 
+base::Task<> admitOldNode(cluster::Agent& agent) {
+  std::string request = golden("join_request.1.json");
+  request.replace(request.find("worker"), 6, agent.config().workerSecret);
+  co_await agent.admit(std::move(request));
+}
+
 }  // namespace
 
 Test(object_store, shows_each_write_on_every_node_when_it_returns) {
@@ -76,13 +82,8 @@ Test(object_store, rejects_an_object_above_the_size_limit) {
 Test(object_store, keeps_out_a_node_that_cannot_read_objects_after_a_collection) {
   Hosts hosts(1);
   cluster::Agent& agent = hosts.one().agent();
-  auto admitOldNode = [&]() -> base::Task<> {
-    std::string request = golden("join_request.1.json");
-    request.replace(request.find("worker"), 6, agent.config().workerSecret);
-    co_await agent.admit(std::move(request));
-  };
   auto isTooOld = [&] {
-    const base::Status status = hosts.stage.run(base::statusOf(admitOldNode()));
+    const base::Status status = hosts.stage.run(base::statusOf(admitOldNode(agent)));
     return status.why().find("too new for the joining node") != std::string::npos;
   };
   cr_expect_not(isTooOld());
