@@ -199,7 +199,10 @@ base::Task<> PortService::reconcile() {
       return carryOut(plan, done);
     };
   }
-  done_ = co_await base::offload(parts_.loop, std::move(job));
+  PortsDone done = co_await base::offload(parts_.loop, std::move(job));
+  // New rules may rest on other listeners than the last check saw, so the next one must not match.
+  if (done.rules != done_.rules) listeners_.clear();
+  done_ = std::move(done);
   tell(done_);
   bool hasAny = !publications_.empty() || !meshPorts_.empty() || !services_.ports.empty() ||
                 !routedPorts_.empty() || !done_.virtualIps.empty();
