@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/fault.h"
 #include "base/json.h"
 #include "base/url.h"
 #include "catalog/container_record.h"
@@ -63,7 +64,8 @@ GlobalContainers::GlobalContainers(Parts parts)
     : parts_(parts),
       controller_(
           parts_, {.name = "global-containers", .delay = soon, .resync = lookEvery},
-          [this] { reconcile(); }, [this] { reset(); }) {
+          [this] { reconcile(); }, [this] { reset(); }),
+      steps_(base::tellFaults(parts_.log, "global containers")) {
   parts_.feed.onAny([this] { controller_.wake(); });
 }
 
@@ -71,7 +73,6 @@ void GlobalContainers::reset() {
   origins_.clear();
   conditions_.clear();
   waits_.clear();
-  busy_.clear();
 }
 
 void GlobalContainers::reconcile() {
@@ -147,7 +148,7 @@ void GlobalContainers::begin(const GlobalStep& step, const GlobalGroup& group,
   }
   if (mustWait(step, group, groups, steps)) return;
   busy_.insert(group.id);
-  controller_.spawn(take(step, group));
+  steps_.spawn(take(step, group));
 }
 
 // For another group, whose change is told by a record.

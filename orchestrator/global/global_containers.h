@@ -87,6 +87,7 @@ class GlobalContainers {
   std::map<std::string, Wait> waits_;  // by group: for what may be settled by others
   std::set<std::string> busy_;         // groups for which something is being done
   catalog::Controller controller_;
+  base::Scope steps_;  // they outlast a leave, which must not interrupt a handover
 };
 
 }  // namespace orchestrator
