@@ -85,8 +85,11 @@ base::Task<> ObjectStore::write(Target target, std::function<std::optional<std::
     }
     if (result.verdict == WriteVerdict::done) break;
     if (result.verdict == WriteVerdict::refused) throwLimit("the object is larger than 1 MiB");
-    if (result.verdict == WriteVerdict::unreachable || deps_.loop.now() >= deadline)
-      throwNoQuorum(actionOn(next ? "update" : "remove", target.label), result.silent);
+    if (result.verdict == WriteVerdict::unreachable || deps_.loop.now() >= deadline) {
+      const std::string action = actionOn(next ? "update" : "remove", target.label);
+      if (result.verdict != WriteVerdict::conflict) throwNoQuorum(action, result.silent);
+      throw base::ApiError(503, "cannot " + action + ": another request changed or removed it");
+    }
     co_await base::sleepFor(deps_.loop, backoff.fail(deps_.loop.now()));
   }
   if (target.wait == Wait::allNodes) co_await awaitPropagation(target.key, written);
