@@ -228,7 +228,7 @@ base::Task<> ContainerListCache::refresh() {
   refreshed_.fire();
 }
 
-base::Task<> ContainerListCache::refreshOnce(ContainerTable::Need need) {
+base::Task<> ContainerListCache::refreshOnce(ContainerTable::Need need, bool mayRepeat) {
   ContainerTable::Fresh fresh;
   fresh.tick = ++tick_;
   fresh.now = loop_.now();
@@ -264,6 +264,7 @@ base::Task<> ContainerListCache::refreshOnce(ContainerTable::Need need) {
   std::vector<std::string> wanted = cache_.toInspect(fresh);
   if (isLong) co_await loop_.nextTurn();
   fresh.times = co_await inspections_.of(wanted);
+  if (mayRepeat && fresh.isOutdated()) co_return co_await refreshOnce(std::move(fresh.need), false);
   for (std::string& id : wanted) {
     if (!fresh.times.contains(id)) fresh.withheld.insert(std::move(id));
   }

@@ -94,7 +94,7 @@ class ContainerListCache {
   bool isFresh();
   base::Task<bool> makeFresh();
   base::Task<> refresh();
-  base::Task<> refreshOnce(ContainerTable::Need need);
+  base::Task<> refreshOnce(ContainerTable::Need need, bool mayRepeat = true);
 
   base::Loop& loop_;
   Engine& engine_;

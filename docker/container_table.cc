@@ -258,6 +258,13 @@ std::vector<std::string> ContainerTable::toInspect(const Fresh& fresh) const {
   return ids;
 }
 
+bool ContainerTable::Fresh::isOutdated() const {
+  return std::any_of(listed.begin(), listed.end(), [this](const ListedContainer& each) {
+    auto at = times.find(each.id);
+    return each.state == "running" && at != times.end() && at->second.finished > at->second.started;
+  });
+}
+
 void ContainerTable::take(Fresh fresh) {
   std::unordered_set<std::string_view> asked(fresh.need.ids.begin(), fresh.need.ids.end());
   auto answered = [&](const std::string& id) { return fresh.need.all || asked.contains(id); };

@@ -104,6 +104,9 @@ class ContainerTable {
     std::vector<ListedContainer> listed;
     std::unordered_map<std::string, ContainerTimes> times;  // of those inspected
     std::unordered_set<std::string> withheld;  // those that were to be inspected and could not be
+    // Whether a container is listed as running although its inspection says that it has exited. The
+    // engine ends a kill or a wait before it updates its list; an inspection waits for the update.
+    bool isOutdated() const;
   };
   std::vector<std::string> toInspect(const Fresh& fresh) const;
   void take(Fresh fresh);

@@ -136,7 +136,7 @@ constexpr Route table[] = {
     {"GET", "/containers/{id}/attach/ws", "container.attach", inCluster<&ObjectCalls::container>,
      hijack},
     {"POST", "/containers/{id}/wait", "container.read", inCluster<&ObjectCalls::container>,
-     stream | takesForm},
+     stream | changesContainer | takesForm},
     {"DELETE", "/containers/{id}", "container.remove", inCluster<&ContainerCalls::remove>,
      stopsContainer},
     {"HEAD", "/containers/{id}/archive", "container.download", inCluster<&ObjectCalls::container>},

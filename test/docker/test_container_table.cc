@@ -515,3 +515,15 @@ Test(container_table, adds_what_others_have_found_to_lists_of_other_versions) {
   cr_expect_eq(shown.erase(at, std::string_view(" (unhealthy)").size()), list);
   cr_expect_eq(world.cache.withHealth("no list"), "no list");
 }
+
+Test(container_table, a_list_is_outdated_if_a_running_container_has_exited) {
+  World world = threeContainers();
+  ContainerTable::Fresh fresh;
+  fresh.listed = *parseList(world.engineList());
+  cr_expect_not(fresh.isOutdated(), "nothing was inspected");
+  fresh.times[id("b")] = {.started = start, .finished = start + 1};
+  fresh.times[id("c")] = {.started = start, .finished = start - 1};
+  cr_expect_not(fresh.isOutdated(), "the exit of the running container belongs to an earlier run");
+  fresh.times[id("c")].finished = start + 1;
+  cr_expect(fresh.isOutdated());
+}

@@ -147,7 +147,7 @@ Test(routes, say_what_comes_and_what_changes) {
       {"GET", "/containers/json"},
       {"GET", "/events", Flow::stream},
       {"POST", "/session", Flow::hijack, Effect::none, Parameters::none, Access::clients},
-      {"POST", "/containers/c/wait", Flow::stream, Effect::none, Parameters::form},
+      {"POST", "/containers/c/wait", Flow::stream, Effect::container, Parameters::form},
       {"GET", "/containers/c/logs", Flow::stream},
       {"POST", "/containers/c/attach", Flow::hijack, Effect::none, Parameters::form},
       {"POST", "/containers/c/exec"},
