@@ -3,7 +3,7 @@
 // Records of the containers that an engine has: container/<id>. The value is the container's entry
 // in its engine's list, with an empty Status, and one more member, "Drover", if there is anything
 // to say: what it asks of its host (resource_request.h), what it is called (container_names.h), its
-// "RestartCount", and as "Health" what its healthcheck found. Pure.
+// "RestartCount", the time of its "LastExit", and as "Health" what its healthcheck found. Pure.
 
 #include <cstdint>
 #include <optional>

@@ -14,11 +14,15 @@ uint64_t saturated(uint64_t a, uint64_t b) {
   return sum < a ? UINT64_MAX : sum;
 }
 
-// An object for the record; empty if there were none.
-std::string restartsIn(std::string_view inspection) {
-  std::optional<docker::JsonObject> container = docker::JsonObject::parse(inspection);
-  int64_t count = docker::wholeNumber(container ? container->find("RestartCount") : "").value_or(0);
-  return count > 0 ? "{\"RestartCount\":" + std::to_string(count) + "}" : "";
+// The members of the record that count runs. A short run leaves no trace in the engine's list.
+std::string runsIn(std::string_view inspection) {
+  const std::optional<docker::JsonObject> all = docker::JsonObject::parse(inspection);
+  if (!all) return "";
+  const int64_t count = docker::wholeNumber(all->find("RestartCount")).value_or(0);
+  const rapidjson::Document state = base::parseJson(all->find("State"));
+  const int64_t exit = docker::parseTime(base::text(state, "FinishedAt"));
+  return joined(count > 0 ? "{\"RestartCount\":" + std::to_string(count) + "}" : "",
+                exit > 0 ? "{\"LastExit\":" + std::to_string(exit) + "}" : "");
 }
 
 }  // namespace
@@ -34,7 +38,7 @@ std::optional<LocalContainers::Told> LocalContainers::read(std::string_view id,
   if (!reserves) return std::nullopt;
   Told told{joined(encode(*reserves), encode(namesOf(id, json))), reserves->nanoCpus,
             reserves->memory, specOf(id, json)};
-  told.own = joined(std::move(told.own), restartsIn(json));
+  told.own = joined(std::move(told.own), runsIn(json));
   if (told.spec && told.spec->size() > maxSpecSize) told.spec->clear();
   return told;
 }

@@ -204,3 +204,13 @@ Test(own_containers, sums_are_of_those_that_exist_and_are_not_dead) {
   std::vector<ContainerTable::Plain> again = {{"c2", "{}", false, false}};
   cr_expect_eq(own.unknown(again).size(), 1, "what is not listed is forgotten");
 }
+
+Test(own_containers, the_record_changes_with_each_run) {
+  auto recordAfter = [](const std::string& exit) {
+    LocalContainers own;
+    inspect(own, "c1", R"({"Id":"c1","HostConfig":{},"State":{"FinishedAt":")" + exit + "\"}}");
+    return own.make({{"c1", "{\"Id\":\"c1\"}", false, false}}).records.at("c1");
+  };
+  cr_expect_eq(recordAfter("0001-01-01T00:00:00Z"), R"({"Id":"c1"})");
+  cr_expect_neq(recordAfter("2026-01-01T00:00:00.1Z"), recordAfter("2026-01-01T00:00:00.2Z"));
+}
