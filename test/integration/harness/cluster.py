@@ -250,6 +250,12 @@ def form(nodes):
         each.joined(nodes[0], token)
     await_agreement(nodes)
 
+    # Until then a client may negotiate an API version that the oldest engine rejects.
+    def knows_all_engines(node):
+        return all(each["Description"]["Engine"]["EngineVersion"] for each in node.api.get("/nodes").json())
+
+    wait_until(lambda: all(map(knows_all_engines, nodes)), what="the engine versions of all nodes")
+
 
 @contextlib.contextmanager
 def clustered(lab, workdir, config_dir, *args):
