@@ -49,12 +49,13 @@ Test(result, hands_on_what_can_only_be_moved) {
   cr_expect_eq(*taken, 7);
 }
 
+static base::Task<> failWithConflict() {
+  Status(409, "name in use").throwIfFailed();
+  co_return;
+}
+
 Test(status, is_thrown_and_caught_with_its_code) {
   Status().throwIfFailed();
-  auto fail = []() -> base::Task<> {
-    Status(409, "name in use").throwIfFailed();
-    co_return;
-  };
   test::Stage stage;
-  cr_expect(stage.run(base::statusOf(fail())) == Status(409, "name in use"));
+  cr_expect(stage.run(base::statusOf(failWithConflict())) == Status(409, "name in use"));
 }

@@ -5,6 +5,7 @@
 #include <criterion/criterion.h>
 
 using overlay::changesTo;
+using overlay::replacementBy;
 using overlay::RuleTable;
 
 Test(rule_table, is_written_whole_in_the_place_of_the_one_before) {
