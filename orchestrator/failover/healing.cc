@@ -13,7 +13,6 @@
 #include "labels/decode.h"
 #include "orchestrator/failover/fencing.h"
 #include "orchestrator/model/container_labels.h"
-#include "orchestrator/move/relocation.h"
 
 namespace orchestrator {
 namespace {

@@ -10,6 +10,7 @@
 #include "docker/heads.h"
 #include "labels/decode.h"
 #include "orchestrator/model/container_labels.h"
+#include "orchestrator/model/healed.h"
 #include "overlay/model/endpoint_config.h"
 
 namespace orchestrator {

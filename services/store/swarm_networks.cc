@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/api_error.h"
+#include "base/digest.h"
 #include "base/rfc3339.h"
 #include "docker/short_id.h"
 #include "overlay/kernel/mesh.h"
