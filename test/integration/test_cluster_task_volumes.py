@@ -2,7 +2,7 @@
 
 import pytest
 
-from harness.cluster import await_agreement, lose
+from harness.cluster import await_agreement, await_voters, lose
 from harness.engine import wait_until
 from harness.services import await_running, await_update, cleaned, running, service, tasks
 
@@ -126,6 +126,7 @@ def test_a_volume_that_mounts_a_device_holds_no_task(three):
 @pytest.mark.parametrize("restart", [False, True], ids=["running", "restarted"])
 def test_a_task_waits_for_its_lost_host(three, restart):
     """Nodes that have restarted have no records of the lost host's volumes."""
+    await_voters(three)
     with cleaned(three):
         home, others = database(three)
         first = running(others[0], "db")[1]

@@ -236,8 +236,9 @@ def saved(state, name):
     """What a state directory has under this name, as one reads it who has a copy of the directory."""
     with sqlite3.connect(state / "drover.db") as store:
         settings = dict(store.execute("SELECT name, value FROM setting"))
-    value = settings[name]
-    if name in ("key", "config"):
+        objects = dict(store.execute("SELECT key, slot FROM object"))
+    value = (objects | settings)[name]
+    if name in ("key", "config", *objects):
         value = AESGCM(settings["value_key"]).decrypt(value[:12], value[12:], name.encode())
     return value
 
@@ -295,6 +296,21 @@ def await_agreement(nodes, timeout=10):
     wait_until(
         lambda: all(each.states() == wanted for each in nodes), timeout, what="all ready for all"
     )
+
+
+def await_voters(nodes):
+    """Until every node counts all nodes as voters. Before that, the first node cannot be lost without the quorum."""
+    ids = [each.id().encode() for each in nodes]
+
+    def counts_all(node):
+        with tempfile.TemporaryDirectory() as directory:
+            try:
+                voters = saved(shutil.copytree(node.directory / "state", Path(directory) / "state"), "voters")
+            except (KeyError, shutil.Error, sqlite3.DatabaseError):  # not stored yet, or written during the copy
+                return False
+        return all(each in voters for each in ids)
+
+    wait_until(lambda: all(map(counts_all, nodes)), every=0.1, what="all nodes are voters")
 
 
 def lose(node, rest):
