@@ -24,8 +24,9 @@ void setPath(rapidjson::Document& document, std::initializer_list<const char*> p
       at->AddMember(rapidjson::StringRef(*name), Json(), document.GetAllocator());
     at = &(*at)[*name];
   }
-  at->SetString(value->data(), static_cast<rapidjson::SizeType>(value->size()),
-                document.GetAllocator());
+  if (value)
+    at->SetString(value->data(), static_cast<rapidjson::SizeType>(value->size()),
+                  document.GetAllocator());
 }
 
 rapidjson::Document patchOf(const Context& context, std::initializer_list<const char*> imagePath) {

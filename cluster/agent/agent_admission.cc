@@ -38,7 +38,7 @@ base::Task<std::map<std::string, std::string>> Agent::useJoinToken(std::string i
     const ObjectVersion* stored = findObject(joinTokenKey(id));
     std::optional<LimitedToken> token = stored ? decodeLimitedToken(stored->value) : std::nullopt;
     const std::string why = whyUnusable(token, wallSeconds());
-    if (!why.empty()) throw base::ApiError(403, why);
+    if (!stored || !why.empty()) throw base::ApiError(403, why);
     token->usesLeft--;
     const EditResult used = co_await editObject(joinTokenKey(id), stored->index, encode(*token));
     if (used.verdict == EditResult::Verdict::done) co_return std::move(token->labels);
