@@ -233,8 +233,7 @@ base::Task<base::Status> Healing::heal(std::string container, cluster::Node from
                    {"from", from.name},
                    {"to", to->name},
                    {"successor", healed.successor}});
-  base::Status completed = co_await complete(std::move(container), std::move(healed));
-  co_return completed;
+  co_return co_await complete(std::move(container), std::move(healed));
 }
 
 // Nothing if another one has it, or will: it was to replace one that is still there, or has itself
@@ -397,8 +396,7 @@ base::Task<base::Status> Healing::removeOwn(std::string id, Healed healed) {
   if (!rules_.leftBehind(healed.from, {{id, healed}}).empty())
     co_return base::Status::failed(
         "the containers that must run with it have not been rescheduled yet");
-  base::Status forgotten = co_await forget(std::move(id));
-  co_return forgotten;
+  co_return co_await forget(std::move(id));
 }
 
 base::Task<base::Status> Healing::forget(std::string container) {

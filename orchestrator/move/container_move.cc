@@ -72,8 +72,7 @@ bool isHealthy(std::string_view inspection) {
 base::Task<base::Result<Unit>> ContainerMove::run(Unit unit, cluster::Node from, cluster::Node to) {
   base::Status fault;
   try {
-    base::Result<Unit> moved = co_await attempt(std::move(unit), std::move(from), std::move(to));
-    co_return moved;
+    co_return co_await attempt(std::move(unit), std::move(from), std::move(to));
   } catch (const std::exception& failed) {
     fault = base::Status::failed(failed.what());
   }

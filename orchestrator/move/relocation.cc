@@ -110,10 +110,7 @@ base::Task<Relocation::Moved> Relocation::move(Unit unit, cluster::Node to, std:
 
 base::Task<Relocation::Moved> Relocation::moveAway(Unit unit, std::string why) {
   base::Result<cluster::Node> to = nodeFor(unit);
-  if (to.ok()) {
-    Moved moved = co_await move(std::move(unit), std::move(to.value()), std::move(why));
-    co_return moved;
-  }
+  if (to.ok()) co_return co_await move(std::move(unit), std::move(to.value()), std::move(why));
   Moved stays;
   stays.id = unit.front();
   stays.why = std::move(why);
