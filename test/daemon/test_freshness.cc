@@ -42,6 +42,7 @@ struct Watched {
   void settle() {
     uint64_t yes = counts.yes;
     hosts.stage.until([&] {
+      hosts.stage.run(base::sleepFor(hosts.stage.loop, milliseconds(50)));
       cr_assert(holds(one.get(all), "/web"));
       return counts.yes > yes;
     });

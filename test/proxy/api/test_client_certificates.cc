@@ -197,7 +197,8 @@ Test(client_certificates, peers_and_their_certificates_get_neither) {
 Test(client_certificates, one_that_is_over_is_refused) {
   Hosts hosts(1);
   TlsVisitor anna(hosts, issue(hosts.one(), "anna", std::chrono::seconds(1)));
-  hosts.stage.until([&] { return anna.ping(hosts.one()) != "200"; });
+  hosts.stage.run(base::sleepFor(hosts.stage.loop, std::chrono::seconds(2)));
+  cr_expect_neq(anna.ping(hosts.one()), "200");
   std::string logged = hosts.one().logged();
   cr_expect(holds(logged, "expired at 20"), "%s", logged.c_str());
 }
