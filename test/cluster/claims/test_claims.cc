@@ -14,6 +14,7 @@
 #include "cluster/claims/grants.h"
 #include "cluster/wire.pb.h"
 #include "test/cluster/state_stage.h"
+#include "test/seeds.h"
 #include "test/stage.h"
 
 using cluster::ClaimOptions;
@@ -342,7 +343,7 @@ Test(claims, who_kept_its_grants_goes_on_as_if_nothing_had_been) {
 
 Test(claims, of_simultaneous_claimants_exactly_one_wins_and_soon) {
   int slow = 0;
-  for (uint64_t seed = 1; seed <= 500; seed++) {
+  for (uint64_t seed = 1; seed <= test::seedCount(500); seed++) {
     size_t count = 2 + seed % 9;
     ClaimStage stage(count, seed);
     size_t claimants = 2 + seed % 4;
@@ -368,7 +369,7 @@ Test(claims, of_simultaneous_claimants_exactly_one_wins_and_soon) {
 }
 
 Test(claims, exactly_one_wins_also_when_two_of_five_are_dead) {
-  for (uint64_t seed = 1; seed <= 200; seed++) {
+  for (uint64_t seed = 1; seed <= test::seedCount(200); seed++) {
     ClaimStage stage(5, seed);
     stage.sites[3]->isDown = stage.sites[4]->isDown = true;
     auto one = stage.claim(0, "name/web", "c1");
@@ -411,7 +412,7 @@ Test(claims, a_renewal_that_fails_does_not_give_up_what_was_granted) {
 }
 
 Test(claims, changed_members_and_those_who_have_not_heard_never_both_grant) {
-  for (uint64_t seed = 1; seed <= 300; seed++) {
+  for (uint64_t seed = 1; seed <= test::seedCount(300); seed++) {
     // Of ten members up to three were replaced; some know it, some do not.
     ClaimStage stage(13, seed);
     std::vector<NodeId> old, fresh;
