@@ -38,6 +38,8 @@ pkg_check_modules(NETLINK REQUIRED IMPORTED_TARGET libnl-route-3.0 libnl-nf-3.0)
 pkg_check_modules(LDNS REQUIRED IMPORTED_TARGET ldns)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 pkg_check_modules(CARES REQUIRED IMPORTED_TARGET libcares)
+pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
+pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash>=0.8)
 
 # What every target of ours is compiled with. Libraries come in as SYSTEM, so their headers
 # do not answer to our warnings.
@@ -153,6 +155,8 @@ endfunction()
 drover_room(base USES flags
             WITH PkgConfig::UV PkgConfig::YAML PkgConfig::SYSTEMD llhttp::llhttp OpenSSL::SSL
                  spdlog::spdlog)
+drover_room(replication USES base WITH PkgConfig::ZSTD PkgConfig::XXHASH)
+include(volume_program)
 include(pause_image)
 drover_room(docker USES base WITH drover-pause-image)
 include(installer)

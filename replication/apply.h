@@ -1,0 +1,38 @@
+#pragma once
+
+// Applies operations to a directory tree. No operation reaches anything outside of it.
+
+#include <string>
+#include <string_view>
+
+#include "base/fd.h"
+#include "replication/operation.h"
+
+namespace replication {
+
+class Applier {
+ public:
+  // `root` must stay open.
+  explicit Applier(int root) : root_(root) {}
+
+  void apply(const Operation& operation);
+
+ private:
+  struct Place {
+    int directory;
+    std::string name;
+  };
+  Place locate(std::string_view path);
+  void makeDirectory(std::string_view path);
+  void openFile(const Operation& operation);
+  void writeToFile(const Operation& operation);
+  void makeNode(const Operation& operation);
+
+  int root_;
+  std::string directoryPath_;  // the parent of the last path
+  base::Fd directory_;
+  base::Fd file_;
+  uint64_t fileSize_ = 0;
+};
+
+}  // namespace replication

@@ -1,0 +1,158 @@
+// drover-volume, the program in the storage workers. droverd runs it with
+//
+//   drover-volume COMMAND [NAME=VALUE]... [-- PROGRAM ARGUMENT...]
+//
+// Its last status line is "@exit status=N" or "@error MESSAGE".
+
+#include <fcntl.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <csignal>
+#include <filesystem>
+#include <map>
+
+#include "replication/receiver.h"
+#include "replication/sender.h"
+#include "replication/supervisor.h"
+
+namespace replication {
+namespace {
+
+struct Arguments {
+  std::map<std::string, std::string> values;
+  std::vector<std::string> program;
+
+  std::string text(const std::string& name) const {
+    return values.contains(name) ? values.at(name) : "";
+  }
+  uint64_t number(const std::string& name) const {
+    return std::strtoull(text(name).c_str(), nullptr, 10);
+  }
+  std::string tree() const {
+    return values.contains("tree") ? text("tree") : text("store") + "/volume";
+  }
+  Replica replica() const { return {text("store"), tree(), number("minFree")}; }
+};
+
+Arguments parseArguments(std::span<char*> words) {
+  Arguments arguments;
+  for (auto word = words.begin(); word != words.end(); ++word) {
+    const std::string text = *word;
+    if (text == "--") {
+      arguments.program.assign(word + 1, words.end());
+      break;
+    }
+    const size_t equals = text.find('=');
+    arguments.values[text.substr(0, equals)] = text.substr(equals + 1);
+  }
+  return arguments;
+}
+
+// Process 1 of a worker. With a limit, it exits after that many seconds without another process.
+void idle(uint64_t limit) {
+  std::signal(SIGTERM, [](int) { ::_exit(0); });
+  std::signal(SIGCHLD, SIG_IGN);
+  while (limit == 0) ::pause();
+  for (uint64_t unused = 0; unused < limit * 10; unused++) {
+    ::usleep(100'000);
+    const std::vector<std::string> names = listDirectory(openDirectory("/proc").get());
+    auto isProcess = [](const std::string& name) { return name[0] >= '0' && name[0] <= '9'; };
+    if (std::count_if(names.begin(), names.end(), isProcess) > 1) unused = 0;
+  }
+}
+
+// The identity changes if the directory is removed and created again.
+void describe(const Channel& channel, const std::string& path) {
+  struct statx status {};
+  if (::statx(AT_FDCWD, path.c_str(), 0, STATX_INO | STATX_BTIME, &status) != 0) {
+    if (errno != ENOENT) throwErrno("examine", path);
+    return channel.report("described", {{"exists", 0}, {"empty", 1}});
+  }
+  const std::string identity = std::to_string(status.stx_ino) + " " +
+                               std::to_string(status.stx_btime.tv_sec) + " " +
+                               std::to_string(status.stx_btime.tv_nsec);
+  channel.report("described", {{"exists", 1},
+                               {"empty", std::filesystem::is_empty(path)},
+                               {"identity", digestOf(identity, 0)}});
+}
+
+// A replica that was changed from outside has no usable commit.
+void inspect(const Channel& channel, const Arguments& arguments) {
+  ReplicaState state = loadReplicaState(openDirectory(arguments.text("store")).get());
+  if (isModified(arguments.tree(), state)) state = {};
+  reportState(channel, state);
+}
+
+void clear(const std::string& path) {
+  const base::Fd directory = createDirectory(path);
+  for (const std::string& each : listDirectory(directory.get())) removeEntry(directory.get(), each);
+}
+
+int run(const Channel& channel, const std::string& command, const Arguments& arguments) {
+  const uint64_t epoch = arguments.number("epoch");
+  if (command == "idle") {
+    idle(arguments.number("limit"));
+  } else if (command == "send") {
+    send(channel, {arguments.tree(), arguments.text("work"), arguments.text("index"),
+                   arguments.number("verify") != 0, arguments.number("minFree")});
+  } else if (command == "receive") {
+    Replica replica = arguments.replica();
+    receive(channel, replica, epoch);
+  } else if (command == "inspect") {
+    inspect(channel, arguments);
+  } else if (command == "seal") {
+    arguments.replica().seal(epoch, arguments.number("sequence"));
+  } else if (command == "promote") {
+    arguments.replica().promote(epoch, arguments.text("volume"));
+  } else if (command == "adopt") {
+    arguments.replica().adopt(arguments.text("volume"));
+  } else if (command == "discard") {
+    arguments.replica().discard();
+  } else if (command == "describe") {
+    describe(channel, arguments.text("path"));
+  } else if (command == "clear") {
+    clear(arguments.text("path"));
+  } else if (command == "rename") {
+    std::filesystem::rename(arguments.text("from"), arguments.text("to"));
+  } else if (command == "sync") {
+    require(::syncfs(openDirectory(arguments.text("path")).get()), "sync the disk");
+  } else if (command == "run") {
+    return supervise(
+        channel,
+        {arguments.text("store"), arguments.text("directory"), arguments.number("exclusive") != 0,
+         arguments.number("readsTree") != 0, arguments.number("minFree"), arguments.program});
+  } else {
+    throw std::runtime_error("unknown command " + command + "; upgrade droverd on this node");
+  }
+  return 0;
+}
+
+void raiseFileLimit() {
+  rlimit limit{};
+  ::getrlimit(RLIMIT_NOFILE, &limit);
+  limit.rlim_cur = limit.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+}  // namespace
+}  // namespace replication
+
+int main(int argc, char** argv) {
+  using namespace replication;
+  const Channel channel;
+  try {
+    if (argc < 2) throw std::runtime_error("this program is run by droverd");
+    raiseFileLimit();
+    const int status = run(channel, argv[1], parseArguments({argv + 2, argv + argc}));
+    channel.report("exit", {{"status", static_cast<uint64_t>(status)}});
+    return status;
+  } catch (const std::exception& error) {
+    // A file name can hold any byte.
+    std::string message = error.what();
+    std::replace_if(
+        message.begin(), message.end(), [](char each) { return each < ' ' || each > '~'; }, '?');
+    std::fprintf(stderr, "\n@error %s\n", message.c_str());
+    return 1;
+  }
+}

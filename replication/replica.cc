@@ -1,0 +1,240 @@
+#include "replication/replica.h"
+
+#include <fcntl.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+
+#include "replication/files.h"
+#include "replication/frame.h"
+
+namespace replication {
+namespace {
+
+bool hasLaterChange(int directory, int64_t time, size_t depth) {
+  if (depth > maxDepth) return true;
+  for (const std::string& name : listDirectory(directory)) {
+    struct stat status {};
+    if (::fstatat(directory, name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0 ||
+        nanosecondsOf(status.st_ctim) > time)
+      return true;
+    if (!S_ISDIR(status.st_mode)) continue;
+    const base::Fd inner = openBeneath(directory, name, O_RDONLY | O_DIRECTORY);
+    if (!inner || hasLaterChange(inner.get(), time, depth + 1)) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+bool isModified(const std::string& tree, const ReplicaState& state) {
+  const base::Fd root(::open(tree.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!root) return true;
+  const auto time = static_cast<int64_t>(state.appliedAt);
+  return !state.isApplying && (nanosecondsOf(statusOf(root.get()).st_ctim) > time ||
+                               hasLaterChange(root.get(), time, 0));
+}
+
+Replica::Replica(const std::string& store, std::string tree, uint64_t minFree)
+    : treePath_(std::move(tree)),
+      minFree_(minFree),
+      store_(createDirectory(store)),
+      spool_(createDirectory(store + "/spool")),
+      session_(store_.get(), "session.lock") {
+  session_.seize();
+  state_ = loadReplicaState(store_.get());
+  lastPass_ = std::max(state_.committed.lastPass, state_.prepared.lastPass);
+  removePassesAfter(lastPass_);
+}
+
+int Replica::tree() {
+  if (!tree_) tree_ = createDirectory(treePath_);
+  return tree_.get();
+}
+
+void Replica::enterEpoch(uint64_t epoch) {
+  if (epoch < state_.epoch)
+    throw std::runtime_error("the replica rejects this node, because the volume has a new home");
+  if (epoch == state_.epoch) return;
+  state_.epoch = epoch;
+  saveReplicaState(store_.get(), state_);
+}
+
+void Replica::decide(uint64_t sequence) {
+  if (state_.prepared.sequence == 0) return;
+  if (state_.prepared.sequence <= sequence) state_.committed = state_.prepared;
+  state_.prepared = {};
+  saveReplicaState(store_.get(), state_);
+  lastPass_ = state_.committed.lastPass;
+  removePassesAfter(lastPass_);
+}
+
+void Replica::addBatch(std::string_view compressed) {
+  const std::string batch = decompress(compressed);
+  const std::vector<Operation> operations = decodeOperations(batch);
+  if (state_.committed.sequence == 0) {
+    requireFreeSpace(tree(), minFree_, batch.size());
+    if (!direct_) {
+      directLock_.emplace(store_.get(), treeLockName).lock();
+      direct_.emplace(tree());
+    }
+    for (const Operation& each : operations) direct_->apply(each);
+    return;
+  }
+  // There must also be room to apply it.
+  spooledBytes_ += batch.size();
+  try {
+    requireFreeSpace(store_.get(), minFree_, spooledBytes_ + compressed.size());
+  } catch (const std::runtime_error&) {
+    removePassesAfter(state_.committed.lastPass);
+    throw;
+  }
+  if (!pass_) {
+    pass_ = base::Fd(::openat(spool_.get(), std::to_string(++lastPass_).c_str(),
+                              O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+    if (!pass_) throwErrno("create a spool file");
+  }
+  writeFrame(pass_.get(), FrameType::operations, compressed);
+}
+
+void Replica::endPass() {
+  if (!pass_) return;
+  writeFrame(pass_.get(), FrameType::end);
+  require(::fsync(pass_.get()), "sync a spool file");
+  pass_ = {};
+}
+
+void Replica::prepare(Commit commit) {
+  if (pass_ || commit.sequence == 0) throwMalformed("invalid commit");
+  if (state_.committed.sequence == 0) markApplied();
+  direct_.reset();
+  directLock_.reset();
+  require(::fsync(spool_.get()), "sync the spool");
+  commit.epoch = state_.epoch;
+  commit.lastPass = lastPass_;
+  state_.prepared = commit;
+  saveReplicaState(store_.get(), state_);
+}
+
+Replica::Applied Replica::applyCommitted(bool waits) {
+  FileLock lock(store_.get(), treeLockName);
+  if (waits) lock.lock();
+  return waits || lock.tryLock() ? applyLocked() : Applied::postponed;
+}
+
+Replica::Applied Replica::applyLocked() {
+  if (state_.committed.sequence == 0) return Applied::done;
+  if (isModified(treePath_, state_)) {
+    invalidate();
+    return Applied::modified;
+  }
+  std::vector<uint64_t> numbers = passes();
+  std::erase_if(numbers, [&](uint64_t each) { return each > state_.committed.lastPass; });
+  if (numbers.empty() && !state_.isApplying) return Applied::done;
+  state_.isApplying = 1;
+  saveReplicaState(store_.get(), state_);
+  try {
+    for (uint64_t each : numbers) applyPass(each);
+  } catch (const std::runtime_error& error) {
+    // With space or after an I/O error, a replay can succeed. With a damaged spool it cannot.
+    const auto* system = dynamic_cast<const std::system_error*>(&error);
+    const int code = system ? system->code().value() : 0;
+    if (code != ENOSPC && code != EDQUOT && code != EIO) invalidate();
+    throw;
+  }
+  markApplied();
+  saveReplicaState(store_.get(), state_);
+  return Applied::done;
+}
+
+void Replica::applyPass(uint64_t number) {
+  const std::string name = std::to_string(number);
+  const base::Fd file(::openat(spool_.get(), name.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file) throwErrno("open a spool file");
+  Applier applier(tree());
+  for (Frame frame = nextFrame(file.get()); frame.type != FrameType::end;
+       frame = nextFrame(file.get())) {
+    const std::string batch = decompress(frame.payload);
+    for (const Operation& each : decodeOperations(batch)) applier.apply(each);
+  }
+  require(::syncfs(tree()), "sync the replica");
+  removeEntry(spool_.get(), name);
+  require(::fsync(spool_.get()), "sync the spool");
+}
+
+// The time comes from the file system, whose clock is coarser than the system's.
+void Replica::markApplied() {
+  // With multigrain timestamps, a file gets an exact time only after its last one was read.
+  require(::fchmod(tree(), statusOf(tree()).st_mode & ALLPERMS), "update the replica's ctime");
+  if (state_.committed.sequence == 0) require(::syncfs(tree()), "sync the replica");
+  const auto now = static_cast<uint64_t>(nanosecondsOf(statusOf(tree()).st_ctim));
+  state_.appliedAt = std::max(state_.appliedAt, now);
+  state_.isApplying = 0;
+}
+
+void Replica::invalidate() {
+  state_.committed = state_.prepared = {};
+  state_.isApplying = 0;
+  saveReplicaState(store_.get(), state_);
+  lastPass_ = 0;
+  removePassesAfter(0);
+}
+
+void Replica::seal(uint64_t epoch, uint64_t sequence) {
+  enterEpoch(epoch);
+  if (state_.sealedFor == epoch) return;
+  decide(sequence);
+  FileLock lock(store_.get(), treeLockName);
+  lock.seize();
+  if (applyLocked() == Applied::modified)
+    throw std::runtime_error("the replica was changed on this host, so it cannot be used");
+  if (state_.committed.sequence < std::max<uint64_t>(sequence, 1))
+    throw std::runtime_error("the replica is incomplete");
+  state_.sealedFor = epoch;
+  saveReplicaState(store_.get(), state_);
+}
+
+void Replica::promote(uint64_t epoch, const std::string& volume) {
+  if (state_.sealedFor != epoch) throw std::runtime_error("the replica is not sealed");
+  if (std::filesystem::exists(treePath_)) {
+    require(::rename(treePath_.c_str(), volume.c_str()), "move the replica to", volume);
+    require(::fsync(openDirectory(volume + "/..").get()), "sync", volume);
+  }
+  invalidate();
+}
+
+void Replica::adopt(const std::string& volume) {
+  if (std::filesystem::is_empty(volume)) return;
+  discard();
+  tree();
+  require(::renameat2(AT_FDCWD, volume.c_str(), AT_FDCWD, treePath_.c_str(), RENAME_EXCHANGE),
+          "move the files of", volume);
+  tree_ = {};
+  require(::fsync(store_.get()), "sync the replica");
+}
+
+void Replica::discard() {
+  FileLock lock(store_.get(), treeLockName);
+  lock.lock();
+  invalidate();
+  tree_ = {};
+  removeEntry(openDirectory(std::filesystem::path(treePath_).parent_path()).get(),
+              std::filesystem::path(treePath_).filename());
+}
+
+void Replica::removePassesAfter(uint64_t number) {
+  for (uint64_t each : passes()) {
+    if (each > number) removeEntry(spool_.get(), std::to_string(each));
+  }
+}
+
+std::vector<uint64_t> Replica::passes() const {
+  std::vector<uint64_t> numbers;
+  for (const std::string& name : listDirectory(spool_.get()))
+    numbers.push_back(std::strtoull(name.c_str(), nullptr, 10));
+  std::sort(numbers.begin(), numbers.end());
+  return numbers;
+}
+
+}  // namespace replication
