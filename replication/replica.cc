@@ -129,13 +129,11 @@ Replica::Applied Replica::applyLocked() {
     invalidate();
     return Applied::modified;
   }
-  std::vector<uint64_t> numbers = passes();
-  std::erase_if(numbers, [&](uint64_t each) { return each > state_.committed.lastPass; });
-  if (numbers.empty() && !state_.isApplying) return Applied::done;
+  if (state_.appliedPass == state_.committed.lastPass) return Applied::done;
   state_.isApplying = 1;
   saveReplicaState(store_.get(), state_);
   try {
-    for (uint64_t each : numbers) applyPass(each);
+    while (state_.appliedPass < state_.committed.lastPass) applyNextPass();
   } catch (const std::runtime_error& error) {
     // With space or after an I/O error, a replay can succeed. With a damaged spool it cannot.
     const auto* system = dynamic_cast<const std::system_error*>(&error);
@@ -143,13 +141,11 @@ Replica::Applied Replica::applyLocked() {
     if (code != ENOSPC && code != EDQUOT && code != EIO) invalidate();
     throw;
   }
-  markApplied();
-  saveReplicaState(store_.get(), state_);
   return Applied::done;
 }
 
-void Replica::applyPass(uint64_t number) {
-  const std::string name = std::to_string(number);
+void Replica::applyNextPass() {
+  const std::string name = std::to_string(state_.appliedPass + 1);
   const base::Fd file(::openat(spool_.get(), name.c_str(), O_RDONLY | O_CLOEXEC));
   if (!file) throwErrno("open a spool file");
   Applier applier(tree());
@@ -159,8 +155,9 @@ void Replica::applyPass(uint64_t number) {
     for (const Operation& each : decodeOperations(batch)) applier.apply(each);
   }
   require(::syncfs(tree()), "sync the replica");
+  if (++state_.appliedPass == state_.committed.lastPass) markApplied();
+  saveReplicaState(store_.get(), state_);
   removeEntry(spool_.get(), name);
-  require(::fsync(spool_.get()), "sync the spool");
 }
 
 // The time comes from the file system, whose clock is coarser than the system's.
@@ -175,7 +172,7 @@ void Replica::markApplied() {
 
 void Replica::invalidate() {
   state_.committed = state_.prepared = {};
-  state_.isApplying = 0;
+  state_.appliedPass = state_.isApplying = 0;
   saveReplicaState(store_.get(), state_);
   lastPass_ = 0;
   removePassesAfter(0);
@@ -223,18 +220,12 @@ void Replica::discard() {
               std::filesystem::path(treePath_).filename());
 }
 
-void Replica::removePassesAfter(uint64_t number) {
-  for (uint64_t each : passes()) {
-    if (each > number) removeEntry(spool_.get(), std::to_string(each));
+// Also removes applied passes that a crash has left.
+void Replica::removePassesAfter(uint64_t last) {
+  for (const std::string& name : listDirectory(spool_.get())) {
+    const uint64_t number = std::strtoull(name.c_str(), nullptr, 10);
+    if (number > last || number <= state_.appliedPass) removeEntry(spool_.get(), name);
   }
-}
-
-std::vector<uint64_t> Replica::passes() const {
-  std::vector<uint64_t> numbers;
-  for (const std::string& name : listDirectory(spool_.get()))
-    numbers.push_back(std::strtoull(name.c_str(), nullptr, 10));
-  std::sort(numbers.begin(), numbers.end());
-  return numbers;
 }
 
 }  // namespace replication

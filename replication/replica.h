@@ -9,7 +9,6 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
-#include <vector>
 
 #include "base/fd.h"
 #include "replication/apply.h"
@@ -56,11 +55,10 @@ class Replica {
 
  private:
   Applied applyLocked();
-  void applyPass(uint64_t number);
+  void applyNextPass();
   void markApplied();
   void invalidate();
-  void removePassesAfter(uint64_t number);
-  std::vector<uint64_t> passes() const;
+  void removePassesAfter(uint64_t last);
 
   const std::string treePath_;
   const uint64_t minFree_;

@@ -28,9 +28,10 @@ struct Commit {
 struct ReplicaState {
   uint64_t epoch = 0;  // senders of earlier epochs are rejected
   Commit committed, prepared;
-  uint64_t isApplying = 0;  // the tree is between two passes
-  uint64_t appliedAt = 0;   // a later ctime in the tree shows a change from outside
-  uint64_t sealedFor = 0;   // the epoch in which the tree becomes the volume
+  uint64_t appliedPass = 0;  // the last pass whose effects are on disk
+  uint64_t isApplying = 0;   // the tree is between two passes
+  uint64_t appliedAt = 0;    // a later ctime in the tree shows a change from outside
+  uint64_t sealedFor = 0;    // the epoch in which the tree becomes the volume
 };
 
 // Returns the empty state if the file is missing or damaged. The replica is then copied again.
