@@ -3,8 +3,10 @@
 #include <fcntl.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <filesystem>
+#include <system_error>
 
 #include "replication/files.h"
 #include "replication/frame.h"
@@ -24,6 +26,13 @@ bool hasLaterChange(int directory, int64_t time, size_t depth) {
     if (!inner || hasLaterChange(inner.get(), time, depth + 1)) return true;
   }
   return false;
+}
+
+// Returns whether a replay can succeed after this error. With a damaged spool it cannot.
+bool isTemporary(const std::runtime_error& error) {
+  const auto* system = dynamic_cast<const std::system_error*>(&error);
+  constexpr std::array codes{ENOSPC, EDQUOT, EIO, EROFS, ENOMEM, EMFILE, ENFILE};
+  return system && std::ranges::count(codes, system->code().value()) > 0;
 }
 
 }  // namespace
@@ -135,10 +144,7 @@ Replica::Applied Replica::applyLocked() {
   try {
     while (state_.appliedPass < state_.committed.lastPass) applyNextPass();
   } catch (const std::runtime_error& error) {
-    // With space or after an I/O error, a replay can succeed. With a damaged spool it cannot.
-    const auto* system = dynamic_cast<const std::system_error*>(&error);
-    const int code = system ? system->code().value() : 0;
-    if (code != ENOSPC && code != EDQUOT && code != EIO) invalidate();
+    if (!isTemporary(error)) invalidate();
     throw;
   }
   return Applied::done;
