@@ -123,6 +123,7 @@ void Replica::prepare(Commit commit) {
   commit.epoch = state_.epoch;
   commit.lastPass = lastPass_;
   state_.prepared = commit;
+  state_.sealedFor = 0;
   saveReplicaState(store_.get(), state_);
 }
 
@@ -177,6 +178,11 @@ void Replica::markApplied() {
 }
 
 void Replica::invalidate() {
+  state_.sealedFor = 0;
+  dropCommits();
+}
+
+void Replica::dropCommits() {
   state_.committed = state_.prepared = {};
   state_.appliedPass = state_.isApplying = 0;
   saveReplicaState(store_.get(), state_);
@@ -184,27 +190,43 @@ void Replica::invalidate() {
   removePassesAfter(0);
 }
 
+void Replica::requireUnmodified() {
+  if (applyLocked() == Applied::modified)
+    throw std::runtime_error("the replica was changed on this host, so it cannot be used");
+}
+
 void Replica::seal(uint64_t epoch, uint64_t sequence) {
+  if (epoch == 0) throw std::runtime_error("an epoch is required");
   enterEpoch(epoch);
   if (state_.sealedFor == epoch) return;
   decide(sequence);
   FileLock lock(store_.get(), treeLockName);
   lock.seize();
-  if (applyLocked() == Applied::modified)
-    throw std::runtime_error("the replica was changed on this host, so it cannot be used");
+  requireUnmodified();
   if (state_.committed.sequence < std::max<uint64_t>(sequence, 1))
     throw std::runtime_error("the replica is incomplete");
   state_.sealedFor = epoch;
+  state_.sealedInode = statusOf(tree()).st_ino;
   saveReplicaState(store_.get(), state_);
 }
 
 void Replica::promote(uint64_t epoch, const std::string& volume) {
-  if (state_.sealedFor != epoch) throw std::runtime_error("the replica is not sealed");
-  if (std::filesystem::exists(treePath_)) {
+  if (epoch == 0 || state_.sealedFor != epoch)
+    throw std::runtime_error("the replica is not sealed");
+  enterEpoch(epoch);
+  if (state_.committed.sequence == 0) return;  // it was promoted before
+  FileLock lock(store_.get(), treeLockName);
+  lock.seize();
+  struct stat status {};
+  const bool isMoved = !std::filesystem::exists(treePath_) &&
+                       ::stat(volume.c_str(), &status) == 0 && status.st_ino == state_.sealedInode;
+  if (!isMoved) {
+    requireUnmodified();
     require(::rename(treePath_.c_str(), volume.c_str()), "move the replica to", volume);
-    require(::fsync(openDirectory(volume + "/..").get()), "sync", volume);
   }
-  invalidate();
+  tree_ = {};
+  require(::fsync(openDirectory(volume + "/..").get()), "sync", volume);
+  dropCommits();
 }
 
 void Replica::adopt(const std::string& volume) {
@@ -214,6 +236,7 @@ void Replica::adopt(const std::string& volume) {
   require(::renameat2(AT_FDCWD, volume.c_str(), AT_FDCWD, treePath_.c_str(), RENAME_EXCHANGE),
           "move the files of", volume);
   tree_ = {};
+  require(::fsync(openDirectory(volume + "/..").get()), "sync", volume);
   require(::fsync(store_.get()), "sync the replica");
 }
 

@@ -58,6 +58,8 @@ class Replica {
   void applyNextPass();
   void markApplied();
   void invalidate();
+  void dropCommits();
+  void requireUnmodified();
   void removePassesAfter(uint64_t last);
 
   const std::string treePath_;

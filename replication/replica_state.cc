@@ -30,8 +30,8 @@ uint64_t bootDigest() {
 
 // The file is the version and these numbers, compressed for the sake of the checksum.
 std::vector<uint64_t*> storedFields(ReplicaState& state) {
-  std::vector<uint64_t*> fields{&state.epoch, &state.appliedPass, &state.isApplying,
-                                &state.appliedAt, &state.sealedFor};
+  std::vector<uint64_t*> fields{&state.epoch,     &state.appliedPass, &state.isApplying,
+                                &state.appliedAt, &state.sealedFor,   &state.sealedInode};
   for (Commit* each : {&state.committed, &state.prepared})
     fields.insert(fields.end(),
                   {&each->sequence, &each->epoch, &each->token, &each->lastPass,
