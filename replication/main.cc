@@ -79,8 +79,15 @@ void describe(const Channel& channel, const std::string& path) {
 
 // A replica that was changed from outside has no usable commit.
 void inspect(const Channel& channel, const Arguments& arguments) {
-  ReplicaState state = loadReplicaState(openDirectory(arguments.text("store")).get());
-  if (isModified(arguments.tree(), state)) state = {};
+  const base::Fd store = openDirectory(arguments.text("store"));
+  ReplicaState state = loadReplicaState(store.get());
+  while (isModified(arguments.tree(), state)) {
+    // A receiver can have changed the tree since the state was read.
+    const ReplicaState later = loadReplicaState(store.get());
+    if (later.appliedAt == state.appliedAt && later.isApplying == state.isApplying)
+      return reportState(channel, {});
+    state = later;
+  }
   reportState(channel, state);
 }
 

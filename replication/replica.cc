@@ -14,18 +14,27 @@
 namespace replication {
 namespace {
 
-bool hasLaterChange(int directory, int64_t time, size_t depth) {
-  if (depth > maxDepth) return true;
+// An error such as EMFILE is no evidence of a change, and must not cost the replica its commit.
+int64_t afterFailure(std::string_view path) {
+  if (errno != ENOENT && errno != ENOTDIR && errno != ELOOP) throwErrno("examine", path);
+  return INT64_MAX;
+}
+
+// Returns the latest ctime in a tree, or INT64_MAX if a part of it disappears meanwhile.
+int64_t latestChange(int directory, size_t depth = 0) {
+  if (depth > maxDepth) return INT64_MAX;
+  int64_t latest = nanosecondsOf(statusOf(directory).st_ctim);
   for (const std::string& name : listDirectory(directory)) {
     struct stat status {};
-    if (::fstatat(directory, name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0 ||
-        nanosecondsOf(status.st_ctim) > time)
-      return true;
+    if (::fstatat(directory, name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0)
+      return afterFailure(name);
+    latest = std::max(latest, nanosecondsOf(status.st_ctim));
     if (!S_ISDIR(status.st_mode)) continue;
     const base::Fd inner = openBeneath(directory, name, O_RDONLY | O_DIRECTORY);
-    if (!inner || hasLaterChange(inner.get(), time, depth + 1)) return true;
+    if (!inner) return afterFailure(name);
+    latest = std::max(latest, latestChange(inner.get(), depth + 1));
   }
-  return false;
+  return latest;
 }
 
 // Returns whether a replay can succeed after this error. With a damaged spool it cannot.
@@ -39,10 +48,9 @@ bool isTemporary(const std::runtime_error& error) {
 
 bool isModified(const std::string& tree, const ReplicaState& state) {
   const base::Fd root(::open(tree.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!root) return true;
   const auto time = static_cast<int64_t>(state.appliedAt);
-  return !state.isApplying && (nanosecondsOf(statusOf(root.get()).st_ctim) > time ||
-                               hasLaterChange(root.get(), time, 0));
+  if (!root) return afterFailure(tree) > time;
+  return !state.isApplying && latestChange(root.get()) > time;
 }
 
 Replica::Replica(const std::string& store, std::string tree, uint64_t minFree)
@@ -116,7 +124,7 @@ void Replica::endPass() {
 
 void Replica::prepare(Commit commit) {
   if (pass_ || commit.sequence == 0) throwMalformed("invalid commit");
-  if (state_.committed.sequence == 0) markApplied();
+  if (state_.committed.sequence == 0) markCopied();
   direct_.reset();
   directLock_.reset();
   require(::fsync(spool_.get()), "sync the spool");
@@ -171,10 +179,17 @@ void Replica::applyNextPass() {
 void Replica::markApplied() {
   // With multigrain timestamps, a file gets an exact time only after its last one was read.
   require(::fchmod(tree(), statusOf(tree()).st_mode & ALLPERMS), "update the replica's ctime");
-  if (state_.committed.sequence == 0) require(::syncfs(tree()), "sync the replica");
   const auto now = static_cast<uint64_t>(nanosecondsOf(statusOf(tree()).st_ctim));
   state_.appliedAt = std::max(state_.appliedAt, now);
   state_.isApplying = 0;
+}
+
+// Files that were there before the copy can have a ctime in the future, if the clock was set back.
+void Replica::markCopied() {
+  require(::syncfs(tree()), "sync the replica");
+  const int64_t latest = latestChange(tree());
+  if (latest == INT64_MAX) throw std::runtime_error("the replica was changed during the copy");
+  state_.appliedAt = static_cast<uint64_t>(latest);
 }
 
 void Replica::invalidate() {

@@ -57,6 +57,7 @@ class Replica {
   Applied applyLocked();
   void applyNextPass();
   void markApplied();
+  void markCopied();
   void invalidate();
   void dropCommits();
   void requireUnmodified();
