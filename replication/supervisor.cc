@@ -77,6 +77,8 @@ int supervise(const Channel& channel, const SuperviseOptions& options) {
     lockRepository(repositoryLock.emplace(store.get(), "repository.lock"), store.get(),
                    options.isExclusive);
     if (options.readsTree) treeLock.emplace(store.get(), treeLockName).lock();
+    if (options.readsTree && loadReplicaState(store.get()).isApplying)
+      throw std::runtime_error("the replica is partly updated; the next sync completes it");
     if (options.minFree > 0) requireFreeSpace(store.get(), options.minFree);
   }
   channel.report("started");
