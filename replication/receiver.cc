@@ -55,7 +55,9 @@ void reportState(const Channel& channel, const ReplicaState& state) {
 void receive(const Channel& channel, Replica& replica, uint64_t epoch) {
   replica.enterEpoch(epoch);
   reportState(channel, replica.state());
-  replica.decide(channel.nextCommand().second);
+  const auto [word, sequence] = channel.nextCommand();
+  if (word != "begin") throwMalformed("unknown command");
+  replica.decide(sequence);
   answerGreeting(channel, replica);
   storePasses(channel, replica);
   channel.report("prepared");

@@ -122,10 +122,12 @@ class Sender {
   void endPass() {
     scan_->finish();
     scan_.reset();
+    hasPass_ = true;
     writeFrame(channel_.out, FrameType::end);
   }
 
   void commit(uint64_t sequence) {
+    if (!hasPass_) throwMalformed("a commit needs a pass");
     if (needsToken_ || out_.count() > 0) index_.token = randomNumber();
     std::string payload;
     for (uint64_t each : {index_.token, sequence, captured_.age()}) appendNumber(payload, each);
@@ -139,7 +141,7 @@ class Sender {
   const SendOptions& options_;
   const base::Fd tree_, work_;
   Index index_;
-  bool needsToken_ = false, isIndexChanged_ = false;
+  bool hasPass_ = false, needsToken_ = false, isIndexChanged_ = false;
   BatchWriter out_;
   std::optional<Scan> scan_;
   base::Fd spool_;  // open from a capture until it is sent
