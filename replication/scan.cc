@@ -51,7 +51,9 @@ int64_t twoSecondsAgo() {
 ScanResult Scan::run(int root) {
   struct statfs disk {};
   require(::fstatfs(root, &disk), "examine the volume's file system");
-  canFlush_ = !options_.isCapture && disk.f_type != TMPFS_MAGIC;
+  // On these file systems, sync_file_range succeeds without cleaning any page.
+  canFlush_ = !options_.isCapture && disk.f_type != TMPFS_MAGIC && disk.f_type != RAMFS_MAGIC &&
+              disk.f_type != OVERLAYFS_SUPER_MAGIC;
   scanDirectory(root, index_.root, 0);
   return result_;
 }
@@ -67,7 +69,7 @@ void Scan::scanDirectory(int fd, Entry& entry, size_t depth) {
   if (depth >= maxDepth)
     throw std::runtime_error("directories are nested more than " + std::to_string(maxDepth) +
                              " deep in " + path_.substr(0, 100));
-  const int64_t recentSince = options_.recentSince();
+  const int64_t recentSince = recentSince_ = options_.recentSince();
   const struct stat status = statusOf(fd);
   const bool isListed = isCurrent(entry, Entry::Type::directory, status);
   const uint64_t skippedBefore = result_.skipped;
@@ -203,7 +205,6 @@ bool Scan::clone(int fd, const FileDiff::Source& source, const std::shared_ptr<I
 
 bool Scan::scanOther(int directory, Entry& entry, const struct stat& status) {
   if (isCurrent(entry, Entry::Type::other, status)) return false;
-  const int64_t recentSince = options_.recentSince();
   Operation create{Operation::Kind::special, path_, status.st_mode & S_IFMT, status.st_rdev};
   std::string target;
   if (S_ISLNK(status.st_mode)) {
@@ -224,7 +225,7 @@ bool Scan::scanOther(int directory, Entry& entry, const struct stat& status) {
     entry = {entry.name, Entry::Type::other, std::make_shared<Inode>()};
     entry.inode->attributes = digest;
   }
-  remember(*entry.inode, status, nanosecondsOf(status.st_ctim) >= recentSince);
+  remember(*entry.inode, status, nanosecondsOf(status.st_ctim) >= recentSince_);
   return isNew;
 }
 

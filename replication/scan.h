@@ -89,7 +89,8 @@ class Scan {
   const ScanOptions options_;
   FileDiff diff_;
   ScanResult result_;
-  std::string path_;  // of the entry in hand
+  std::string path_;         // of the entry in hand
+  int64_t recentSince_ = 0;  // from before the entry in hand was examined
   bool canFlush_ = false, canClone_ = true;
   std::unordered_map<uint64_t, FirstLink> links_;  // by Inode::source
   std::vector<Clone> clones_;
