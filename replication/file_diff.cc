@@ -8,13 +8,14 @@
 
 namespace replication {
 
-void FileDiff::update(const Source& source, Inode& inode, bool isOpen) {
+uint64_t FileDiff::update(const Source& source, Inode& inode, bool isOpen) {
   source_ = source;
   isOpen_ = isOpen;
   before_ = std::move(inode.blocks);
   after_ = {};
   after_.reserve(before_.size());
   next_ = 0;
+  uint64_t readBytes = 0;
   if (inode.size != source.size) openFile();
   for (uint64_t offset = 0; offset < source.size; offset += buffer_.size()) {
     if (source.size > buffer_.size()) {
@@ -27,6 +28,7 @@ void FileDiff::update(const Source& source, Inode& inode, bool isOpen) {
     // A file that shrinks meanwhile gets a new ctime, so the next pass corrects these zeros.
     std::fill(chunk.begin() + static_cast<ptrdiff_t>(readFullyAt(source.fd, chunk, offset)),
               chunk.end(), '\0');
+    readBytes += chunk.size();
     for (size_t at = 0; at < chunk.size(); at += blockSize)
       compareBlock((offset + at) / blockSize,
                    {chunk.data() + at, std::min(blockSize, chunk.size() - at)});
@@ -40,6 +42,7 @@ void FileDiff::update(const Source& source, Inode& inode, bool isOpen) {
   inode.attributes = attributes;
   inode.size = source.size;
   inode.blocks = std::move(after_);
+  return readBytes;
 }
 
 // Without its trailing zeros, a block keeps its hash when the file is extended.

@@ -22,7 +22,8 @@ class FileDiff {
   };
   // Writes the operations that make the replica's file equal to `source`, and updates `inode`.
   // `isOpen` means that the last operation has created the file.
-  void update(const Source& source, Inode& inode, bool isOpen);
+  // Returns the number of bytes read.
+  uint64_t update(const Source& source, Inode& inode, bool isOpen);
 
  private:
   void compareBlock(uint64_t number, std::string_view bytes);

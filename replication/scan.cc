@@ -181,10 +181,8 @@ bool Scan::readFile(int directory, Entry& entry, uint64_t source) {
   }
   const std::string attributes = readAttributes(fd.get(), status);
   const FileDiff::Source file{fd.get(), size, path_, attributes};
-  if (!clone(fd.get(), file, entry.inode)) {
-    diff_.update(file, *entry.inode, isNew);
-    result_.readBytes += entry.inode->blocks.size() * blockSize;
-  }
+  if (!clone(fd.get(), file, entry.inode))
+    result_.readBytes += diff_.update(file, *entry.inode, isNew);
   remember(*entry.inode, status, !isFlushed || nanosecondsOf(status.st_ctim) >= recentSince);
   return isNew;
 }
@@ -240,7 +238,9 @@ void Scan::remember(Inode& inode, const struct stat& status, bool isSuspect) {
   inode.source = sourceOf(status);
   inode.isSuspect = isSuspect;
   result_.suspects += isSuspect;
-  if (isSuspect) result_.suspectBytes += inode.blocks.size() * blockSize;
+  result_.examined++;
+  if (isSuspect && S_ISREG(status.st_mode))
+    result_.suspectBytes += static_cast<uint64_t>(std::min(status.st_size, status.st_blocks * 512));
 }
 
 // Leaves the entry as the index has it. Its directory becomes suspect.

@@ -40,6 +40,7 @@ struct ScanOptions {
 
 struct ScanResult {
   uint64_t changed = 0;   // entries that differ from the index, if only in their ctime
+  uint64_t examined = 0;  // entries that were changed or suspect
   uint64_t suspects = 0;  // entries that the next pass reads in any case
   uint64_t suspectBytes = 0;
   uint64_t readBytes = 0;

@@ -92,7 +92,7 @@ class Sender {
     const ScanResult result = scan_.emplace(index_, out_, options).run(tree_.get());
     if (!isCapture) endPass();
     const uint64_t changed = result.changed + result.skipped + out_.count() - operations;
-    isIndexChanged_ = isIndexChanged_ || changed > 0 || result.readBytes > 0;
+    isIndexChanged_ = isIndexChanged_ || changed > 0 || result.examined > 0;
     channel_.report(isCapture ? "captured" : "scanned", {{"changed", changed},
                                                          {"suspects", result.suspects},
                                                          {"suspectBytes", result.suspectBytes},
