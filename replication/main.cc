@@ -151,6 +151,8 @@ int main(int argc, char** argv) {
   try {
     if (argc < 2) throw std::runtime_error("this program is run by droverd");
     raiseFileLimit();
+    // A write then fails with an error. Unlike SIG_IGN, a handler is not inherited by restic.
+    std::signal(SIGPIPE, [](int) {});
     const int status = run(channel, argv[1], parseArguments({argv + 2, argv + argc}));
     channel.report("exit", {{"status", static_cast<uint64_t>(status)}});
     return status;
