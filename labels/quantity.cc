@@ -75,6 +75,25 @@ std::optional<std::chrono::milliseconds> parseDuration(std::string_view text) {
   return std::chrono::milliseconds(std::llround(total));
 }
 
+std::optional<std::chrono::milliseconds> parseLongDuration(std::string_view text) {
+  constexpr std::chrono::days most(1'000);
+  const std::string lower = lowered(trimmed(text));
+  if (lower.empty() || lower == "0") return parseDuration(lower);
+  std::chrono::milliseconds total(0);
+  for (std::string_view rest = lower; !rest.empty();) {
+    const std::string number(rest.substr(0, rest.find_first_not_of("0123456789.")));
+    rest = trimmed(rest.substr(number.size()));
+    const std::string unit(rest.substr(0, rest.find_first_not_of("wdhms")));
+    rest = trimmed(rest.substr(unit.size()));
+    const int hours = unit == "w" ? 7 * 24 : unit == "d" ? 24 : 0;
+    const auto length = parseDuration(number + (hours > 0 ? "h" : unit));
+    if (!length || unit.empty()) return std::nullopt;
+    total += *length * std::max(hours, 1);
+    if (total > most) return std::nullopt;
+  }
+  return total;
+}
+
 std::optional<int64_t> parseTime(const std::string& text, int64_t now) {
   if (std::optional<uint64_t> seconds = parseCount(text.substr(0, text.find('.')));
       seconds && text.find_first_not_of("0123456789.") == text.npos &&

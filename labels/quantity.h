@@ -22,6 +22,9 @@ std::optional<uint64_t> parseCount(std::string_view text);
 // thousand days.
 std::optional<std::chrono::milliseconds> parseDuration(std::string_view text);
 
+// The same with days and weeks, in any letter case and with spaces: "7d", "2w", "1 H 30 m".
+std::optional<std::chrono::milliseconds> parseLongDuration(std::string_view text);
+
 // Accepts what Docker's --since and --until do: a duration before `now`, a Unix time, or a date
 // with an optional time and zone. Times are in seconds since 1970.
 std::optional<int64_t> parseTime(const std::string& text, int64_t now);

@@ -32,6 +32,12 @@ inline bool yesOrNo(std::string_view value) {
   return chosen<bool>(value, "boolean", {{"true", true}, {"false", false}});
 }
 
+// For labels whose other values are durations, so "0" does not count.
+inline bool meansOff(std::string_view value) {
+  const std::string word = lowered(trimmed(value));
+  return word == "off" || word == "false" || word == "no" || word == "none" || word == "never";
+}
+
 // The names in a list; throws BadValue for an empty one.
 inline std::vector<std::string> names(std::string_view list) {
   std::vector<std::string> found;
