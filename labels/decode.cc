@@ -4,6 +4,7 @@
 #include "labels/keys.h"
 #include "labels/request.h"
 #include "labels/routes.h"
+#include "labels/storage_labels.h"
 #include "labels/text.h"
 
 #include <algorithm>
@@ -37,6 +38,7 @@ class Decoder {
     std::stable_sort(known.begin(), known.end(),
                      [](const auto& a, const auto& b) { return a.first < b.first; });
     for (const auto& [key, label] : known) read(*key, label->first, label->second);
+    checkStorage();
   }
 
   void readEnvironment(const std::vector<std::string>& env) {
@@ -64,10 +66,24 @@ class Decoder {
   void compareFence(const std::string& restartPolicy) {
     auto fence = result_.policy.labels.find("io.drover.fence");
     bool isStrict = fence != result_.policy.labels.end() && fence->second == "strict";
-    if (isStrict && !restartPolicy.empty() && restartPolicy != "no")
+    // With failover, droverd applies the restart policy itself.
+    if (isStrict && !failsOver_ && !restartPolicy.empty() && restartPolicy != "no")
       result_.warnings.emplace_back(
           "io.drover.fence: with a restart policy, a rebooted host starts the container even if it "
           "has been rescheduled; use --restart no");
+  }
+
+  void compareMounts() {
+    const Policy& policy = result_.policy;
+    const Labels storage = storageLabelsOf(policy.labels);
+    if (storage.empty() || result_.problem) return;
+    const std::string& label = storage.begin()->first;
+    if (policy.volumes.empty())
+      result_.warnings.push_back(label +
+                                 ": has no effect, because the container mounts no named volume");
+    if (!policy.binds.empty())
+      result_.warnings.push_back(label + ": covers only named volumes, not bind mounts such as " +
+                                 shown(policy.binds.front()));
   }
 
   // Who goes by them reads them again, of the container's spec.
@@ -84,6 +100,14 @@ class Decoder {
   }
 
  private:
+  void checkStorage() {
+    if (result_.problem) return;
+    DecodedStorage storage = decodeContainerStorage(result_.policy);
+    result_.problem = std::move(storage.problem);
+    std::ranges::move(storage.warnings, std::back_inserter(result_.warnings));
+    failsOver_ = storage.policy.failsOver();
+  }
+
   void read(const Key& key, std::string_view name, std::string_view value) {
     if (result_.problem) return;
     if (value.size() > maxValue) {
@@ -108,6 +132,11 @@ class Decoder {
     if (result_.policy.isTask && name.starts_with(ofServices)) return;
     if (lower.starts_with(droverPrefix)) {
       if (result_.problem) return;
+      if (findStorageKey(name)) {
+        result_.problem = Problem{
+            name, 0, "is a volume label (docker volume create --label), not a container label", ""};
+        return;
+      }
       bool isOfNodes = findKey(name, Where::nodeLabel) != nullptr;
       std::string what =
           isOfNodes ? "is a node label (docker node update --label-add), not a container label"
@@ -124,6 +153,7 @@ class Decoder {
 
   Decoded& result_;
   Budget budget_;
+  bool failsOver_ = false;
 };
 
 }  // namespace
@@ -149,6 +179,7 @@ Decoded decode(const docker::CreateRequest& request, const Defaults& defaults) {
   decoder.readEnvironment(request.env());
   decoder.compareHealthchecks(request.hasHealthcheck());
   decoder.compareFence(request.restartPolicy());
+  decoder.compareMounts();
   if (defaults.balances) decoder.checkRoutes(request);
   return result;
 }

@@ -160,7 +160,7 @@ void readFence(Reading& reading) {
 
 void readVolumes(Reading& reading) {
   reading.policy.losesVolumes =
-      chosen<bool>(reading.value, "choice", {{"keep", false}, {"empty", true}});
+      chosen<bool>(reading.value, "choice", {{"keep", false}, {"empty", true}, {"move", false}});
 }
 
 void readRebalance(Reading& reading) {

@@ -27,6 +27,11 @@ constexpr std::string_view duration = "duration, such as `2s`";
 constexpr std::string_view probes = "number of probes";
 constexpr std::string_view inMilliseconds = "milliseconds";
 constexpr std::string_view rescheduling = "`off`, `on-node-failure`";
+constexpr std::string_view scheduleForms =
+    "duration of at least 5m (`1h`, `7d`, `daily`), cron fields (`30 2 * * *`, `@daily`), `off`";
+constexpr std::string_view retentionForms =
+    "comma-separated `PERIOD=COUNT` with `last`, `hourly`, `daily`, `weekly`, `monthly`, `yearly`";
+constexpr std::string_view hookForms = "shell command, or JSON list of strings";
 
 constexpr std::string_view hookAction = "`none`, or a hook's name";
 
@@ -162,11 +167,58 @@ constexpr Key keyTable[] = {
      "`fence_after`, and only then is it rescheduled. It never runs twice, provided that droverd "
      "runs on that node and the container has no restart policy.",
      drover::readFence},
-    {drover, containerLabel, "io.drover.volumes", "`keep`, `empty`",
+    {drover, containerLabel, "io.drover.volumes", "`keep`, `empty`, `move`",
      "With `empty`, the container is rescheduled with new, empty volumes when its node fails or is "
      "drained, or when it is recreated because it is unhealthy. The old volumes are kept. A "
-     "service's task may then also leave the node of its volumes. Intended for caches.",
+     "service's task may then also leave the node of its volumes. Intended for caches. With "
+     "`move`, its named volumes move with it when its node is drained.",
      drover::readVolumes},
+    {drover, containerLabel, "io.drover.snapshot.schedule", scheduleForms,
+     "When to take snapshots of the container's writable named volumes. Cron fields are in UTC. "
+     "Default: `off`.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.snapshot.keep", retentionForms,
+     "How many snapshots to keep, as in `restic forget`. The newest, named and diverged snapshots "
+     "never expire. Default: `hourly=24,daily=7,weekly=4`.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.snapshot.consistency", "`pause`, `stop`, `none`",
+     "With `pause`, a snapshot is like a power cut at one instant. With `stop`, the containers "
+     "that write to the volume are stopped and started again (not for services). With `none`, "
+     "files are copied while they run. Default: `pause`, or `none` without replicas.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.snapshot.max-pause", "duration, 100ms to 5m",
+     "After this time the containers resume and the attempt fails. Default: 5s.", readElsewhere},
+    {drover, containerLabel, "io.drover.snapshot.pre", hookForms,
+     "Runs in the container before each snapshot. If it fails, the snapshot fails.", readElsewhere},
+    {drover, containerLabel, "io.drover.snapshot.post", hookForms,
+     "Runs in the container after each snapshot, even after a failed one.", readElsewhere},
+    {drover, containerLabel, "io.drover.snapshot.hook-timeout", "duration, at least 1s",
+     "Timeout of `io.drover.snapshot.pre` and `io.drover.snapshot.post`. Default: 5m.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.backup.target", "name",
+     "The target (`docker drover backup target add`) to which the volumes are backed up.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.backup.schedule", scheduleForms,
+     "When to take a snapshot and copy it to the target. Default: `24h`.", readElsewhere},
+    {drover, containerLabel, "io.drover.backup.keep", retentionForms,
+     "How many backups to keep. Default: `daily=7,weekly=4,monthly=12`.", readElsewhere},
+    {drover, containerLabel, "io.drover.replica.count", "number, 0 to 3",
+     "Number of replicas of each volume, in different zones if possible. With `0`, snapshots read "
+     "the volume directly, which rules out `pause` and failover. Default: 1 once any snapshot, "
+     "backup, replica or failover label other than a hook is set.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.replica.constraint", expression,
+     "The nodes that may hold replicas, in the syntax of `io.drover.constraint`.", readElsewhere},
+    {drover, containerLabel, "io.drover.replica.interval", "duration, at least 15s",
+     "Time between syncs of the replicas. Default: 1m with failover; otherwise replicas are synced "
+     "only for snapshots.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.failover.max-loss", "duration, `off`",
+     "When its node fails, the container is started on a replica if that loses at most this much "
+     "of its latest writes. At least twice `io.drover.replica.interval`. Implies "
+     "`io.drover.volumes=move`, `io.drover.reschedule=on-node-failure` and "
+     "`io.drover.fence=strict`. Default: `off`.",
+     readElsewhere},
     {drover, containerLabel, "io.drover.rebalance", yesNo,
      "Whether the container may be moved when nodes are loaded unevenly. Containers with local "
      "volumes are never moved.",

@@ -85,6 +85,20 @@ constexpr struct {
     {"io.drover.rotate", "secret, config",
      "With `true`, an update may change the content, and the services that use it are updated."},
     {"io.drover.network.scope", "network", "With `local`, the network stays on one host."},
+    {"io.drover.snapshot.*", "volume",
+     "As on a container, except `pre`, `post` and `hook-timeout`. A container's label overrides "
+     "the volume's."},
+    {"io.drover.backup.*", "volume", "As on a container."},
+    {"io.drover.replica.*", "volume", "As on a container."},
+    {"io.drover.failover.max-loss", "volume", "As on a container."},
+    {"io.drover.volumes", "volume",
+     "With `move`, the volume moves with its containers when its node is drained."},
+    {"io.drover.restore.from", "volume",
+     "`VOLUME` or `VOLUME@SNAPSHOT`: fills the new volume from a snapshot. Starting a container "
+     "that mounts it waits for the restore."},
+    {"io.drover.shared", "volume",
+     "With `true`, every node reaches the same data, as with NFS, so the volume's containers can "
+     "run on any node. It has no replicas, and its consistency is `none` (the default) or `stop`."},
     {"io.drover.node", "volume", "The name or ID of the node on which the volume is created."}};
 
 std::string row(const Key& key) {

@@ -3,10 +3,12 @@
 // never makes that fail.
 //
 // The first byte of an input chooses the key of which the rest is the value; b makes the rest the
-// whole body.
+// whole body, and s makes it lines of storage labels without their prefix.
 
 #include "labels/decode.h"
 #include "labels/keys.h"
+#include "labels/storage_policy.h"
+#include "labels/text.h"
 #include "scheduler/place.h"
 #include "test/fuzz/feed.h"
 
@@ -72,6 +74,34 @@ void check(std::string_view body, size_t longest) {
   fuzz::require(wished.candidates.size() >= placement.candidates.size());
 }
 
+void checkStorage(std::string_view lines) {
+  labels::Labels given;
+  for (const labels::Part& line : labels::parts(lines, '\n')) {
+    const size_t equals = line.text.find('=');
+    if (equals == line.text.npos) continue;
+    given.emplace("io.drover." + std::string(line.text.substr(0, equals)),
+                  line.text.substr(equals + 1));
+  }
+  labels::decode(given);
+  labels::snapshotHooksOf(given);
+  const labels::DecodedStorage decoded = labels::decodeVolumeLabels(given);
+  if (decoded.problem) {
+    fuzz::require(decoded.problem->position <= lines.size() + 1);
+    return;
+  }
+  fuzz::require(!labels::decodeStorage(labels::storageLabelsOf(given)).problem);
+  const labels::StoragePolicy& policy = decoded.policy;
+  fuzz::require(!policy.failsOver() ||
+                (policy.replicas > 0 && policy.maxLoss >= 2 * policy.syncInterval));
+  constexpr int64_t now = 1'769'860'800;
+  for (const labels::Schedule& each : {policy.snapshots, policy.backups}) {
+    const int64_t next = each.nextAfter(now, lines.size());
+    fuzz::require(next > now && each.isOn() == (next != INT64_MAX));
+  }
+  const int64_t times[] = {now, 0, now - 1};
+  fuzz::require(policy.snapshotsKept.keeps(times)[0]);
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -80,6 +110,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   std::span<const labels::Key> keys = labels::keys();
   if (data[0] == 'b') {
     check(rest, size);
+  } else if (data[0] == 's') {
+    checkStorage(rest);
   } else if (const labels::Key& key = keys[data[0] % keys.size()]; key.read) {
     check(bodyWith(key, rest), rest.size());
   } else {

@@ -1,0 +1,70 @@
+#pragma once
+
+// The labels that give a volume snapshots, backups, replicas and failover. Pure.
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "labels/policy.h"
+#include "labels/problem.h"
+#include "labels/schedule.h"
+
+namespace labels {
+
+enum class Consistency { pause, stop, none };
+
+inline constexpr const char* restoreFromLabel = "io.drover.restore.from";
+inline constexpr const char* sharedVolumeLabel = "io.drover.shared";
+inline constexpr const char* replicaCountLabel = "io.drover.replica.count";
+inline constexpr const char* volumesLabel = "io.drover.volumes";
+
+struct StoragePolicy {
+  Schedule snapshots;
+  Retention snapshotsKept{.hourly = 24, .daily = 7, .weekly = 4};
+  Consistency consistency = Consistency::pause;
+  std::chrono::milliseconds maxPause{5'000};
+
+  std::string backupTarget;
+  Schedule backups;  // on only with a target
+  Retention backupsKept{.daily = 7, .weekly = 4, .monthly = 12};
+
+  size_t replicas = 0;
+  std::vector<Rule> replicaConstraints;
+  std::chrono::milliseconds syncInterval{0};  // 0: only for snapshots
+  std::chrono::milliseconds maxLoss{0};       // 0: no failover
+
+  bool moves = false;  // on a drain; failover implies it
+  bool isShared = false;
+  std::string restoreVolume, restoreSnapshot;  // of io.drover.restore.from
+
+  bool failsOver() const { return maxLoss.count() > 0; }
+};
+
+// Returns the labels that belong to a volume's policy. These exclude a container's hooks, and
+// io.drover.volumes unless it is `move`.
+Labels storageLabelsOf(const Labels& labels);
+
+struct DecodedStorage {
+  StoragePolicy policy;
+  std::optional<Problem> problem;
+  std::vector<std::string> warnings;
+};
+// Reads the policy with its defaults, and checks that its labels fit together. Other labels are
+// ignored.
+DecodedStorage decodeStorage(const Labels& labels);
+// The same for the labels of a volume that is being created. An unknown label in a storage prefix,
+// or one that only containers can have, is a problem.
+DecodedStorage decodeVolumeLabels(const Labels& labels);
+
+// The commands that run in a container around a snapshot. Each is empty or an argument vector.
+struct SnapshotHooks {
+  std::vector<std::string> pre, post;
+  std::chrono::milliseconds timeout{300'000};
+};
+// Invalid values count as missing; decode() rejects them when the container is created.
+SnapshotHooks snapshotHooksOf(const Labels& labels);
+
+}  // namespace labels
