@@ -1,12 +1,24 @@
 #include "replication/file_diff.h"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <utility>
 
 #include "replication/files.h"
 
 namespace replication {
+namespace {
+
+// Preallocated files consist mostly of zeros, so these are skipped in large steps.
+std::string_view withoutTrailingZeros(std::string_view bytes) {
+  static constexpr std::array<char, 256> zeros{};
+  while (bytes.ends_with(std::string_view(zeros.data(), zeros.size())))
+    bytes.remove_suffix(zeros.size());
+  return bytes.substr(0, bytes.find_last_not_of('\0') + 1);
+}
+
+}  // namespace
 
 uint64_t FileDiff::update(const Source& source, Inode& inode, bool isOpen) {
   source_ = source;
@@ -47,7 +59,7 @@ uint64_t FileDiff::update(const Source& source, Inode& inode, bool isOpen) {
 
 // Without its trailing zeros, a block keeps its hash when the file is extended.
 void FileDiff::compareBlock(uint64_t number, std::string_view bytes) {
-  const std::string_view content = bytes.substr(0, bytes.find_last_not_of('\0') + 1);
+  const std::string_view content = withoutTrailingZeros(bytes);
   if (content.empty()) return;
   eraseBlocksBefore(number);
   after_.push_back({number, hashBlock(content, seed_)});
