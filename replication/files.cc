@@ -64,7 +64,7 @@ int64_t nanosecondsOf(const timespec& time) {
   return time.tv_sec * 1'000'000'000 + time.tv_nsec;
 }
 
-std::vector<std::string> listDirectory(int directory) {
+std::vector<std::string> readNames(int directory) {
   std::vector<std::string> names;
   alignas(dirent64) std::array<char, 32 * 1024> buffer;
   require(::lseek(directory, 0, SEEK_SET), "rewind a directory");
@@ -79,8 +79,12 @@ std::vector<std::string> listDirectory(int directory) {
       at += entry->d_reclen;
     }
   }
+  return names;
+}
+
+std::vector<std::string> listDirectory(int directory) {
+  std::vector<std::string> names = readNames(directory);
   std::sort(names.begin(), names.end());
-  // A name that is created again during the listing can appear twice.
   names.erase(std::unique(names.begin(), names.end()), names.end());
   return names;
 }

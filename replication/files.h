@@ -32,7 +32,9 @@ base::Fd createDirectory(const std::string& path);
 
 struct stat statusOf(int fd);
 int64_t nanosecondsOf(const timespec& time);
-// Returns the names in byte order.
+// Returns the names in any order. A name that is created again meanwhile can appear twice.
+std::vector<std::string> readNames(int directory);
+// Returns each name once, in byte order.
 std::vector<std::string> listDirectory(int directory);
 // Removes a file or a whole directory, if it exists.
 void removeEntry(int directory, const std::string& name, size_t depth = 0);

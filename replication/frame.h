@@ -42,8 +42,8 @@ Frame nextFrame(int fd);
 // Returns the payload of the next frame. Throws if it has another type.
 std::string expectFrame(int fd, FrameType type);
 
-// zstd, with a checksum.
-std::string compress(std::string_view bytes);
+// zstd, with a checksum. A negative level is faster.
+std::string compress(std::string_view bytes, int level = 1);
 std::string decompress(std::string_view bytes);
 
 // Numbers in a payload are LEB128. A text is its length and its bytes.

@@ -19,6 +19,7 @@ namespace {
 
 constexpr uint64_t indexVersion = 1;
 constexpr size_t indexPartSize = 256 * 1024;
+constexpr int indexCompression = -100;  // hashes do not compress, so only the checksum matters
 
 class IndexWriter {
  public:
@@ -33,7 +34,7 @@ class IndexWriter {
 
  private:
   void flush() {
-    writeFrame(fd_, FrameType::index, compress(part_));
+    writeFrame(fd_, FrameType::index, compress(part_, indexCompression));
     part_.clear();
   }
   void number(uint64_t value) {

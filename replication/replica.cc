@@ -24,7 +24,7 @@ int64_t afterFailure(std::string_view path) {
 int64_t latestChange(int directory, size_t depth = 0) {
   if (depth > maxDepth) return INT64_MAX;
   int64_t latest = nanosecondsOf(statusOf(directory).st_ctim);
-  for (const std::string& name : listDirectory(directory)) {
+  for (const std::string& name : readNames(directory)) {
     struct stat status {};
     if (::fstatat(directory, name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0)
       return afterFailure(name);
