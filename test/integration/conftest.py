@@ -24,6 +24,7 @@ from harness.engine import REPOSITORY, Engine, clean
 from harness.selection import Selection
 from harness.setting import Setting
 from harness.setting import names as setting_names
+from harness.storage import Site
 
 KEEP = os.environ.get("DROVER_TEST_KEEP") == "1"
 WORKER = os.environ.get("PYTEST_XDIST_WORKER", "").removeprefix("gw")
@@ -317,9 +318,28 @@ def five(lab_of_five, workdir, config_dir):
         node.check_sanitizers()
 
 
+@pytest.fixture(scope="module")
+def _module_site(lab, workdir, config_dir):
+    site = Site(lab, workdir, config_dir)
+    yield site
+    site.close(images=True)
+
+
+@pytest.fixture
+def site(_module_site):
+    """A cluster for tests of storage. The module's tests share it until one of them breaks it."""
+    if _module_site.broken or not _module_site.nodes:
+        _module_site.form()
+    yield _module_site
+    _module_site.tidy()
+
+
 @pytest.fixture(autouse=True)
 def _clean_engine(request, config_dir):
     yield
+    # A site cleans up through droverd, whose workers must not be removed behind its back.
+    if "site" in request.fixturenames:
+        return
     # By the mark: a fixture that a test has from an earlier one does not tell what it is made of.
     if not request.node.get_closest_marker("cluster"):
         clean(request.getfixturevalue("direct"))

@@ -34,11 +34,11 @@ def at_once(condition, what="the condition"):
     return wait_until(condition, 0, what=what)
 
 
-def clean(direct, keep_label="itest.keep"):
+def clean(direct, keep_label="itest.keep", images=True):
     """Removes every container, network, volume and image that is not part of a fresh lab host.
 
     Containers with `keep_label` stay, and so does what they use: they belong to a fixture that
-    outlives one test.
+    outlives one test. Without `images`, all images stay.
     """
     for container in direct.get("/containers/json?all=1").json():
         if keep_label not in container["Labels"]:
@@ -48,7 +48,7 @@ def clean(direct, keep_label="itest.keep"):
             direct.call("DELETE", f"/networks/{network['Id']}")
     for volume in direct.get("/volumes").json()["Volumes"] or []:
         direct.call("DELETE", f"/volumes/{volume['Name']}?force=1")
-    for image in direct.get("/images/json").json():
+    for image in direct.get("/images/json").json() if images else ():
         # One that has lost its tags is listed as <none>:<none>, which is no name.
         tags = [tag for tag in image["RepoTags"] or [] if tag != "<none>:<none>"]
         for tag in tags or [image["Id"]]:
