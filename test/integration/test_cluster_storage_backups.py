@@ -1,0 +1,197 @@
+"""Backups to each kind of target, targets that fail, and the restore of a whole cluster."""
+
+import json
+import time
+
+import pytest
+
+from harness import plugin
+from harness.backup_targets import PASSWORD, S3, Directory, Rest, Sftp, ssh_key
+from harness.services import await_running, service
+from harness.storage import directory, events, eventually, fill, tree
+
+pytestmark = pytest.mark.slow
+
+
+def backed_up(site, target, policy=None):
+    """Returns an application whose first scheduled backup is complete."""
+    app = site.app({"backup.target": target.add(site), **(policy or {})})
+    app.awaits(lambda status: status["LastBackup"], "the first backup")
+    return app
+
+
+def repository(volume):
+    return f"volumes/{volume.status()['ID']}"
+
+
+def assert_nowhere(site, secrets):
+    """Asserts that no log, listing or container definition has one of the secrets."""
+    texts = [site.drover("backup", "target", "ls"), json.dumps(site.volumes())]
+    for node in site.nodes:
+        texts += [node.log(), (node.host.directory / "engine.log").read_text(errors="replace")]
+        # An exec event has the whole command line.
+        texts.append(json.dumps(events(node.direct, 1)))
+        for each in node.direct.get("/containers/json?all=1").json():
+            texts.append(node.direct.get(f"/containers/{each['Id']}/json").body.decode())
+    assert [secret for secret in secrets for text in texts if secret in text] == []
+
+
+@pytest.mark.parametrize("kind", [Directory, S3, Sftp, Rest])
+def test_a_backup_is_restored_by_drover_and_by_plain_restic(site, kind, tmp_path):
+    with kind(site.lab, tmp_path) as target:
+        began = time.time()
+        app = backed_up(site, target)
+        fill(app.path)
+        app.write("confidential " * 100)
+        before = tree(app.path)
+        id = app.snapshot("--backup")
+        (listed,) = (each for each in app.snapshots(backups=True) if each["ID"] == id)
+        assert listed["Targets"] == [app.status()["Policy"]["io.drover.backup.target"]]
+        assert not any(b"confidential" in (target.files / each).read_bytes() for each in target.contents())
+        assert "backup" in [each["Action"] for each in events(site.via.api, began, "type=volume")]
+        assert site.metrics(app.home)[f'drover_volume_last_backup_timestamp_seconds{{volume="{app.name}"}}'] > 0
+
+        key = site.drover("backup", "key")
+        target.restic(key, repository(app), "restore", "latest", "--sparse", "--target", tmp_path / "plain")
+        assert tree(tmp_path / "plain/volume") == before
+        app.do("forget", "-f", at=id)
+        assert id not in app.ids()
+        assert tree(app.restored(at=id).path) == before
+        assert_nowhere(site, [key, *target.secrets])
+
+
+@pytest.mark.parametrize("kind", [S3, Sftp, Rest])
+def test_wrong_credentials_are_refused(site, kind, tmp_path):
+    with kind(site.lab, tmp_path) as target:
+        other_key, other_host_key = ssh_key(tmp_path / "other")
+        attempts = [(target.flags(), target.credentials.replace(PASSWORD, "not-the-password"))]
+        if kind is Sftp:
+            attempts = [(target.flags(), other_key),
+                        (["--credentials-stdin", "--host-key", other_host_key], target.credentials)]  # fmt: skip
+        for flags, credentials in attempts:
+            told = plugin.error(site.via, "backup", "target", "add", "wrong", target.url, *flags,
+                                input=credentials.encode(), timeout=120)  # fmt: skip
+            assert told and "not-the-password" not in told
+        assert site.via.api.get("/drover/backup/targets").json() == []
+        assert target.contents() == {}
+        assert_nowhere(site, ["not-the-password", *target.secrets])
+
+
+def test_a_target_that_is_down_is_reported_and_nothing_expires(site, tmp_path):
+    with Rest(site.lab, tmp_path) as target:
+        app = backed_up(site, target, {"backup.keep": "last=1"})
+        stored = target.contents()
+        target.stop()
+        app.write("later")
+        job = app.snapshot("--backup", "--detach")
+        site.hears("backup-failed", app, timeout=120)
+        assert site.job(job)["State"] == "failed"
+        app.awaits(lambda status: status["LastError"], "the cause")
+        assert stored.items() <= target.contents().items()
+
+        target.start()
+        id = app.snapshot("--backup")
+        app.awaits(lambda status: not status["LastError"], "the error is cleared")
+        eventually(lambda: [each["ID"] for each in app.snapshots(backups=True) if each["Targets"]] == [id],
+                   "the older backup expires")  # fmt: skip
+
+
+def test_an_unmounted_target_is_never_initialized_again(site, tmp_path):
+    target = Directory(site.lab, tmp_path)
+    app = backed_up(site, target)
+    # What remains of an unmounted file system is its empty mount point.
+    target.files.rename(tmp_path / "disk")
+    target.files.mkdir()
+    assert "repository" in app.refuses("snapshot", "--backup")
+    site.hears("backup-failed", app)
+    assert target.contents() == {}
+    (tmp_path / "disk").rename(target.files)
+    app.snapshot("--backup")
+
+
+def test_a_repository_that_rejects_the_key_is_left_alone(site, tmp_path):
+    target = Directory(site.lab, tmp_path)
+    app = backed_up(site, target)
+    (tmp_path / "password").write_text("another key")
+    key = site.drover("backup", "key")
+    target.restic(key, repository(app), "key", "passwd", "--new-password-file", tmp_path / "password")
+
+    def stored():
+        return {name: hash for name, hash in target.contents().items() if name.startswith("volumes/")}
+
+    before = stored()
+    told = app.refuses("snapshot", "--backup")
+    assert "key" in told or "password" in told
+    site.hears("backup-failed", app)
+    assert stored() == before
+
+
+def test_a_damaged_backup_gives_an_error_and_is_not_replaced(site, tmp_path):
+    target = Directory(site.lab, tmp_path)
+    app = backed_up(site, target)
+    app.write("precious")
+    config = target.files / repository(app) / "config"
+    config.write_bytes(b"damaged" * 30)
+    assert app.refuses("snapshot", "--backup")
+    site.hears("backup-failed", app)
+    assert config.read_bytes() == b"damaged" * 30
+    app.snapshot()
+    assert app.restored().read() == "precious"
+
+
+def test_damaged_snapshots_fail_verify_and_leave_the_volume_as_it_is(site):
+    app = site.app()
+    app.write("old")
+    id = app.snapshot()
+    app.write("precious")
+    for pack in (directory(app.replica, app.worker) / "repository/data").glob("*/*"):
+        pack.write_bytes(bytes(pack.stat().st_size))
+    assert app.refuses("verify")
+    assert app.refuses("restore", "-f", at=id)
+    assert app.read() == "precious"
+    app.await_running(app.home)
+
+
+@pytest.mark.parametrize("take_over", [False, True], ids=["drill", "take-over"])
+def test_a_new_cluster_restores_everything(site, tmp_path, take_over):
+    target = Directory(site.lab, tmp_path)
+    site.form()
+    key = site.drover("backup", "target", "add", "offsite", target.url)
+    assert key == site.drover("backup", "key")
+    site.docker("network", "create", "--subnet=10.31.0.0/24", "shop")
+    site.docker("secret", "create", "password", "-", input=b"the secret's text")
+    site.docker("config", "create", "settings", "-", input=b"the config's text")
+    service(site.via, "web", "--network=shop", "--secret=password", "--config=settings")
+    await_running(site.via, "web", 1)
+    unprotected = site.app({})
+    app = site.app({"backup.target": "offsite"}, "--network=shop", "--env=COLOR=green")
+    fill(app.path)
+    before = tree(app.path)
+    app.snapshot("--backup")
+    assert_nowhere(site, [key, "the secret's text"])
+
+    site.form()
+    stored = target.contents()
+    wrong_key = key[:-1] + ("2" if key[-1] != "2" else "3")
+    assert "key" in target.restore_cluster(site, wrong_key, status=1)[1]
+    assert site.docker("service", "ls", "--quiet") == ""
+    _, warnings = target.restore_cluster(site, key, *(["--take-over"] if take_over else []))
+
+    app.await_running(*site.nodes)
+    assert tree(app.path) == before and app.exec("sh", "-c", "echo $COLOR") == "green"
+    assert site.docker("network", "inspect", "--format", "{{(index .IPAM.Config 0).Subnet}}", "shop") == "10.31.0.0/24"
+    (task,) = await_running(site.via, "web", 1, timeout=60).values()
+    files = site.docker("exec", task["Status"]["ContainerStatus"]["ContainerID"], "cat", "/run/secrets/password",
+                        "/settings")  # fmt: skip
+    assert files == "the secret's textthe config's text"
+    assert unprotected.name in warnings and unprotected.listed() == "Created"
+
+    (listed,) = site.via.api.get("/drover/backup/targets").json()
+    assert (listed["Name"], listed["ReadOnly"]) == ("offsite", not take_over)
+    app.write("after the restore")
+    if take_over:
+        app.snapshot("--backup")
+        assert target.restic(key, repository(app), "dump", "latest", "/volume/file") == "after the restore"
+    else:
+        assert app.refuses("snapshot", "--backup")
+        assert target.contents() == stored
