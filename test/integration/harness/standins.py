@@ -67,9 +67,10 @@ def nginx(node, tag: str) -> None:
 
 
 def postgres(node, tag: str) -> None:
-    """The image also has psql."""
+    """The image also has psql, pgbench and pg_amcheck."""
     folder = _debian() / POSTGRES / "bin"
-    programs = {f"/{POSTGRES}/bin/{each}": folder / each for each in ("postgres", "initdb", "psql")}
+    names = ("postgres", "initdb", "psql", "pgbench", "pg_amcheck")
+    programs = {f"/{POSTGRES}/bin/{each}": folder / each for each in names}
     _import(node, tag, programs, (f"{POSTGRES}/lib", "usr/share/postgresql/15"))
 
 
