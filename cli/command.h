@@ -66,6 +66,9 @@ Commands placementCommands();
 Commands routingCommands();
 Commands cloneCommands();
 Commands webhookCommands();
+Commands volumeCommands();
+Commands backupCommands();
+Commands jobCommands();
 
 const Commands& allCommands();
 const std::vector<Group>& allGroups();

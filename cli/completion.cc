@@ -27,6 +27,7 @@ Words namesFor(std::string_view placeholder, Client& client) {
         [](const auto& each) { return base::text(base::child(each, "Spec"), "Name"); });
     add("NODE", "/nodes",
         [](const auto& each) { return base::text(base::child(each, "Description"), "Hostname"); });
+    add("VOLUME", "/drover/volumes", [](const auto& each) { return base::text(each, "Name"); });
     add("WEBHOOK", "/drover/webhooks", [](const auto& each) { return base::text(each, "ID"); });
   } catch (const std::exception&) {
     // A shell shows no error in the middle of a word, so it gets the names found so far.

@@ -1,0 +1,251 @@
+// volume.
+
+#include <unistd.h>
+
+#include <iostream>
+
+#include "base/wall_clock.h"
+#include "cli/jobs.h"
+
+namespace cli {
+namespace {
+
+struct SnapshotReference {
+  std::string volume;
+  std::string snapshot;  // empty if none is named
+};
+
+SnapshotReference parseSnapshotReference(const std::string& text) {
+  const size_t at = text.find('@');
+  if (at == text.npos) return {text, ""};
+  if (at == 0 || at + 1 == text.size())
+    throw UsageError("\"" + text + "\" must have the form VOLUME@SNAPSHOT");
+  return {text.substr(0, at), text.substr(at + 1)};
+}
+
+std::string volumePath(const std::string& volume, const char* action) {
+  if (volume.empty()) throw UsageError("the volume's name is empty");
+  return "/drover/volumes/" + escaped(volume) + "/" + action;
+}
+
+std::string snapshotPath(const SnapshotReference& reference) {
+  return volumePath(reference.volume, "snapshots/") + escaped(reference.snapshot);
+}
+
+std::function<std::string(const Json&)> timeAgoField(const char* name) {
+  return [name](const Json& item) -> std::string {
+    const std::optional<int64_t> time = parseTimestamp(textOf(item, name));
+    return time ? ageOf(base::unixTime() - *time) + " ago" : "";
+  };
+}
+
+std::string replicasWithAges(const Json& volume) {
+  Words replicas;
+  for (const Json& each : base::elements(volume, "Replicas")) {
+    const Json& age = base::child(each, "AgeSeconds");
+    const bool isSynced = age.IsInt64() && age.GetInt64() >= 0;
+    replicas.push_back(textOf(each, "Node") + " (" +
+                       (isSynced ? ageOf(age.GetInt64()) : "not synced") + ")");
+  }
+  return joined(replicas);
+}
+
+// Prints the volume's warnings with its name.
+void printVolumeWarnings(Context& context, const Json& volume) {
+  for (const std::string& each : base::texts(volume, "Warnings"))
+    printWarnings(context, {"volume " + textOf(volume, "Name") + ": " + each});
+}
+
+int listVolumes(Context& context) {
+  const rapidjson::Document all =
+      context.client.get(context.has("removed") ? "/drover/volumes?removed=1" : "/drover/volumes");
+  std::vector<Column> columns{{"NAME", field("Name"), SIZE_MAX},
+                              {"HOME", field("Home")},
+                              {"STATE", field("State")},
+                              {"REPLICAS", replicasWithAges},
+                              {"LAST SNAPSHOT", timeAgoField("LastSnapshot")},
+                              {"LAST BACKUP", timeAgoField("LastBackup")},
+                              {"ERROR", field("LastError")}};
+  if (context.has("removed"))
+    columns.insert(columns.end() - 1, {"REMOVED", timeAgoField("RemovedAt")});
+  printList(context, base::elements(all), columns);
+  if (context.has("quiet") || context.has("filter") || context.value("format") == "json")
+    return exitSuccess;
+  for (const Json& each : base::elements(all)) printVolumeWarnings(context, each);
+  return exitSuccess;
+}
+
+std::string withLabelPrefix(const std::string& key) {
+  return key.starts_with("io.drover.") ? key : "io.drover." + key;
+}
+
+int updateVolume(Context& context) {
+  std::map<std::string, std::string> added;
+  for (const std::string& each : context.values("label-add")) {
+    auto [key, value] = splitPair(each);
+    added[withLabelPrefix(key)] = std::move(value);
+  }
+  Words removed;
+  for (const std::string& each : context.values("label-rm"))
+    removed.push_back(withLabelPrefix(each));
+  if (added.empty() && removed.empty()) throw UsageError("--label-add or --label-rm is required");
+  base::JsonWriter json;
+  json.object().members("Add", added).members("Remove", removed).endObject();
+  const rapidjson::Document volume =
+      context.client.post(volumePath(context.operands[0], "update"), json.text());
+  printVolumeWarnings(context, volume);
+  if (!printedAsJson(context, volume)) context.out << context.operands[0] << "\n";
+  return exitSuccess;
+}
+
+int snapshotVolume(Context& context) {
+  base::JsonWriter json;
+  json.object().member("Name", context.value("name")).member("Backup", context.has("backup"));
+  return runJob(context, volumePath(context.operands[0], "snapshots"), json.endObject().text());
+}
+
+std::string snapshotTime(const Json& snapshot) {
+  const std::optional<int64_t> time = parseTimestamp(textOf(snapshot, "Time"));
+  return time ? dateOf(static_cast<uint64_t>(*time)) : "";
+}
+
+int listSnapshots(Context& context) {
+  const rapidjson::Document list = context.client.get(volumePath(
+      context.operands[0], context.has("backups") ? "snapshots?backups=1" : "snapshots"));
+  std::vector<Column> columns{
+      {"ID", field("ID")},
+      {"NAME", field("Name")},
+      {"CREATED", snapshotTime},
+      {"SIZE", [](const Json& each) { return sizeOf(base::number(each, "Size")); }},
+      {"NODES", field("Nodes")}};
+  if (context.has("backups")) columns.push_back({"TARGETS", field("Targets")});
+  columns.push_back(
+      {"DIVERGED", [](const Json& each) { return base::isTrue(each, "Diverged") ? "yes" : ""; }});
+  printList(context, base::elements(list, "Snapshots"), columns);
+  printWarnings(context, base::texts(list, "Warnings"));
+  return exitSuccess;
+}
+
+int forgetSnapshot(Context& context) {
+  const SnapshotReference reference = parseSnapshotReference(context.operands[0]);
+  if (reference.snapshot.empty()) throw UsageError("name the snapshot: VOLUME@SNAPSHOT");
+  confirm(context, "Delete snapshot " + reference.snapshot + " of volume " + reference.volume +
+                       " from every node? Its backups are kept.");
+  context.client.call({"DELETE", snapshotPath(reference)});
+  context.out << context.operands[0] << "\n";
+  return exitSuccess;
+}
+
+int restoreVolume(Context& context) {
+  const auto [volume, snapshot] = parseSnapshotReference(context.operands[0]);
+  if (!snapshot.empty() && context.has("at"))
+    throw UsageError("use either VOLUME@SNAPSHOT or --at, not both");
+  base::JsonWriter json;
+  json.object().member("Snapshot", snapshot == "latest" ? "" : snapshot);
+  for (const auto& [option, member] : {std::pair{"at", "At"}, {"to", "To"}, {"node", "Node"}}) {
+    if (!context.has(option)) continue;
+    // An unset shell variable must not turn a copy into a rollback, or select another snapshot.
+    if (context.value(option).empty()) throw UsageError(std::string("--") + option + " is empty");
+    json.member(member, context.value(option));
+  }
+  if (!context.has("to")) {
+    std::string source = snapshot.empty() ? "its latest snapshot" : "snapshot " + snapshot;
+    if (context.has("at")) source += " as of " + context.value("at");
+    confirm(context, "Replace the content of volume " + volume + " with " + source +
+                         "? The current content is saved in a snapshot first.");
+  }
+  return runJob(context, volumePath(volume, "restore"), json.endObject().text());
+}
+
+int exportVolume(Context& context) {
+  SnapshotReference reference = parseSnapshotReference(context.operands[0]);
+  if (reference.snapshot.empty()) reference.snapshot = "latest";
+  if (&context.out == &std::cout && ::isatty(STDOUT_FILENO))
+    throw std::runtime_error("cannot write an archive to a terminal; redirect the output");
+  std::string target = snapshotPath(reference) + "/archive";
+  if (context.operands.size() > 1) target += "?path=" + escaped(context.operands[1]);
+  bool hasStarted = false;
+  try {
+    context.client.call({"GET", target}, [&](const base::Head&, std::string_view data) {
+      hasStarted = true;
+      if (!(context.out << data << std::flush)) throw std::runtime_error("cannot write the output");
+    });
+  } catch (const std::exception& error) {
+    if (!hasStarted) throw;
+    throw std::runtime_error("the archive of volume " + reference.volume +
+                             " is incomplete: " + error.what());
+  }
+  return exitSuccess;
+}
+
+int verifyVolume(Context& context) {
+  return runJob(context, volumePath(context.operands[0], "verify"));
+}
+
+int moveVolume(Context& context) {
+  base::JsonWriter json;
+  json.object().member("Node", context.operands[1]).endObject();
+  return runJob(context, volumePath(context.operands[0], "move"), json.text());
+}
+
+int promoteReplica(Context& context) {
+  if (!context.has("accept-loss"))
+    throw UsageError(
+        "--accept-loss is required: writes since the replica's last sync are lost. \"docker drover "
+        "volume ls\" shows the age of each replica");
+  base::JsonWriter json;
+  json.object().member("Node", context.value("node")).member("AcceptLoss", true).endObject();
+  return runJob(context, volumePath(context.operands[0], "promote"), json.text());
+}
+
+}  // namespace
+
+Commands volumeCommands() {
+  return {
+      {"volume ls", "", "List the volumes that have a storage policy or snapshots",
+       listOptions({{"--removed", "", "List removed volumes whose snapshots are still kept"}}),
+       listVolumes},
+      {"volume update",
+       "VOLUME",
+       "Change the storage labels of a volume",
+       {formatOption,
+        {"--label-add", "KEY=VALUE", "Set a label; the prefix io.drover. is optional", true},
+        {"--label-rm", "KEY", "Remove a label; the prefix io.drover. is optional", true}},
+       updateVolume},
+      {"volume snapshot", "VOLUME", "Take a snapshot of a volume, and print its ID",
+       jobOptions({{"--backup", "", "Also copy the snapshot to the volume's backup target"},
+                   {"--name", "NAME", "Name the snapshot; named snapshots never expire"}}),
+       snapshotVolume},
+      {"volume snapshots", "VOLUME", "List the snapshots of a volume, oldest first",
+       listOptions({{"--backups", "", "Include the snapshots on backup targets"}}), listSnapshots},
+      {"volume forget",
+       "VOLUME@SNAPSHOT",
+       "Delete a snapshot from every node, but not from backups",
+       {forceOption},
+       forgetSnapshot},
+      {"volume restore", "VOLUME[@SNAPSHOT]",
+       "Roll a volume back to a snapshot, or restore the snapshot to a new volume",
+       jobOptions(
+           {{"--at", "TIME",
+             "Use the newest snapshot at or before a time, such as 2026-01-31T12:00:00Z or 2h"},
+            forceOption,
+            {"--node", "NODE", "Node on which to restore"},
+            {"--to", "NAME", "Create this volume, and leave the original unchanged"}}),
+       restoreVolume},
+      {"volume export",
+       "VOLUME[@SNAPSHOT] [PATH]",
+       "Write a snapshot, or one of its directories, to stdout as a tar archive",
+       {},
+       exportVolume},
+      {"volume verify", "VOLUME", "Check the integrity of a volume's replicas and snapshots",
+       jobOptions(), verifyVolume},
+      {"volume move", "VOLUME NODE", "Move a volume and its containers to another node",
+       jobOptions(), moveVolume},
+      {"volume promote", "VOLUME", "Continue from a replica while the volume's node is down",
+       jobOptions(
+           {{"--accept-loss", "", "Accept the loss of writes since the last sync (required)"},
+            {"--node", "NODE", "Node whose replica to use"}}),
+       promoteReplica}};
+}
+
+}  // namespace cli
