@@ -53,7 +53,9 @@ Arguments parseArguments(std::span<char*> words) {
 void idle(uint64_t limit) {
   std::signal(SIGTERM, [](int) { ::_exit(0); });
   std::signal(SIGCHLD, SIG_IGN);
-  while (limit == 0) ::pause();
+  if (limit == 0) {
+    for (;;) ::pause();
+  }
   for (uint64_t unused = 0; unused < limit * 10; unused++) {
     ::usleep(100'000);
     const std::vector<std::string> names = listDirectory(openDirectory("/proc").get());
