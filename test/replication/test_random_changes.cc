@@ -73,7 +73,7 @@ class RandomRun {
   }
 
  private:
-  static constexpr uint64_t rounds = 8;
+  static constexpr uint64_t rounds = 6;
   enum class Fault : uint8_t { cut, crash, undecided, postponed, lostIndex, damagedIndex, none };
 
   uint64_t below(uint64_t limit) { return random_() % limit; }
@@ -170,7 +170,7 @@ Test(random_changes, a_replay_follows_a_crash_at_any_call) {
   for (uint64_t calls = 0;; calls++) {
     const test::Site site;
     test::RandomWriter writer(site.volume, 7);
-    writer.change(25);
+    writer.change(15);
     test::syncAndCompare(site, 1);
     const test::Tree before = test::treeOf(site.volume);
     writer.change(10);

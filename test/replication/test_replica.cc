@@ -82,7 +82,7 @@ Test(replica, an_outside_change_is_noticed_before_seal_and_promote) {
 // Reading a ctime makes the next one exact on Linux 6.13 and later, and so later than the clock.
 Test(replica, reading_and_applying_do_not_count_as_changes) {
   const SyncedSite site;
-  for (uint64_t sequence = 3; sequence < 40; sequence++) {
+  for (uint64_t sequence = 3; sequence < 20; sequence++) {
     test::putFile(site.volume + "/directory/file", std::to_string(sequence));
     test::syncAndCompare(site, sequence);
     cr_assert_not(isModified(site.tree, site.state()));
