@@ -59,6 +59,7 @@ struct SyncOptions {
   uint64_t decided = UINT64_MAX;  // the number of the command "begin"
   bool verifies = false;
   uint64_t senderMinFree = 0, receiverMinFree = 0;
+  uint64_t cloneFrom = replication::blockSize;
   uint64_t cutAfter = UINT64_MAX;    // bytes from the sender
   uint64_t crashAfter = UINT64_MAX;  // changes to the receiver's disk
   // The sender calls it before it reads a file or a directory.
@@ -134,7 +135,7 @@ class Sync {
   void runSender(const Site& site) {
     replication::SendOptions options{site.volume, site.work, "index", options_.verifies,
                                      options_.senderMinFree};
-    options.scan.cloneFrom = replication::blockSize;
+    options.scan.cloneFrom = options_.cloneFrom;
     options.scan.recentSince = [&] {
       options_.duringScan();
       return site.fileTime();

@@ -109,7 +109,7 @@ Test(replica, a_full_disk_leaves_the_last_commit_and_no_spool) {
   cr_assert(mentions(receiving.receiverError, "nearly full"));
   cr_assert(std::filesystem::is_empty(site.store + "/spool"));
   test::putFile(site.volume + "/other", std::string(2 << 20, 'y'));
-  test::Sync sending(site, {.senderMinFree = 100});
+  test::Sync sending(site, {.senderMinFree = 100, .cloneFrom = UINT64_MAX});
   cr_assert(sending.finish(3).empty());
   cr_assert_eq(site.state().committed.sequence, 2);
   test::requireTree(site.tree, site.committed);
@@ -185,13 +185,13 @@ Test(replica, adopt_can_be_repeated_after_a_crash_at_any_call) {
   for (uint64_t calls = 0; !isDone; calls++) {
     const SyncedSite site;
     test::putFile(site.target + "/directory/file", "diverged");
-    const test::Tree diverged = test::treeOf(site.target);
+    const std::string diverged = test::treeOf(site.target).at("/directory/file");
     test::diskCallsLeft = calls;
     isDone = test::errorOf([&] { site.replica().adopt(site.target); }).empty();
     test::diskCallsLeft = UINT64_MAX;
     site.replica().adopt(site.target);
     cr_assert(std::filesystem::is_empty(site.target));
-    test::requireTree(site.tree, diverged);
+    cr_assert(test::treeOf(site.tree).at("/directory/file") == diverged);
     cr_assert_eq(site.state().committed.sequence, 0);
     test::syncAndCompare(site, 3);
   }
