@@ -99,7 +99,7 @@ std::optional<int64_t> parseTime(const std::string& text, int64_t now) {
       seconds && text.find_first_not_of("0123456789.") == text.npos &&
       text.find('.') == text.rfind('.'))
     return static_cast<int64_t>(std::min<uint64_t>(*seconds, INT64_MAX));
-  if (std::optional<std::chrono::milliseconds> ago = parseDuration(text))
+  if (std::optional<std::chrono::milliseconds> ago = parseLongDuration(text))
     return now - ago->count() / 1000;
   for (const char* format : {"%FT%T", "%FT%R", "%FT%H", "%F"}) {
     std::tm time{}, zone{};

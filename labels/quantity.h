@@ -26,7 +26,7 @@ std::optional<std::chrono::milliseconds> parseDuration(std::string_view text);
 std::optional<std::chrono::milliseconds> parseLongDuration(std::string_view text);
 
 // Accepts what Docker's --since and --until do: a duration before `now`, a Unix time, or a date
-// with an optional time and zone. Times are in seconds since 1970.
+// with an optional time and zone. A duration may also have days. Times are in seconds since 1970.
 std::optional<int64_t> parseTime(const std::string& text, int64_t now);
 
 }  // namespace labels
