@@ -28,6 +28,10 @@ class MetricRegistry {
   virtual void counter(const std::string& name, const std::string& help, Read read,
                        const Labels& labels = {}) = 0;
 
+  // Gauges whose labels change, such as one for each volume.
+  using ReadAll = std::function<std::map<Labels, double>()>;
+  virtual void gaugeSet(const std::string& name, const std::string& help, ReadAll read) = 0;
+
   // What was observed since the last scrape.
   struct Observations {
     std::vector<double> counts;  // one for each bound, and one for what is above all

@@ -97,6 +97,7 @@ struct KeptCounters : base::MetricRegistry {
   void counter(const std::string& name, const std::string&, Read read, const Labels&) override {
     counters[name] = std::move(read);
   }
+  void gaugeSet(const std::string&, const std::string&, ReadAll) override {}
   void histogram(const std::string&, const std::string&, const std::vector<double>&,
                  std::function<Observations()>) override {}
 };

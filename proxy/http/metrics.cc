@@ -336,6 +336,16 @@ void Metrics::counter(const std::string& name, const std::string& help, Read rea
       [&series, read = std::move(read)] { series.Increment(read() - series.Value()); });
 }
 
+void Metrics::gaugeSet(const std::string& name, const std::string& help, ReadAll read) {
+  Family<Gauge>& family = gauges(series_->registry, name, help);
+  series_->registered.push_back(
+      [&family, read = std::move(read), shown = std::vector<Gauge*>()]() mutable {
+        for (Gauge* each : std::exchange(shown, {})) family.Remove(each);
+        for (const auto& [labels, value] : read())
+          shown.emplace_back(&family.Add(labels))->Set(value);
+      });
+}
+
 void Metrics::histogram(const std::string& name, const std::string& help,
                         const std::vector<double>& bounds, std::function<Observations()> take) {
   Histogram& series = histograms(series_->registry, name, help).Add({}, bounds);

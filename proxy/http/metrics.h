@@ -63,6 +63,7 @@ class Metrics : public base::MetricRegistry {
              const Labels& labels = {}) override;
   void counter(const std::string& name, const std::string& help, Read read,
                const Labels& labels = {}) override;
+  void gaugeSet(const std::string& name, const std::string& help, ReadAll read) override;
   void histogram(const std::string& name, const std::string& help,
                  const std::vector<double>& bounds, std::function<Observations()> take) override;
 
