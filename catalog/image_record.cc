@@ -1,6 +1,7 @@
 #include "catalog/image_record.h"
 
 #include "base/json.h"
+#include "docker/internal_objects.h"
 
 namespace catalog {
 namespace {
@@ -32,7 +33,7 @@ std::optional<Records> imageRecords(std::string_view list) {
     std::optional<docker::JsonObject> image = docker::JsonObject::parse(each);
     std::optional<std::string> id = image ? plainString(image->find("Id")) : std::nullopt;
     if (!id) return std::nullopt;
-    if (id->size() > maxRecordName) continue;
+    if (id->size() > maxRecordName || docker::isInternal(each)) continue;
     if (records.size() == maxObjectRecords) break;  // the newest come first
     size_t room = maxObjectRecord - 128;
     std::vector<std::string_view> tags = namesIn(image->find("RepoTags"), room);

@@ -4,6 +4,8 @@
 #include <limits>
 #include <unordered_set>
 
+#include "docker/internal_objects.h"
+
 namespace catalog {
 namespace {
 
@@ -39,6 +41,7 @@ std::vector<std::string_view> elementsOf(const NodeAnswer& answer, std::string_v
   if (json.empty() || json == "null") return {};
   std::optional<std::vector<std::string_view>> elements = docker::jsonElements(json);
   if (!elements) throw MergeError(answer.nodeName, std::string(what) + " is not a JSON list");
+  std::erase_if(*elements, docker::isInternal);
   return std::move(*elements);
 }
 
@@ -64,6 +67,7 @@ int64_t saturatedSum(int64_t a, int64_t b) {
 
 std::string unitedList(std::string_view first, const std::vector<std::string_view>& elements,
                        bool once) {
+  if (elements.empty() && first.find(docker::internalPrefix) != first.npos) return "[]";
   if (elements.empty()) return first.empty() ? "null" : std::string(first);
   if (!once) return docker::jsonList(elements);
   std::unordered_set<std::string_view> seen;

@@ -1,7 +1,9 @@
 #include "catalog/volume_record.h"
 
 #include "base/json.h"
+#include "docker/internal_objects.h"
 #include "labels/protection_labels.h"
+#include "labels/storage_policy.h"
 
 namespace catalog {
 
@@ -17,7 +19,7 @@ std::optional<Records> volumeRecords(std::string_view list) {
     std::optional<docker::JsonObject> volume = docker::JsonObject::parse(each);
     std::optional<std::string> name = volume ? plainString(volume->find("Name")) : std::nullopt;
     if (!name) return std::nullopt;
-    if (name->empty() || name->size() > maxRecordName) continue;
+    if (name->empty() || name->size() > maxRecordName || docker::isInternalName(*name)) continue;
     if (records.size() == maxObjectRecords) break;
     // The options may contain a password, so the record only says that there is a device.
     std::optional<docker::JsonObject> options = docker::JsonObject::parse(volume->find("Options"));
@@ -38,11 +40,14 @@ std::optional<VolumeFacts> volumeFacts(std::string_view record) {
   const rapidjson::Document json = base::parseJson(record);
   const rapidjson::Value* labels = base::member(json, "Labels");
   const std::string_view driver = base::text(json, "Driver");
+  const auto given = record.find("io.drover.") == record.npos ? std::map<std::string, std::string>()
+                                                              : base::textMap(json, "Labels");
   return VolumeFacts{
       .isShared = base::text(json, "Scope") == "global",
       .isExternal = (!driver.empty() && driver != "local") || base::member(json, "Options"),
       .isPerNode = labels && base::text(*labels, perNodeVolumeLabel) == "true",
-      .isLocked = labels::protectionOf(json) != docker::Protection::none};
+      .isLocked = labels::protectionOf(json) != docker::Protection::none,
+      .hasStoragePolicy = !labels::storageLabelsOf({given.begin(), given.end()}).empty()};
 }
 
 VolumeFacts volumeFactsOn(const cluster::Records& records, const cluster::NodeId& node,

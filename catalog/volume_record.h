@@ -29,6 +29,7 @@ struct VolumeFacts {
   bool isExternal = false;  // a plugin or a device, such as an NFS export, holds its data
   bool isPerNode = false;
   bool isLocked = false;
+  bool hasStoragePolicy = false;
 };
 // Nothing for what is too large for a record of a volume.
 std::optional<VolumeFacts> volumeFacts(std::string_view record);

@@ -160,6 +160,7 @@ base::Task<base::HttpReply> ContainerListCache::askEngine(std::string target,
   if (reply.status != 200) co_return reply;
   // The engine's list has only the second of each creation, which is too coarse to merge by.
   co_await makeFresh();
+  reply.body = maskedList(std::move(reply.body), state_.pauseMasks());
   reply.body = cache_.withHealth(std::move(reply.body), healths, true);
   co_return reply;
 }
@@ -244,11 +245,15 @@ base::Task<> ContainerListCache::refreshOnce(ContainerTable::Need need, bool may
     }
     target += "&filters=" + base::encodeQueryValue(filter + "]}");
   }
+  PauseMasks masks = state_.pauseMasks();
   fresh.asked = base::wallTime().count();
   base::HttpReply reply = co_await engine_.call(base::httpGet(target, listTimeout, maxBody_));
   fresh.answered = base::wallTime().count();
   std::optional<std::vector<ListedContainer>> listed;
-  reply.body = withGivenSockets(std::move(reply.body));
+  for (const auto& [id, mask] : state_.pauseMasks()) {
+    if (mask.isPaused) masks[id] = mask;
+  }
+  reply.body = maskedList(withGivenSockets(std::move(reply.body)), masks);
   bool isLong = reply.body.size() >= longAnswer;
   if (reply.status == 200 && isLong) {
     auto work = [body = std::move(reply.body)] { return parseList(body); };
@@ -264,6 +269,11 @@ base::Task<> ContainerListCache::refreshOnce(ContainerTable::Need need, bool may
   std::vector<std::string> wanted = cache_.toInspect(fresh);
   if (isLong) co_await loop_.nextTurn();
   fresh.times = co_await inspections_.of(wanted);
+  for (auto& [id, times] : fresh.times) {
+    const auto mask = state_.pauseMasks().find(id);
+    if (mask != state_.pauseMasks().end() && !mask->second.health.empty())
+      times.health = mask->second.health;
+  }
   if (mayRepeat && fresh.isOutdated()) co_return co_await refreshOnce(std::move(fresh.need), false);
   for (std::string& id : wanted) {
     if (!fresh.times.contains(id)) fresh.withheld.insert(std::move(id));

@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "docker/heads.h"
+#include "docker/internal_objects.h"
 
 namespace docker {
 namespace {
@@ -175,8 +176,9 @@ void EngineState::takeEvents() {
   size_t at = 0;
   for (size_t end; (end = text_.find('\n', at)) != std::string::npos; at = end + 1) {
     std::string_view line = std::string_view(text_).substr(at, end - at);
+    if (line.empty() || isInternal(line) || isMaskedEvent(line, pauseMasks_)) continue;
     for (const Listener& each : listeners_) {
-      if (!line.empty() && each.event) each.event(line);
+      if (each.event) each.event(line);
     }
   }
   text_.erase(0, at);

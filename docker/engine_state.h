@@ -17,6 +17,7 @@
 
 #include "base/log.h"
 #include "docker/engine.h"
+#include "docker/pause_masks.h"
 
 namespace docker {
 
@@ -52,6 +53,9 @@ class EngineState {
   // The same from when it was last up; empty before the first time.
   const EngineFacts& lastFacts() const { return facts_; }
 
+  // Listeners do not hear of these pauses, nor of internal objects.
+  PauseMasks& pauseMasks() { return pauseMasks_; }
+
   // Reads the events that have arrived by now, without waiting.
   void catchUp();
 
@@ -78,6 +82,7 @@ class EngineState {
   Engine& engine_;
   base::Log& log_;
   std::vector<Listener> listeners_;
+  PauseMasks pauseMasks_;
   EngineFacts facts_;
   bool up_ = false;
   bool lost_ = false;  // the event stream has ended, which run() is about to find

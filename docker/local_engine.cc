@@ -1,5 +1,6 @@
 #include "docker/local_engine.h"
 
+#include "docker/internal_objects.h"
 #include "docker/version.h"
 
 namespace docker {
@@ -22,8 +23,22 @@ base::Task<std::shared_ptr<void>> LocalEngine::withdraw(Effect effect,
   co_return withdrawn;
 }
 
+base::Task<> LocalEngine::passGate(std::string_view target, Effect effect,
+                                   std::string object) const {
+  using Request = ContainerGate::Request;
+  const std::string_view path = target.substr(0, target.find('?'));
+  const bool changes = effect == Effect::container || effect == Effect::stop;
+  std::optional<Request> request;
+  if (changes || path.ends_with("/attach")) request = Request::change;
+  if (path.ends_with("/exec")) request = Request::createExec;
+  if (path.ends_with("/start") || path.ends_with("/restart"))
+    request = changes ? Request::start : Request::startExec;
+  if (request && !isInternalName(object)) co_await gate_->admit(std::move(object), *request);
+}
+
 base::Task<base::HttpReply> LocalEngine::change(base::HttpCall call, Effect effect,
                                                 std::string object) {
+  if (hasGate()) co_await passGate(call.target, effect, object);
   std::shared_ptr<void> withdrawn = co_await withdraw(effect, object);
   ContainerListCache::Change change(lists_, effect, object);
   base::HttpReply reply = co_await engine_.call(std::move(call));

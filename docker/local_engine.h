@@ -17,6 +17,18 @@
 
 namespace docker {
 
+// Delays requests for containers that are paused for a snapshot, and rejects the start of a
+// container whose volume is not ready on this node.
+class ContainerGate {
+ public:
+  virtual ~ContainerGate() = default;
+  enum class Request { change, start, createExec, startExec };
+  // Returns false if there is nothing to wait for.
+  virtual bool isActive() const = 0;
+  // `object` is a container's name or ID, or an exec's ID. Throws base::ApiError.
+  virtual base::Task<> admit(std::string object, Request request) = 0;
+};
+
 class LocalEngine {
  public:
   // All must outlive it.
@@ -27,6 +39,9 @@ class LocalEngine {
   // kept until the engine has answered. `object`: as it stands in the path.
   using Withdraw = std::function<base::Task<std::shared_ptr<void>>(std::string object)>;
   void beforeStops(Withdraw withdraw) { withdraw_ = std::move(withdraw); }
+
+  // `gate` must outlive every request.
+  void setGate(ContainerGate& gate) { gate_ = &gate; }
 
   // A change that is asked for by ourselves, told to the lists as those of clients are. Throws as
   // HttpClient::call.
@@ -53,7 +68,10 @@ class LocalEngine {
  protected:
   // Nothing for what stops no container.
   base::Task<std::shared_ptr<void>> withdraw(Effect effect, std::string_view object) const;
+  bool hasGate() const { return gate_ && gate_->isActive(); }
+  base::Task<> passGate(std::string_view target, Effect effect, std::string object) const;
 
+  ContainerGate* gate_ = nullptr;
   Engine& engine_;
   EngineState& state_;
   ContainerListCache& lists_;
