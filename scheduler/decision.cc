@@ -149,15 +149,25 @@ void Decision::addVolumes() {
   // One that is nowhere yet is made where the container goes.
   for (const std::string& volume : isAnywhere ? std::vector<std::string>() : policy.volumes) {
     if (world.isShared(volume)) continue;
+    if (const ManagedVolume* managed = world.managed(volume)) {
+      std::vector<uint32_t> atHome(world.slots());
+      const NodeInfo* home = world.node(managed->home);
+      if (home && !managed->isHeld) atHome[home->slot] = 1;
+      const char* state = managed->isHeld ? ", which is being moved or restored," : "";
+      volumes.push_back({"volume " + labels::shown(volume) + state, std::move(atHome)});
+      continue;
+    }
     std::vector<uint32_t> counts = countsOf(world, labels::field::volumeHome, volume);
     if (hasAny(counts)) volumes.push_back({"volume " + labels::shown(volume), std::move(counts)});
   }
   for (const std::string& volume : policy.boundVolumes)
     volumes.push_back(
         {"volume " + labels::shown(volume), countsOf(world, labels::field::volume, volume)});
-  auto isShared = [this](const std::string& each) { return world.isShared(each); };
-  bool holds =
-      replaced && !std::all_of(replaced->volumes.begin(), replaced->volumes.end(), isShared);
+  auto isElsewhere = [this](const std::string& each) {
+    const ManagedVolume* managed = world.managed(each);
+    return world.isShared(each) || (managed && managed->home != replaced->node);
+  };
+  bool holds = replaced && !std::ranges::all_of(replaced->volumes, isElsewhere);
   if (holds && !isGivenUp) {
     volumes.push_back(
         {"the volume data of container " + labels::shown(replaced->name) + ", which it replaces,",

@@ -346,6 +346,27 @@ std::optional<Move> Scheduler::rebalance(std::span<const Movable> movables, Move
   return scheduler::rebalance(movables, world_, asked, movers);
 }
 
+void Scheduler::setManagedVolumes(ManagedVolumes volumes) {
+  if (volumes == world_.managedVolumes()) return;
+  world_.setManagedVolumes(std::move(volumes));
+  if (onManaged_) onManaged_();
+}
+
+const ManagedVolume* Scheduler::managedVolumeOf(const std::string& id,
+                                                bool ManagedVolume::*flag) const {
+  const Container* own = world_.managedVolumes().empty() ? nullptr : container(id);
+  if (!own) return nullptr;
+  std::vector<const Container*> unit = restOfUnit(id);
+  unit.push_back(own);
+  for (const Container* each : unit) {
+    for (const std::string& name : each->volumes) {
+      const ManagedVolume* volume = world_.managed(name);
+      if (volume && volume->*flag) return volume;
+    }
+  }
+  return nullptr;
+}
+
 bool Scheduler::areShared(const std::vector<std::string>& volumes) {
   takeNodes();
   takeHoldings();

@@ -132,6 +132,12 @@ class Scheduler {
 
   // Whether a driver has all of these volumes on every node.
   bool areShared(const std::vector<std::string>& volumes);
+  // See managed_volume.h. The pointers are valid until the next change.
+  void setManagedVolumes(ManagedVolumes volumes);
+  void onManagedVolumes(std::function<void()> listener) { onManaged_ = std::move(listener); }
+  const ManagedVolume* managedVolume(std::string_view name) const { return world_.managed(name); }
+  // Returns a volume of this container or of its sidekicks for which `flag` is set, or nullptr.
+  const ManagedVolume* managedVolumeOf(const std::string& id, bool ManagedVolume::*flag) const;
   // On which a node publishes ports that have no address of their own; empty: on all.
   std::vector<std::string> publishAddresses(const std::string& node);
 
@@ -221,6 +227,7 @@ class Scheduler {
   cluster::Records& records_;
   PlacementSettings settings_;
   World world_;
+  std::function<void()> onManaged_;
   docker::RemovedBinds removedBinds_;
   // What the World was told of the nodes: the record's version, and how membership has it.
   std::map<cluster::NodeId, std::pair<uint64_t, cluster::Status>> told_;

@@ -306,7 +306,13 @@ void World::setVolumes(std::string_view node, std::vector<Volume> volumes) {
 }
 
 bool World::isShared(std::string_view volume) const {
-  return !find(labels::field::volumeShared, volume).empty();
+  const ManagedVolume* known = managed(volume);
+  return (known && known->isShared) || !find(labels::field::volumeShared, volume).empty();
+}
+
+const ManagedVolume* World::managed(std::string_view volume) const {
+  const auto found = managedVolumes_.find(volume);
+  return found == managedVolumes_.end() ? nullptr : &found->second;
 }
 
 void World::setNetworks(std::string_view node, std::vector<Network> networks) {

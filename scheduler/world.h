@@ -14,6 +14,7 @@
 #include "labels/identity.h"
 #include "labels/node_rules.h"
 #include "scheduler/facts.h"
+#include "scheduler/managed_volume.h"
 #include "scheduler/value_index.h"
 
 #include <array>
@@ -90,6 +91,10 @@ class World {
   void setVolumes(std::string_view node, std::vector<Volume> volumes);
   // Whether some node says that a volume is on all of them.
   bool isShared(std::string_view volume) const;
+  const ManagedVolumes& managedVolumes() const { return managedVolumes_; }
+  void setManagedVolumes(ManagedVolumes volumes) { managedVolumes_ = std::move(volumes); }
+  // Returns nullptr for any other volume.
+  const ManagedVolume* managed(std::string_view volume) const;
   void setNetworks(std::string_view node, std::vector<Network> networks);
 
   // Ordered by id. Pointers and references stay valid until that node or container is erased.
@@ -131,6 +136,7 @@ class World {
   void countIds(const labels::Rule& rule, std::vector<uint32_t>& perNode) const;
   void note(bool isThere, std::string_view field, std::string_view value, Slot node);
 
+  ManagedVolumes managedVolumes_;
   NodeStates states_;  // by slot
   std::vector<Slot> freeSlots_;
   std::map<std::string, NodeInfo*, std::less<>> nodes_;
