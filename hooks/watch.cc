@@ -132,7 +132,7 @@ void Watch::healed(const std::string& key) {
   const auto known = parts_.store.get(orchestrator::healedKind,
                                       key.substr(orchestrator::healedKind.prefix.size()));
   if (!known) healed_.erase(key);
-  bool isNew = known && healed_.insert(key).second;
+  bool isNew = known && !known->isMove && healed_.insert(key).second;
   if (!isNew || !parts_.leadership.isLeader()) return;
   std::string from(known->from.text()), to(known->to.text());
   for (const cluster::Node& each : parts_.nodes.nodes()) {

@@ -59,7 +59,7 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Modul
       healing({c, c.nodeClient, c.records, c.claims, c.store, c.index, c.locator,
                placement.scheduler, names, creation, moves, successors, lostHosts, failover,
                c.causality}),
-      fencing({c, c.nodeClient, c.store, c.index, failover}),
+      fencing({c, c.nodeClient, c.store, c.index, placement.scheduler, failover}),
       recovery({c, c.nodeClient, c.records, c.index, c.locator, relocation}) {
   nameConflicts.follow(c.feed);
   c.publisher.setFetchedImages(images);

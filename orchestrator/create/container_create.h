@@ -76,6 +76,9 @@ class ContainerCreate {
   // want of it.
   std::optional<cluster::Node> nodeForPull(std::string_view query);
 
+  // Transfers the image from another node, or else pulls it.
+  base::Task<base::Status> fetchOrPull(std::string image, cluster::Node to, std::string headers);
+
   std::string ownNode() const { return std::string(nodes_.self().text()); }
 
  private:
@@ -116,7 +119,6 @@ class ContainerCreate {
   base::Task<bool> hasImage(std::string image, cluster::Node node);
   base::Task<Brought> bringImage(std::string image, cluster::Node to, std::string platform);
   base::Task<> bringMountedImages(const CreateOrder& order, cluster::Node to);
-  base::Task<base::Status> fetchOrPull(std::string image, cluster::Node to, std::string headers);
 
   base::Loop& loop_;
   docker::Engine& engine_;

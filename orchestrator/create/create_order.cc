@@ -1,5 +1,6 @@
 #include "orchestrator/create/create_order.h"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <utility>
@@ -7,6 +8,7 @@
 
 #include "base/json.h"
 #include "catalog/moving_name.h"
+#include "docker/internal_objects.h"
 #include "docker/query.h"
 #include "docker/version.h"
 #include "labels/protection_labels.h"
@@ -146,6 +148,9 @@ base::Status malformed(const CreateOrder& order) {
   base::Status refusal;
   if (!order.request.fault().empty()) refusal = {400, order.request.fault()};
   if (order.asked.problem) refusal = {400, order.asked.problem->message()};
+  if (docker::isInternalName(order.name) ||
+      std::ranges::any_of(order.asked.policy.volumes, docker::isInternalName))
+    refusal = {400, "names that start with drover.storage. are reserved for drover's own use"};
   return refusal;
 }
 

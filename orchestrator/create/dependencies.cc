@@ -23,6 +23,8 @@ base::Task<base::Status> Dependencies::learn(const labels::Policy& policy, Creat
   std::set<std::string> volumes;
   if (!policy.global) volumes.insert(policy.volumes.begin(), policy.volumes.end());
   for (const std::string& each : volumes) {
+    const scheduler::ManagedVolume* managed = scheduler_.managedVolume(each);
+    if (managed && managed->isShared) continue;
     refusal = co_await learnVolume(each, claims);
     if (!refusal.ok()) co_return refusal;
   }

@@ -122,6 +122,14 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
     made.reply = refused(404, "No such image: " + asked.policy.image);
     co_return made;
   }
+  const bool hasVolumes = volumeProvider_ && !asked.policy.volumes.empty();
+  if (hasVolumes) {
+    const base::Status prepared = co_await volumeProvider_->prepare(order);
+    if (!prepared.ok()) {
+      made.reply = refused(prepared.code(), prepared.why());
+      co_return made;
+    }
+  }
   try {
     made.reply = co_await byEngine(order, std::move(admission.publishAddress));
   } catch (const base::Unreachable& fault) {
@@ -133,6 +141,7 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
     names_.expectHere(id);
     placements_.add(id, order.reason);
     if (networks_.concern(order.request)) co_await networks_.made();
+    if (hasVolumes) co_await volumeProvider_->created(order);
     if (vacate_ && !asked.policy.ports.empty()) {
       std::vector<catalog::HostPort> ports = catalog::reservesOf(order.request).ports;
       co_await vacate_(id, std::move(ports));

@@ -65,6 +65,16 @@ class SocketMounts {
   virtual bool substitute(docker::CreateRequest& request, const labels::Policy& policy) = 0;
 };
 
+// Knows the volumes that have a storage policy.
+class VolumeProvider {
+ public:
+  virtual ~VolumeProvider() = default;
+  // Checks the container's storage labels, and creates its shared volumes on this engine.
+  virtual base::Task<base::Status> prepare(const CreateOrder& order) = 0;
+  // The engine has created the container, and any of its volumes that were missing.
+  virtual base::Task<> created(const CreateOrder& order) = 0;
+};
+
 class LocalCreate {
  public:
   // All must outlive it.
@@ -81,6 +91,7 @@ class LocalCreate {
   void onPublished(Vacate vacate) { vacate_ = std::move(vacate); }
   // `mounts` must outlive every create.
   void setSocketMounts(SocketMounts& mounts) { socketMounts_ = &mounts; }
+  void setVolumeProvider(VolumeProvider& provider) { volumeProvider_ = &provider; }
 
  private:
   base::Task<> ownFactsKnown();
@@ -104,6 +115,7 @@ class LocalCreate {
   ImageDigests digests_;
   Vacate vacate_;
   SocketMounts* socketMounts_ = nullptr;
+  VolumeProvider* volumeProvider_ = nullptr;
   // As whom we knew what our engine has. Who joins another cluster gets a new id, and publishes
   // anew.
   std::optional<cluster::NodeId> factsKnownAs_;

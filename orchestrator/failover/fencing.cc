@@ -54,7 +54,10 @@ void Fencing::reconcile() {
 void Fencing::stopAll() {
   std::vector<std::string> running;
   for (const auto& [id, entry] : parts_.index.of(parts_.nodes.self())) {
-    if (entry->second.running && isFenced(entry->second.labels)) running.push_back(entry->first);
+    const bool mustStop =
+        isFenced(entry->second.labels) ||
+        parts_.scheduler.managedVolumeOf(entry->first, &scheduler::ManagedVolume::failsOver);
+    if (entry->second.running && mustStop) running.push_back(entry->first);
   }
   for (std::string& id : running) {
     if (stopping_.insert(id).second) controller_.spawn(stop(std::move(id)));

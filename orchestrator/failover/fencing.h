@@ -14,6 +14,7 @@
 #include "catalog/node_client.h"
 #include "catalog/object_store.h"
 #include "orchestrator/model/healing_settings.h"
+#include "scheduler/scheduler.h"
 
 namespace orchestrator {
 
@@ -31,6 +32,7 @@ class Fencing {
     catalog::NodeClient nodeClient;
     catalog::ObjectStore& store;
     const catalog::ContainerIndex& index;
+    const scheduler::Scheduler& scheduler;
     HealingSettings settings;
   };
   explicit Fencing(Parts parts);

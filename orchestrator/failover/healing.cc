@@ -1,7 +1,5 @@
 #include "orchestrator/failover/healing.h"
 
-#include <time.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -28,14 +26,6 @@ constexpr milliseconds lookAfterWork(20);
 constexpr milliseconds toldWithin(2'000);
 // So many at a time: each goes where there is most room when its turn comes.
 constexpr size_t healedAtOnce = 8;
-// For so long after its boot a host sees nobody as lost: after a power failure others are on their
-// way.
-constexpr time_t bootsWithin = 120;  // seconds
-
-bool hasJustBooted() {
-  timespec sinceBoot{};
-  return ::clock_gettime(CLOCK_BOOTTIME, &sinceBoot) == 0 && sinceBoot.tv_sec < bootsWithin;
-}
 
 const std::string& holderOf(const Healed& healed, const std::string& lost) {
   return healed.holder.empty() ? lost : healed.holder;
@@ -142,7 +132,8 @@ void Healing::healInTurn(const std::string& container, const cluster::Node& from
 // The rest of units that had begun to leave when their host came back.
 std::vector<std::string> Healing::leftBehind(const cluster::NodeId& node) const {
   std::map<std::string, Healed> gone = parts_.store.list(healedKind);
-  std::erase_if(gone, [&](const auto& each) { return each.second.from != node; });
+  std::erase_if(gone,
+                [&](const auto& each) { return each.second.from != node || each.second.isMove; });
   return gone.empty() ? std::vector<std::string>() : rules_.leftBehind(node, gone);
 }
 
@@ -186,8 +177,23 @@ std::string Healing::forecast(const std::optional<cluster::NodeId>& node) const 
   return rules_.forecast(node);
 }
 
-base::Task<base::Status> Healing::heal(std::string container, cluster::Node from) {
-  std::string why = rules_.tied(container, from.id);
+base::Task<base::Result<std::string>> Healing::followVolume(std::string container, bool ran) {
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(container).entry;
+  const std::optional<cluster::Node> from =
+      entry ? parts_.locator.node(entry->second.owner) : std::nullopt;
+  base::Status created = base::Status::failed("it no longer exists");
+  if (from) created = co_await heal(container, *from, ran);
+  if (std::optional<Healed> healed = parts_.store.get(healedKind, container))
+    co_return std::move(healed->successor);
+  if (std::optional<std::string> successor = parts_.successors.find(container))
+    co_return std::move(*successor);
+  co_return base::Status(entry ? 500 : 404, created.why());
+}
+
+// With `ran`, the container follows its volume to this node.
+base::Task<base::Status> Healing::heal(std::string container, cluster::Node from,
+                                       std::optional<bool> ran) {
+  std::string why = ran ? "" : rules_.tied(container, from.id);
   if (!why.empty()) co_return base::Status::failed(std::move(why));
   std::string claim = cluster::leaseOf("heal/" + container);
   std::string holder(parts_.nodes.self().text());
@@ -200,9 +206,11 @@ base::Task<base::Status> Healing::heal(std::string container, cluster::Node from
   // By whoever had the claim before.
   if (parts_.store.get(healedKind, container)) co_return base::Status();
 
-  base::Result<Healed> made = co_await makeAgain(container, from);
+  base::Result<Healed> made = co_await makeAgain(container, from, ran.has_value());
   if (!made.ok()) co_return made.status();
   Healed healed = std::move(made.value());
+  healed.ran = ran.value_or(healed.ran);
+  healed.isMove = ran && from.up;
   std::optional<cluster::Node> to = parts_.locator.node(healed.to);
   if (!to) co_return base::Status::failed("the node it was created on has left the cluster");
   // Should that node and ours be lost now, others have to know what there was.
@@ -220,14 +228,15 @@ base::Task<base::Status> Healing::heal(std::string container, cluster::Node from
   std::optional<cluster::Node> now = parts_.locator.node(from.id);
   // What was made then waits for a name that it will not get: ContainerMove::settle() removes it.
   if (!now) co_return base::Status();
-  if (now->up) {
+  if (now->up && !ran) {
     const std::vector<std::string> left = leftBehind(from.id);
     if (std::find(left.begin(), left.end(), container) == left.end()) co_return base::Status();
   }
   if (granted.verdict != Verdict::granted) co_return base::Status::failed("no quorum");
   if (!kept.ok()) co_return kept;
   co_await parts_.store.create(healedKind, container, healed, catalog::Wait::quorum);
-  parts_.log.info("container rescheduled after the loss of its node",
+  parts_.log.info(healed.isMove ? "container moved with its volume"
+                                : "container rescheduled after the loss of its node",
                   {{"container", container},
                    {"name", healed.name},
                    {"from", from.name},
@@ -271,7 +280,8 @@ const catalog::ContainerIndex::Entry* Healing::leftFor(const catalog::ContainerI
 }
 
 // On the best node, under a name that says whose place it is to take. Not started.
-base::Task<base::Result<Healed>> Healing::makeAgain(std::string container, cluster::Node from) {
+base::Task<base::Result<Healed>> Healing::makeAgain(std::string container, cluster::Node from,
+                                                    bool followsVolume) {
   const catalog::ContainerIndex::Entry* entry = parts_.index.find(container).entry;
   const cluster::Record* spec = parts_.records.find(from.id, catalog::specRecordOf(container));
   std::optional<Place> place = entry ? placeOf(*entry) : std::nullopt;
@@ -309,6 +319,7 @@ base::Task<base::Result<Healed>> Healing::makeAgain(std::string container, clust
   labels::Decoded asked = labels::decode(request);
   if (asked.problem) co_return base::Status::failed(asked.problem->message());
   asked.policy.replaces = container;
+  if (followsVolume) asked.policy.node = self.text();
   scheduler::Placement placement = parts_.scheduler.place(asked.policy, waiting);
   std::string why = placement.why, body = request.body();
   for (const scheduler::Candidate& each : placement.candidates) {
@@ -317,6 +328,7 @@ base::Task<base::Result<Healed>> Healing::makeAgain(std::string container, clust
     if (!node || !node->up || node->id == from.id) continue;
     docker::CreateRequest again(body);
     std::string reason = "rescheduled after the loss of node " + from.name + "; " + each.reason;
+    if (followsVolume) reason = "followed its volume from node " + from.name;
     base::Result<std::string> made = co_await parts_.creation.createInternal(
         asked.policy, std::move(again), waiting, *node, std::move(reason));
     if (made.ok()) {
@@ -389,11 +401,11 @@ base::Task<base::Status> Healing::removeOwn(std::string id, Healed healed) {
   catalog::NodeReply removed = co_await parts_.nodeClient.remove(here, id);
   if (!removed.done) co_return removed.outcome();
   stopped_.erase(id);
-  if (removed.status != 404)
+  if (removed.status != 404 && !healed.isMove)
     parts_.log.info("container removed: it was rescheduled while this node was down",
                     {{"container", id}, {"name", healed.name}, {"successor", healed.successor}});
   // By the object the healer knows that they have to follow.
-  if (!rules_.leftBehind(healed.from, {{id, healed}}).empty())
+  if (!healed.isMove && !rules_.leftBehind(healed.from, {{id, healed}}).empty())
     co_return base::Status::failed(
         "the containers that must run with it have not been rescheduled yet");
   co_return co_await forget(std::move(id));

@@ -58,6 +58,10 @@ class Healing {
   // JSON. Of this node; of all if there is none.
   std::string forecast(const std::optional<cluster::NodeId>& node) const;
 
+  // Recreates a container on this node, which its volume has moved to, and returns the new ID. The
+  // old one is removed when its node hears of that. The code is 404 if it does not exist any more.
+  base::Task<base::Result<std::string>> followVolume(std::string container, bool ran);
+
  private:
   // Why something was not done, and when it is tried again.
   struct Trouble {
@@ -80,7 +84,8 @@ class Healing {
   // Does it for a container, unless something is being done for that or was in vain a moment ago.
   void begin(const std::string& container, std::function<base::Task<base::Status>()> work);
   base::Task<> carryOut(std::string container, std::function<base::Task<base::Status>()> work);
-  base::Task<base::Status> heal(std::string container, cluster::Node from);
+  base::Task<base::Status> heal(std::string container, cluster::Node from,
+                                std::optional<bool> ran = std::nullopt);
   // What is to be taken over when a host is lost.
   struct Place {
     std::string name;
@@ -90,7 +95,8 @@ class Healing {
   std::optional<Place> placeOf(const catalog::ContainerIndex::Entry& lost) const;
   const catalog::ContainerIndex::Entry* leftFor(const catalog::ContainerIndex::Entry& lost,
                                                 const std::string& name) const;
-  base::Task<base::Result<Healed>> makeAgain(std::string container, cluster::Node from);
+  base::Task<base::Result<Healed>> makeAgain(std::string container, cluster::Node from,
+                                             bool followsVolume);
   base::Task<base::Status> complete(std::string container, Healed healed);
   base::Task<base::Status> stopOwn(std::string container);
   base::Task<base::Status> removeOwn(std::string id, Healed healed);

@@ -15,6 +15,9 @@
 namespace orchestrator {
 
 bool HealingRules::asks(const catalog::ContainerIndex::Entry& container) const {
+  // These follow their volume instead.
+  if (parts_.scheduler.managedVolumeOf(container.first, &scheduler::ManagedVolume::failsOver))
+    return false;
   bool byDefault = parts_.settings.reschedule;
   for (const scheduler::Container* each : parts_.scheduler.restOfUnit(container.first))
     byDefault = byDefault || asksToBeHealed({each->labels.begin(), each->labels.end()});
@@ -115,6 +118,11 @@ std::string HealingRules::placeFor(const catalog::ContainerIndex::Entry& contain
                                    std::map<std::string, std::string>& places,
                                    std::string& why) const {
   const cluster::NodeId& home = container.second.owner;
+  if (const scheduler::ManagedVolume* volume =
+          parts_.scheduler.managedVolumeOf(container.first, &scheduler::ManagedVolume::failsOver)) {
+    if (volume->standby.empty()) why = "its volume has no replica on another node";
+    return volume->standby;
+  }
   why = asks(container) ? tied(container.first, home)
         : isTask(container.second.labels)
             ? "it is a task; its service replaces it on an eligible node"

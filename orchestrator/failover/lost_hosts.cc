@@ -1,5 +1,6 @@
 #include "orchestrator/failover/lost_hosts.h"
 
+#include <ctime>
 #include <memory>
 #include <utility>
 
@@ -13,7 +14,14 @@ namespace {
 
 constexpr base::milliseconds answersWithin(1'000), askAgainAfter(3'000);
 
+constexpr time_t bootsWithin = 120;  // seconds
+
 }  // namespace
+
+bool hasJustBooted() {
+  timespec sinceBoot{};
+  return ::clock_gettime(CLOCK_BOOTTIME, &sinceBoot) == 0 && sinceBoot.tv_sec < bootsWithin;
+}
 
 LostHosts::LostHosts(base::Loop& loop, const cluster::Nodes& nodes, base::Log& log)
     : loop_(loop), nodes_(nodes), tasks_(base::tellFaults(log, "lost nodes")) {}

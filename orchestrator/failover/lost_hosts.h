@@ -17,6 +17,10 @@
 
 namespace orchestrator {
 
+// For two minutes after its boot, a host considers no other as lost: after a power failure, they
+// are on their way.
+bool hasJustBooted();
+
 class LostHosts {
  public:
   // All must outlive it.

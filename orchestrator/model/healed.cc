@@ -10,6 +10,7 @@ std::string encode(const Healed& healed) {
   json.member("successor", healed.successor).member("to", healed.to.text());
   json.member("ran", healed.ran);
   if (!healed.holder.empty()) json.member("holder", healed.holder);
+  if (healed.isMove) json.member("move", true);
   return json.endObject().text();
 }
 
@@ -25,6 +26,7 @@ std::optional<Healed> decodeHealed(std::string_view json) {
   healed.to = *to;
   healed.ran = base::isTrue(document, "ran");
   healed.holder = base::text(document, "holder");
+  healed.isMove = base::isTrue(document, "move");
   return healed;
 }
 

@@ -24,6 +24,7 @@ struct Healed {
   bool ran = false;       // so the new one is to be started
   // By whose id its name is claimed; empty: by the lost one's.
   std::string holder = {};
+  bool isMove = false;  // it followed its volume from a node that is up
   bool operator==(const Healed&) const = default;
 };
 

@@ -151,9 +151,18 @@ std::vector<Draining::Remaining> Draining::remaining(const cluster::NodeId& node
   if (!isDrained(node)) return all;
   for (const Unit& unit : parts_.relocation.unitsOn(node)) {
     const std::string ofUnit = unit.size() > 1 ? whyAllStay(unit) : "";
+    const scheduler::ManagedVolume* moving = nullptr;
+    for (const std::string& id : unit) {
+      if (!moving)
+        moving = parts_.scheduler.managedVolumeOf(id, &scheduler::ManagedVolume::movesOnDrain);
+    }
     for (const std::string& id : unit) {
       const Entry* container = parts_.index.find(id).entry;
       if (!container->second.running || parts_.index.globals().contains(id)) continue;
+      if (moving) {
+        all.push_back({container, moving->whyItStays});
+        continue;
+      }
       // Tasks are moved by whoever drives services.
       const bool isOurs = !isTask(container->second.labels);
       std::string why = isOurs ? whyItStays(*container) : pins_->whyItStays(*container);
