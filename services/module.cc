@@ -34,7 +34,7 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Modul
       fileDelivery(directory, taskFiles, c.causality),
       localRestarts({c, c.nodeClient, c.index, directory, fileDelivery}),
       sidekicks({c, c.nodeClient, c.index, directory}),
-      volumeHomes({c, c.records, c.store, c.objects, c.index, directory}),
+      volumeHomes({c, c.records, c.store, c.objects, c.index, directory, placement.scheduler}),
       tasks({c, c.nodeClient, c.records, c.index, c.locator, directory, overlay.networks,
              placement.scheduler, orchestrator.creation, fileDelivery, volumeHomes,
              [this](const std::string& service) { controller.changed(service); },

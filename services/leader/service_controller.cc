@@ -46,6 +46,10 @@ ServiceController::ServiceController(Parts parts)
                   }});
   parts_.feed.onObject(serviceLeaderKind.prefix,
                        [this](const std::string&) { supervisor_.wake(); });
+  parts_.scheduler.onManagedVolumes([this] {
+    fleet_.clear();
+    if (leads()) supervisor_.wake();
+  });
   parts_.hosts.onSilence([this] { supervisor_.wake(); });
   parts_.directory.onChange([this](const ServiceDirectory::Change& change) {
     if (!change.service) return;
@@ -251,9 +255,14 @@ std::vector<Order> ServiceController::ordersFor(const std::string& id) {
   Plan next;
   next.status = statusByOurClock(*service);
   const bool staysWithData = parts_.homes.staysWithData(*service);
-  if (!next.status)
-    next = plan(*service, tasks, nodesFor(*service, staysWithData), base::wallTime(), parts_.kept(),
-                staysWithData);
+  if (!next.status) {
+    PlanNodes nodes = nodesFor(*service, staysWithData);
+    for (const Task* each : tasks) {
+      if (staysWithData && nodes.contains(each->node) && parts_.homes.evicts(*service, *each))
+        nodes[each->node].evicted.insert(each->id);
+    }
+    next = plan(*service, tasks, nodes, base::wallTime(), parts_.kept(), staysWithData);
+  }
   if (next.next != Instant::max()) due_[id] = next.next;
   if (!next.status) return std::move(next.orders);
   // What it leads to is done when that is kept.

@@ -53,6 +53,7 @@ TaskPlacement::Choice TaskPlacement::chooseHome(const Service& service, const Ta
   VolumeHomes::Home home;
   for (const std::string& volume : volumes) {
     const VolumeHomes::Home found = homes_.find(volume, previousOf(task), assignedNode(volume));
+    if (found.isHeld) return {"", "volume " + volume + " is being moved or restored"};
     if (home.node.empty()) home = found;
     if (!found.node.empty() && found.node != home.node)
       return {"", "no suitable node (volume " + home.volume + " is on node " + home.nodeName +

@@ -59,6 +59,8 @@ VolumeHomes::VolumeHomes(Parts parts)
 TaskVolumes VolumeHomes::localVolumesOf(const Service& service, const Task& task) const {
   TaskVolumes volumes = volumesOf(service, task);
   std::erase_if(volumes.single, [this](const std::string& name) {
+    const scheduler::ManagedVolume* managed = parts_.scheduler.managedVolume(name);
+    if (managed && managed->isShared) return true;
     const auto holders = parts_.held.holders(docker::ObjectKind::volume, name);
     return !holders.empty() && std::all_of(holders.begin(), holders.end(), [&](const auto& node) {
       const catalog::VolumeFacts facts = catalog::volumeFactsOn(parts_.records, node, name);
@@ -75,6 +77,14 @@ bool VolumeHomes::staysWithData(const Service& service) const {
   return !volumes.single.empty() && !volumes.mayStartEmpty;
 }
 
+bool VolumeHomes::evicts(const Service& service, const Task& task) const {
+  if (!isLive(task)) return false;
+  return std::ranges::any_of(localVolumesOf(service, task).single, [&](const std::string& name) {
+    const scheduler::ManagedVolume* volume = parts_.scheduler.managedVolume(name);
+    return volume && (volume->isHeld || volume->home != task.node);
+  });
+}
+
 std::string VolumeHomes::whyItStays(const catalog::ContainerIndex::Entry& container) const {
   const std::optional<Task> task = taskOf(container.first, container.second, {});
   const Service* service = task ? parts_.directory.service(task->service).object : nullptr;
@@ -82,7 +92,8 @@ std::string VolumeHomes::whyItStays(const catalog::ContainerIndex::Entry& contai
   const TaskVolumes volumes = localVolumesOf(*service, *task);
   if (volumes.single.empty() || volumes.mayStartEmpty) return {};
   return "its volume " + volumes.single.front() +
-         " is on this node; set the label io.drover.volumes=empty to move it without the data";
+         " is on this node; set the label io.drover.volumes=move to move it with its data, or "
+         "io.drover.volumes=empty to move it without";
 }
 
 VolumeHomes::Home VolumeHomes::find(const std::string& volume, const Task* previous,
@@ -92,9 +103,10 @@ VolumeHomes::Home VolumeHomes::find(const std::string& volume, const Task* previ
     evidence.stored = found->second;
     evidence.storedNode = stateOf(found->second.node);
   }
-  const std::string node = homeOf(evidence), name = nameOf(node);
+  const scheduler::ManagedVolume* managed = parts_.scheduler.managedVolume(volume);
+  const std::string node = managed ? managed->home : homeOf(evidence), name = nameOf(node);
   return {volume, node, name.empty() ? evidence.stored.nodeName : name,
-          stateOf(node) == VolumeEvidence::Node::silent};
+          stateOf(node) == VolumeEvidence::Node::silent, managed && managed->isHeld};
 }
 
 std::vector<std::string> VolumeHomes::holdersOf(const std::string& volume) const {

@@ -29,6 +29,7 @@ class VolumeHomes : public orchestrator::TaskPins {
     const catalog::ObjectIndex& held;
     const catalog::ContainerIndex& index;
     const ServiceDirectory& directory;
+    const scheduler::Scheduler& scheduler;
   };
   // All parts must outlive it.
   explicit VolumeHomes(Parts parts);
@@ -37,11 +38,14 @@ class VolumeHomes : public orchestrator::TaskPins {
   TaskVolumes localVolumesOf(const Service& service, const Task& task) const;
   // Whether the service's tasks stay on a drained node and wait for a lost one.
   bool staysWithData(const Service& service) const;
+  // Whether a volume of the task is being moved or restored, or has a new home.
+  bool evicts(const Service& service, const Task& task) const;
   std::string whyItStays(const catalog::ContainerIndex::Entry& container) const override;
 
   struct Home {
     std::string volume, node, nodeName;  // node is empty for a new volume
     bool isSilent = false;               // the node has not reported its containers
+    bool isHeld = false;                 // the volume is being moved or restored
   };
   // `previous` and `assigned` are as in VolumeEvidence.
   Home find(const std::string& volume, const Task* previous, std::string assigned) const;

@@ -70,7 +70,10 @@ class Planner {
   bool isHere(const Task& task) const {
     return isLive(task) && (task.node.empty() || !node(task.node).isLost);
   }
-  bool isLeaving(const Task& task) const { return !task.node.empty() && !node(task.node).keeps; }
+  bool isLeaving(const Task& task) const {
+    return !task.node.empty() && (!node(task.node).keeps || isEvicted(task));
+  }
+  bool isEvicted(const Task& task) const { return node(task.node).evicted.contains(task.id); }
   bool isCurrent(const Task& task) const {
     return task.revision == service_.revision && !isLeaving(task);
   }
@@ -196,7 +199,7 @@ class Planner {
     bool mustLeave = std::all_of(here.begin(), here.end(),
                                  [this](const Task* each) { return isLeaving(*each); });
     if (mustLeave) {
-      make(key, Instant(0));
+      make(key, Instant(0), isEvicted(*here.front()));
       inFlight_++;
     } else {
       outdated_.push_back(key);
@@ -232,7 +235,8 @@ class Planner {
       if (each == &task || isOver(each->state) || isLost) continue;
       othersEnd = false;
       // It has to go though there is nowhere else to be.
-      bool isStranded = isLeaving(*each) && task.state == State::pending && !task.error.empty();
+      bool isStranded = isEvicted(*each) ||
+                        (isLeaving(*each) && task.state == State::pending && !task.error.empty());
       if (takesOver || !goesFirst || isStranded || each->state == State::pending) stop(*each);
     }
     // It was to relieve one that has ended meanwhile, and its node has no room: any other will do.

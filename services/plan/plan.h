@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -23,9 +24,10 @@ namespace services {
 
 // What a node is for a service.
 struct PlanNode {
-  bool isLost = false;  // with all that ran there
-  bool keeps = true;    // what is there may stay
-  bool takes = true;    // one of each global service
+  bool isLost = false;                 // with all that ran there
+  bool keeps = true;                   // what is there may stay
+  bool takes = true;                   // one of each global service
+  std::set<std::string> evicted = {};  // tasks whose volume is being moved or restored, or has left
 };
 using PlanNodes = std::map<std::string, PlanNode>;  // by id
 

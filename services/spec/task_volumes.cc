@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "labels/storage_policy.h"
 #include "labels/text.h"
 #include "services/spec/spec_json.h"
 #include "services/spec/template.h"
@@ -43,6 +44,37 @@ TaskVolumes volumesOf(const Service& service, const Task& task) {
     volumes.mayStartEmpty = volumes.mayStartEmpty || labels::equalIgnoringCase(choice, "empty");
   }
   return volumes;
+}
+
+std::string storageFault(const Service& service) {
+  auto labelsOf = [](const rapidjson::Value& object) {
+    const std::map<std::string, std::string> given = base::textMap(object, "Labels");
+    return labels::Labels(given.begin(), given.end());
+  };
+  if (service.spec.find("io.drover.") == std::string::npos) return {};
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  if (const labels::Labels own = labels::storageLabelsOf(labelsOf(spec)); !own.empty())
+    return own.begin()->first +
+           ": is a container label; use --container-label, or labels instead of deploy.labels";
+  const rapidjson::Value& container = part(part(spec, "TaskTemplate"), "ContainerSpec");
+  const bool coversAll = !labels::storageLabelsOf(labelsOf(container)).empty();
+  for (const rapidjson::Value& mount : base::elements(container, "Mounts")) {
+    const labels::Labels given = labelsOf(part(mount, "VolumeOptions"));
+    const labels::DecodedStorage decoded = labels::decodeVolumeLabels(given);
+    if (decoded.problem) return decoded.problem->message();
+    const bool isCovered =
+        (coversAll && !base::isTrue(mount, "ReadOnly")) || !labels::storageLabelsOf(given).empty();
+    const VolumeScope scope = scopeOf(mount, service.asked);
+    if (!isCovered || decoded.policy.isShared || scope == VolumeScope::none) continue;
+    const std::string volume(base::text(mount, "Source"));
+    if (scope == VolumeScope::perNode &&
+        (isGlobal(service.asked.mode) || service.asked.replicas > 1))
+      return "volume " + volume + " cannot have a storage policy, because several tasks use its " +
+             "name; use one replica, or put {{.Task.Slot}} into the name";
+    if (service.asked.update.startsFirst || service.asked.rollback.startsFirst)
+      return "volume " + volume + " has a storage policy, so the service must update stop-first";
+  }
+  return {};
 }
 
 std::string homeOf(const VolumeEvidence& evidence) {

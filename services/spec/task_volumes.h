@@ -28,6 +28,9 @@ struct TaskVolumes {
 };
 TaskVolumes volumesOf(const Service& service, const Task& task);
 
+// Returns why the service cannot have its storage labels, or an empty string.
+std::string storageFault(const Service& service);
+
 // The node on which a task last started with a volume.
 struct StoredHome {
   std::string node, nodeName;

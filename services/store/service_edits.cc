@@ -15,6 +15,7 @@
 #include "services/spec/spec_json.h"
 #include "services/spec/task_files.h"
 #include "services/spec/task_request.h"
+#include "services/spec/task_volumes.h"
 
 namespace services {
 namespace {
@@ -84,6 +85,7 @@ void ServiceEdits::tryContainer(const Service& service) const {
     if (auto problem = labels::decode(each.request).problem)
       throw ApiError(400, problem->message());
   }
+  if (std::string fault = storageFault(service); !fault.empty()) throw ApiError(400, fault);
 }
 
 // Whose tasks are to answer for it (clone.h). Its name is its own tasks', without which nobody

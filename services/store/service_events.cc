@@ -51,10 +51,10 @@ bool passes(const docker::FilteredQuery& query, const ServiceEvent& event) {
     std::vector<std::string> values = query.values(filter);
     return values.empty() || std::any_of(values.begin(), values.end(), fits);
   };
-  for (const char* other : {"container", "image", "network", "volume", "daemon", "plugin"}) {
+  for (const char* other : {"container", "image", "network", "daemon", "plugin"}) {
     if (!query.values(other).empty()) return false;
   }
-  for (const char* kind : {"service", "secret", "config", "node"}) {
+  for (const char* kind : {"service", "secret", "config", "node", "volume"}) {
     bool isIt = is(kind, [&](const std::string& wanted) {
       return event.type == kind && (event.id.starts_with(wanted) ||
                                     (name != event.attributes.end() && name->second == wanted));
