@@ -22,7 +22,13 @@ inline constexpr EventKind eventKinds[] = {
     {"node-up", "A node that was down responds again."},
     {"certificate-expiring", "An HTTPS certificate expires in less than 30 days.",
      "certificate-ends"},
-    {"disk-full", "The disk that holds `state_dir` is 90% full."}};
+    {"disk-full", "The disk that holds `state_dir` is 90% full."},
+    {"snapshot-failed", "A snapshot of a volume, or the verification of its snapshots, failed."},
+    {"backup-failed", "A backup of a volume or of the cluster's state failed."},
+    {"backup-overdue", "A volume has had no backup for two periods of its schedule."},
+    {"replica-behind", "A volume's replica has missed its syncs, or its node is down."},
+    {"volume-diverged",
+     "A node returned after a failover, and its copy of the volume was saved as a snapshot."}};
 
 struct Event {
   std::string name;  // "container-unhealthy"
