@@ -93,6 +93,19 @@ void inspect(const Channel& channel, const Arguments& arguments) {
   reportState(channel, state);
 }
 
+// It fails only if another attempt can succeed.
+void seal(const Channel& channel, const Arguments& arguments) {
+  const uint64_t sequence = arguments.number("sequence");
+  Replica replica = arguments.replica();
+  try {
+    replica.seal(arguments.number("epoch"), sequence);
+  } catch (const std::runtime_error&) {
+    if (replica.state().committed.sequence >= std::max<uint64_t>(sequence, 1)) throw;
+    return channel.report("sealed", {{"usable", 0}});
+  }
+  channel.report("sealed", {{"usable", 1}});
+}
+
 void clear(const std::string& path) {
   const base::Fd directory = createDirectory(path);
   for (const std::string& each : listDirectory(directory.get())) removeEntry(directory.get(), each);
@@ -111,7 +124,11 @@ int run(const Channel& channel, const std::string& command, const Arguments& arg
   } else if (command == "inspect") {
     inspect(channel, arguments);
   } else if (command == "seal") {
-    arguments.replica().seal(epoch, arguments.number("sequence"));
+    seal(channel, arguments);
+  } else if (command == "fence") {
+    Replica replica = arguments.replica();
+    replica.enterEpoch(epoch);
+    reportState(channel, replica.state());
   } else if (command == "promote") {
     arguments.replica().promote(epoch, arguments.text("volume"));
   } else if (command == "adopt") {
