@@ -1,0 +1,154 @@
+#include "storage/model/target.h"
+
+#include <algorithm>
+#include <array>
+
+#include "base/api_error.h"
+#include "labels/text.h"
+
+namespace storage {
+namespace {
+
+constexpr std::array credentialNames{"AWS_ACCESS_KEY_ID",    "AWS_SECRET_ACCESS_KEY",
+                                     "AWS_SESSION_TOKEN",    "AWS_DEFAULT_REGION",
+                                     "RESTIC_REST_USERNAME", "RESTIC_REST_PASSWORD"};
+
+[[noreturn]] void refuseTarget(const std::string& why) {
+  throw base::ApiError(400, "invalid backup target: " + why);
+}
+
+// Without a byte order mark and carriage returns.
+std::string normalizedText(std::string_view text) {
+  std::string plain(text.substr(text.starts_with("\xEF\xBB\xBF") ? 3 : 0));
+  std::erase(plain, '\r');
+  if (plain.find('\0') != plain.npos) refuseTarget("the input is not UTF-8 text");
+  return plain;
+}
+
+std::string checkedUrl(std::string_view given) {
+  std::string url(labels::trimmed(given));
+  while (url.size() > 1 && url.back() == '/') url.pop_back();
+  if (url.size() > 1024 || labels::hasControls(url)) refuseTarget("the URL is not valid");
+  if (url.starts_with('/')) {
+    if (url == "/" || (url + "/").find("/../") != url.npos)
+      refuseTarget("the directory must be below / and must not contain \"..\"");
+    return url;
+  }
+  if (url.starts_with("s3://"))
+    refuseTarget("an S3 URL names the server, as in s3:https://s3.amazonaws.com/BUCKET/PREFIX");
+  const std::string kind = url.substr(0, url.find(':') + 1);
+  std::string_view rest = std::string_view(url).substr(kind.size());
+  const bool isHttp = rest.starts_with("http://") || rest.starts_with("https://");
+  const bool hasSlashes = isHttp || rest.starts_with("//");
+  if (hasSlashes) rest.remove_prefix(rest.find("//") + 2);
+  const std::string_view server = rest.substr(0, rest.find('/'));
+  const size_t at = server.rfind('@');
+  if (at != server.npos && server.find(':') < at)
+    refuseTarget("the URL contains a password; pass it with --credentials-stdin");
+  const bool hasPath = server.size() < rest.size();
+  const bool isComplete =
+      (kind == "s3:" && hasPath) || (kind == "rest:" && isHttp) ||
+      (kind == "sftp:" && !isHttp && (hasSlashes ? hasPath : server.find(':') != server.npos));
+  if (!isComplete || server.empty() || server.front() == '-' ||
+      server.substr(at + 1).starts_with('-') || server.find(' ') != server.npos)
+    refuseTarget(
+        "the URL must be s3:SERVER/BUCKET[/PREFIX], sftp:USER@HOST:PATH, "
+        "rest:https://SERVER[/PATH] "
+        "or an absolute directory");
+  return url;
+}
+
+// Accepts a shell's environment file, and a profile of ~/.aws/credentials.
+std::map<std::string, std::string> readCredentials(const std::string& text) {
+  std::map<std::string, std::string> environment;
+  size_t number = 0;
+  for (const labels::Part& part : labels::parts(text, '\n')) {
+    const std::string where = "line " + std::to_string(++number) + " of the credentials ";
+    std::string_view line = part.text;
+    if (line.empty() || std::string_view("#;[").find(line.front()) != line.npos) continue;
+    if (line.starts_with("export ")) line.remove_prefix(7);
+    const size_t equals = line.find('=');
+    std::string_view given = labels::trimmed(line.substr(0, equals));
+    if (labels::equalIgnoringCase(given, "region") || given == "AWS_REGION")
+      given = "AWS_DEFAULT_REGION";
+    const auto* name = std::ranges::find_if(
+        credentialNames, [&](const char* each) { return labels::equalIgnoringCase(each, given); });
+    if (equals == line.npos || name == credentialNames.end())
+      refuseTarget(where + "must be NAME=VALUE, where NAME is " +
+                   labels::alternatives({credentialNames.begin(), credentialNames.end()}));
+    std::string_view value = labels::trimmed(line.substr(equals + 1));
+    if (value.size() >= 2 && value.front() == value.back() && (value[0] == '"' || value[0] == '\''))
+      value = value.substr(1, value.size() - 2);
+    if (!environment.emplace(*name, value).second)
+      refuseTarget(where + "repeats " + *name + "; pass only one profile");
+  }
+  return environment;
+}
+
+// Returns "TYPE KEY" for each line, which may start with a host name as ssh-keyscan prints it.
+std::string readHostKeys(const std::string& text) {
+  std::string keys;
+  for (const labels::Part& line : labels::parts(text, '\n')) {
+    const std::vector<labels::Part> words = labels::parts(line.text, ' ');
+    for (size_t i = 1; i < words.size() && !line.text.starts_with('#'); i++) {
+      if (words[i].text.starts_with("AAAA"))
+        keys.append(words[i - 1].text).append(" ").append(words[i].text).append("\n");
+    }
+  }
+  if (keys.empty())
+    refuseTarget("SFTP needs the server's key; pass --host-key \"$(ssh-keyscan HOST)\"");
+  return keys;
+}
+
+}  // namespace
+
+Target requestedTarget(const rapidjson::Value& request) {
+  Target target;
+  target.url = checkedUrl(base::text(request, "URL"));
+  const std::string credentials = normalizedText(base::text(request, "Credentials"));
+  target.caCertificate = normalizedText(base::text(request, "CACert"));
+  if (!target.caCertificate.empty() && target.caCertificate.find("-----BEGIN") == std::string::npos)
+    refuseTarget("the CA certificate is not in PEM format");
+  if (!target.isSftp()) {
+    target.environment = readCredentials(credentials);
+    // Otherwise restic asks the cloud's metadata service for the host's own credentials.
+    if (target.url.starts_with("s3:") && (target.environment["AWS_ACCESS_KEY_ID"].empty() ||
+                                          target.environment["AWS_SECRET_ACCESS_KEY"].empty()))
+      refuseTarget(
+          "S3 needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY; pass them with "
+          "--credentials-stdin");
+    return target;
+  }
+  target.hostKey = readHostKeys(normalizedText(base::text(request, "HostKey")));
+  const size_t begin = credentials.find("-----BEGIN");
+  if (begin == credentials.npos || credentials.find("PRIVATE KEY") == credentials.npos)
+    refuseTarget("SFTP needs a private key without a passphrase; pass it with --credentials-stdin");
+  target.sshKey = credentials.substr(begin) + "\n";
+  return target;
+}
+
+std::string encodeTarget(const Target& target) {
+  base::JsonWriter json;
+  json.object().member("name", target.name).member("url", target.url).member("key", target.key);
+  json.members("environment", target.environment).member("sshKey", target.sshKey);
+  json.member("hostKey", target.hostKey).member("caCertificate", target.caCertificate);
+  return json.member("readOnly", target.isReadOnly).endObject().text();
+}
+
+std::optional<Target> decodeTarget(std::string_view id, std::string_view text) {
+  const rapidjson::Document json = base::parseJson(text);
+  auto field = [&](const char* name) { return std::string(base::text(json, name)); };
+  Target target{std::string(id),
+                field("name"),
+                field("url"),
+                field("key"),
+                base::textMap(json, "environment"),
+                field("sshKey"),
+                field("hostKey"),
+                field("caCertificate"),
+                base::isTrue(json, "readOnly")};
+  if (target.name.empty() || target.url.empty() || target.key.empty()) return std::nullopt;
+  return target;
+}
+
+}  // namespace storage

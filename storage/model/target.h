@@ -1,0 +1,41 @@
+#pragma once
+
+// A place for backups: the object backup-target/<id>, in JSON. Pure.
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/json.h"
+#include "catalog/object_kind.h"
+
+namespace storage {
+
+struct Target {
+  std::string id, name;
+  std::string url;                                 // without a trailing slash
+  std::string key;                                 // the password of its repositories
+  std::map<std::string, std::string> environment;  // credentials for restic
+  std::string sshKey, hostKey, caCertificate;
+  bool isReadOnly = false;  // it belongs to the cluster that this one was restored from
+
+  bool isDirectory() const { return url.starts_with('/'); }
+  bool isSftp() const { return url.starts_with("sftp:"); }
+};
+
+// Reads URL, Credentials, HostKey and CACert of a request. Throws base::ApiError, whose message
+// holds no credentials.
+Target requestedTarget(const rapidjson::Value& request);
+
+std::string encodeTarget(const Target& target);
+std::optional<Target> decodeTarget(std::string_view id, std::string_view json);
+
+inline constexpr catalog::ObjectKind<Target> targetKind{
+    "backup-target/",
+    [](std::string_view id, const auto& stored) { return decodeTarget(id, stored.value); },
+    encodeTarget, true};
+// There is one of these, which outlives the targets.
+inline constexpr auto recoveryKeyKind = catalog::textKind("recovery-key/", true);
+
+}  // namespace storage

@@ -1,0 +1,118 @@
+#pragma once
+
+// A volume that has a storage policy: the object storage/<id>, in JSON. Nodes are named by their
+// IDs, and times are seconds since 1970. Pure.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "catalog/object_kind.h"
+#include "labels/storage_policy.h"
+
+namespace storage {
+
+// What a node keeps of a volume. The home needs no role.
+enum class Role : uint8_t {
+  replica,
+  former,    // was the home until a move, and still has the volume under its name
+  diverged,  // the same after a failover; its copy may be newer than the replica was
+  archive,   // has snapshots, and a copy that is no longer updated
+  released,  // may delete everything
+};
+
+struct Holder {
+  Role role = Role::replica;
+  int64_t keepsCopyUntil = 0;  // of an archive
+  bool operator==(const Holder&) const = default;
+};
+
+// A container that is stopped for an operation, or recreated after it.
+struct Follower {
+  std::string id;
+  bool ran = false;
+  bool operator==(const Follower&) const = default;
+};
+
+// A change of the home. Volumes that share containers change it together. The first of them has
+// this record, and the one edit that commits it decides for all.
+struct Handover {
+  enum class Phase : uint8_t { stopping, aborted, committed };
+  enum class Cause : uint8_t { move, moveBack, failover };
+  Phase phase = Phase::stopping;
+  Cause cause = Cause::move;
+  std::string from, to;
+  std::vector<std::string> volumes;  // IDs, with this one first
+  std::vector<Follower> containers;  // each after those that it uses
+  uint64_t sequence = 0;             // of a move's last sync
+  bool operator==(const Handover&) const = default;
+};
+
+struct Restore {
+  // While `writing`, the volume is inconsistent, and the restore is repeated until it succeeds.
+  enum class Phase : uint8_t { stopping, writing, done };
+  Phase phase = Phase::stopping;
+  std::string source;  // a volume's ID, which another cluster's backup may have
+  std::string snapshot;
+  std::string target = {};  // has the source's backups, if the source is not in this cluster
+  bool isNew = false;       // the volume has no data of its own
+  std::vector<Follower> containers = {};
+  bool operator==(const Restore&) const = default;
+};
+
+inline Restore restoreIntoNew(std::string source, std::string snapshot, std::string target = {}) {
+  return {Restore::Phase::writing, std::move(source), std::move(snapshot), std::move(target), true};
+}
+
+struct Volume {
+  std::string id, name;
+  std::string home;
+  uint64_t epoch = 1;          // raised with each change of the home
+  uint64_t confirmations = 0;  // raised by the home to prove that it still is the home
+  int64_t created = 0, removed = 0;
+  std::string definition;   // the body of POST /volumes/create
+  bool isExternal = false;  // a device or a plugin holds its data, so it cannot move
+
+  // Later ones override earlier ones.
+  labels::Labels volumeLabels, containerLabels, overrides;
+  std::string labelSource;  // the container or service that containerLabels come from
+
+  std::map<std::string, Holder> holders;
+  std::optional<Handover> handover;
+  std::optional<Restore> restore;
+  // The restart policies that droverd applies in place of the engine, by container ID, in JSON.
+  std::map<std::string, std::string> restarts;
+  std::string backupId;                      // names its repository on a target
+  std::set<std::string> initializedTargets;  // IDs of the targets that have that repository
+
+  // Derived from the labels. If they contradict each other, the policy is empty.
+  labels::StoragePolicy policy;
+  std::string policyError;
+
+  labels::Labels effectiveLabels() const;
+  bool hasRole(const std::string& node, Role role) const;
+  // Whether that node's engine has a volume of this name that is no longer this volume.
+  bool isLeftOn(const std::string& node) const;
+  std::vector<std::string> nodesWith(Role role) const;
+  // Returns the nodes that can have snapshots, replicas first.
+  std::vector<std::string> snapshotNodes() const;
+};
+
+// Sets `policy` and `policyError`.
+void derivePolicy(Volume& volume);
+std::string encodeVolume(const Volume& volume);
+std::optional<Volume> decodeVolume(std::string_view id, std::string_view json);
+
+// The definition can hold the password of a network file system.
+inline constexpr catalog::ObjectKind<Volume> storedVolumeKind{
+    "storage/",
+    [](std::string_view id, const auto& stored) { return decodeVolume(id, stored.value); },
+    encodeVolume, true};
+
+// Returns whether an engine has made the name up.
+bool isAnonymous(std::string_view name);
+
+}  // namespace storage
