@@ -1,0 +1,124 @@
+#include "storage/worker/jobs.h"
+
+#include <algorithm>
+
+#include "base/json.h"
+#include "storage/worker/waiting.h"
+
+namespace storage {
+namespace {
+
+constexpr size_t maxJobs = 500;
+// Of a chore, relative to its first delay.
+constexpr int longestRetryFactor = 15;
+
+}  // namespace
+
+Jobs::Jobs(catalog::Context& context, Peers& peers) : peers_(peers) {
+  peers.handle("job", std::bind_front(&Jobs::inspectHere, this));
+  peers.handle("cancel-job", std::bind_front(&Jobs::cancelHere, this));
+  context.routes.add({"GET", "/drover/jobs/{id}", "job.read",
+                      "Shows a job: `State` (`running`, `done`, `failed`, `canceled`), `Progress`, "
+                      "`Result`, `Error` and `Warnings`."},
+                     [this](const auto& request) { return forward("job", request.object); });
+  context.routes.add({"DELETE", "/drover/jobs/{id}", "job.cancel", "Cancels a job."},
+                     [this](const auto& request) { return forward("cancel-job", request.object); });
+  context.feed.onMembership({nullptr, [this] { entries_.clear(); }});
+}
+
+std::string Jobs::start(std::string kind, std::string volume, Work work) {
+  if (entries_.size() >= maxJobs) {
+    const auto oldest =
+        std::ranges::find_if(entries_, [](const auto& each) { return each->state != "running"; });
+    if (oldest == entries_.end()) throw base::ApiError(429, "too many jobs are running");
+    entries_.erase(oldest);
+  }
+  // The ID names the node, so that any other can forward a request.
+  Entry& entry =
+      *entries_.emplace_back(new Entry{peers_.self() + "-" + catalog::randomId().substr(0, 8),
+                                       std::move(kind), std::move(volume), std::move(work)});
+  entry.task.spawn(run(entry));
+  return shown(entry);
+}
+
+base::Task<> Jobs::run(Entry& entry) {
+  try {
+    co_await entry.work(entry.job);
+    entry.state = "done";
+  } catch (const std::exception& error) {
+    entry.state = "failed";
+    entry.error = error.what();
+  }
+  entry.work = nullptr;
+}
+
+base::Task<std::string> Jobs::forward(std::string operation, std::string id) {
+  const std::string node = id.substr(0, id.find('-'));
+  if (!peers_.find(node)) throw base::ApiError(404, "no such job: " + id);
+  const std::string response = co_await peers_.call(node, operation, idRequest(id));
+  co_return operation == "job" ? response : "";
+}
+
+Jobs::Entry& Jobs::find(std::string_view request) {
+  const std::string id = requestedId(request);
+  const auto found = std::ranges::find(entries_, id, &Entry::id);
+  if (found == entries_.end())
+    throw base::ApiError(404,
+                         "no such job: " + id + "; jobs end when their node's droverd restarts");
+  return **found;
+}
+
+base::Task<std::string> Jobs::inspectHere(std::string request) {
+  co_return shown(find(request));
+}
+
+base::Task<std::string> Jobs::cancelHere(std::string request) {
+  Entry& entry = find(request);
+  if (entry.state == "running") entry.state = "canceled";
+  entry.task.cancelAll();
+  entry.work = nullptr;
+  co_return "{}";
+}
+
+std::string Jobs::shown(const Entry& entry) {
+  base::JsonWriter json;
+  json.object().member("ID", entry.id).member("Kind", entry.kind).member("Volume", entry.volume);
+  json.member("State", entry.state).member("Progress", entry.job.progress);
+  json.member("Error", entry.error).member("Result", entry.job.result);
+  return json.members("Warnings", entry.job.warnings).endObject().text();
+}
+
+void Chores::run(const std::string& key, base::Task<> task, OnEnd onEnd,
+                 base::milliseconds firstRetry) {
+  if (const auto failed = failed_.find(key);
+      failed != failed_.end() && loop_.now() < failed->second.retryAt())
+    return controller_.wakeAt(failed->second.retryAt());
+  if (running_.insert(key).second)
+    controller_.spawn(carryOut(key, std::move(task), std::move(onEnd), firstRetry));
+}
+
+base::Task<> Chores::carryOut(std::string key, base::Task<> task, OnEnd onEnd,
+                              base::milliseconds firstRetry) {
+  // The pass that starts a chore iterates over state that the chore changes.
+  co_await loop_.nextTurn();
+  const std::string error = co_await errorOf(std::move(task));
+  running_.erase(key);
+  controller_.wakeAfter(base::milliseconds(20));
+  if (error.empty()) {
+    failed_.erase(key);
+  } else {
+    const auto [failed, isFirst] =
+        failed_.try_emplace(key, firstRetry, firstRetry * longestRetryFactor);
+    failed->second.fail(loop_.now());
+    if (isFirst && !onEnd)
+      log_.warn("storage operation failed, retrying", {{"operation", key}, {"reason", error}});
+  }
+  if (onEnd) onEnd(error);
+}
+
+void Chores::clear() {
+  running_.clear();
+  failed_.clear();
+}
+
+}  // namespace storage

@@ -1,0 +1,60 @@
+#pragma once
+
+// What the operations and controllers of this folder share.
+
+#include <string>
+
+#include "orchestrator/module.h"
+#include "services/module.h"
+#include "storage/worker/jobs.h"
+#include "storage/worker/pauses.h"
+#include "storage/worker/reports.h"
+#include "storage/worker/workers.h"
+
+namespace storage {
+
+// The kinds of locks, by volume ID, in the order in which they are taken.
+inline constexpr const char* backupLock = "backup";
+inline constexpr const char* snapshotLock = "snapshot";
+inline constexpr const char* captureLock = "capture";
+
+struct Site {
+  Site(catalog::Context& c, scheduler::Scheduler& placement, volumes::VolumeClaims& names,
+       orchestrator::Module& containers, services::Module& swarm, hooks::Runner& hooks,
+       const StorageSettings& given, const orchestrator::HealingSettings& fencing,
+       const std::string& stateDir)
+      : context(c),
+        scheduler(placement),
+        claims(names),
+        orchestrator(containers),
+        services(swarm),
+        settings(given),
+        healing(fencing),
+        directory(stateDir + "/storage"),
+        locks(c.loop),
+        peers(c),
+        volumes(c.store, c.feed),
+        workers(c, volumes, peers, locks, settings),
+        pauses(c, directory),
+        reports(c, volumes, peers, locks, hooks, swarm.events, directory + "/status") {}
+
+  bool isHome(const Volume& volume) const { return !volume.removed && volume.home == peers.self(); }
+
+  catalog::Context& context;
+  scheduler::Scheduler& scheduler;
+  volumes::VolumeClaims& claims;
+  orchestrator::Module& orchestrator;
+  services::Module& services;
+  const StorageSettings settings;
+  const orchestrator::HealingSettings healing;
+  const std::string directory;  // for this node's own files
+
+  Locks locks;
+  Peers peers;
+  Directory volumes;
+  Workers workers;
+  Pauses pauses;
+  Reports reports;
+};
+
+}  // namespace storage

@@ -1,0 +1,134 @@
+#include "storage/worker/worker_image.h"
+
+#include <sys/stat.h>
+
+#include <array>
+#include <cstdio>
+#include <filesystem>
+#include <fstream>
+#include <numeric>
+#include <sstream>
+#include <stdexcept>
+#include <vector>
+
+#include "base/command.h"
+#include "base/digest.h"
+#include "docker/internal_objects.h"
+
+// See cmake/volume_program.cmake.
+extern "C" const char droverVolumeProgram[], droverVolumeProgramEnd[];
+
+namespace storage {
+namespace {
+
+constexpr size_t tarBlock = 512;
+
+std::string_view volumeProgram() {
+  return {droverVolumeProgram, droverVolumeProgramEnd};
+}
+
+std::vector<std::string> programsInPath(const std::string& name) {
+  const char* path = std::getenv("PATH");
+  std::istringstream directories(path ? path : "/usr/bin");
+  std::vector<std::string> found;
+  for (std::string each; std::getline(directories, each, ':');) {
+    if (::access(each.append("/").append(name).c_str(), X_OK) == 0) found.push_back(each);
+  }
+  return found;
+}
+
+// Earlier versions fill in sparse files and damage some link targets.
+bool isRecentRestic(const std::string& program) {
+  if (::access(program.c_str(), X_OK) != 0) return false;
+  std::istringstream output(base::runCommand({program, "version"}).out);
+  std::string name;
+  std::array<int, 3> version{};
+  char dot = 0;
+  output >> name >> version[0] >> dot >> version[1] >> dot >> version[2];
+  return name == "restic" && version >= std::array{0, 17, 1};
+}
+
+std::string findRestic(const std::string& setting) {
+  std::vector<std::string> candidates = programsInPath("restic");
+  candidates.insert(candidates.begin(),
+                    {"/usr/libexec/drover/restic", "/usr/local/libexec/drover/restic"});
+  if (!setting.empty()) candidates = {setting};
+  for (const std::string& each : candidates) {
+    if (isRecentRestic(each)) return each;
+  }
+  throw std::runtime_error(
+      "storage needs restic 0.17.1 or later; install it, or name it in the setting storage_restic");
+}
+
+void addProgram(ImageFiles& files, const std::string& name, const std::string& program) {
+  files.paths[name] = program;
+  std::istringstream output(base::runCommand({"ldd", program}).out);
+  for (std::string word; output >> word;) {
+    if (word.starts_with('/')) files.paths[word] = word;
+  }
+}
+
+// In the ustar format of POSIX.
+void appendEntry(std::string& archive, std::string_view path, std::string_view content,
+                 char type = '0') {
+  std::string header(tarBlock, '\0');
+  auto putNumber = [&](size_t at, int digits, size_t value) {
+    std::array<char, 24> text{};
+    std::snprintf(text.data(), text.size(), "%0*zo", digits, value);
+    header.replace(at, digits, text.data(), digits);
+  };
+  if (path.size() > 100) throw std::runtime_error("the path " + std::string(path) + " is too long");
+  path.substr(1).copy(header.data(), 99);
+  putNumber(100, 7, 0755);
+  putNumber(124, 11, content.size());
+  header.replace(148, 9, std::string(8, ' ') + type);
+  header.replace(257, 8,
+                 std::string("ustar\0"
+                             "00",
+                             8));
+  putNumber(148, 6,
+            std::accumulate(header.begin(), header.end(), size_t{0},
+                            [](size_t sum, char c) { return sum + static_cast<uint8_t>(c); }));
+  header[154] = '\0';
+  archive.append(header).append(content).append(-content.size() % tarBlock, '\0');
+}
+
+}  // namespace
+
+ImageFiles findImageFiles(const std::string& restic) {
+  ImageFiles files;
+  addProgram(files, "/restic", findRestic(restic));
+  if (const std::vector<std::string> ssh = programsInPath("ssh"); !ssh.empty())
+    addProgram(files, "/usr/bin/ssh", ssh.front());
+  for (const char* each :
+       {"/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/certs/ca-certificates.crt"}) {
+    if (std::filesystem::exists(each)) files.paths["/etc/ssl/certs/ca-certificates.crt"] = each;
+  }
+  std::ostringstream versions;
+  versions << base::sha256(volumeProgram());
+  for (const auto& [name, path] : files.paths) {
+    struct stat status {};
+    ::stat(path.c_str(), &status);
+    versions << name << " " << status.st_size << " " << status.st_mtime << "\n";
+  }
+  files.name =
+      std::string(docker::internalPrefix) + "worker:" + base::sha256(versions.str()).substr(0, 12);
+  return files;
+}
+
+std::string imageArchive(const ImageFiles& files) {
+  std::string archive;
+  appendEntry(archive, "/data", "", '5');
+  appendEntry(archive, "/drover-volume", volumeProgram());
+  appendEntry(archive, "/etc/passwd", "root:x:0:0::/tmp:/drover-volume\n");  // ssh needs it
+  for (const auto& [name, path] : files.paths) {
+    std::string content(std::filesystem::file_size(path), '\0');
+    if (!std::ifstream(path, std::ios::binary)
+             .read(content.data(), static_cast<std::streamsize>(content.size())))
+      throw std::runtime_error("cannot read " + path);
+    appendEntry(archive, name, content);
+  }
+  return archive.append(2 * tarBlock, '\0');
+}
+
+}  // namespace storage

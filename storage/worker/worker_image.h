@@ -1,0 +1,21 @@
+#pragma once
+
+// The image of the workers, assembled from this host's programs: drover-volume, which droverd
+// embeds, restic, ssh, their libraries, and the CA certificates. Both functions block.
+
+#include <map>
+#include <string>
+
+namespace storage {
+
+struct ImageFiles {
+  std::string name;                          // of the image; it changes with any of the files
+  std::map<std::string, std::string> paths;  // on the host, by path in the image
+};
+
+// `restic` is the setting storage_restic. Throws if there is no restic that is new enough.
+ImageFiles findImageFiles(const std::string& restic);
+// Returns a tar archive.
+std::string imageArchive(const ImageFiles& files);
+
+}  // namespace storage

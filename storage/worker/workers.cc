@@ -1,0 +1,268 @@
+#include "storage/worker/workers.h"
+
+#include <filesystem>
+
+#include "base/fault.h"
+#include "base/json.h"
+#include "base/offload.h"
+#include "base/url.h"
+#include "docker/image_pull.h"
+#include "docker/internal_objects.h"
+#include "storage/model/snapshot.h"
+#include "storage/worker/worker_image.h"
+
+namespace storage {
+namespace {
+
+// The index of 1 TB takes 1.5 GB, twice during a comparison.
+constexpr int64_t workerMemoryLimit = int64_t{4} << 30;
+// A quarter of what other containers get when the CPUs are busy.
+constexpr int workerCpuShares = 256;
+constexpr const char* mountsLabel = "drover.storage.mounts";
+
+struct WorkerMount {
+  std::string source, target;
+  bool isReadOnly = false;
+};
+
+struct WorkerSpec {
+  std::string image;
+  std::vector<WorkerMount> mounts = {};
+  std::string network = "none";
+  bool isJob = false;
+  bool isHostRoot = false;  // also with userns-remap
+};
+
+std::string mountsKey(const WorkerSpec& spec) {
+  return spec.image + " " + std::to_string(spec.mounts.size());
+}
+
+std::string createBody(const WorkerSpec& spec) {
+  base::JsonWriter json;
+  json.object().member("Image", spec.image);
+  json.members("Cmd", words("/drover-volume", "idle", spec.isJob ? "limit=60" : "limit=0"));
+  json.members("Env", words("PATH=/usr/bin", "HOME=/tmp", "GOMEMLIMIT=1GiB"));
+  json.member("NetworkDisabled", spec.network == "none");
+  json.object("Labels").member(mountsLabel, mountsKey(spec)).endObject();
+  json.object("HostConfig").member("NetworkMode", spec.network).member("ReadonlyRootfs", true);
+  json.members("CapDrop", words("ALL"));
+  json.members("CapAdd", words("CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "MKNOD", "SETFCAP"));
+  json.members("SecurityOpt", words("no-new-privileges", "label=disable"));
+  json.member("Memory", workerMemoryLimit).member("CpuShares", workerCpuShares);
+  json.member("AutoRemove", spec.isJob).member("UsernsMode", spec.isHostRoot ? "host" : "");
+  json.member("Init", false).object("Tmpfs").member("/tmp", "").endObject();
+  json.object("RestartPolicy").member("Name", spec.isJob ? "no" : "always").endObject();
+  json.object("LogConfig").member("Type", "none").endObject().list("Mounts");
+  for (const WorkerMount& each : spec.mounts) {
+    const bool isBind = each.source.starts_with('/');
+    json.object().member("Type", isBind ? "bind" : "volume").member("Source", each.source);
+    json.member("Target", each.target).member("ReadOnly", each.isReadOnly);
+    if (!isBind) json.object("VolumeOptions").member("NoCopy", true).endObject();
+    json.endObject();
+  }
+  return json.endList().endObject().endObject().text();
+}
+
+}  // namespace
+
+std::string workerName(const std::string& volumeId) {
+  if (!isPlainName(volumeId)) throw base::ApiError(400, "invalid volume ID");
+  return std::string(docker::internalPrefix) + volumeId;
+}
+
+Workers::Workers(catalog::Context& context, const Directory& volumes, Peers& peers, Locks& locks,
+                 const StorageSettings& settings)
+    : context_(context),
+      volumes_(volumes),
+      peers_(peers),
+      locks_(locks),
+      settings_(settings),
+      removals_(base::tellFaults(context.log, "storage workers")) {
+  peers.handle("worker", std::bind_front(&Workers::ensureHere, this));
+  peers.handle("job-worker", std::bind_front(&Workers::startJobHere, this));
+}
+
+base::Task<Worker> Workers::ensure(std::string node, std::string volumeId) {
+  co_await peers_.call(node, "worker", idRequest(volumeId));
+  co_return Worker{context_.nodeClient, peers_.reachable(node), workerName(volumeId)};
+}
+
+base::Task<std::string> Workers::ensureHere(std::string request) {
+  const std::string id = requestedId(request), name = workerName(id);
+  const Locks::Guard lock = co_await locks_.acquire("worker", id);
+  WorkerSpec spec;
+  spec.image = co_await ensureImage();
+  spec.mounts.push_back({name, storePath});
+  // Until a promotion has ended, the volume's directory may still be replaced.
+  const Volume* volume = volumes_.find(id);
+  const Handover* handover = volume ? volumes_.handoverOf(*volume) : nullptr;
+  const bool isArriving = handover && handover->to == peers_.self() && volumes_.isHeld(*volume);
+  if (volume && !isArriving &&
+      ((volume->home == peers_.self() && !volume->removed) || volume->isLeftOn(peers_.self()))) {
+    const WorkerMount live{volume->name, livePath, true};
+    // The engine would create a missing volume.
+    const std::optional<std::string> exists = co_await inspectVolume(live.source);
+    if (exists) spec.mounts.push_back(live);
+  }
+
+  const catalog::NodeReply found =
+      co_await context_.nodeClient.inspect(catalog::NodeClient::here(), name);
+  const rapidjson::Document json = base::parseJson(found.body);
+  const rapidjson::Value& state = base::child(json, "State");
+  if (base::text(state, "Status") == "running" &&
+      base::text(base::child(base::child(json, "Config"), "Labels"), mountsLabel) ==
+          mountsKey(spec))
+    co_return "{}";
+  if (found.status != 404) co_await remove(name);
+  checked_.erase(id);
+  co_await createAndStart(name, createBody(spec));
+  co_return "{}";
+}
+
+base::Task<Workers::JobWorker> Workers::startJob(std::string node, JobNeeds needs) {
+  base::JsonWriter json;
+  json.object().member("Store", needs.store).member("Volume", needs.volume);
+  json.member("Directory", needs.directory).member("ReadOnly", needs.isDirectoryReadOnly);
+  json.member("Network", needs.hasNetwork).member("EngineVolumes", needs.hasEngineVolumes);
+  const std::string started = co_await peers_.call(node, "job-worker", json.endObject().text());
+  auto removeLater = [this](const Worker* worker) {
+    removals_.spawn(removeOn(worker->node, worker->container));
+    delete worker;
+  };
+  co_return JobWorker(new Worker{context_.nodeClient, peers_.reachable(node), requestedId(started)},
+                      removeLater);
+}
+
+base::Task<std::string> Workers::startJobHere(std::string request) {
+  const rapidjson::Document needs = base::parseJson(request);
+  const std::string store(base::text(needs, "Store")), volume(base::text(needs, "Volume"));
+  const std::string directory(base::text(needs, "Directory"));
+  WorkerSpec spec;
+  spec.image = co_await ensureImage();
+  spec.isJob = true;
+  if (!store.empty()) spec.mounts.push_back({workerName(store), storePath});
+  if (!volume.empty()) spec.mounts.push_back({volume, livePath});
+  if (!directory.empty())
+    spec.mounts.push_back({directory, targetPath, base::isTrue(needs, "ReadOnly")});
+  if (base::isTrue(needs, "EngineVolumes")) {
+    const std::filesystem::path mountpoint = co_await mountpointOf(workerName(store));
+    spec.mounts.push_back({mountpoint.parent_path().parent_path(), engineVolumesPath});
+    spec.isHostRoot = true;
+  }
+  if (base::isTrue(needs, "Network")) spec.network = "host";
+  const std::string name = workerName("job-" + catalog::randomId());
+  const std::string error = co_await errorOf(createAndStart(name, createBody(spec)));
+  if (error.empty()) co_return idRequest(name);
+  if (spec.network != "host" || error.find("user namespaces") == error.npos)
+    throw base::ApiError(409, error);
+  spec.network = "bridge";  // the engine runs with userns-remap
+  co_await createAndStart(name, createBody(spec));
+  co_return idRequest(name);
+}
+
+base::Task<> Workers::createAndStart(std::string name, std::string body) {
+  const catalog::NodeReply created = co_await callEngine(
+      catalog::changeCall("POST", "/containers/create?name=" + name, std::move(body)));
+  requireDone(created, "create a storage worker");
+  const catalog::NodeReply started =
+      co_await callEngine(catalog::changeCall("POST", "/containers/" + name + "/start"));
+  if (!started.done) co_await errorOf(remove(name));
+  requireDone(started, "start a storage worker");
+}
+
+base::Task<std::string> Workers::ensureImage() {
+  const Locks::Guard lock = co_await locks_.acquire("worker", "image");
+  catalog::NodeReply found;
+  if (!image_.empty())
+    found = co_await callEngine(catalog::changeCall("GET", "/images/" + image_ + "/json"));
+  if (found.done) co_return image_;
+  auto find = [restic = settings_.restic] { return findImageFiles(restic); };
+  ImageFiles files;
+  try {
+    files = co_await base::offload(context_.loop, std::move(find));
+  } catch (const std::exception& error) {
+    throw base::ApiError(409, "node " + peers_.nameOf(peers_.self()) + ": " + error.what());
+  }
+  found = co_await callEngine(catalog::changeCall("GET", "/images/" + files.name + "/json"));
+  if (!found.done) {
+    auto pack = [files] { return imageArchive(files); };
+    base::HttpCall call =
+        catalog::changeCall("POST", "/images/create?fromSrc=-&repo=" + files.name);
+    call.headers = "Content-Type: application/x-tar\r\n";
+    call.body = co_await base::offload(context_.loop, std::move(pack));
+    const base::HttpReply reply = co_await context_.engine.call(std::move(call));
+    if (const base::Status imported = docker::pulled(reply); !imported.ok())
+      throw base::ApiError(409, "cannot import the storage workers' image: " + imported.why());
+  }
+  removals_.spawn(removeOtherImages(files.name));
+  co_return image_ = files.name;
+}
+
+// An image that a worker still uses is removed after the next start of droverd.
+base::Task<> Workers::removeOtherImages(std::string current) {
+  const std::string filter =
+      R"({"reference":[")" + std::string(docker::internalPrefix) + R"(worker"]})";
+  const catalog::NodeReply listed = co_await callEngine(
+      catalog::changeCall("GET", "/images/json?filters=" + base::encodeQueryValue(filter)));
+  const rapidjson::Document images = base::parseJson(listed.body);
+  for (const rapidjson::Value& image : base::elements(images)) {
+    for (const std::string& tag : base::texts(image, "RepoTags")) {
+      if (docker::isInternalName(tag) && tag != current)
+        co_await callEngine(catalog::changeCall("DELETE", "/images/" + tag));
+    }
+  }
+}
+
+base::Task<> Workers::remove(std::string container) {
+  const catalog::NodeReply reply =
+      co_await callEngine(catalog::changeCall("DELETE", "/containers/" + container + "?force=1"));
+  if (reply.status != 404) requireDone(reply, "remove a storage worker");
+}
+
+base::Task<> Workers::removeOn(cluster::Node node, std::string container) {
+  co_await context_.loop.nextTurn();  // droverd may be stopping
+  co_await context_.nodeClient.call(
+      std::move(node), catalog::changeCall("DELETE", "/containers/" + container + "?force=1"));
+}
+
+base::Task<Locks::Guard> Workers::unmountVolume(std::string volumeId) {
+  Locks::Guard lock = co_await locks_.acquire("worker", volumeId);
+  co_await remove(workerName(volumeId));
+  co_return std::move(lock);
+}
+
+base::Task<> Workers::removeStore(std::string volumeId) {
+  const Locks::Guard lock = co_await unmountVolume(volumeId);
+  const catalog::NodeReply reply =
+      co_await callEngine(catalog::changeCall("DELETE", "/volumes/" + workerName(volumeId)));
+  if (reply.status != 404) requireDone(reply, "remove a replica");
+}
+
+base::Task<std::optional<std::string>> Workers::inspectVolume(std::string name) {
+  catalog::NodeReply reply =
+      co_await callEngine(catalog::changeCall("GET", "/volumes/" + base::encodeQueryValue(name)));
+  if (reply.status == 404) co_return std::nullopt;
+  requireDone(reply, "inspect volume " + name);
+  co_return std::move(reply.body);
+}
+
+base::Task<std::string> Workers::mountpointOf(std::string name) {
+  const std::optional<std::string> inspection = co_await inspectVolume(name);
+  std::string mountpoint(base::text(base::parseJson(inspection.value_or("")), "Mountpoint"));
+  if (!mountpoint.ends_with("/" + name + "/_data"))
+    throw base::ApiError(409, "volume " + name + " is not a directory of the local driver");
+  co_return mountpoint;
+}
+
+base::Task<std::string> Workers::pathOfVolume(std::string name) {
+  co_await mountpointOf(name);
+  co_return std::string(engineVolumesPath) + "/" + name + "/_data";
+}
+
+base::Task<catalog::NodeReply> Workers::callEngine(base::HttpCall call) {
+  cluster::Node here = catalog::NodeClient::here();
+  here.name = peers_.nameOf(peers_.self());
+  return context_.nodeClient.call(std::move(here), std::move(call));
+}
+
+}  // namespace storage
