@@ -1,0 +1,334 @@
+#include "storage/jobs/adoption.h"
+
+#include "base/url.h"
+#include "base/wall_clock.h"
+#include "docker/internal_objects.h"
+#include "labels/identity.h"
+#include "orchestrator/model/container_labels.h"
+
+namespace storage {
+namespace {
+
+constexpr std::chrono::minutes adoptUnusedAfter(5);
+
+labels::Labels labelsIn(const rapidjson::Value& volume) {
+  const std::map<std::string, std::string> given = base::textMap(volume, "Labels");
+  return labels::storageLabelsOf({given.begin(), given.end()});
+}
+
+// Compose gives a recreated container its name later.
+std::string sourceNameOf(const labels::Labels& given, const std::string& name) {
+  if (const auto service = given.find("com.docker.swarm.service.name"); service != given.end())
+    return "service " + service->second;
+  const std::string service = labels::identityOf(given).fullService();
+  return service.empty() ? "container " + name : "service " + service;
+}
+
+bool mentionsDrover(const catalog::LabelList& all) {
+  return std::ranges::any_of(all,
+                             [](const auto& each) { return each.first.starts_with("io.drover."); });
+}
+
+}  // namespace
+
+base::Task<> createEngineVolume(Site& site, std::string definition) {
+  const catalog::NodeReply reply = co_await site.context.nodeClient.call(
+      site.peers.reachable(site.peers.self()),
+      catalog::changeCall("POST", "/volumes/create", std::move(definition)));
+  requireDone(reply, "create the volume");
+}
+
+Adoption::Adoption(Site& site)
+    : site_(site),
+      chores_(site.context, controller_),
+      controller_(
+          site.context,
+          {.name = "storage-adoption",
+           .delay = milliseconds(50),
+           .resync = std::chrono::minutes(1)},
+          [this] { reconcile(); }, [this] { chores_.clear(); }) {
+  auto consider = [this](const cluster::NodeId& owner, bool hasLabels) {
+    if (owner != site_.context.nodes.self()) return;
+    hasSeenLabels_ = hasSeenLabels_ || hasLabels;
+    if (hasSeenLabels_ || !site_.volumes.all().empty()) controller_.wake();
+  };
+  site.context.feed.on(
+      catalog::containerKind, {[consider](const auto& record) {
+        const catalog::ContainerFacts& facts = record.value;
+        if (facts.volumes.empty()) return;
+        consider(record.owner,
+                 mentionsDrover(facts.labels) &&
+                     !labels::storageLabelsOf(orchestrator::mapped(facts.labels)).empty());
+      }});
+  site.context.feed.on(
+      catalog::volumeKind,
+      {[consider](const auto& record) { consider(record.owner, record.value.hasStoragePolicy); },
+       [consider](const cluster::NodeId& owner, const std::string&) { consider(owner, false); }});
+  site.volumes.onChange([this] { controller_.wake(); });
+}
+
+void Adoption::reconcile() {
+  if (!hasSeenLabels_ && site_.volumes.all().empty()) return;
+  const std::optional<cluster::Node> self = site_.peers.find(site_.peers.self());
+  if (!self || !self->complete) return;
+  std::set<std::string> names;
+  site_.context.records.eachOfOurs(catalog::volumeKind.prefix, [&](const std::string& key,
+                                                                   const auto& record) {
+    const std::string& name = *names.insert(key.substr(catalog::volumeKind.prefix.size())).first;
+    if (!isAnonymous(name)) reconcileVolume(name, labelsIn(base::parseJson(record.value)));
+  });
+  std::erase_if(unusedSince_, [&](const auto& each) { return !names.contains(each.first); });
+  for (const auto& [id, volume] : site_.volumes.all()) {
+    if (site_.isHome(volume) && !names.contains(volume.name) && !site_.volumes.handoverOf(volume))
+      chores_.run("check " + volume.name, checkExists(volume), nullptr, std::chrono::seconds(5));
+  }
+}
+
+void Adoption::reconcileVolume(const std::string& name, const labels::Labels& own) {
+  const Volume* volume = site_.volumes.named(name);
+  if (volume && !site_.isHome(*volume)) {
+    if (!site_.peers.find(volume->home) && !volume->holders.contains(site_.peers.self()) &&
+        !volume->handover)
+      chores_.run("reclaim " + name, reclaim(*volume), nullptr, std::chrono::seconds(20));
+    return;
+  }
+  std::optional<LabelSource> source = containerLabelsOf(name, volume);
+  if (volume) {
+    if (source &&
+        (source->labels != volume->containerLabels || source->name != volume->labelSource))
+      chores_.run("relabel " + name, relabel(volume->id, std::move(*source)));
+    return;
+  }
+  const bool hasOwnPolicy = own.size() > own.count(labels::restoreFromLabel);
+  const bool isLeftHere = std::ranges::any_of(site_.volumes.all(), [&](const auto& each) {
+    return each.second.name == name && each.second.isLeftOn(site_.peers.self());
+  });
+  const cluster::NodeId self = site_.context.nodes.self();
+  if ((!source && !hasOwnPolicy) || isLeftHere ||
+      catalog::volumeFactsOn(site_.context.records, self, name).isPerNode)
+    return;
+  const base::Time now = site_.context.loop.now();
+  const base::Time due = unusedSince_.try_emplace(name, now).first->second + adoptUnusedAfter;
+  if (now >= due || !volumes::usersOn(site_.context.index, self, name).empty()) {
+    chores_.run("adopt " + name, adoptUnlessStale(name), nullptr, std::chrono::seconds(5));
+  } else {
+    controller_.wakeAt(due);
+  }
+}
+
+// The newest container with labels decides. The labels outlive their container, until one with its
+// name comes without them.
+std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::string& name,
+                                                                 const Volume* volume) const {
+  std::map<std::string, User> newest;  // by source
+  for (const auto* entry :
+       volumes::usersOn(site_.context.index, site_.context.nodes.self(), name)) {
+    std::optional<User> user = recordedUser(site_, *entry);
+    if (!user || !user->writes(name)) continue;
+    const auto [known, isNew] = newest.emplace(sourceNameOf(user->labels, user->name), *user);
+    if (std::pair(user->created, user->isActive()) >
+        std::pair(known->second.created, known->second.isActive()))
+      known->second = std::move(*user);
+  }
+  std::optional<LabelSource> found;
+  int64_t foundCreated = 0;
+  labels::Labels all;
+  for (const auto& [source, user] : newest) {
+    const labels::Labels own = labels::storageLabelsOf(user.labels);
+    if (own.contains(labels::volumesLabel)) all[labels::volumesLabel] = "move";
+    const int64_t rank = own.size() > own.count(labels::volumesLabel) ? user.created : 0;
+    if (own.empty() || (found && rank <= foundCreated)) continue;
+    found = {own, source};
+    foundCreated = rank;
+  }
+  if (found) found->labels.merge(all);
+  if (!found && volume && newest.contains(volume->labelSource)) return LabelSource();
+  return found;
+}
+
+base::Task<> Adoption::relabel(std::string id, LabelSource source) {
+  Directory::Change change = [&](Volume& each) {
+    each.containerLabels = source.labels;
+    each.labelSource = source.name;
+    return site_.isHome(each);
+  };
+  co_await site_.volumes.update(std::move(id), std::move(change));
+}
+
+// A node that was away must first learn of the objects that exist.
+base::Task<> Adoption::adoptUnlessStale(std::string name) {
+  const base::Time synced = site_.context.leadership.enteredAt() + std::chrono::seconds(10);
+  if (!site_.context.leadership.isSynced(synced))
+    throw std::runtime_error("this node has not heard from all others yet");
+  co_await adopt(std::move(name));
+}
+
+base::Task<std::string> Adoption::adopt(std::string name, std::optional<Volume> from) {
+  const Locks::Guard lock = co_await site_.locks.acquire("adopt", name);
+  if (const Volume* known = site_.volumes.named(name)) co_return known->id;
+  const std::optional<std::string> inspection = co_await site_.workers.inspectVolume(name);
+  if (!inspection) throw base::ApiError(404, "no such volume: " + name);
+  const rapidjson::Document json = base::parseJson(*inspection);
+  Volume volume = from.value_or(Volume());
+  volume.id = catalog::randomId();
+  if (volume.backupId.empty()) volume.backupId = volume.id;
+  volume.name = name;
+  volume.home = site_.peers.self();
+  volume.created = base::unixTime();
+  base::JsonWriter definition;
+  definition.object().member("Name", name).member("Driver", base::text(json, "Driver"));
+  definition.members("DriverOpts", base::textMap(json, "Options"));
+  volume.definition =
+      definition.members("Labels", base::textMap(json, "Labels")).endObject().text();
+  volume.isExternal =
+      base::text(json, "Driver") != "local" || !base::textMap(json, "Options").empty();
+  volume.volumeLabels = labelsIn(json);
+  if (std::optional<LabelSource> source = containerLabelsOf(name, nullptr)) {
+    volume.containerLabels = std::move(source->labels);
+    volume.labelSource = std::move(source->name);
+  }
+  co_await site_.context.store.create(storedVolumeKind, volume.id, volume, catalog::Wait::allNodes,
+                                      name);
+  site_.context.log.info("volume has a storage policy", {{"volume", name}, {"id", volume.id}});
+  co_return volume.id;
+}
+
+// A host that leaves and joins again has the same volumes under a new node ID.
+base::Task<> Adoption::reclaim(Volume volume) {
+  const std::optional<std::string> store =
+      co_await site_.workers.inspectVolume(workerName(volume.id));
+  if (!store && !volume.policy.isShared)
+    throw std::runtime_error("the volume's home has left the cluster, and this is another copy");
+  Directory::Change change = [&](Volume& each) {
+    if (each.epoch != volume.epoch) return false;
+    each.home = site_.peers.self();
+    each.epoch++;
+    return true;
+  };
+  co_await site_.volumes.update(volume.id, std::move(change));
+}
+
+base::Task<> Adoption::checkExists(Volume volume) {
+  const std::optional<std::string> exists = co_await site_.workers.inspectVolume(volume.name);
+  if (!exists && volume.policy.isShared) co_await createEngineVolume(site_, volume.definition);
+  if (!exists && !volume.policy.isShared) co_await homeWorker(site_, volume);
+  co_await base::sleepFor(site_.context.loop, std::chrono::seconds(1));  // for its record
+}
+
+base::Task<std::optional<Restore>> Adoption::checkLabels(labels::Labels given) {
+  const labels::DecodedStorage decoded = labels::decodeVolumeLabels(given);
+  if (decoded.problem) throw base::ApiError(400, decoded.problem->message());
+  const labels::StoragePolicy& policy = decoded.policy;
+  if (policy.restoreVolume.empty()) co_return std::nullopt;
+  const RestoreSource source = co_await findSource(
+      site_, site_.volumes.namedOrRemoved(policy.restoreVolume), policy.restoreSnapshot);
+  co_return restoreIntoNew(source.volume.id, source.snapshot.id);
+}
+
+base::Task<> Adoption::release(std::string id) {
+  const Volume volume = site_.volumes.get(id);
+  if (site_.volumes.handoverOf(volume) && site_.peers.find(volume.home))
+    throw base::ApiError(409, "remove " + volume.name + ": the volume is being moved");
+  const std::vector<Volume> alone{volume};
+  const std::vector<User> users = co_await usersOf(site_, alone);
+  if (!users.empty())
+    throw base::ApiError(
+        409, "remove " + volume.name + ": volume is in use - [" + users.front().id + "]");
+  const Locks::Guard adopting = co_await site_.locks.acquire("adopt", volume.name);
+  Directory::Change remove = [&](Volume& each) {
+    markRemoved(each, base::unixTime());
+    return each.epoch == volume.epoch;
+  };
+  const bool isRemoved = co_await site_.volumes.update(id, remove, catalog::Wait::allNodes);
+  if (!isRemoved)
+    throw base::ApiError(409, "remove " + volume.name + ": the volume has just moved");
+  unusedSince_.erase(volume.name);
+  co_await site_.workers.unmountVolume(id);
+  if (volume.policy.isShared) co_await releaseShared(volume);
+}
+
+// Leaves this node's definition for the client's own request.
+base::Task<> Adoption::releaseShared(Volume volume) {
+  for (const cluster::Node& node : site_.context.nodes.nodes()) {
+    if (node.self || !node.up) continue;
+    const catalog::NodeReply reply = co_await site_.context.nodeClient.call(
+        node, catalog::changeCall("DELETE", "/volumes/" + base::encodeQueryValue(volume.name)));
+    if (reply.status != 404) requireDone(reply, "remove volume " + volume.name);
+  }
+}
+
+std::string Adoption::disagreement(const orchestrator::CreateOrder& order) const {
+  const labels::Policy& policy = order.asked.policy;
+  labels::Labels own = labels::storageLabelsOf(policy.labels);
+  own.erase(labels::volumesLabel);
+  if (own.empty()) return {};
+  const std::string source = sourceNameOf(policy.labels, order.name);
+  for (const std::string& name : policy.volumes) {
+    for (const auto* entry :
+         volumes::usersOn(site_.context.index, site_.context.nodes.self(), name)) {
+      const std::optional<User> user = recordedUser(site_, *entry);
+      if (!user || !user->writes(name) || user->id == policy.replaces ||
+          (user->isTask() && !user->isActive()) || sourceNameOf(user->labels, user->name) == source)
+        continue;
+      labels::Labels other = labels::storageLabelsOf(user->labels);
+      other.erase(labels::volumesLabel);
+      if (other.empty() || other == own) continue;
+      const auto [ours, theirs] = std::ranges::mismatch(own, other);
+      const std::string& label =
+          ours == own.end() || (theirs != other.end() && theirs->first < ours->first)
+              ? theirs->first
+              : ours->first;
+      std::string why = "container " + user->name + " also writes to volume " + name;
+      return why.append(", and differs in the label ")
+          .append(label)
+          .append("; use the same storage labels, or put them on only one container");
+    }
+  }
+  return {};
+}
+
+// A mount's labels apply only if the engine has to create the volume.
+base::Task<> Adoption::prepareMount(const rapidjson::Value& mount) {
+  const std::string name(base::text(mount, "Source"));
+  const std::map<std::string, std::string> given =
+      base::textMap(base::child(mount, "VolumeOptions"), "Labels");
+  pendingRestores_.erase(name);
+  if (given.empty() || name.empty()) co_return;
+  const std::optional<std::string> exists = co_await site_.workers.inspectVolume(name);
+  if (exists || site_.volumes.named(name)) co_return;
+  labels::Labels all(given.begin(), given.end());
+  std::optional<Restore> restore = co_await checkLabels(std::move(all));
+  if (restore) pendingRestores_[name] = std::move(*restore);
+}
+
+base::Task<base::Status> Adoption::prepare(const orchestrator::CreateOrder& order) {
+  if (std::string why = disagreement(order); !why.empty()) co_return base::Status(409, why);
+  const std::string body = order.request.body();
+  const rapidjson::Document json =
+      base::parseJson(body.find("io.drover.") == body.npos ? "{}" : body);
+  for (const rapidjson::Value& mount : base::elements(base::child(json, "HostConfig"), "Mounts")) {
+    base::Status checked = co_await base::statusOf(prepareMount(mount));
+    if (!checked.ok()) co_return checked;
+  }
+  for (const std::string& name : order.asked.policy.volumes) {
+    const Volume* volume = site_.volumes.named(name);
+    if (!volume || !volume->policy.isShared) continue;
+    base::Status created = co_await base::statusOf(createEngineVolume(site_, volume->definition));
+    if (!created.ok()) co_return created;
+  }
+  co_return base::Status();
+}
+
+// The engine has just created these volumes, so they have no data to lose. The label stays on a
+// volume, but has no effect later.
+base::Task<> Adoption::created(const orchestrator::CreateOrder& order) {
+  for (const std::string& name : order.asked.policy.volumes) {
+    auto restore = pendingRestores_.extract(name);
+    if (!restore) continue;
+    Volume from;
+    from.restore = std::move(restore.mapped());
+    co_await adopt(name, std::move(from));
+  }
+}
+
+}  // namespace storage

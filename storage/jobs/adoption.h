@@ -1,0 +1,58 @@
+#pragma once
+
+// Keeps the objects in step with this node's volumes and with the labels on them and on their
+// containers. A volume gets its object when a container first uses it: until then it can still
+// follow a container to another node.
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "storage/jobs/restores.h"
+
+namespace storage {
+
+class Adoption : public orchestrator::VolumeProvider {
+ public:
+  explicit Adoption(Site& site);
+
+  // Gives a volume of this engine its object, unless it has one, and returns its ID. `from` has the
+  // fields that do not come from the engine.
+  base::Task<std::string> adopt(std::string name, std::optional<Volume> from = std::nullopt);
+  // Throws base::ApiError if the labels of a new volume are invalid. Returns the restore that they
+  // ask for.
+  base::Task<std::optional<Restore>> checkLabels(labels::Labels given);
+  // Lets go of a volume that a client is about to remove. Throws base::ApiError.
+  base::Task<> release(std::string id);
+
+  base::Task<base::Status> prepare(const orchestrator::CreateOrder& order) override;
+  base::Task<> created(const orchestrator::CreateOrder& order) override;
+
+ private:
+  struct LabelSource {
+    labels::Labels labels;
+    std::string name;
+  };
+  void reconcile();
+  void reconcileVolume(const std::string& name, const labels::Labels& own);
+  std::optional<LabelSource> containerLabelsOf(const std::string& name, const Volume* volume) const;
+  std::string disagreement(const orchestrator::CreateOrder& order) const;
+  base::Task<> adoptUnlessStale(std::string name);
+  base::Task<> reclaim(Volume volume);
+  base::Task<> relabel(std::string id, LabelSource source);
+  base::Task<> checkExists(Volume volume);
+  base::Task<> prepareMount(const rapidjson::Value& mount);
+  base::Task<> releaseShared(Volume volume);
+
+  Site& site_;
+  bool hasSeenLabels_ = false;
+  std::map<std::string, base::Time> unusedSince_;
+  std::map<std::string, Restore> pendingRestores_;  // of volumes that a create is about to make
+  Chores chores_;
+  catalog::Controller controller_;
+};
+
+// Creates the volume on this engine as it was first created, unless it exists.
+base::Task<> createEngineVolume(Site& site, std::string definition);
+
+}  // namespace storage

@@ -1,0 +1,256 @@
+#include "storage/jobs/users.h"
+
+#include <algorithm>
+
+#include "base/json.h"
+#include "base/url.h"
+#include "catalog/container_spec.h"
+#include "docker/internal_objects.h"
+#include "labels/decode.h"
+#include "orchestrator/model/container_labels.h"
+
+namespace storage {
+namespace {
+
+constexpr size_t maxUserList = 64 * 1024 * 1024;
+constexpr milliseconds checkStoppedEvery(50);
+constexpr std::chrono::minutes tasksStopWithin(10);
+
+bool hasName(const std::vector<std::string>& names, const std::string& name) {
+  return std::ranges::find(names, name) != names.end();
+}
+
+User listedUser(const cluster::Node& node, const rapidjson::Value& entry) {
+  const std::map<std::string, std::string> given = base::textMap(entry, "Labels");
+  User user{node,
+            std::string(base::text(entry, "Id")),
+            "",
+            std::string(base::text(entry, "State")),
+            {given.begin(), given.end()},
+            static_cast<int64_t>(base::number(entry, "Created")),
+            {}};
+  for (const std::string& name : base::texts(entry, "Names")) {
+    if (name.rfind('/') == 0) user.name = name.substr(1);
+  }
+  for (const rapidjson::Value& mount : base::elements(entry, "Mounts")) {
+    if (base::text(mount, "Type") == "volume" && base::isTrue(mount, "RW"))
+      user.written.emplace_back(base::text(mount, "Name"));
+  }
+  return user;
+}
+
+base::Task<std::vector<User>> usersOn(Site& site, cluster::Node node,
+                                      std::vector<std::string> names) {
+  const std::string filters =
+      base::JsonWriter().object().members("volume", names).endObject().text();
+  base::HttpCall call =
+      base::httpGet("/containers/json?all=1&filters=" + base::encodeQueryValue(filters),
+                    catalog::changeTimeout, maxUserList);
+  const catalog::NodeReply reply = co_await site.context.nodeClient.call(node, std::move(call));
+  requireDone(reply, "list containers");
+  std::vector<User> users;
+  const rapidjson::Document list = base::parseJson(reply.body);
+  for (const rapidjson::Value& each : base::elements(list)) {
+    User user = listedUser(node, each);
+    if (!docker::isInternalName(user.name)) users.insert(users.begin(), std::move(user));
+  }
+  co_return users;
+}
+
+std::optional<docker::CreateRequest> specOf(const Site& site,
+                                            const catalog::ContainerIndex::Entry& entry) {
+  const cluster::Record* spec =
+      site.context.records.find(entry.second.owner, catalog::specRecordOf(entry.first));
+  return spec ? std::optional(docker::CreateRequest(spec->value)) : std::nullopt;
+}
+
+std::string whyContainerStays(const Site& site, const catalog::ContainerIndex::Entry& entry) {
+  const std::optional<docker::CreateRequest> spec = specOf(site, entry);
+  if (!spec) return "its spec is not available";
+  if (site.context.index.globals().contains(entry.first)) return "it is global";
+  if (std::ranges::any_of(entry.second.volumes, isAnonymous))
+    return "it has an anonymous volume; give that volume a name";
+  return orchestrator::tiedToHost(*spec, false);
+}
+
+// Adds a container and its local volumes.
+void addToCargo(const Site& site, const catalog::ContainerIndex::Entry& entry, Cargo& cargo) {
+  const auto& [id, facts] = entry;
+  std::string obstacle;
+  if (orchestrator::isTask(facts.labels)) {
+    cargo.tasks.push_back(id);
+  } else {
+    cargo.containers.push_back({id, facts.running});
+    obstacle = whyContainerStays(site, entry);
+  }
+  for (const std::string& name : facts.volumes) {
+    const catalog::VolumeFacts volume =
+        catalog::volumeFactsOn(site.context.records, facts.owner, name);
+    const Volume* managed = site.volumes.named(name);
+    if (isAnonymous(name) || volume.isShared || (managed && managed->policy.isShared) ||
+        (orchestrator::isTask(facts.labels) && volume.isPerNode) || hasName(cargo.volumes, name))
+      continue;
+    if (volume.isExternal)
+      obstacle = "its volume " + name + " has a driver or driver options, and lacks the label " +
+                 labels::sharedVolumeLabel + "=true";
+    cargo.volumes.push_back(name);
+  }
+  if (!obstacle.empty() && cargo.obstacle.empty())
+    cargo.obstacle = "container " + orchestrator::calledName(entry) + " cannot move: " + obstacle;
+}
+
+}  // namespace
+
+bool User::writes(const std::string& volume) const {
+  return hasName(written, volume);
+}
+
+base::Task<std::vector<User>> usersHere(Site& site, std::vector<std::string> names) {
+  return usersOn(site, site.peers.reachable(site.peers.self()), std::move(names));
+}
+
+base::Task<std::vector<User>> usersOf(Site& site, std::vector<Volume> volumes) {
+  std::vector<std::string> names;
+  bool isShared = false;
+  for (const Volume& each : volumes) {
+    names.push_back(each.name);
+    isShared = isShared || each.policy.isShared;
+  }
+  std::vector<User> all;
+  for (const cluster::Node& node : site.context.nodes.nodes()) {
+    if (!node.self && !(isShared && node.up)) continue;
+    const std::vector<User> users = co_await usersOn(site, node, names);
+    all.insert(all.end(), users.begin(), users.end());
+  }
+  co_return all;
+}
+
+std::optional<User> recordedUser(const Site& site, const catalog::ContainerIndex::Entry& entry) {
+  const cluster::Record* record = site.context.records.find(
+      entry.second.owner, std::string(catalog::containerRecords) + entry.first);
+  if (!record) return std::nullopt;
+  return listedUser(catalog::NodeClient::here(), base::parseJson(record->value));
+}
+
+std::vector<std::string> idsOf(const std::vector<Volume>& volumes) {
+  std::vector<std::string> ids;
+  ids.reserve(volumes.size());
+  for (const Volume& each : volumes) ids.push_back(each.id);
+  return ids;
+}
+
+std::vector<Volume> groupOf(const Site& site, const Volume& volume) {
+  std::vector<Volume> group{volume};
+  for (size_t next = 0; next < group.size() && !volume.policy.isShared; next++) {
+    for (const auto* user :
+         volumes::usersOn(site.context.index, site.context.nodes.self(), group[next].name)) {
+      for (const std::string& name : user->second.volumes) {
+        const Volume* other = site.volumes.named(name);
+        if (other && site.isHome(*other) && !other->policy.isShared &&
+            !hasName(idsOf(group), other->id))
+          group.push_back(*other);
+      }
+    }
+  }
+  std::ranges::sort(group, {}, &Volume::id);
+  return group;
+}
+
+base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Follower> containers) {
+  for (auto each = containers.rbegin(); each != containers.rend(); ++each) {
+    const catalog::ContainerIndex::Entry* entry = site.context.index.find(each->id).entry;
+    if (!entry || !each->ran) continue;
+    cluster::Node node = site.peers.reachable(std::string(entry->second.owner.text()));
+    const catalog::NodeReply reply =
+        co_await site.context.nodeClient.stop(std::move(node), each->id);
+    if (reply.status != 404) requireDone(reply, "stop a container");
+  }
+  for (const base::Time until = site.context.loop.now() + tasksStopWithin;;) {
+    const std::vector<User> users = co_await usersOf(site, volumes);
+    const auto active = std::ranges::find_if(users, &User::isActive);
+    if (active == users.end()) co_return;
+    // An engine's list can show a container as running just after its stop.
+    const bool isExpected =
+        active->isTask() || std::ranges::count(containers, Follower{active->id, true}) > 0;
+    if (!isExpected || site.context.loop.now() > until)
+      throw base::ApiError(409, "container " + active->name + " is still using the volume");
+    co_await base::sleepFor(site.context.loop, checkStoppedEvery);
+  }
+}
+
+base::Task<> startFollowers(Site& site, std::vector<Follower> containers) {
+  std::string firstError;
+  for (const Follower& each : containers) {
+    const catalog::ContainerIndex::Entry* entry = site.context.index.find(each.id).entry;
+    std::optional<cluster::Node> node =
+        site.context.locator.node(entry ? entry->second.owner : site.context.nodes.self());
+    if (!each.ran || !node) continue;
+    const catalog::NodeReply reply = co_await site.context.nodeClient.start(*node, each.id);
+    if (!reply.done && reply.status != 404 && firstError.empty())
+      firstError = "cannot start container " + each.id.substr(0, 12) + ": " + reply.why();
+  }
+  if (!firstError.empty()) throw std::runtime_error(firstError);
+}
+
+Cargo cargoOf(const Site& site, const Volume& volume) {
+  Cargo cargo{.volumes = {volume.name}, .containers = {}, .tasks = {}, .obstacle = {}};
+  const std::optional<cluster::NodeId> home = cluster::NodeId::parse(volume.home);
+  if (!home || !site.peers.find(volume.home)) return cargo;
+  std::vector<orchestrator::Unit> units = site.orchestrator.relocation.unitsOn(*home);
+  auto entryOf = [&](const std::string& id) -> auto& {
+    return *site.context.index.find(id).entry;
+  };
+  for (orchestrator::Unit& unit : units) {
+    std::erase_if(unit, [&](const std::string& id) {
+      return orchestrator::isTask(entryOf(id).second.labels) && !entryOf(id).second.running;
+    });
+  }
+  std::erase(units, orchestrator::Unit());
+  std::ranges::stable_sort(units, {},
+                           [&](const auto& unit) { return entryOf(unit[0]).second.created; });
+  for (size_t next = 0; next < cargo.volumes.size(); next++) {
+    const std::string name = cargo.volumes[next];
+    for (orchestrator::Unit& unit : units) {
+      auto mounts = [&](const std::string& id) {
+        return hasName(entryOf(id).second.volumes, name);
+      };
+      if (std::ranges::none_of(unit, mounts)) continue;
+      for (const std::string& id : std::exchange(unit, {})) addToCargo(site, entryOf(id), cargo);
+    }
+  }
+  std::ranges::sort(cargo.volumes);
+  return cargo;
+}
+
+std::string whyCargoDoesNotFit(Site& site, const Cargo& cargo, const std::string& node) {
+  std::vector<std::string> ids = cargo.tasks;
+  for (const Follower& each : cargo.containers) ids.push_back(each.id);
+  labels::Resources reserved;
+  for (const std::string& id : ids) {
+    const catalog::ContainerIndex::Entry* entry = site.context.index.find(id).entry;
+    std::optional<docker::CreateRequest> spec = entry ? specOf(site, *entry) : std::nullopt;
+    if (!spec) continue;
+    const std::string* serviceId =
+        catalog::findLabel(entry->second.labels, "com.docker.swarm.service.id");
+    const services::Service* service =
+        serviceId ? site.services.directory.service(*serviceId).object : nullptr;
+    spec->dropPublishAddresses(
+        site.scheduler.publishAddresses(std::string(entry->second.owner.text())));
+    labels::Policy policy = service ? site.services.tasks.policyOf(*service, services::Task())
+                                    : labels::decode(*spec).policy;
+    policy.replaces = id;
+    policy.losesVolumes = true;
+    policy.containers.clear();
+    policy.reserve = reserved += policy.reserve;
+    const std::string name = orchestrator::calledName(*entry);
+    const scheduler::Placement placement =
+        site.scheduler.place(policy, catalog::movingName(name, id), true, false, node);
+    if (!placement.candidates.empty()) continue;
+    const auto rejection = std::ranges::find(placement.rejected, node, &scheduler::Rejection::id);
+    return "container " + name + " cannot run on node " + site.peers.nameOf(node) + ": " +
+           (rejection == placement.rejected.end() ? placement.why : rejection->message);
+  }
+  return {};
+}
+
+}  // namespace storage

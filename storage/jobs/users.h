@@ -1,0 +1,53 @@
+#pragma once
+
+// The containers that use volumes.
+
+#include <string>
+#include <vector>
+
+#include "storage/worker/site.h"
+
+namespace storage {
+
+struct User {
+  cluster::Node node;
+  std::string id, name, state;
+  labels::Labels labels;
+  int64_t created = 0;
+  std::vector<std::string> written;  // the volumes that it mounts writable
+
+  bool isActive() const { return state == "running" || state == "paused" || state == "restarting"; }
+  bool isTask() const { return labels.contains("com.docker.swarm.task.id"); }
+  bool writes(const std::string& volume) const;
+};
+
+// Asks this node's engine, because records can be late. The oldest come first.
+base::Task<std::vector<User>> usersHere(Site& site, std::vector<std::string> names);
+// The same, but for a shared volume it asks every node.
+base::Task<std::vector<User>> usersOf(Site& site, std::vector<Volume> volumes);
+// Returns nothing if there is no record of it.
+std::optional<User> recordedUser(const Site& site, const catalog::ContainerIndex::Entry& entry);
+
+std::vector<std::string> idsOf(const std::vector<Volume>& volumes);
+// Returns the volumes of this home that share containers with it, and itself, by ID.
+std::vector<Volume> groupOf(const Site& site, const Volume& volume);
+
+// Stops the containers that use the volumes, the last one first. Tasks are stopped by their
+// service, because the volumes are held.
+base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Follower> containers);
+// Starts those that ran and still exist.
+base::Task<> startFollowers(Site& site, std::vector<Follower> containers);
+
+// What has to change its node together with a volume.
+struct Cargo {
+  std::vector<std::string> volumes;  // names, in order
+  std::vector<Follower> containers;  // without tasks
+  std::vector<std::string> tasks;    // their containers
+  std::string obstacle;              // why it cannot leave, if so
+};
+// By the records, so it also works for a node that is down.
+Cargo cargoOf(const Site& site, const Volume& volume);
+// Returns why the containers cannot run on that node, or an empty string.
+std::string whyCargoDoesNotFit(Site& site, const Cargo& cargo, const std::string& node);
+
+}  // namespace storage
