@@ -1,0 +1,133 @@
+#include "storage/cluster_backup.h"
+
+#include "base/digest.h"
+#include "catalog/container_spec.h"
+#include "ingress/routing/weights.h"
+#include "ingress/tls/cluster_certificates.h"
+#include "orchestrator/model/container_labels.h"
+#include "storage/restarts.h"
+
+namespace storage {
+namespace {
+
+constexpr std::chrono::minutes saveClusterEvery(4);
+
+// The others describe nodes and operations that a new cluster does not have.
+const std::vector<std::string_view>& savedPrefixes() {
+  static const std::vector<std::string_view> prefixes{overlay::networkKind.prefix,
+                                                      "secret/",
+                                                      "config/",
+                                                      services::serviceKind.prefix,
+                                                      services::webhookKind.prefix,
+                                                      ingress::certificateKind.prefix,
+                                                      ingress::weightsKind.prefix,
+                                                      "acme/",
+                                                      storedVolumeKind.prefix};
+  return prefixes;
+}
+
+void writeContainer(base::JsonWriter& json, const Site& site,
+                    const catalog::ContainerIndex::Entry& entry) {
+  const auto& [id, facts] = entry;
+  const auto global = site.context.index.globals().find(id);
+  const bool isCopy =
+      global != site.context.index.globals().end() && global->second.second.isCopy();
+  const cluster::Record* spec = site.context.records.find(facts.owner, catalog::specRecordOf(id));
+  if (isCopy || orchestrator::isTask(facts.labels) || facts.names.empty() ||
+      catalog::parseMovingName(facts.names.front()))
+    return;
+  json.object()
+      .member("id", id)
+      .member("name", facts.names.front())
+      .member("created", facts.created);
+  json.member("running", facts.running).member("spec", spec ? spec->value : "");
+  if (const std::string* policy = keptRestartPolicy(site.volumes, entry))
+    json.member("restartPolicy", *policy);
+  json.endObject();
+}
+
+}  // namespace
+
+ClusterBackup::ClusterBackup(Site& site)
+    : site_(site),
+      controller_(site.context,
+                  {.name = "cluster-backup",
+                   .runsOn = catalog::RunsOn::leader,
+                   .resync = saveClusterEvery,
+                   .grace = std::chrono::seconds(10),
+                   .wakesOnNodes = false},
+                  [this] { reconcile(); }) {
+  site.context.feed.onObject(targetKind.prefix, [this](const std::string&) {
+    nextAt_ = {};
+    controller_.wake();
+  });
+}
+
+void ClusterBackup::reconcile() {
+  if (site_.context.loop.now() < nextAt_) return controller_.wakeAt(nextAt_);
+  nextAt_ = site_.context.loop.now() + saveClusterEvery;
+  if (!controller_.hasTasks()) controller_.spawn(discardResult(errorOf(saveAll())));
+}
+
+base::Task<> ClusterBackup::saveAll() {
+  const Locks::Guard lock = co_await site_.locks.acquire(backupLock, "cluster");
+  if (!site_.context.leadership.hasQuorum()) co_return;
+  std::string firstError;
+  const std::map<std::string, Target> targets = site_.context.store.list(targetKind);
+  for (const auto& each : targets) {
+    if (each.second.isReadOnly) continue;
+    const std::string error = co_await errorOf(save(each.second));
+    if (error.empty()) failing_.erase(each.first);
+    if (error.empty()) continue;
+    if (firstError.empty()) firstError = "backup of the cluster's state failed: " + error;
+    if (!failing_.insert(each.first).second) continue;
+    site_.context.log.warn("cannot back up the cluster's state", {{"reason", error}});
+    site_.reports.notify("backup-failed", "backup of the cluster's state failed: " + error);
+  }
+  if (!firstError.empty()) throw std::runtime_error(firstError);
+}
+
+base::Task<> ClusterBackup::save(Target target) {
+  std::string state = describe(target);
+  const std::string digest = base::sha256(state);
+  if (saved_[target.id] == digest) co_return;
+  Repository repository =
+      co_await Repository::onTarget(site_.workers, site_.peers.self(), target, clusterRepository);
+  const bool exists = co_await repository.exists();
+  if (!exists)
+    throw std::runtime_error("backup target " + target.name +
+                             " has no repository; check that it is mounted");
+  co_await repository.saveFile(clusterFile, std::move(state));
+  saved_[target.id] = digest;
+  if (!site_.context.leadership.isLeader() || site_.context.loop.now() < nextPruneAt_[target.id])
+    co_return;
+  const bool isFirst = nextPruneAt_[target.id] == base::Time();
+  nextPruneAt_[target.id] = site_.context.loop.now() + std::chrono::hours(isFirst ? 1 : 24);
+  if (isFirst) co_return;
+  co_await repository.unlock();
+  co_await repository.forget(
+      words("--keep-last=20", "--keep-daily=30", "--keep-monthly=12", "--prune"));
+}
+
+std::string ClusterBackup::describe(const Target& target) const {
+  base::JsonWriter json;
+  json.object()
+      .member("version", clusterFileVersion)
+      .member("target", target.name)
+      .object("objects");
+  for (std::string_view prefix : savedPrefixes()) {
+    for (const auto& [id, value] : site_.context.store.list(catalog::textKind(prefix)))
+      json.member(std::string(prefix) + id, value);
+  }
+  json.endObject().object("nodes");
+  const std::vector<cluster::Node> nodes = site_.context.nodes.nodes();
+  for (const cluster::Node& node : nodes) json.member(node.id.text(), node.name);
+  json.endObject().list("containers");
+  for (const cluster::Node& node : nodes) {
+    for (const auto& [id, entry] : site_.context.index.of(node.id))
+      writeContainer(json, site_, *entry);
+  }
+  return json.endList().endObject().text();
+}
+
+}  // namespace storage

@@ -1,0 +1,315 @@
+#include "storage/cluster_restore.h"
+
+#include "base/url.h"
+#include "services/spec/spec_json.h"
+
+namespace storage {
+namespace {
+
+class ClusterRestore {
+ public:
+  ClusterRestore(Site& site, Target target, bool takesOver, Job& job)
+      : site_(site), target_(std::move(target)), takesOver_(takesOver), job_(job) {}
+
+  base::Task<> run() {
+    co_await load();
+    co_await storeTarget();
+    job_.progress = "Restoring networks, secrets and configs";
+    const std::map<std::string, std::string> objects = base::textMap(state_, "objects");
+    for (const auto& each : objects)
+      co_await attempt(each.first, restoreObject(each.first, each.second));
+    for (const auto& each : objects) {
+      if (each.first.starts_with(storedVolumeKind.prefix))
+        co_await attempt(each.first, restoreVolume(idIn(each.first), each.second));
+    }
+    job_.progress = "Creating services and containers";
+    for (const auto& each : objects) {
+      if (each.first.starts_with(services::serviceKind.prefix))
+        co_await attempt(each.first, restoreService(idIn(each.first), each.second));
+    }
+    co_await restoreContainers();
+    if (takesOver_) co_await takeOver();
+    job_.result = "Restored " + std::to_string(volumes_.size()) + " volumes, " +
+                  std::to_string(services_) + " services and " +
+                  std::to_string(containers_.size()) + " containers.";
+  }
+
+ private:
+  static std::string idIn(const std::string& key) { return key.substr(key.find('/') + 1); }
+
+  base::Task<> attempt(std::string what, base::Task<> task) {
+    subject_ = std::move(what);
+    const std::string error = co_await errorOf(std::move(task));
+    if (!error.empty()) job_.warnings.push_back(subject_ + " was not restored: " + error);
+  }
+
+  base::Task<> load() {
+    job_.progress = "Reading the cluster's state";
+    target_.isReadOnly = true;
+    Repository repository = co_await Repository::onTarget(site_.workers, site_.peers.self(),
+                                                          target_, clusterRepository);
+    const bool exists = co_await repository.exists();
+    if (!exists) throw base::ApiError(404, target_.url + " has no backup of a cluster");
+    const std::string text = co_await repository.loadFile(clusterFile);
+    state_ = base::parseJson(text);
+    if (base::number(state_, "version") != clusterFileVersion)
+      throw base::ApiError(409,
+                           "the backup is from a later version of drover; upgrade this cluster");
+    target_.name = base::text(state_, "target");
+  }
+
+  // It stays read-only until the end, so that a half-restored cluster never replaces the backup.
+  base::Task<> storeTarget() {
+    const std::string ownKey = recoveryKeyOf(site_);
+    if (takesOver_ && !ownKey.empty() && ownKey != target_.key)
+      throw base::ApiError(
+          409, "this cluster has a recovery key of its own, so it cannot take the target over");
+    for (const auto& [id, each] : site_.context.store.list(targetKind)) {
+      if (each.name != target_.name) continue;
+      if (each.url != target_.url)
+        throw base::ApiError(409,
+                             "this cluster has another backup target that is named " + each.name);
+      target_.id = id;
+      co_return;
+    }
+    target_.id = catalog::randomId();
+    co_await site_.context.store.create(targetKind, target_.id, target_);
+  }
+
+  base::Task<> takeOver() {
+    if (hasLostVolume_)
+      throw base::ApiError(409,
+                           "a volume was not restored, so the target stays read-only; see the "
+                           "warnings, and run the command again");
+    if (recoveryKeyOf(site_).empty())
+      co_await site_.context.store.create(recoveryKeyKind, catalog::randomId(), target_.key);
+    target_.isReadOnly = false;
+    auto change = [this](std::optional<Target>& stored) { return stored && (stored = target_); };
+    co_await site_.context.store.update(targetKind, target_.id, change);
+  }
+
+  base::Task<> restoreObject(std::string key, std::string value) {
+    const std::string id = idIn(key), prefix = key.substr(0, key.size() - id.size());
+    const auto kind = catalog::textKind(prefix, true);
+    if (prefix == storedVolumeKind.prefix || prefix == services::serviceKind.prefix ||
+        site_.context.store.get(kind, id))
+      co_return;
+    if (prefix == overlay::networkKind.prefix) co_return co_await restoreNetwork(id, value);
+    for (services::DataKind each : {services::DataKind::secret, services::DataKind::config}) {
+      const std::optional<services::DataObject> data = prefix == services::objectKindOf(each).prefix
+                                                           ? services::decodeData(id, 1, value)
+                                                           : std::nullopt;
+      if (!data || !data->successor.empty()) continue;
+      subject_ = std::string(services::nameOf(each)) + " " + data->name;
+      for (const auto& [otherId, other] : site_.services.directory.all(each)) {
+        if (other.name == data->name && other.successor.empty())
+          throw std::runtime_error("its name is in use");
+      }
+    }
+    co_await site_.context.store.create(kind, id, value);
+  }
+
+  base::Task<> restoreNetwork(std::string id, std::string value) {
+    std::optional<overlay::Network> network = overlay::decodeNetwork(id, value);
+    if (!network) throw std::runtime_error("it is invalid");
+    subject_ = "network " + network->name;
+    for (const auto& [otherId, other] : site_.context.store.list(overlay::networkKind)) {
+      if (other.name == network->name || other.vni == network->vni ||
+          other.pools.front().subnet.overlaps(network->pools.front().subnet))
+        throw std::runtime_error("it conflicts with network " + other.name);
+    }
+    network->maker = site_.context.nodes.self();
+    network->blocks.clear();
+    network->fixed.clear();
+    network->virtualIps.clear();
+    network->hostIps.clear();
+    co_await site_.context.store.create(overlay::networkKind, id, *network);
+  }
+
+  // Volumes that shared a node share one again, so that their containers can be created.
+  std::string nodeFor(const std::string& oldHome) {
+    if (homes_.contains(oldHome)) return homes_[oldHome];
+    const std::vector<scheduler::Candidate> nodes = site_.scheduler.place({}, "").candidates;
+    if (nodes.empty()) throw std::runtime_error("no node is active");
+    const auto same =
+        std::ranges::find(nodes, base::text(base::child(state_, "nodes"), oldHome.c_str()),
+                          &scheduler::Candidate::name);
+    const std::string& node =
+        same != nodes.end() ? same->id : nodes[homes_.size() % nodes.size()].id;
+    return homes_[oldHome] = node;
+  }
+
+  base::Task<> restoreVolume(std::string id, std::string value) {
+    const std::optional<Volume> old = decodeVolume(id, value);
+    if (!old || old->removed) co_return;
+    subject_ = "volume " + old->name;
+    const bool hasBackup =
+        old->policy.backupTarget == target_.name && !old->initializedTargets.empty();
+    if (!hasBackup && !old->policy.isShared)
+      throw std::runtime_error("it has no backup on this target");
+    if (old->isExternal && !old->policy.isShared)
+      throw std::runtime_error("it has a driver or driver options; restore its backup with restic");
+    job_.progress = "Restoring volume " + old->name;
+    Volume volume;
+    volume.name = old->name;
+    volume.definition = old->definition;
+    volume.containerLabels = old->containerLabels;
+    volume.labelSource = old->labelSource;
+    volume.overrides = old->overrides;
+    volume.backupId = old->backupId;
+    // A shared volume's data is not on the nodes, and must not be overwritten.
+    if (!old->policy.isShared) volume.restore = restoreIntoNew(old->backupId, "", target_.name);
+    const Volume* existing = site_.volumes.named(old->name);
+    const std::string node = existing ? existing->home : nodeFor(old->home);
+    const bool hadLost = std::exchange(hasLostVolume_, true);
+    co_await site_.peers.call(node, "restore-new", newVolumeRequest(volume),
+                              std::chrono::hours(72));
+    hasLostVolume_ = hadLost;
+    volumes_.insert(old->name);
+  }
+
+  base::Task<> restoreService(std::string id, std::string value) {
+    std::optional<services::Service> service = services::decodeService(id, 1, value);
+    if (!service) throw std::runtime_error("it is invalid");
+    subject_ = "service " + service->asked.name;
+    if (site_.services.directory.services().contains(id)) co_return;
+    for (const auto& [otherId, other] : site_.services.directory.services()) {
+      if (other.asked.name == service->asked.name) throw std::runtime_error("its name is in use");
+    }
+    service->written = 1;
+    service->status = {};
+    std::string missing;
+    services::Task task;
+    task.revision = service->revision;
+    for (task.slot = 1; task.slot <= service->asked.replicas; task.slot++) {
+      for (const std::string& each : services::volumesOf(*service, task).single) {
+        if (!volumes_.contains(each) && !services::volumesOf(*service, task).mayStartEmpty)
+          missing = each;
+      }
+    }
+    if (!missing.empty() && service->asked.mode == services::Mode::replicated) {
+      services::ServiceSpec spec(service->spec);
+      spec.json["Mode"]["Replicated"]["Replicas"].SetUint64(0);
+      services::setSpec(*service, spec);
+      job_.warnings.push_back(subject_ + " is scaled to 0, because its volume " + missing +
+                              " was not restored");
+    } else if (services::isJob(service->asked.mode)) {
+      throw std::runtime_error("it is a job, which would run again");
+    }
+    co_await site_.context.store.create(services::serviceKind, id, *service);
+    services_++;
+  }
+
+  // A container can use the namespaces or volumes of one that was created before it.
+  base::Task<> restoreContainers() {
+    std::vector<const rapidjson::Value*> all;
+    for (const rapidjson::Value& each : base::elements(state_, "containers")) all.push_back(&each);
+    std::ranges::stable_sort(all, {}, [](const rapidjson::Value* each) {
+      const bool usesOthers =
+          !docker::CreateRequest(base::text(*each, "spec")).containers().empty();
+      return std::pair(base::number(*each, "created"), usesOthers);
+    });
+    for (const rapidjson::Value* each : all)
+      co_await attempt("container " + std::string(base::text(*each, "name")),
+                       restoreContainer(*each));
+  }
+
+  base::Task<> restoreContainer(const rapidjson::Value& saved) {
+    const std::string name(base::text(saved, "name"));
+    if (base::text(saved, "spec").empty())
+      throw std::runtime_error("its spec was too large to be saved");
+    if (!site_.context.index.named(name).empty()) co_return;
+    docker::CreateRequest spec(base::text(saved, "spec"));
+    if (spec.removesItself()) co_return;
+    spec.replaceContainers(containers_);
+    const rapidjson::Document policy = base::parseJson(base::text(saved, "restartPolicy"));
+    if (policy.IsObject()) spec.setRestartPolicy(std::string(base::text(policy, "Name")));
+    orchestrator::CreateOrder order;
+    order.name = name;
+    order.target = "/containers/create?name=" + base::encodeQueryValue(name);
+    order.headers = "Content-Type: application/json\r\n";
+    order = orchestrator::withBody(std::move(order), spec.body());
+    const std::string id = co_await create(order);
+    containers_[std::string(base::text(saved, "id"))] = id;
+    if (!base::isTrue(saved, "running")) co_return;
+    for (const std::string& each : spec.volumes()) {
+      if (volumes_.contains(each) || order.asked.policy.losesVolumes) continue;
+      job_.warnings.push_back(subject_ + " was created but not started, because its volume " +
+                              each + " was not restored");
+      co_return;
+    }
+    if (!spec.directories().empty()) {
+      job_.warnings.push_back(subject_ +
+                              " was created but not started, because it has a bind mount");
+      co_return;
+    }
+    const std::vector<Follower> created{{id, true}};
+    co_await startFollowers(site_, created);
+  }
+
+  base::Task<std::string> create(orchestrator::CreateOrder order) {
+    orchestrator::ContainerCreate& creation = site_.orchestrator.creation;
+    std::string upstream;
+    orchestrator::ContainerCreate::Created created = co_await creation.create(order, upstream);
+    if (created.refusal.ok() && created.reply.status == 404) {
+      const std::string image = order.asked.policy.image;
+      const base::Status pulled =
+          co_await creation.fetchOrPull(image, site_.peers.reachable(site_.peers.self()), "");
+      if (!pulled.ok()) throw std::runtime_error("image " + image + " is missing: " + pulled.why());
+      created = co_await creation.create(order, upstream);
+    }
+    created.refusal.throwIfFailed();
+    if (created.reply.status != 201)
+      throw std::runtime_error(docker::errorMessage(created.reply.body));
+    co_return std::string(base::text(base::parseJson(created.reply.body), "Id"));
+  }
+
+  Site& site_;
+  Target target_;
+  const bool takesOver_;
+  Job& job_;
+  rapidjson::Document state_;
+  std::string subject_;                            // of the current step, for warnings
+  std::map<std::string, std::string> homes_;       // new nodes, by old node
+  std::map<std::string, std::string> containers_;  // new IDs, by old ID
+  std::set<std::string> volumes_;
+  size_t services_ = 0;
+  bool hasLostVolume_ = false;
+};
+
+}  // namespace
+
+base::Task<> restoreCluster(Site& site, Target target, bool takesOver, Job& job) {
+  const Locks::Guard lock = co_await site.locks.acquire("restore", "cluster");
+  ClusterRestore restore(site, std::move(target), takesOver, job);
+  co_await restore.run();
+}
+
+std::string newVolumeRequest(const Volume& volume) {
+  Volume request = volume;
+  if (request.backupId.empty()) request.backupId = catalog::randomId();
+  return encodeVolume(request);
+}
+
+base::Task<std::string> restoreNewVolume(Site& site, Operations& operations, std::string request,
+                                         Progress progress) {
+  std::optional<Volume> from = decodeVolume("new", request);
+  if (!from) throw base::ApiError(400, "invalid volume");
+  const std::string name = from->name;
+  const Volume* known = site.volumes.named(name);
+  if (!known || known->backupId != from->backupId) {
+    volumes::VolumeClaims::Found found = co_await site.claims.find(name);
+    found.refusal.throwIfFailed();
+    if (known || !found.homes.empty())
+      throw base::ApiError(409, "volume " + name + " already exists");
+    co_await createEngineVolume(site, from->definition);
+    std::vector<volumes::VolumeClaims::Claim> claims;
+    claims.push_back(std::move(found.claim));
+    site.claims.made(std::move(claims), site.context.nodes.self(), true);
+  }
+  const std::string id = co_await operations.adoption.adopt(name, std::move(from));
+  co_await operations.restores.resume(id, std::move(progress));
+  co_return "{}";
+}
+
+}  // namespace storage

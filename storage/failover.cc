@@ -1,0 +1,235 @@
+#include "storage/failover.h"
+
+#include "catalog/offline_lists.h"
+
+namespace storage {
+namespace {
+
+constexpr milliseconds checkLostEvery(250);
+
+// Whether a container would find two of its volumes as they were at different times.
+bool haveDifferentCommits(const Site& site, const std::vector<Volume>& volumes,
+                          const std::vector<ReplicaReport::Commit>& commits) {
+  const std::optional<cluster::NodeId> home = cluster::NodeId::parse(volumes.front().home);
+  std::map<std::string, uint64_t> sequences;  // by container
+  for (size_t i = 0; i < volumes.size() && home; i++) {
+    for (const auto* user : volumes::usersOn(site.context.index, *home, volumes[i].name)) {
+      if (sequences.emplace(user->first, commits[i].sequence).first->second != commits[i].sequence)
+        return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+Failover::Failover(Site& site)
+    : site_(site),
+      chores_(site.context, controller_),
+      controller_(
+          site.context, {.name = "storage-failover", .resync = std::chrono::minutes(5)},
+          [this] { reconcile(); }, [this] { chores_.clear(); }) {
+  site.volumes.onChange([this] { controller_.wake(); });
+}
+
+// Every node notes when a home is lost, because any can become the leader.
+void Failover::reconcile() {
+  const base::Time now = site_.context.loop.now();
+  const catalog::Leadership& leadership = site_.context.leadership;
+  orchestrator::LostHosts& hosts = site_.orchestrator.lostHosts;
+  const bool leads =
+      leadership.isLeader() && leadership.hasQuorum() && !orchestrator::hasJustBooted();
+  std::map<std::string, base::Time> lostAt;
+  for (const auto& [id, volume] : site_.volumes.all()) {
+    if (volume.removed || (!volume.policy.failsOver() && !volume.policy.isShared)) continue;
+    const std::optional<cluster::Node> home = site_.peers.find(volume.home);
+    if (!home || home->self) continue;
+    if (leadership.isDegraded()) controller_.wakeAfter(checkLostEvery);
+    if (!hosts.isLost(*home) || !leadership.hasQuorum()) continue;
+    const base::Time since = lostAt[volume.home] =
+        lostAt_.try_emplace(volume.home, now).first->second;
+    if (!leads || hosts.downFor(home->id) < orchestrator::fencedWithin(site_.healing)) continue;
+    const Handover* handover = site_.volumes.handoverOf(volume);
+    if (handover && handover->phase == Handover::Phase::committed && handover->to != volume.home)
+      continue;
+    if (volume.policy.isShared) {
+      chores_.run("new home of " + volume.name, moveSharedHome(volume));
+    } else {
+      chores_.run("failover of " + volume.name, failOver(id, since),
+                  std::bind_front(&Failover::explain, this, id));
+    }
+  }
+  lostAt_ = std::move(lostAt);
+}
+
+// `docker ps` shows the reason.
+void Failover::explain(const std::string& id, const std::string& why) {
+  const Volume* volume = site_.volumes.find(id);
+  const std::optional<cluster::Node> home = volume ? site_.peers.find(volume->home) : std::nullopt;
+  if (why.empty() || !home || home->up) return;
+  bool isFirst = false;
+  for (const auto* user : volumes::usersOn(site_.context.index, home->id, volume->name)) {
+    const std::string key = std::string(catalog::unhealedRecords) + user->first;
+    isFirst = isFirst || !site_.context.records.find(site_.context.nodes.self(), key);
+    site_.context.records.put(key, why, true);
+  }
+  if (isFirst)
+    site_.context.log.warn("cannot fail a volume over",
+                           {{"volume", volume->name}, {"reason", why}});
+}
+
+Failover::Plan Failover::planFor(const Volume& volume) const {
+  Plan plan{{}, cargoOf(site_, volume)};
+  if (!plan.cargo.obstacle.empty()) throw base::ApiError(409, plan.cargo.obstacle);
+  for (const std::string& name : plan.cargo.volumes) {
+    const Volume* each = site_.volumes.named(name);
+    if (!each || each->home != volume.home || each->nodesWith(Role::replica).empty())
+      throw base::ApiError(409, "volume " + name + " has no replica");
+    plan.volumes.push_back(*each);
+  }
+  std::ranges::sort(plan.volumes, {}, &Volume::id);
+  // An operation that the lost node did not finish has stopped some containers.
+  for (const Volume& each : plan.volumes) {
+    std::vector<Follower> stopped =
+        each.handover ? each.handover->containers : std::vector<Follower>();
+    if (each.restore) stopped = each.restore->containers;
+    for (const Follower& follower : stopped) {
+      const auto known = std::ranges::find(plan.cargo.containers, follower.id, &Follower::id);
+      if (known == plan.cargo.containers.end()) {
+        plan.cargo.containers.push_back(follower);
+      } else {
+        known->ran = known->ran || follower.ran;
+      }
+    }
+  }
+  return plan;
+}
+
+base::Task<> Failover::failOver(std::string id, base::Time lostAt) {
+  const Locks::Guard lock = co_await site_.locks.acquire("failover", site_.volumes.get(id).home);
+  const Volume volume = site_.volumes.get(id);
+  const Handover* handover = site_.volumes.handoverOf(volume);
+  if (site_.peers.isUp(volume.home) ||
+      (handover && handover->phase == Handover::Phase::committed && handover->to != volume.home))
+    co_return;
+  const Plan plan = planFor(volume);
+  milliseconds maxLoss = milliseconds::max();
+  for (const Volume& each : plan.volumes) {
+    if (!each.policy.failsOver())
+      throw std::runtime_error("volume " + each.name + " lacks io.drover.failover.max-loss");
+    maxLoss = std::min(maxLoss, each.policy.maxLoss);
+  }
+  const Standby standby = co_await chooseStandby(plan, "");
+  if (standby.isTorn)
+    throw std::runtime_error("the replicas of its volumes are from different times");
+  const milliseconds loss =
+      possibleLoss(standby.age, standby.askedAt - lostAt, site_.healing.fenceAfter);
+  if (loss > maxLoss)
+    throw std::runtime_error("replica is " + shortDuration(loss) + " old; max-loss is " +
+                             shortDuration(maxLoss));
+  co_await commit(plan, standby.node);
+}
+
+base::Task<std::string> Failover::promote(std::string id, std::string node, Progress progress) {
+  const Volume volume = site_.volumes.get(id);
+  const std::optional<cluster::Node> home = site_.peers.find(volume.home);
+  if (home && home->up)
+    throw base::ApiError(409,
+                         "the volume's home, node " + home->name +
+                             ", is up; use \"docker drover volume move\", which loses nothing");
+  // Only the containers of a volume with failover are stopped by a node that is cut off.
+  if (home && volume.policy.failsOver()) {
+    progress("Waiting until node " + home->name + " must have stopped the containers");
+    orchestrator::LostHosts& hosts = site_.orchestrator.lostHosts;
+    for (const base::Time until =
+             site_.context.loop.now() + orchestrator::fencedWithin(site_.healing);
+         site_.context.loop.now() < until &&
+         hosts.downFor(home->id) < orchestrator::fencedWithin(site_.healing);)
+      co_await base::sleepFor(site_.context.loop, checkLostEvery);
+  }
+  const Plan plan = planFor(volume);
+  const Standby standby = co_await chooseStandby(plan, node);
+  co_await commit(plan, standby.node);
+  const std::string name = site_.peers.nameOf(standby.node);
+  progress("Starting the containers on node " + name);
+  co_await awaitArrival(site_, site_.volumes.get(plan.volumes.front().id));
+  co_return "Volume " + volume.name + " is now on node " + name + ", with its data of " +
+      shortDuration(standby.age) + " ago.";
+}
+
+base::Task<Failover::Standby> Failover::chooseStandby(Plan plan, std::string onlyNode) {
+  std::optional<Standby> best;
+  std::string why = onlyNode.empty() ? "no other node has a replica" : "that node has no replica";
+  for (const std::string& node : plan.volumes.front().nodesWith(Role::replica)) {
+    if (node == plan.volumes.front().home || (!onlyNode.empty() && node != onlyNode)) continue;
+    try {
+      site_.peers.reachable(node);
+      if (std::string misfit = whyCargoDoesNotFit(site_, plan.cargo, node); !misfit.empty())
+        throw std::runtime_error(misfit);
+      const Standby each = co_await examine(plan.volumes, node);
+      auto rank = [](const Standby& one) {
+        return std::tuple(!one.isTorn, one.epoch, one.askedAt - one.age);
+      };
+      if (!best || rank(each) > rank(*best)) best = each;
+    } catch (const std::exception& error) {
+      why = error.what();
+    }
+  }
+  if (!best) throw base::ApiError(409, why);
+  co_return *best;
+}
+
+base::Task<Failover::Standby> Failover::examine(std::vector<Volume> volumes, std::string node) {
+  Standby standby{node, milliseconds(0), UINT64_MAX, site_.context.loop.now()};
+  std::vector<ReplicaReport> reports;
+  for (const Volume& each : volumes) {
+    if (!each.hasRole(node, Role::replica))
+      throw std::runtime_error("node " + site_.peers.nameOf(node) + " has no replica of volume " +
+                               each.name);
+    Worker worker = co_await site_.workers.ensure(node, each.id);
+    const Report state =
+        co_await runProgram(worker, words("inspect", std::string("store=") + storePath), "state");
+    reports.push_back(replicaReportOf(state));
+  }
+  const std::vector<ReplicaReport::Commit> commits = decideCommits(reports);
+  standby.isTorn = haveDifferentCommits(site_, volumes, commits);
+  for (const ReplicaReport::Commit& each : commits) {
+    if (each.sequence == 0)
+      throw std::runtime_error("the replica on node " + site_.peers.nameOf(node) +
+                               " is incomplete, or was changed from outside");
+    standby.age = std::max(standby.age, each.age);
+    standby.epoch = std::min(standby.epoch, each.epoch);
+  }
+  co_return standby;
+}
+
+base::Task<> Failover::commit(Plan plan, std::string node) {
+  const Volume& seen = plan.volumes.front();
+  const Handover handover{.from = seen.home,
+                          .to = node,
+                          .volumes = idsOf(plan.volumes),
+                          .containers = plan.cargo.containers};
+  Directory::Change change = [&](Volume& lead) {
+    return !site_.peers.isUp(seen.home) && commitFailover(lead, seen, handover);
+  };
+  const bool isCommitted = co_await site_.volumes.update(seen.id, std::move(change));
+  if (!isCommitted) throw base::ApiError(409, "the volume's home has returned, or has changed");
+  site_.context.log.warn("volume fails over", {{"volume", seen.name},
+                                               {"from", site_.peers.nameOf(handover.from)},
+                                               {"to", site_.peers.nameOf(node)}});
+}
+
+// A shared volume's home only takes its snapshots.
+base::Task<> Failover::moveSharedHome(Volume volume) {
+  Directory::Change change = [&](Volume& each) {
+    if (each.epoch != volume.epoch) return false;
+    each.holders[each.home] = {Role::archive};
+    each.home = site_.peers.self();
+    each.holders.erase(each.home);
+    each.epoch++;
+    return true;
+  };
+  co_await site_.volumes.update(volume.id, std::move(change));
+}
+
+}  // namespace storage

@@ -1,0 +1,47 @@
+#pragma once
+
+// The leader makes a replica the home of a volume whose node is lost, after that node must have
+// stopped its containers, and only within the volume's maximum loss.
+
+#include <map>
+#include <string>
+
+#include "storage/jobs/moves.h"
+
+namespace storage {
+
+class Failover {
+ public:
+  explicit Failover(Site& site);
+
+  // For a user who accepts any loss; it runs on any node. `node` may be empty. Returns a sentence.
+  base::Task<std::string> promote(std::string id, std::string node, Progress progress);
+
+ private:
+  struct Standby {
+    std::string node;
+    milliseconds age{0};  // of its oldest volume
+    uint64_t epoch = 0;
+    base::Time askedAt = {};
+    bool isTorn = false;
+  };
+  struct Plan {
+    std::vector<Volume> volumes;
+    Cargo cargo;
+  };
+  void reconcile();
+  Plan planFor(const Volume& volume) const;
+  base::Task<> failOver(std::string id, base::Time lostAt);
+  base::Task<Standby> chooseStandby(Plan plan, std::string onlyNode);
+  base::Task<Standby> examine(std::vector<Volume> volumes, std::string node);
+  base::Task<> commit(Plan plan, std::string node);
+  base::Task<> moveSharedHome(Volume volume);
+  void explain(const std::string& id, const std::string& why);
+
+  Site& site_;
+  std::map<std::string, base::Time> lostAt_;  // by node
+  Chores chores_;
+  catalog::Controller controller_;
+};
+
+}  // namespace storage

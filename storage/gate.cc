@@ -1,0 +1,77 @@
+#include "storage/gate.h"
+
+#include "base/url.h"
+
+namespace storage {
+
+Gate::Gate(Site& site, const Writers& writers) : site_(site), writers_(writers) {
+  site.context.leadership.onChange([this] {
+    if (!site_.context.nodes.clustered() || !site_.context.leadership.hasQuorum())
+      confirmed_.clear();
+  });
+}
+
+base::Task<> Gate::admit(std::string object, Request request) {
+  if (request == Request::startExec) co_return co_await site_.pauses.resumed("");
+  object = base::decodePath(object).value_or(object);
+  const catalog::ContainerIndex::Entry* entry = site_.context.index.find(object).entry;
+  const std::string id = entry ? entry->first : object;
+  co_await site_.pauses.resumed(id);
+  if (request == Request::createExec && entry) site_.pauses.noteExec(id);
+  if (request != Request::start) co_return;
+  const std::vector<std::string> names = co_await volumesOf(id);
+  for (const std::string& name : names) co_await awaitVolume(name);
+}
+
+base::Task<std::vector<std::string>> Gate::volumesOf(std::string container) {
+  if (const auto* entry = site_.context.index.find(container).entry; entry && entry->second.version)
+    co_return entry->second.volumes;
+  const catalog::NodeReply reply =
+      co_await site_.context.nodeClient.inspect(catalog::NodeClient::here(), std::move(container));
+  std::vector<std::string> names;
+  const rapidjson::Document json = base::parseJson(reply.body);
+  for (const rapidjson::Value& mount : base::elements(json, "Mounts"))
+    names.emplace_back(base::text(mount, "Name"));
+  co_return names;
+}
+
+bool Gate::isBusy(const Volume& volume) const {
+  const bool isRestoring = volume.restore && volume.restore->phase != Restore::Phase::done;
+  return site_.volumes.isHeld(volume) || isRestoring || writers_.isStopping(volume.name) ||
+         (site_.pauses.isActive() && site_.locks.isHeld(captureLock, volume.id));
+}
+
+base::Task<> Gate::awaitVolume(std::string name) {
+  const std::string self = site_.peers.self();
+  for (const Volume* volume = site_.volumes.named(name); volume;
+       volume = site_.volumes.named(name)) {
+    const Handover* handover = site_.volumes.handoverOf(*volume);
+    const bool hasLeft =
+        handover && handover->phase == Handover::Phase::committed && handover->from == self;
+    const std::string& home = hasLeft ? handover->to : volume->home;
+    if (hasLeft || volume->isLeftOn(self))
+      throw base::ApiError(409, "volume " + name + " has moved to node " +
+                                    site_.peers.nameOf(home) +
+                                    ", and this container has an earlier copy of it");
+    if (isBusy(*volume)) {
+      const VolumeStatus status = site_.reports.of(*volume);
+      if (volume->restore && status.errors.contains("restore"))
+        throw base::ApiError(
+            409, "volume " + name + " is not restored yet: " + status.errors.at("restore"));
+      co_await base::sleepFor(site_.context.loop, milliseconds(50));
+      continue;
+    }
+    if (!volume->policy.failsOver() || home != self || confirmed_.contains(volume->id)) co_return;
+    const std::string doubt = "volume " + name + " may have failed over to another node: ";
+    // The group's first volume is the one that a failover edits.
+    for (const Volume& each : groupOf(site_, *volume)) {
+      Directory::Change confirm = [&](Volume& current) { return confirmHome(current, self); };
+      const std::string error =
+          co_await errorOf(discardResult(site_.volumes.update(each.id, std::move(confirm))));
+      if (!error.empty()) throw base::ApiError(503, doubt + error);
+      confirmed_.insert(each.id);
+    }
+  }
+}
+
+}  // namespace storage

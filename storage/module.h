@@ -1,0 +1,44 @@
+#pragma once
+
+// Builds and connects the classes of this folder.
+
+#include <string>
+
+#include "hooks/module.h"
+#include "storage/gate.h"
+#include "storage/holder_duties.h"
+#include "storage/oversight.h"
+#include "storage/requests.h"
+#include "storage/restarts.h"
+#include "storage/views.h"
+
+namespace storage {
+
+struct Module {
+  Module(catalog::Context& c, scheduler::Module& placement, volumes::Module& volumes,
+         orchestrator::Module& orchestrator, services::Module& services, hooks::Module& hooks,
+         const StorageSettings& settings, const orchestrator::HealingSettings& healing,
+         const std::string& stateDir)
+      : site(c, placement.scheduler, volumes.claims, orchestrator, services, hooks.runner, settings,
+             healing, stateDir) {
+    c.local.setGate(gate);
+    orchestrator.localCreate.setVolumeProvider(operations.adoption);
+    auto tellScheduler = [this] { site.scheduler.setManagedVolumes(managedVolumes(site)); };
+    site.volumes.onChange(tellScheduler);
+    site.reports.onChange(tellScheduler);
+    c.warnings.emplace_back([this] { return storageWarnings(site); });
+    addStorageMetrics(site);
+  }
+
+  Site site;
+  Operations operations{site};
+  Gate gate{site, operations.writers};
+  HomeDuties home{site, operations};
+  HolderDuties holder{site};
+  Restarts restarts{site};
+  Failover failover{site};
+  Oversight oversight{site};
+  Requests requests{site, operations, failover};
+};
+
+}  // namespace storage

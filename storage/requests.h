@@ -1,0 +1,65 @@
+#pragma once
+
+// Clients' requests about storage. Any node accepts them, and passes them to the volume's home
+// where that has to act. All methods throw base::ApiError.
+
+#include <string>
+
+#include "storage/failover.h"
+#include "storage/home_duties.h"
+
+namespace storage {
+
+class Requests {
+ public:
+  Requests(Site& site, Operations& operations, Failover& failover);
+
+  // ---- for the handlers of Docker's own routes
+  // Checks the labels in the body of POST /volumes/create. Returns the request for created(), or an
+  // empty string if the volume needs no object yet.
+  base::Task<std::string> checkCreate(std::string name, std::string body);
+  base::Task<> created(std::string node, std::string request);
+  // Marks the volume as removed, and has its worker let go of it.
+  base::Task<> beforeRemove(std::string name);
+
+  // ---- for routes with two parameters
+  base::Task<> forget(std::string name, std::string reference);
+  // Returns a function that writes the archive.
+  using Export = std::function<base::Task<>(Exec::Sink sink)>;
+  base::Task<Export> openExport(std::string name, std::string reference, std::string path);
+
+ private:
+  void addRoutes();
+  base::Task<std::string> homeOf(std::string name);
+  // Sends the request, with the volume's name, to its home.
+  base::Task<std::string> forward(std::string operation, std::string name, std::string body);
+  base::Task<std::string> snapshots(std::string name, bool withBackups);
+  base::Task<std::string> restore(std::string name, std::string body);
+  std::string promote(const std::string& name, const std::string& body);
+  std::string restoreCluster(const std::string& body);
+
+  // ---- on the home
+  struct Forwarded {
+    std::string name;
+    rapidjson::Document body;
+    explicit Forwarded(std::string_view request);
+    std::string text(const char* member) const { return std::string(base::text(body, member)); }
+  };
+  base::Task<std::string> updateHere(std::string request);
+  base::Task<std::string> startHere(std::string kind, std::string request);
+  base::Task<std::string> adoptHere(std::string request);
+  base::Task<std::string> releaseHere(std::string request);
+  base::Task<> runSnapshot(std::string request, Job& job);
+  base::Task<> runRestore(std::string request, Job& job);
+  base::Task<> runMove(std::string request, Job& job);
+  base::Task<> runVerify(std::string request, Job& job);
+  base::Task<> runPromote(std::string id, std::string node, Job& job);
+  base::Task<> changeLabels(std::string id, labels::Labels added, std::vector<std::string> removed);
+
+  Site& site_;
+  Operations& operations_;
+  Failover& failover_;
+  Jobs jobs_;
+};
+
+}  // namespace storage

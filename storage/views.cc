@@ -1,0 +1,227 @@
+#include "storage/views.h"
+
+#include "base/rfc3339.h"
+#include "base/wall_clock.h"
+#include "docker/merge_json.h"
+#include "storage/model/pause_record.h"
+#include "storage/restarts.h"
+
+namespace storage {
+namespace {
+
+std::string shownTime(int64_t seconds) {
+  return seconds > 1 ? base::rfc3339(std::chrono::seconds(seconds)).substr(0, 19) + "Z" : "";
+}
+
+const char* stateOf(const Site& site, const Volume& volume) {
+  if (volume.removed) return "removed";
+  if (const Handover* handover = site.volumes.handoverOf(volume))
+    return handover->cause == Handover::Cause::failover ? "promoting" : "moving";
+  if (volume.restore) return "restoring";
+  return volume.policy.isShared ? "shared" : "ready";
+}
+
+std::string lastErrorOf(const Volume& volume, const VolumeStatus& status) {
+  std::string all = volume.policyError;
+  std::set<std::string> seen;
+  for (const auto& [activity, error] : status.errors) {
+    if (seen.insert(error).second)
+      all.append(all.empty() ? "" : "; ").append(activity).append(": ").append(error);
+  }
+  return volume.removed ? "" : all;
+}
+
+std::vector<std::string> warningsOf(const Site& site, const Volume& volume,
+                                    const VolumeStatus& status) {
+  std::vector<std::string> all;
+  if (volume.removed) return all;
+  for (const auto& [activity, warning] : status.warnings) all.push_back(warning);
+  if (!site.peers.find(volume.home))
+    all.emplace_back("its home has left the cluster; use \"docker drover volume promote\"");
+  if (volume.policy.failsOver() && site.context.nodes.nodes().size() < 3)
+    all.emplace_back("failover needs at least three nodes");
+  for (const std::string& node : volume.nodesWith(Role::diverged))
+    all.push_back("node " + site.peers.nameOf(node) +
+                  " has a copy from before the failover, which is not saved yet");
+  return all;
+}
+
+std::vector<std::string> keysOf(const std::map<std::string, std::string>& places) {
+  std::vector<std::string> keys;
+  keys.reserve(places.size());
+  for (const auto& [key, value] : places) keys.push_back(key);
+  return keys;
+}
+
+}  // namespace
+
+std::string shownVolume(const Site& site, const Volume& volume) {
+  const VolumeStatus status = site.reports.of(volume);
+  base::JsonWriter json;
+  json.object().member("Name", volume.name).member("ID", volume.id);
+  json.member("Home", site.peers.nameOf(volume.home)).member("Epoch", volume.epoch);
+  json.member("State", stateOf(site, volume))
+      .members("Policy", volume.effectiveLabels())
+      .list("Replicas");
+  for (const std::string& node : volume.nodesWith(Role::replica)) {
+    const int64_t synced = status.syncedAt.contains(node) ? status.syncedAt.at(node) : 0;
+    json.object()
+        .member("Node", site.peers.nameOf(node))
+        .member("SyncedAt", shownTime(synced / 1000));
+    json.member("AgeSeconds",
+                synced ? std::max<int64_t>(base::unixTime<milliseconds>() - synced, 0) / 1000 : -1)
+        .endObject();
+  }
+  json.endList().member("LastSnapshot", shownTime(status.lastSnapshot));
+  json.member("LastBackup", shownTime(status.lastBackup))
+      .member("LastVerify", shownTime(status.lastVerify));
+  json.member("BackupPath", volume.policy.backupTarget.empty() ? "" : "volumes/" + volume.backupId);
+  json.member("LastPauseMs", status.pauseMs).member("LastSentBytes", status.sentBytes);
+  json.member("RemovedAt", shownTime(volume.removed & UINT32_MAX))
+      .member("LastError", lastErrorOf(volume, status));
+  return json.members("Warnings", warningsOf(site, volume, status)).endObject().text();
+}
+
+std::string shownVolumes(const Site& site, bool areRemoved) {
+  std::multimap<std::string, const Volume*> byName;
+  for (const auto& [id, volume] : site.volumes.all()) {
+    if ((volume.removed != 0) == areRemoved) byName.emplace(volume.name, &volume);
+  }
+  base::JsonWriter json;
+  json.list();
+  for (const auto& [name, volume] : byName) json.raw(shownVolume(site, *volume));
+  return json.endList().text();
+}
+
+std::string shownSnapshots(const Site& site, const SnapshotList& snapshots,
+                           const std::vector<std::string>& warnings) {
+  base::JsonWriter json;
+  json.object().list("Snapshots");
+  for (const Snapshot& each : snapshots) {
+    std::vector<std::string> nodes = keysOf(each.onNodes);
+    for (std::string& node : nodes) node = site.peers.nameOf(node);
+    std::ranges::sort(nodes);
+    json.object().member("ID", each.id).member("Name", each.name);
+    json.member("Time", base::rfc3339(milliseconds(each.timeMs))).member("Size", each.size);
+    json.member("Diverged", each.isDiverged).members("Nodes", nodes);
+    json.members("Targets", keysOf(each.onTargets)).endObject();
+  }
+  return json.endList().members("Warnings", warnings).endObject().text();
+}
+
+std::vector<std::string> storageWarnings(const Site& site) {
+  std::vector<std::string> all;
+  for (const auto& [id, volume] : site.volumes.all()) {
+    const VolumeStatus status = site.reports.of(volume);
+    std::vector<std::string> own = warningsOf(site, volume, status);
+    if (std::string error = lastErrorOf(volume, status); !error.empty()) own.push_back(error);
+    for (const std::string& each : own) all.push_back("volume " + volume.name + ": " + each);
+  }
+  return all;
+}
+
+// A new replica gets the snapshots with the next one that it takes.
+std::string whyNodeIsNeeded(const Site& site, const std::string& node) {
+  std::string names;
+  for (const auto& [id, volume] : site.volumes.all()) {
+    const bool isKeeper =
+        volume.holders.contains(node) ? !volume.hasRole(node, Role::released) : volume.home == node;
+    const bool hasOwn =
+        volume.hasRole(node, Role::replica) ? volume.nodesWith(Role::replica).size() == 1 : true;
+    if (isKeeper && hasOwn && !volume.removed &&
+        (site.reports.of(volume).lastSnapshot > 0 || volume.home == node ||
+         volume.hasRole(node, Role::diverged)))
+      names += (names.empty() ? "" : ", ") + volume.name;
+  }
+  return names.empty()
+             ? ""
+             : "node " + site.peers.nameOf(node) +
+                   " may have the only copy of data or snapshots of these volumes: " + names +
+                   "; see \"docker drover volume snapshots\", and use --force to remove it anyway";
+}
+
+std::string shownContainer(const Site& site, const catalog::ContainerIndex::Entry& container,
+                           std::string inspection) {
+  if (container.second.volumes.empty()) return inspection;
+  if (const cluster::Record* pauses = site.context.records.find(
+          container.second.owner, std::string(pauseRecords) + container.first))
+    inspection = docker::maskedInspection(
+        std::move(inspection), pauses->value.ends_with('-') || container.second.state != "paused");
+  const std::string* policy = keptRestartPolicy(site.volumes, container);
+  std::optional<docker::JsonObject> whole =
+      policy ? docker::JsonObject::parse(inspection) : std::nullopt;
+  std::optional<docker::JsonObject> host =
+      whole ? docker::JsonObject::parse(whole->find("HostConfig")) : std::nullopt;
+  if (!host || host->find("RestartPolicy").find("\"no\"") == std::string_view::npos)
+    return inspection;
+  host->set("RestartPolicy", *policy);
+  whole->set("HostConfig", host->text());
+  return whole->text();
+}
+
+std::string shownEngineVolumes(const Site& site, const std::string& node, std::string list) {
+  std::optional<docker::JsonObject> whole =
+      site.volumes.all().empty() ? std::nullopt : docker::JsonObject::parse(list);
+  auto elements = whole ? docker::jsonElements(whole->find("Volumes")) : std::nullopt;
+  if (!elements) return list;
+  std::erase_if(*elements, [&](std::string_view json) {
+    const Volume* volume = site.volumes.named(base::text(base::parseJson(json), "Name"));
+    return volume && (volume->isLeftOn(node) || (volume->policy.isShared && volume->home != node));
+  });
+  whole->set("Volumes", docker::jsonList(*elements));
+  return whole->text();
+}
+
+scheduler::ManagedVolumes managedVolumes(const Site& site) {
+  scheduler::ManagedVolumes all;
+  for (const auto& [id, volume] : site.volumes.all()) {
+    if (site.volumes.named(volume.name) != &volume) continue;
+    scheduler::ManagedVolume& managed =
+        all[volume.name] = {volume.home, volume.policy.isShared, site.volumes.isHeld(volume),
+                            volume.policy.failsOver(), volume.policy.moves};
+    for (const std::string& node : volume.nodesWith(Role::replica)) {
+      if (node != volume.home) managed.standby = site.peers.nameOf(node);
+    }
+    if (!volume.policy.moves) continue;
+    const VolumeStatus status = site.reports.of(volume);
+    if (status.errors.contains("move")) managed.whyItStays = status.errors.at("move");
+  }
+  return all;
+}
+
+void addStorageMetrics(const Site& site) {
+  using Series = std::map<base::MetricRegistry::Labels, double>;
+  auto add = [&site](const char* name, const char* help, auto collect) {
+    site.context.metrics.gaugeSet(name, help, [&site, collect] {
+      Series series;
+      for (const auto& [id, volume] : site.volumes.all()) {
+        if (site.isHome(volume)) collect(volume, site.reports.of(volume), series);
+      }
+      return series;
+    });
+  };
+  auto figure = [](int64_t VolumeStatus::*field, double unit) {
+    return [field, unit](const Volume& volume, const VolumeStatus& status, Series& series) {
+      series[{{"volume", volume.name}}] = static_cast<double>(status.*field) * unit;
+    };
+  };
+  add("drover_volume_last_snapshot_timestamp_seconds",
+      "Time of the last snapshot of a volume whose home is this node, or 0.",
+      figure(&VolumeStatus::lastSnapshot, 1));
+  add("drover_volume_last_backup_timestamp_seconds",
+      "Time of the last backup of a volume whose home is this node, or 0.",
+      figure(&VolumeStatus::lastBackup, 1));
+  add("drover_volume_pause_seconds",
+      "How long the volume's containers were paused for its last sync.",
+      figure(&VolumeStatus::pauseMs, 0.001));
+  add("drover_volume_replica_age_seconds", "Age of the data in a replica of the volume.",
+      [&site](const Volume& volume, const VolumeStatus& status, Series& series) {
+        for (const auto& [node, time] : status.syncedAt) {
+          if (volume.hasRole(node, Role::replica))
+            series[{{"volume", volume.name}, {"node", site.peers.nameOf(node)}}] =
+                static_cast<double>(base::unixTime<milliseconds>() - time) / 1000;
+        }
+      });
+}
+
+}  // namespace storage
