@@ -241,4 +241,16 @@
 # acme_dns_hook. Takes on or off. Default: off.
 #acme_tls_alpn: off
 
+# How long the snapshots of a removed volume are kept. Takes a duration from 0ms to 8760h, such as
+# 500ms, 30s or 5m. Default: 168h.
+#storage_keep_removed: 168h
+
+# Percentage of a disk that syncs, snapshots and restores leave free. They fail instead of using it.
+# Takes a whole number from 0 to 100. Default: 10.
+#storage_min_free: 10
+
+# The restic program, version 0.17.1 or later. Takes a path. Default: the one in
+# /usr/libexec/drover, /usr/local/libexec/drover or the PATH.
+#storage_restic: ""
+
 # reference:end

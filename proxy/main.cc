@@ -32,6 +32,7 @@
 #include "proxy/server.h"
 #include "proxy/socket_holder.h"
 #include "proxy/webhook_server.h"
+#include "storage/worker/pause_guard.h"
 
 namespace proxy {
 namespace {
@@ -284,6 +285,8 @@ int run(int argc, char** argv) {
   if (argc > 1 && std::string_view(argv[1]) == "client-cert")
     return clientCertCommand(argc - 1, argv + 1, std::cout);
   if (argc == 3 && std::string_view(argv[1]) == "hold-sockets") return holdSocketsCommand(argv[2]);
+  if (argc > 1 && std::string_view(argv[1]) == "pause-guard")
+    return storage::pauseGuardCommand({argv + 2, argv + argc});
   const bool isDoctor = argc > 1 && std::string_view(argv[1]) == "doctor";
   CommandLine commandLine =
       parseCommandLine(argc - isDoctor, argv + isDoctor, DROVER_VERSION, std::cout);

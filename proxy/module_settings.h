@@ -10,12 +10,14 @@
 #include "orchestrator/move/rebalance_settings.h"
 #include "overlay/model/settings.h"
 #include "scheduler/placement_settings.h"
+#include "storage/model/settings.h"
 
 namespace proxy {
 
 using ModuleSettings =
     base::SettingGroups<scheduler::PlacementSettings, orchestrator::RebalanceSettings,
                         orchestrator::HealingSettings, hooks::HookSettings,
-                        overlay::NetworkSettings, dns::NameSettings, ingress::BalanceSettings>;
+                        overlay::NetworkSettings, dns::NameSettings, ingress::BalanceSettings,
+                        storage::StorageSettings>;
 
 }  // namespace proxy

@@ -60,10 +60,13 @@ struct Parts : Foundation {
       ingress, options.settings, options.settings, options.agent.stateDir};
   services::Module services{context, scheduler, overlay, ingress, orchestrator, options.swarmApi};
   hooks::Module hooks{context, ingress, options.settings, options.agent.stateDir};
+  storage::Module storage{context,          scheduler,        volumes,
+                          orchestrator,     services,         hooks,
+                          options.settings, options.settings, options.agent.stateDir};
   diagnosis::Module diagnosis{
       context, overlay, ingress, services, options.agent, options.kernel, options.shownSettings};
-  ApiModule handlers{*this,   context, scheduler,    volumes,  overlay,
-                     ingress, health,  orchestrator, services, options.swarmApi};
+  ApiModule handlers{*this,  context,      scheduler, volumes, overlay,         ingress,
+                     health, orchestrator, services,  storage, options.swarmApi};
 };
 
 }  // namespace proxy

@@ -21,6 +21,10 @@ constexpr std::pair<std::string_view, std::string_view> routeHelp[] = {
      "/containers/create`."},
     {"POST /drover/rebalance",
      "Moves containers with `io.drover.rebalance=true` until the load is even."},
+    {"DELETE /drover/volumes/{name}/snapshots/{snapshot}",
+     "Removes a snapshot from the nodes. Backups stay."},
+    {"GET /drover/volumes/{name}/snapshots/{snapshot}/archive",
+     "Streams a snapshot, which may be `latest`, as a tar archive. Query: `path`."},
     {"GET /drover/why", "Explains a container, a service or a URL. Query: `target`."},
     {"GET /drover/logs",
      "Streams merged logs in Docker's multiplexed format; each line starts with "

@@ -75,6 +75,7 @@ base::Task<std::string> ContainerCalls::withClusterState(std::string inspection)
     container->set("RestartCount", std::to_string(inherited + own));
     inspection = container->text();
   }
+  inspection = storage::shownContainer(parts_.storage, *entry, std::move(inspection));
   if (!health::isCheckedByNodes(entry->second.labels)) co_return inspection;
   const std::string verdict = entry->second.health;
   const health::Observations::ByNode& told = parts_.observations.of(entry->first);

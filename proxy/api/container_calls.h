@@ -14,6 +14,7 @@
 #include "proxy/api/global_calls.h"
 #include "proxy/api/object_calls.h"
 #include "scheduler/scheduler.h"
+#include "storage/views.h"
 
 namespace proxy {
 
@@ -30,6 +31,7 @@ class ContainerCalls {
     ObjectCalls& objects;
     GlobalCalls& globals;
     bool hasSharedPorts;  // published ports answer on every node
+    const storage::Site& storage;
   };
   explicit ContainerCalls(Parts parts) : parts_(parts) {}
 

@@ -14,6 +14,7 @@
 #include "overlay/shown_networks.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/event_format.h"
+#include "storage/model/pause_record.h"
 
 namespace proxy {
 namespace {
@@ -50,11 +51,13 @@ catalog::NodeAnswer nameOf(const cluster::Node& node) {
 }  // namespace
 
 EventStream::EventStream(base::Loop& loop, docker::Engine& engine, const cluster::Nodes& nodes,
-                         const overlay::NetworkDirectory& networks, health::HealthEvents& health,
-                         services::ServiceEvents& services, base::Log& log)
+                         const cluster::Records& records, const overlay::NetworkDirectory& networks,
+                         health::HealthEvents& health, services::ServiceEvents& services,
+                         base::Log& log)
     : loop_(loop),
       engine_(engine),
       nodes_(nodes),
+      records_(records),
       networks_(networks),
       health_(health),
       services_(services),
@@ -237,6 +240,7 @@ base::Task<> EventStream::run(Exchange& exchange, std::string_view common, std::
     bool awaitsMore = !awaited_.empty() || (over && !streams_.empty());
     bool waits = awaitsMore && now() < until && !merger_.isFull();
     std::string lines = waits ? std::string() : merger_.take(now());
+    if (nodes_.clustered()) lines = storage::withoutStorageEvents(std::move(lines), records_);
     if (!lines.empty())
       lines = encodeEvents(
           overlay::shownEvents(docker::withoutProtectionMarks(std::move(lines)), networks_),

@@ -12,6 +12,7 @@
 #include "base/log.h"
 #include "base/task.h"
 #include "cluster/nodes.h"
+#include "cluster/records.h"
 #include "docker/engine.h"
 #include "docker/filtered_query.h"
 #include "health/health_events.h"
@@ -26,8 +27,8 @@ class EventStream {
  public:
   // All must outlive it.
   EventStream(base::Loop& loop, docker::Engine& engine, const cluster::Nodes& nodes,
-              const overlay::NetworkDirectory& networks, health::HealthEvents& health,
-              services::ServiceEvents& services, base::Log& log);
+              const cluster::Records& records, const overlay::NetworkDirectory& networks,
+              health::HealthEvents& health, services::ServiceEvents& services, base::Log& log);
 
   // Streams to the client until all nodes have said all (with `until`), or the client goes away.
   // `target`: what each node is asked; of those that `wanted` names, if it names any.
@@ -48,6 +49,7 @@ class EventStream {
   base::Loop& loop_;
   docker::Engine& engine_;
   const cluster::Nodes& nodes_;
+  const cluster::Records& records_;
   const overlay::NetworkDirectory& networks_;
   health::HealthEvents& health_;
   services::ServiceEvents& services_;

@@ -122,6 +122,8 @@ base::Task<> LocalApi::passInspected(Exchange& exchange, RouteMatch match,
   RelayOptions options;
   options.inspectUpload = std::move(inspect);
   options.hijack = match.route().flow == Flow::hijack;
+  if (hasGate() && exchange.request().method() != "GET")
+    co_await passGate(exchange.request().target(), effect, std::string(match.object));
   std::shared_ptr<void> withdrawn = co_await withdraw(effect, match.object);
   docker::ContainerListCache::Change change(lists_, effect, match.object);
   if (effect != docker::Effect::none) {

@@ -15,7 +15,7 @@ const catalog::ApiRoutes& withJoinTokens(catalog::Context& c) {
 ApiModule::ApiModule(Foundation& host, catalog::Context& c, scheduler::Module& placement,
                      volumes::Module& volumes, overlay::Module& overlay, ingress::Module& ingress,
                      health::Module& health, orchestrator::Module& orchestrator,
-                     services::Module& services, bool swarmApi)
+                     services::Module& services, storage::Module& storage, bool swarmApi)
     : shared{c,         c.engine, host.local, c.lists,          c.nodeClient,
              c.records, c.index,  c.locator,  host.maxBodyBytes},
       objects({shared, orchestrator.successors}),
@@ -27,13 +27,13 @@ ApiModule::ApiModule(Foundation& host, catalog::Context& c, scheduler::Module& p
       globals({shared, orchestrator.names, objects}),
       containers({shared, overlay.networks, health.observations, health.observer,
                   orchestrator.successors, orchestrator.names, placement.scheduler, objects,
-                  globals, overlay.isOn}),
+                  globals, overlay.isOn, storage.site}),
       images({shared, orchestrator.images, orchestrator.creation, objects, allNodes}),
       builds({shared, orchestrator.images, placement.scheduler, objects}),
       networks({shared, overlay.localNetworks, overlay.service, objects, allNodes,
                 services.directory, services.swarmNetworks, overlay.isOn}),
-      volumeCalls({shared, volumes.claims, objects, allNodes}),
-      swarm({shared, c.agent, orchestrator.draining, swarmApi}),
+      volumeCalls({shared, volumes.claims, objects, allNodes, storage.site, storage.requests}),
+      swarm({shared, c.agent, orchestrator.draining, swarmApi, storage.site}),
       system({shared, c.agent, c.objects, overlay.networks, health.events, services.events,
               orchestrator.rebalancing, c.warnings, swarm, allNodes, c.apiVersions}),
       peers(c.agent),
@@ -46,10 +46,12 @@ ApiModule::ApiModule(Foundation& host, catalog::Context& c, scheduler::Module& p
       why({shared, placement.scheduler, orchestrator.placements, services.directory, services.tasks,
            ingress.balancer, containers}),
       logs(shared),
+      snapshots(shared, storage.requests),
       api(c.nodes, c.causality, host.local, c.apiVersions,
-          {{clones,  builds,  clientCertificates, containers, containerLists, creates,     data,
-            globals, images,  host.local,         logs,       networks,       objects,     peers,
-            prunes,  renames, serviceCalls,       swarm,      system,         volumeCalls, why}},
+          {{clones,  builds,  clientCertificates, containers, containerLists, creates, data,
+            globals, images,  host.local,         logs,       networks,       objects, peers,
+            prunes,  renames, serviceCalls,       snapshots,  swarm,          system,  volumeCalls,
+            why}},
           withJoinTokens(c)) {
   for (const Route& route : api.routes()) host.metrics.addRoute(route.pattern);
   c.agent.answerFreshness(std::bind_front(&LocalApi::isStill, &host.local));

@@ -10,6 +10,7 @@
 #include "proxy/api/api.h"
 #include "proxy/http/metrics.h"
 #include "services/module.h"
+#include "storage/module.h"
 
 namespace proxy {
 
@@ -39,7 +40,7 @@ struct ApiModule {
   ApiModule(Foundation& host, catalog::Context& c, scheduler::Module& placement,
             volumes::Module& volumes, overlay::Module& overlay, ingress::Module& ingress,
             health::Module& health, orchestrator::Module& orchestrator, services::Module& services,
-            bool swarmApi);
+            storage::Module& storage, bool swarmApi);
 
   const ApiContext shared;
   ObjectCalls objects;
@@ -63,6 +64,7 @@ struct ApiModule {
   PruneCalls prunes;
   WhyCalls why;
   LogCalls logs;
+  SnapshotCalls snapshots;
   Api api;
 };
 

@@ -25,6 +25,7 @@
 #include "proxy/api/prune_calls.h"
 #include "proxy/api/rename_calls.h"
 #include "proxy/api/service_calls.h"
+#include "proxy/api/snapshot_calls.h"
 #include "proxy/api/swarm_api.h"
 #include "proxy/api/system_calls.h"
 #include "proxy/api/volume_calls.h"
@@ -38,7 +39,7 @@ struct Handlers {
   std::tuple<BalanceCalls&, BuildCalls&, ClientCertificates&, ContainerCalls&, ContainerListCalls&,
              CreateCalls&, DataCalls&, GlobalCalls&, ImageCalls&, LocalApi&, LogCalls&,
              NetworkCalls&, ObjectCalls&, PeerApi&, PruneCalls&, RenameCalls&, ServiceCalls&,
-             SwarmApi&, SystemCalls&, VolumeCalls&, WhyCalls&>
+             SnapshotCalls&, SwarmApi&, SystemCalls&, VolumeCalls&, WhyCalls&>
       all;
 };
 

@@ -376,7 +376,11 @@ base::Task<SwarmApi::Reply> SwarmApi::inspectNode(RouteMatch match, std::string)
 }
 
 base::Task<SwarmApi::Reply> SwarmApi::removeNode(RouteMatch match, std::string) {
-  parts_.agent.removeNode(findNode(match.object).id, docker::parseQuery(match.query).flag("force"));
+  const cluster::NodeId id = findNode(match.object).id;
+  const bool isForced = docker::parseQuery(match.query).flag("force");
+  const std::string why = storage::whyNodeIsNeeded(parts_.storage, std::string(id.text()));
+  if (!isForced && !why.empty()) throw ApiError(409, why);
+  parts_.agent.removeNode(id, isForced);
   co_return Reply();
 }
 

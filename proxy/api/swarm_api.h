@@ -8,6 +8,7 @@
 #include "cluster/agent/agent.h"
 #include "orchestrator/move/draining.h"
 #include "proxy/api/api_context.h"
+#include "storage/views.h"
 
 namespace proxy {
 
@@ -18,6 +19,7 @@ class SwarmApi {
     cluster::Agent& agent;
     const orchestrator::Draining& draining;
     bool shown;
+    const storage::Site& storage;
   };
   explicit SwarmApi(Parts parts) : parts_(parts) {}
 

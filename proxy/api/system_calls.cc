@@ -122,8 +122,8 @@ base::Task<> SystemCalls::events(Exchange& exchange, RouteMatch match) {
   std::string target = match.version.empty() ? "" : "/v" + std::string(match.version);
   target += "/events";
   if (!text.empty()) target += "?" + text;
-  EventStream stream(parts_.loop, parts_.engine, parts_.agent, parts_.networks, parts_.healthEvents,
-                     parts_.serviceEvents, parts_.log);
+  EventStream stream(parts_.loop, parts_.engine, parts_.agent, parts_.records, parts_.networks,
+                     parts_.healthEvents, parts_.serviceEvents, parts_.log);
   const std::string_view mediaType = eventMediaType(
       exchange.request().find("Accept").value_or(""),
       parts_.local.isBefore(match.version, "1.52") ? "application/json" : "application/jsonl");

@@ -32,6 +32,15 @@ std::string shownOn(const cluster::Node& node, std::string body) {
   return volume->text() + "\n";
 }
 
+std::string withStorageStatus(const storage::Site& storage, std::string body) {
+  const storage::Volume* managed = storage.volumes.named(base::text(base::parseJson(body), "Name"));
+  std::optional<docker::JsonObject> volume =
+      managed ? docker::JsonObject::parse(body) : std::nullopt;
+  if (!volume) return body;
+  volume->set("Status", storage::shownVolume(storage, *managed));
+  return volume->text() + "\n";
+}
+
 // By its label; empty: wherever it is asked for.
 std::string nodeWanted(const rapidjson::Value& request) {
   const rapidjson::Value* labels = base::member(request, "Labels");
@@ -71,16 +80,22 @@ base::Task<> VolumeCalls::create(Exchange& exchange, RouteMatch) {
     co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(found.refusal));
     co_return;
   }
+  // The labels of an existing volume do not change.
+  std::string adoption;
+  if (found.homes.empty()) adoption = co_await parts_.storageRequests.checkCreate(name, body);
+  if (const storage::Volume* managed = parts_.storage.volumes.named(name))
+    found.homes = {parts_.storage.peers.reachable(managed->home)};
   // The engine says whether that one is what is asked for.
   auto here = std::find_if(found.homes.begin(), found.homes.end(),
                            [](const cluster::Node& each) { return each.self; });
   if (!found.homes.empty())
     node = here == found.homes.end() ? std::move(found.homes.front()) : std::move(*here);
-  co_await makeOn(exchange, std::move(*node), std::move(body), std::move(found.claim));
+  co_await makeOn(exchange, std::move(*node), std::move(body), std::move(found.claim),
+                  std::move(adoption));
 }
 
 base::Task<> VolumeCalls::makeOn(Exchange& exchange, cluster::Node node, std::string body,
-                                 volumes::VolumeClaims::Claim claim) {
+                                 volumes::VolumeClaims::Claim claim, std::string adoption) {
   std::vector<volumes::VolumeClaims::Claim> claims;
   if (claim.held) claims.push_back(std::move(claim));
   exchange.upstream = parts_.nodeClient.clientFor(node).name();
@@ -91,6 +106,8 @@ base::Task<> VolumeCalls::makeOn(Exchange& exchange, cluster::Node node, std::st
   reply.throwFault();
   if (reply.status == 201) {
     parts_.claims.made(std::move(claims), node.id, true);
+    if (!adoption.empty())
+      co_await parts_.storageRequests.created(std::string(node.id.text()), adoption);
     reply.body = shownOn(node, std::move(reply.body));
   }
   co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
@@ -99,13 +116,22 @@ base::Task<> VolumeCalls::makeOn(Exchange& exchange, cluster::Node node, std::st
 base::Task<> VolumeCalls::list(Exchange& exchange, RouteMatch match) {
   AllNodes::Options options;
   options.listed = docker::ObjectKind::volume;
-  return parts_.all.answer(exchange, match, options,
-                           [](const auto& answers) { return mergeVolumes(answers); });
+  return parts_.all.answer(
+      exchange, match, options, [this](std::vector<catalog::NodeAnswer> answers) {
+        for (catalog::NodeAnswer& each : answers)
+          each.body =
+              storage::shownEngineVolumes(parts_.storage, each.nodeId, std::move(each.body));
+        return mergeVolumes(answers);
+      });
 }
 
 base::Task<> VolumeCalls::inspect(Exchange& exchange, RouteMatch match) {
   ObjectCalls::Named named = co_await parts_.objects.named(exchange, match, catalog::Kind::volume);
   if (named.isAnswered) co_return;
+  const storage::Volume* managed =
+      parts_.storage.volumes.named(base::decodePath(match.object).value_or(""));
+  if (!named.node && managed && parts_.storage.peers.isUp(managed->home))
+    named.node = parts_.storage.peers.find(managed->home);
   if (named.node) {
     co_await inspectOn(exchange, std::move(*named.node));
     co_return;
@@ -125,7 +151,8 @@ base::Task<> VolumeCalls::inspectOn(Exchange& exchange, cluster::Node node) {
                                       catalog::lookupTimeout, parts_.maxBody);
   catalog::NodeReply reply = co_await parts_.nodeClient.call(std::move(node), std::move(call));
   reply.throwFault();
-  if (reply.status == 200) reply.body = shownOn(reply.node, std::move(reply.body));
+  if (reply.status == 200)
+    reply.body = withStorageStatus(parts_.storage, shownOn(reply.node, std::move(reply.body)));
   co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
 }
 
@@ -134,14 +161,24 @@ base::Task<> VolumeCalls::change(Exchange& exchange, RouteMatch match) {
   if (named.isAnswered) co_return;
   catalog::Located located;
   located.node = std::move(named.node);
+  const std::string name = base::decodePath(match.object).value_or("");
+  const storage::Volume* managed = parts_.storage.volumes.named(name);
+  std::optional<cluster::Node> home =
+      managed ? parts_.storage.peers.find(managed->home) : std::nullopt;
+  if (managed && exchange.request().method() == "DELETE" &&
+      (!located.node || (home && home->id == located.node->id))) {
+    if (home) guardVolume(exchange, name, *home, parts_.records);
+    co_await parts_.storageRequests.beforeRemove(name);
+    if (!home) co_return co_await sendBare(exchange, 204);
+    located.node = std::move(home);
+  }
   if (!located.node && exchange.request().method() == "DELETE") {
     const bool isRemoved = co_await removePerNode(exchange, std::string(match.object));
     if (isRemoved) co_return;
   }
   if (!located.node) located = co_await holder(std::string(match.object));
   if (located.node) {
-    guardVolume(exchange, base::decodePath(match.object).value_or(""), *located.node,
-                parts_.records);
+    guardVolume(exchange, name, *located.node, parts_.records);
     co_await parts_.objects.send(exchange, match, std::move(*located.node));
   } else {
     co_await parts_.objects.sendLocated(exchange, located);

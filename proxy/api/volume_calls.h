@@ -9,6 +9,8 @@
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
+#include "storage/requests.h"
+#include "storage/views.h"
 #include "volumes/volume_claims.h"
 
 namespace proxy {
@@ -20,6 +22,8 @@ class VolumeCalls {
     volumes::VolumeClaims& claims;
     ObjectCalls& objects;
     AllNodes& all;
+    const storage::Site& storage;
+    storage::Requests& storageRequests;
   };
   explicit VolumeCalls(Parts parts) : parts_(parts) {}
 
@@ -37,7 +41,7 @@ class VolumeCalls {
   base::Task<> inspectOn(Exchange& exchange, cluster::Node node);
   base::Task<catalog::Located> holder(std::string object);
   base::Task<> makeOn(Exchange& exchange, cluster::Node node, std::string body,
-                      volumes::VolumeClaims::Claim claim);
+                      volumes::VolumeClaims::Claim claim, std::string adoption);
   base::Task<bool> removePerNode(Exchange& exchange, std::string object);
 
   Parts parts_;
