@@ -1,0 +1,126 @@
+// What storage reads: objects, targets, restic's lists, an exec's output and pause records.
+
+#include <criterion/criterion.h>
+
+#include <fstream>
+#include <iterator>
+
+#include "base/api_error.h"
+#include "storage/model/pause_record.h"
+#include "storage/model/snapshot.h"
+#include "storage/model/target.h"
+#include "storage/model/volume.h"
+#include "storage/worker/exec_output.h"
+
+namespace {
+
+using namespace storage;
+
+Target targetOf(const std::string& url, const std::string& credentials,
+                const std::string& hostKey = "") {
+  base::JsonWriter json;
+  json.object().member("URL", url).member("Credentials", credentials).member("HostKey", hostKey);
+  return requestedTarget(base::parseJson(json.endObject().text()));
+}
+
+std::string streamFrame(char stream, const std::string& bytes) {
+  return stream + std::string(6, '\0') + static_cast<char>(bytes.size()) + bytes;
+}
+
+}  // namespace
+
+Test(storage_formats, a_stored_volume_opens_whole) {
+  std::string stored;
+  std::getline(std::ifstream(DROVER_SOURCE_DIR "/test/corpus/storage/volume"), stored);
+  const std::optional<Volume> volume = decodeVolume("v1", stored);
+  cr_assert(volume && volume->handover && volume->restore);
+  cr_expect(volume->policy.failsOver() && volume->policy.replicas == 2);
+  cr_expect(volume->hasRole("n1", Role::diverged));
+  cr_expect_eq(encodeVolume(*volume), stored);
+  cr_expect_not(decodeVolume("../v1", stored));
+}
+
+Test(storage_formats, credentials_are_accepted_as_people_keep_them) {
+  for (const char* text : {"AWS_ACCESS_KEY_ID=id\nAWS_SECRET_ACCESS_KEY=a=b",
+                           "\xEF\xBB\xBF# S3\r\nexport AWS_ACCESS_KEY_ID=\"id\"\r\n\r\nexport "
+                           "AWS_SECRET_ACCESS_KEY='a=b'\r\n",
+                           "[default]\naws_access_key_id = id\naws_secret_access_key = a=b\n"}) {
+    const Target target = targetOf("s3:https://host/bucket/", text);
+    const std::map<std::string, std::string> wanted{{"AWS_ACCESS_KEY_ID", "id"},
+                                                    {"AWS_SECRET_ACCESS_KEY", "a=b"}};
+    cr_expect(target.environment == wanted && target.url == "s3:https://host/bucket", "%s", text);
+  }
+  const Target sftp =
+      targetOf("sftp://me@host:22//path", "-----BEGIN OPENSSH PRIVATE KEY-----\r\nx",
+               "# host:22 SSH-2.0\nhost ssh-ed25519 AAAAC3 comment\n");
+  cr_expect_eq(sftp.hostKey, "ssh-ed25519 AAAAC3\n");
+}
+
+Test(storage_formats, a_bad_target_is_refused_without_its_secrets) {
+  const std::array<const char*, 3> rows[] = {
+      {"backups", "", "must be s3:"},
+      {"/a/../b", "", "\"..\""},
+      {"s3://bucket/path", "", "names the server"},
+      {"s3:https://host/bucket", "", "AWS_ACCESS_KEY_ID"},
+      {"s3:https://host/bucket", "hunter2", "line 1"},
+      {"rest:https://me:hunter2@host/", "", "contains a password"},
+      {"rest:https://host", "RESTIC_PASSWORD_COMMAND=hunter2", "line 1"},
+      {"rclone:remote:path", "", "must be s3:"},
+      {"sftp:-oProxyCommand=x:/path", "", "must be s3:"},
+      {"sftp:me@host:/path", "hunter2", "--host-key"}};
+  for (const auto& [url, credentials, wanted] : rows) {
+    std::string error;
+    try {
+      targetOf(url, credentials);
+    } catch (const base::ApiError& refused) {
+      error = refused.what();
+    }
+    cr_expect(error.find(wanted) != error.npos && error.find("hunter2") == error.npos, "%s: %s",
+              url, error.c_str());
+  }
+}
+
+Test(storage_formats, snapshots_are_merged_found_and_expired) {
+  auto listed = [](const char* id, int time, const std::string& more = "") {
+    return std::string(R"({"id":"restic","tags":["id=)") + id + R"(","at=)" + std::to_string(time) +
+           "\"" + more + "]}";
+  };
+  SnapshotList all;
+  addSnapshots(all,
+               "[" + listed("ab1", 1000, R"(,"name=first")") + "," + listed("cd", 3100) + "," +
+                   listed("ef", 9000, R"(,"diverged")") + R"(,{"id":"foreign"}])",
+               &Snapshot::onNodes, "n1");
+  addSnapshots(all, "[" + listed("cd", 3100) + "," + listed("ab2", 3000) + "]", &Snapshot::onNodes,
+               "n2");
+  cr_assert_eq(all.size(), 4);
+  cr_expect(findSnapshot(all, "latest")->id == "cd" &&
+            findSnapshot(all, "cd")->onNodes.size() == 2);
+  cr_expect(findSnapshot(all, "", 2999)->id == "ab1" && findSnapshot(all, "first")->id == "ab1");
+  cr_expect_null(findSnapshot(all, "", 999));
+  cr_expect_throw(findSnapshot(all, "ab"), base::ApiError);
+  const SnapshotList expired = expiredSnapshots(all, {.last = 1});
+  cr_expect(expired.size() == 1 && expired[0].id == "ab2");
+}
+
+Test(storage_formats, an_execs_output_may_be_cut_anywhere) {
+  const std::string stream = streamFrame(2, "@scanned sent=") + streamFrame(1, "da") +
+                             streamFrame(2, "12\nFatal: \x1b\n") + streamFrame(1, "ta") +
+                             streamFrame(2, "@error disk full\n");
+  for (size_t cut = 0; cut <= stream.size(); cut++) {
+    ExecOutput output;
+    std::string out = output.push(stream.substr(0, cut));
+    out += output.push(stream.substr(cut));
+    cr_assert(out == "data" && output.error == "disk full" && output.messages == "Fatal: ?");
+    cr_assert(output.reports.size() == 1 && output.reports[0].word == "scanned" &&
+              output.reports[0]["sent"] == 12);
+  }
+}
+
+Test(storage_formats, a_pause_record_covers_only_its_pauses) {
+  std::string record = withPauseEnd(withPauseStart("", 10), 12);
+  record = withPauseStart(record, 50);
+  cr_expect(coversTime(record, 11) && !coversTime(record, 13) && coversTime(record, 99));
+  cr_expect_not(coversTime(withPauseEnd(record, 60), 99));
+  for (int time = 100; time < 1000; time++) record = withPauseStart(record, time);
+  cr_expect_lt(record.size(), 250);
+}

@@ -1,0 +1,92 @@
+// The choice of replicas, and the edits that change a volume's home.
+
+#include "storage/model/plan.h"
+
+#include <criterion/criterion.h>
+
+#include <array>
+
+namespace {
+
+using namespace storage;
+using namespace std::chrono_literals;
+using Names = std::vector<std::string>;
+
+Volume replicatedVolume(size_t count) {
+  Volume volume;
+  volume.id = volume.backupId = "v1";
+  volume.name = "data";
+  volume.home = "home";
+  volume.policy.replicas = count;
+  return volume;
+}
+
+}  // namespace
+
+Test(storage_plan, replicas_prefer_other_zones) {
+  const std::vector<ReplicaCandidate> nodes{
+      {"home", "a"}, {"n1", "a"}, {"n2", "b"}, {"n3", "b"}, {"n4", "c"}};
+  const Names chosen = chooseReplicas(replicatedVolume(2), nodes);
+  cr_expect(chosen == Names({"n2", "n4"}) || chosen == Names({"n3", "n4"}));
+}
+
+Test(storage_plan, a_single_node_keeps_its_own_replica_until_another_joins) {
+  Volume volume = replicatedVolume(1);
+  std::vector<ReplicaCandidate> nodes{{"home", ""}};
+  setReplicas(volume, chooseReplicas(volume, nodes), 0);
+  cr_expect(volume.hasRole("home", Role::replica));
+  nodes.push_back({"n1", ""});
+  setReplicas(volume, chooseReplicas(volume, nodes), 0);
+  cr_expect(volume.hasRole("n1", Role::replica) && volume.hasRole("home", Role::archive));
+}
+
+Test(storage_plan, a_replica_is_replaced_after_ten_minutes_or_for_a_drain) {
+  Volume volume = replicatedVolume(1);
+  volume.holders["n1"] = {};
+  std::vector<ReplicaCandidate> nodes{{"home", ""}, {"n1", "", false, 9min}, {"n2", ""}};
+  cr_expect(chooseReplicas(volume, nodes) == Names({"n1"}));
+  nodes[1].downFor = 10min;
+  cr_expect(chooseReplicas(volume, nodes) == Names({"n2"}));
+  nodes[1] = {.node = "n1", .zone = "", .isDrained = true};
+  cr_expect(chooseReplicas(volume, nodes) == Names({"n2"}));
+  nodes.pop_back();
+  cr_expect(chooseReplicas(volume, nodes) == Names({"n1"}));
+}
+
+Test(storage_plan, a_former_home_is_awaited_but_a_diverged_one_is_not) {
+  Volume volume = replicatedVolume(1);
+  const std::vector<ReplicaCandidate> nodes{{"home", ""}, {"n1", ""}, {"n2", ""}};
+  volume.holders["n1"] = {Role::former};
+  cr_expect(chooseReplicas(volume, nodes).empty());
+  volume.holders["n1"] = {Role::diverged};
+  cr_expect(chooseReplicas(volume, nodes) == Names({"n2"}));
+}
+
+Test(storage_plan, a_prepared_commit_counts_only_if_every_volume_can_reach_it) {
+  auto decide = [](ReplicaReport one, ReplicaReport other) {
+    const auto commits = decideCommits(std::array{one, other});
+    return std::pair(commits[0].sequence, commits[1].sequence);
+  };
+  const ReplicaReport old{{4}, {}}, prepared{{4}, {5}}, accepted{{5}, {}};
+  cr_expect(decide(prepared, old) == std::pair(4UL, 4UL));
+  cr_expect(decide(prepared, prepared) == std::pair(5UL, 5UL));
+  cr_expect(decide(accepted, prepared) == std::pair(5UL, 5UL));
+}
+
+Test(storage_plan, a_confirmation_by_the_home_defeats_a_failover) {
+  Volume volume = replicatedVolume(1);
+  volume.holders["n1"] = {};
+  const Volume seen = volume;
+  const Handover handover{.from = "home", .to = "n1", .volumes = {"v1"}, .containers = {}};
+  Volume confirmed = volume;
+  cr_expect(confirmHome(confirmed, "home") && !commitFailover(confirmed, seen, handover));
+  cr_expect(commitFailover(volume, seen, handover) && !confirmHome(volume, "home"));
+  cr_expect(volume.epoch == 2 && volume.hasRole("home", Role::diverged));
+  markRemoved(volume, 1);
+  cr_expect(volume.hasRole("home", Role::diverged));
+}
+
+Test(storage_plan, the_loss_ends_when_the_lost_home_has_stopped_its_containers) {
+  cr_expect(possibleLoss(80s, 20s, 10s) == 70s);
+  cr_expect(shortDuration(12min + 7s) == "12m" && shortDuration(75s) == "1m15s");
+}
