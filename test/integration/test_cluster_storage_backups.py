@@ -1,6 +1,7 @@
 """Backups to each kind of target, targets that fail, and the restore of a whole cluster."""
 
 import json
+import subprocess
 import time
 
 import pytest
@@ -21,7 +22,7 @@ def backed_up(site, target, policy=None):
 
 
 def repository(volume):
-    return f"volumes/{volume.status()['ID']}"
+    return volume.status()["BackupPath"]
 
 
 def assert_nowhere(site, secrets):
@@ -75,6 +76,21 @@ def test_wrong_credentials_are_refused(site, kind, tmp_path):
         assert site.via.api.get("/drover/backup/targets").json() == []
         assert target.contents() == {}
         assert_nowhere(site, ["not-the-password", *target.secrets])
+
+
+def test_a_server_with_a_private_ca_needs_its_certificate(site, tmp_path):
+    target, certificate, key = Rest(site.lab, tmp_path), tmp_path / "server.pem", tmp_path / "server.key"
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=backups",
+                    "-addext", f"subjectAltName=IP:{target.address.partition(':')[0]}",
+                    "-out", certificate, "-keyout", key], check=True, capture_output=True)  # fmt: skip
+    target.command += ["--cert", certificate, "--key", key]
+    target.url = target.url.replace("http:", "https:")
+    with target:
+        assert "certificate" in plugin.error(site.via, "backup", "target", "add", "untrusted", target.url,
+                                             *target.flags(), input=target.credentials.encode(), timeout=120)
+        target.options = ["--ca-cert", certificate]
+        backed_up(site, target)
+        assert any(each.startswith("volumes/") and "/snapshots/" in each for each in target.contents())
 
 
 def test_a_target_that_is_down_is_reported_and_nothing_expires(site, tmp_path):

@@ -112,7 +112,12 @@ def test_a_pause_that_runs_over_commits_nothing(site):
     assert "XFS" in told or "reflink" in told
     assert state(app.home, app.container) == "running" and app.snapshots() == []
     assert len(events(app.home.direct, began, "event=pause", f"container={app.container}")) > 1
-    assert not (directory(app.replica, app.worker) / "volume/large").exists()
+    assert app.status()["Replicas"][0]["AgeSeconds"] == -1
+    # The first copy is written directly, so its files exist. It must not become the volume.
+    home = app.home
+    site.crash(home)
+    site.await_down(home)
+    assert app.refuses("promote", "--accept-loss")
 
 
 def test_what_a_dying_home_has_half_sent_is_dropped(site):

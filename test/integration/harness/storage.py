@@ -275,9 +275,15 @@ class Site:
                 if node.process and node.process.poll() is None:
                     stack.callback(node.stop)
 
+    def _power_on(self):
+        self.lab.up()
+        # A host that boots in the lab gets a new MAC address.
+        for host in self.lab.hosts:
+            host.run("ip", "neighbor", "flush", "dev", "eth0")
+
     def _reset_hosts(self, images):
         if self._off:
-            self.lab.up()
+            self._power_on()
         for node in self._cut:
             self.lab.call("mend", str(node.host.number))
         self._cut, self._off = [], []
@@ -395,7 +401,7 @@ class Site:
 
     def boot(self):
         """Boots the hosts that crashed, up to their engines. Node.start() then starts droverd."""
-        self.lab.up()
+        self._power_on()
         for node in self._off:
             node.front = node.host.inside("net", "uts", "mount")
             node.command[:len(node.front)] = node.front
