@@ -35,6 +35,7 @@ using Socket = Owned<nl_sock, nl_socket_free>;
 
 // Throws KernelError with what libnl says, and with what was tried.
 inline void check(int result, const std::string& what) {
+  if (result == -NLE_DUMP_INTR) throw DumpInterrupted(what + ": " + nl_geterror(result));
   if (result < 0) throw KernelError(what + ": " + nl_geterror(result));
 }
 

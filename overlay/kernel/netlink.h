@@ -29,6 +29,12 @@ class KernelError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// The kernel's objects changed while it listed them. The caller may repeat the request.
+class DumpInterrupted : public KernelError {
+ public:
+  using KernelError::KernelError;
+};
+
 // Of libnl's; nothing for what is no IP address, or for nullptr.
 std::optional<Address> addressOf(nl_addr* given);
 

@@ -29,9 +29,7 @@ void apply(const std::string& rules) {
   base::runOrThrow({"nft", "-f", "-"}, rules);
 }
 
-}  // namespace
-
-std::set<std::string> presentTables() {
+std::set<std::string> dumpTables() {
   libnl::Socket socket = libnl::connected(NETLINK_NETFILTER);
   nfgenmsg question{};
   question.version = NFNETLINK_V0;
@@ -47,6 +45,20 @@ std::set<std::string> presentTables() {
     tables.insert(std::string(familyName(family)) + " " + nla_get_string(name));
   });
   return tables;
+}
+
+}  // namespace
+
+// The engine edits its own rules at any time, and each edit interrupts a dump.
+std::set<std::string> presentTables() {
+  constexpr int maxAttempts = 20;
+  for (int attempt = 1;; attempt++) {
+    try {
+      return dumpTables();
+    } catch (const DumpInterrupted&) {
+      if (attempt == maxAttempts) throw;
+    }
+  }
 }
 
 void putTables(const std::vector<RuleTable>& wanted, RuleTables& done) {
