@@ -14,6 +14,13 @@
 #include <string_view>
 #include <vector>
 
+namespace rapidjson {
+
+// In C++20, g++ compiles the comparison of RapidJSON 1.1 with a number into an endless loop.
+bool operator==(const Value& value, int number) = delete;
+
+}  // namespace rapidjson
+
 namespace base {
 
 // The document of this text; not an object if it cannot be parsed. Where a number is too large
@@ -40,6 +47,12 @@ inline std::string_view text(const rapidjson::Value& object, const char* name) {
 inline uint64_t number(const rapidjson::Value& object, const char* name) {
   const rapidjson::Value* found = member(object, name);
   return found && found->IsUint64() ? found->GetUint64() : 0;
+}
+
+// Unlike number(), tells a 0 from a missing member.
+inline bool isZero(const rapidjson::Value& object, const char* name) {
+  const rapidjson::Value* found = member(object, name);
+  return found && found->IsInt() && found->GetInt() == 0;
 }
 
 inline bool isTrue(const rapidjson::Value& object, const char* name) {

@@ -60,7 +60,7 @@ std::string healthDespitePause(std::string_view inspection) {
       base::number(health, "FailingStreak") >= (retries ? retries : defaultHealthRetries))
     return std::string(base::text(health, "Status"));
   const bool hasPassed = std::ranges::any_of(base::elements(health, "Log"), [](const auto& check) {
-    return base::child(check, "ExitCode") == 0;
+    return base::isZero(check, "ExitCode");
   });
   return hasPassed ? "healthy" : "starting";
 }

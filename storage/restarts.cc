@@ -162,7 +162,7 @@ base::Task<> Restarts::restart(std::string container, std::string policy) {
   if (base::text(state, "Status") != "exited" || stopping_.contains(container)) co_return;
   const uint64_t limit = base::number(rule, "MaximumRetryCount");
   if (base::text(rule, "Name") == "on-failure" &&
-      (base::child(state, "ExitCode") == 0 || (limit > 0 && attempts_[container].count >= limit))) {
+      (base::isZero(state, "ExitCode") || (limit > 0 && attempts_[container].count >= limit))) {
     finished_.insert(container);
     co_return;
   }

@@ -252,6 +252,17 @@ def test_droverd_applies_the_restart_policy(site):
     assert state(home, app.container) == "exited" and app.read("starts") == "start\n" * 2
 
 
+def test_on_failure_restarts_a_container_until_it_succeeds(site):
+    script = "echo start >>/data/starts; until code=$(cat /data/end); do sleep 0.1; done; rm /data/end; exit $code"
+    app = site.app(FAILS_OVER, "--restart=on-failure", script=script)
+    app.write("1", "end")
+    eventually(lambda: app.read("starts") == "start\n" * 2, "it restarts")
+    app.write("0", "end")
+    eventually(lambda: state(app.home, app.container) == "exited", "it ends")
+    app.snapshot()
+    assert state(app.home, app.container) == "exited" and app.read("starts") == "start\n" * 2
+
+
 def test_a_rebooted_home_starts_its_containers_once_it_has_a_quorum(site):
     app = synced(site, FAILS_OVER, "--restart=always")
     home = app.home
