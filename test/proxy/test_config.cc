@@ -142,6 +142,9 @@ head_timeout: 500ms
 idle_timeout: 2h
 connect_timeout: 1m
 grace_time: 0
+storage_keep_removed: 2h
+storage_min_free: 5
+storage_restic: /opt/restic
 )");
   Config want;
   want.engine = {"/e.sock"};
@@ -202,6 +205,9 @@ grace_time: 0
   want.idleTimeout = 2h;
   want.connectTimeout = 1min;
   want.graceTime = 0ms;
+  want.keepRemoved = 2h;
+  want.minFree = 5;
+  want.restic = "/opt/restic";
   proxy::Config::fields([&](const base::SettingKey& key, auto member) {
     cr_expect(config.*member == want.*member, "%s", std::string(key.name).c_str());
     cr_expect(config.*member != Config().*member, "%s is not tried", std::string(key.name).c_str());

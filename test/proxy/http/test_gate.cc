@@ -66,7 +66,8 @@ bool mayPass(Sender sender, const Route& route) {
              pattern != "/drover/names" && pattern != "/drover/dns" &&
              pattern != "/drover/notifications/test" && !pattern.starts_with("/drover/webhooks") &&
              !pattern.starts_with("/drover/join-tokens") && pattern != "/drover/doctor" &&
-             pattern != "/drover/why" && pattern != "/drover/logs";
+             pattern != "/drover/why" && pattern != "/drover/logs" &&
+             !pattern.starts_with("/drover/volumes");
   }
   return false;
 }
