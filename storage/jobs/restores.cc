@@ -41,6 +41,10 @@ base::Task<RestoreSource> findSource(Site& site, Volume volume, std::string refe
       (reference.empty() || reference == "latest" ? "snapshot" : "snapshot " + reference) +
       (notAfterMs == INT64_MAX ? "" : " from that time or earlier");
   for (const std::string& each : warnings) why += "; " + each;
+  for (const auto& [id, other] : site.volumes.all()) {
+    if (other.removed && other.name == volume.name && id != volume.id)
+      why += "; for a removed volume with this name, use its ID " + id;
+  }
   throw base::ApiError(warnings.empty() ? 404 : 503, why);
 }
 
@@ -129,6 +133,7 @@ base::Task<> Restores::prepareRollBack(Volume volume, Restore restore, Job& job)
   if (volume.restore && volume.restore->phase == Restore::Phase::writing) {
     restore.phase = Restore::Phase::writing;
     restore.containers = volume.restore->containers;
+    job.isCommitted = [] { return true; };
   }
   Directory::Change begin = [&](Volume& each) {
     each.restore = restore;
@@ -143,6 +148,7 @@ base::Task<> Restores::prepareRollBack(Volume volume, Restore restore, Job& job)
   job.progress = "Saving the current data as snapshot " + name;
   co_await snapshots_.takeStopped(volume, name, nullptr);
   job.result = " The previous data is in snapshot " + name + ".";
+  job.isCommitted = [] { return true; };
   co_await setPhase(volume.id, Restore::Phase::writing);
 }
 

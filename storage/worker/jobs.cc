@@ -74,6 +74,9 @@ base::Task<std::string> Jobs::inspectHere(std::string request) {
 
 base::Task<std::string> Jobs::cancelHere(std::string request) {
   Entry& entry = find(request);
+  if (entry.state == "running" && entry.job.isCommitted())
+    throw base::ApiError(
+        409, "job " + entry.id + " is already changing the volume, and can no longer be canceled");
   if (entry.state == "running") entry.state = "canceled";
   entry.task.cancelAll();
   entry.work = nullptr;

@@ -19,6 +19,8 @@ namespace storage {
 struct Job {
   std::string progress, result;
   std::vector<std::string> warnings;
+  // Returns true once the controllers would finish the operation without the job.
+  std::function<bool()> isCommitted = [] { return false; };
 
   // The job must outlive the result.
   Progress reporter() {
