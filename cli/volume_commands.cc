@@ -66,8 +66,11 @@ int listVolumes(Context& context) {
                               {"LAST SNAPSHOT", timeAgoField("LastSnapshot")},
                               {"LAST BACKUP", timeAgoField("LastBackup")},
                               {"ERROR", field("LastError")}};
-  if (context.has("removed"))
+  if (context.has("removed")) {
+    // A new volume can have the same name.
+    columns.insert(columns.begin() + 1, {"ID", field("ID"), SIZE_MAX});
     columns.insert(columns.end() - 1, {"REMOVED", timeAgoField("RemovedAt")});
+  }
   printList(context, base::elements(all), columns);
   if (context.has("quiet") || context.has("filter") || context.value("format") == "json")
     return exitSuccess;

@@ -102,7 +102,8 @@ Findings checkCluster(const std::vector<MemberFacts>& members,
     all.push_back(warning(
         "volumes",
         "service " + each + " has one replica with a local volume, so it stops with its node",
-        "back up the volume, use a network volume, or label a cache with io.drover.volumes=empty"));
+        "set io.drover.failover.max-loss, use a network volume, or label a cache with "
+        "io.drover.volumes=empty"));
   if (pinnedServices.empty())
     all.push_back(ok("volumes", "no single replica depends on a local volume"));
   return all;

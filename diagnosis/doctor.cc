@@ -57,6 +57,8 @@ base::Task<std::string> Doctor::report(std::string only) {
     if (node->up && node->id == parts_.services.driver()) leader = node->name;
   }
   append(all, checkCluster(members, pinnedServices()));
+  for (const std::string& each : parts_.storageWarnings())
+    all.push_back(warning("storage", each, "see \"docker drover volume ls\""));
   co_return encodeReport(all, members, leader);
 }
 
@@ -199,7 +201,8 @@ base::Task<> Doctor::gossipWith(cluster::NodeId node, PeerFacts& peer) {
 std::vector<std::string> Doctor::pinnedServices() const {
   std::vector<std::string> names;
   for (const auto& [id, service] : parts_.services.services()) {
-    if (service.asked.replicas == 1 && parts_.volumeHomes.staysWithData(service))
+    if (service.asked.replicas == 1 && parts_.volumeHomes.staysWithData(service) &&
+        !parts_.volumeHomes.failsOver(service))
       names.push_back(service.asked.name);
   }
   return names;

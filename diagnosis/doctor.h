@@ -30,6 +30,7 @@ class Doctor {
     cluster::AgentOptions node;
     overlay::Kernel kernel;
     Settings settings;
+    std::function<std::vector<std::string>()> storageWarnings;
   };
   explicit Doctor(Parts parts) : parts_(std::move(parts)) {}
 

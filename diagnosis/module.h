@@ -10,9 +10,11 @@ namespace diagnosis {
 struct Module {
   Module(catalog::Context& c, const overlay::Module& overlay, const ingress::Module& ingress,
          const services::Module& services, const cluster::AgentOptions& node,
-         const overlay::Kernel& kernel, const Settings& settings)
+         const overlay::Kernel& kernel, const Settings& settings,
+         std::function<std::vector<std::string>()> storageWarnings)
       : doctor({c.loop, c.engine, c.agent, overlay.networks, overlay.dataPath, ingress.balancer,
-                services.directory, services.volumeHomes, node, kernel, settings}) {
+                services.directory, services.volumeHomes, node, kernel, settings,
+                std::move(storageWarnings)}) {
     c.routes.add(
         {.method = "GET",
          .pattern = "/drover/doctor",

@@ -63,8 +63,14 @@ struct Parts : Foundation {
   storage::Module storage{context,          scheduler,        volumes,
                           orchestrator,     services,         hooks,
                           options.settings, options.settings, options.agent.stateDir};
-  diagnosis::Module diagnosis{
-      context, overlay, ingress, services, options.agent, options.kernel, options.shownSettings};
+  diagnosis::Module diagnosis{context,
+                              overlay,
+                              ingress,
+                              services,
+                              options.agent,
+                              options.kernel,
+                              options.shownSettings,
+                              [this] { return storageWarnings(storage.site); }};
   ApiModule handlers{*this,  context,      scheduler, volumes, overlay,         ingress,
                      health, orchestrator, services,  storage, options.swarmApi};
 };

@@ -86,11 +86,15 @@ void HomeDuties::schedule(const Volume& volume, const std::vector<Volume>& group
     run(volume, "worker", discardResult(homeWorker(site_, volume)), seconds(4));
   if (!operations_.replicas.isSettled(volume, group))
     run(volume, "replica", operations_.replicas.settle(id), seconds(2));
+  // Oversight reports a missing target. The first backup starts as soon as it is added.
+  const bool lacksTarget = !whyNoTarget(site_, volume.policy.backupTarget).empty();
+  if (lacksTarget) controller_.wakeAfter(seconds(5));
+  if (lacksTarget || volume.policy.backupTarget.empty()) site_.reports.setError(id, "backup", "");
   if (volume.policy.replicas > 0 && volume.nodesWith(Role::replica).empty()) return;
 
   const VolumeStatus status = site_.reports.of(volume);
   const int64_t now = base::unixTime();
-  if (isDue(volume.policy.backups, status.lastBackup, id))
+  if (!lacksTarget && isDue(volume.policy.backups, status.lastBackup, id))
     run(volume, "backup", backUpScheduled(id), seconds(60), "backup-failed");
   if (isDue(volume.policy.snapshots, status.lastSnapshot, group.front().id))
     run(volume, "snapshot", takeScheduled(id), seconds(60), "snapshot-failed");

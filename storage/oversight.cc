@@ -1,6 +1,7 @@
 #include "storage/oversight.h"
 
 #include "base/wall_clock.h"
+#include "storage/jobs/backups.h"
 
 namespace storage {
 
@@ -41,6 +42,7 @@ void Oversight::reconcile() {
     const labels::Schedule& backups = volume.policy.backups;
     const int64_t last = std::max(status.lastBackup, volume.created), now = base::unixTime();
     if (!backups.isOn()) continue;
+    raise("backup-failed", volume, whyNoTarget(site_, volume.policy.backupTarget));
     const int64_t first = backups.nextAfter(last, 0), second = backups.nextAfter(first, 0);
     if (now >= std::max(second, last + 2 * (second - first)))
       raise("backup-overdue", volume,

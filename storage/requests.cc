@@ -204,6 +204,10 @@ std::string Requests::promote(const std::string& name, const std::string& body) 
 }
 
 base::Task<> Requests::runPromote(std::string id, std::string node, Job& job) {
+  job.isCommitted = [this, id, epoch = site_.volumes.get(id).epoch] {
+    const Volume* volume = site_.volumes.find(id);
+    return volume && volume->epoch != epoch;
+  };
   job.result = co_await failover_.promote(std::move(id), std::move(node), job.reporter());
 }
 
@@ -390,6 +394,7 @@ base::Task<> Requests::runRestore(std::string request, Job& job) {
   created.name = asked.text("To");
   created.definition = base::JsonWriter().object().member("Name", created.name).endObject().text();
   created.restore = restoreIntoNew(volume.id, source.snapshot.id);
+  job.isCommitted = [this, name = created.name] { return site_.volumes.named(name) != nullptr; };
   co_await restoreNewVolume(site_, operations_, newVolumeRequest(created), job.reporter());
   job.result = "Restored snapshot " + source.snapshot.id + " into the new volume " + created.name +
                " on node " + site_.peers.nameOf(site_.peers.self()) + ".";
@@ -398,6 +403,10 @@ base::Task<> Requests::runRestore(std::string request, Job& job) {
 base::Task<> Requests::runMove(std::string request, Job& job) {
   const Forwarded asked(request);
   const std::string node = site_.peers.resolve(asked.text("Node"));
+  job.isCommitted = [this, name = asked.name] {
+    const Volume* volume = site_.volumes.named(name);
+    return volume && (site_.volumes.handoverOf(*volume) || !site_.isHome(*volume));
+  };
   if (node != site_.peers.self()) co_await operations_.moves.move(asked.name, node, job.reporter());
   job.result = "Volume " + asked.name + " is on node " + site_.peers.nameOf(node) + ".";
 }

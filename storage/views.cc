@@ -3,6 +3,7 @@
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
 #include "docker/merge_json.h"
+#include "storage/jobs/backups.h"
 #include "storage/model/pause_record.h"
 #include "storage/restarts.h"
 
@@ -38,6 +39,10 @@ std::vector<std::string> warningsOf(const Site& site, const Volume& volume,
   for (const auto& [activity, warning] : status.warnings) all.push_back(warning);
   if (!site.peers.find(volume.home))
     all.emplace_back("its home has left the cluster; use \"docker drover volume promote\"");
+  if (site.peers.find(volume.home) && !site.peers.isUp(volume.home))
+    all.push_back("its home, node " + site.peers.nameOf(volume.home) + ", is down");
+  if (std::string why = whyNoTarget(site, volume.policy.backupTarget); !why.empty())
+    all.push_back(std::move(why));
   if (volume.policy.failsOver() && site.context.nodes.nodes().size() < 3)
     all.emplace_back("failover needs at least three nodes");
   for (const std::string& node : volume.nodesWith(Role::diverged))

@@ -207,6 +207,8 @@ base::Task<bool> ContainerCreate::createOnOne(std::string& upstream, Choice& cho
       if (!alone.empty()) warnings.push_back(scheduler::whyNotEverywhere(alone));
       std::string moved = scheduler_.otherBinds(asked.policy, order.name, candidate.id);
       if (!moved.empty()) warnings.push_back(std::move(moved));
+      std::string storage = here_.storageWarningFor(asked.policy);
+      if (!storage.empty()) warnings.push_back(std::move(storage));
       if (asked.policy.explain) warnings.push_back(node->name + ": " + candidate.reason);
       made.reply.body = scheduler::withWarnings(made.reply.body, warnings);
     }

@@ -73,6 +73,8 @@ class VolumeProvider {
   virtual base::Task<base::Status> prepare(const CreateOrder& order) = 0;
   // The engine has created the container, and any of its volumes that were missing.
   virtual base::Task<> created(const CreateOrder& order) = 0;
+  // Returns a warning about the container's storage labels, or an empty string.
+  virtual std::string warningFor(const labels::Policy& container) const = 0;
 };
 
 class LocalCreate {
@@ -92,6 +94,9 @@ class LocalCreate {
   // `mounts` must outlive every create.
   void setSocketMounts(SocketMounts& mounts) { socketMounts_ = &mounts; }
   void setVolumeProvider(VolumeProvider& provider) { volumeProvider_ = &provider; }
+  std::string storageWarningFor(const labels::Policy& container) const {
+    return volumeProvider_ ? volumeProvider_->warningFor(container) : "";
+  }
 
  private:
   base::Task<> ownFactsKnown();

@@ -77,6 +77,15 @@ bool VolumeHomes::staysWithData(const Service& service) const {
   return !volumes.single.empty() && !volumes.mayStartEmpty;
 }
 
+bool VolumeHomes::failsOver(const Service& service) const {
+  Task first;
+  first.slot = 1;
+  return std::ranges::all_of(localVolumesOf(service, first).single, [&](const std::string& name) {
+    const scheduler::ManagedVolume* volume = parts_.scheduler.managedVolume(name);
+    return volume && volume->failsOver;
+  });
+}
+
 bool VolumeHomes::evicts(const Service& service, const Task& task) const {
   if (!isLive(task)) return false;
   return std::ranges::any_of(localVolumesOf(service, task).single, [&](const std::string& name) {

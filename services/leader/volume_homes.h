@@ -38,6 +38,8 @@ class VolumeHomes : public orchestrator::TaskPins {
   TaskVolumes localVolumesOf(const Service& service, const Task& task) const;
   // Whether the service's tasks stay on a drained node and wait for a lost one.
   bool staysWithData(const Service& service) const;
+  // Whether all local volumes of its first slot fail over.
+  bool failsOver(const Service& service) const;
   // Whether a volume of the task is being moved or restored, or has a new home.
   bool evicts(const Service& service, const Task& task) const;
   std::string whyItStays(const catalog::ContainerIndex::Entry& container) const override;

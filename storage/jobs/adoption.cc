@@ -5,6 +5,7 @@
 #include "docker/internal_objects.h"
 #include "labels/identity.h"
 #include "orchestrator/model/container_labels.h"
+#include "storage/jobs/backups.h"
 
 namespace storage {
 namespace {
@@ -301,16 +302,53 @@ base::Task<> Adoption::prepareMount(const rapidjson::Value& mount) {
   if (restore) pendingRestores_[name] = std::move(*restore);
 }
 
+// The container's labels are valid by themselves, but must also fit the volume's and the defaults.
+base::Task<> Adoption::checkPolicy(std::string name, labels::Labels container,
+                                   labels::Labels mount) {
+  Volume volume;
+  if (const Volume* known = site_.volumes.named(name)) {
+    volume = *known;
+  } else {
+    const std::optional<std::string> exists = co_await site_.workers.inspectVolume(name);
+    volume.volumeLabels = exists ? labelsIn(base::parseJson(*exists)) : std::move(mount);
+  }
+  volume.containerLabels = std::move(container);
+  if (const auto problem = labels::decodeStorage(volume.effectiveLabels()).problem)
+    throw base::ApiError(400, "volume " + name + ": " + problem->message());
+}
+
+std::string Adoption::warningFor(const labels::Policy& container) const {
+  const labels::Labels own = labels::storageLabelsOf(container.labels);
+  if (own.size() == own.count(labels::volumesLabel)) return {};
+  for (const std::string& name : container.volumes) {
+    const Volume* volume = site_.volumes.named(name);
+    if (volume && volume->policy.isShared)
+      return "a container's storage labels do not apply to the shared volume " + name +
+             "; to protect it, use \"docker drover volume update\"";
+  }
+  return whyNoTarget(site_, labels::decodeStorage(own).policy.backupTarget);
+}
+
 base::Task<base::Status> Adoption::prepare(const orchestrator::CreateOrder& order) {
   if (std::string why = disagreement(order); !why.empty()) co_return base::Status(409, why);
   const std::string body = order.request.body();
   const rapidjson::Document json =
       base::parseJson(body.find("io.drover.") == body.npos ? "{}" : body);
+  std::map<std::string, labels::Labels> mountLabels;
   for (const rapidjson::Value& mount : base::elements(base::child(json, "HostConfig"), "Mounts")) {
+    mountLabels[std::string(base::text(mount, "Source"))] =
+        labelsIn(base::child(mount, "VolumeOptions"));
     base::Status checked = co_await base::statusOf(prepareMount(mount));
     if (!checked.ok()) co_return checked;
   }
+  const labels::Labels own = labels::storageLabelsOf(order.asked.policy.labels);
+  // A container that follows its volume must be created whatever its labels are.
+  const bool isChecked =
+      own.size() > own.count(labels::volumesLabel) && order.asked.policy.replaces.empty();
   for (const std::string& name : order.asked.policy.volumes) {
+    base::Status checked;
+    if (isChecked) checked = co_await base::statusOf(checkPolicy(name, own, mountLabels[name]));
+    if (!checked.ok()) co_return checked;
     const Volume* volume = site_.volumes.named(name);
     if (!volume || !volume->policy.isShared) continue;
     base::Status created = co_await base::statusOf(createEngineVolume(site_, volume->definition));

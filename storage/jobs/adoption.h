@@ -27,6 +27,7 @@ class Adoption : public orchestrator::VolumeProvider {
 
   base::Task<base::Status> prepare(const orchestrator::CreateOrder& order) override;
   base::Task<> created(const orchestrator::CreateOrder& order) override;
+  std::string warningFor(const labels::Policy& container) const override;
 
  private:
   struct LabelSource {
@@ -42,6 +43,7 @@ class Adoption : public orchestrator::VolumeProvider {
   base::Task<> relabel(std::string id, LabelSource source);
   base::Task<> checkExists(Volume volume);
   base::Task<> prepareMount(const rapidjson::Value& mount);
+  base::Task<> checkPolicy(std::string name, labels::Labels container, labels::Labels mount);
   base::Task<> releaseShared(Volume volume);
 
   Site& site_;

@@ -83,8 +83,13 @@ Target targetNamed(const Site& site, const std::string& name) {
   for (auto& [id, each] : site.context.store.list(targetKind)) {
     if (each.name == name) return std::move(each);
   }
-  throw base::ApiError(404, "there is no backup target " + name +
-                                "; add it with \"docker drover backup target add\"");
+  throw base::ApiError(404, whyNoTarget(site, name));
+}
+
+std::string whyNoTarget(const Site& site, const std::string& name) {
+  auto isNamed = [&](const auto& each) { return each.second.name == name; };
+  if (name.empty() || std::ranges::any_of(site.context.store.list(targetKind), isNamed)) return {};
+  return "there is no backup target " + name + "; add it with \"docker drover backup target add\"";
 }
 
 std::string recoveryKeyOf(const Site& site) {

@@ -10,6 +10,8 @@ namespace storage {
 
 // Throws base::ApiError if there is none.
 Target targetNamed(const Site& site, const std::string& name);
+// Returns an empty string if the target exists, or if the name is empty.
+std::string whyNoTarget(const Site& site, const std::string& name);
 // Returns an empty string if the cluster has never had a target.
 std::string recoveryKeyOf(const Site& site);
 // Returns "volumes/ID".

@@ -68,7 +68,10 @@ bool isSafeId(std::string_view id) {
 
 labels::Labels Volume::effectiveLabels() const {
   labels::Labels all = overrides;
-  all.insert(containerLabels.begin(), containerLabels.end());
+  // The containers of a shared volume are on any node, and their labels are meant for other
+  // volumes.
+  if (!labels::decodeStorage(volumeLabels).policy.isShared)
+    all.insert(containerLabels.begin(), containerLabels.end());
   all.insert(volumeLabels.begin(), volumeLabels.end());
   all.erase(labels::restoreFromLabel);
   return all;

@@ -9,7 +9,7 @@ import pytest
 from harness import plugin
 from harness.backup_targets import PASSWORD, S3, Directory, Rest, Sftp, ssh_key
 from harness.services import await_running, service
-from harness.storage import directory, events, eventually, fill, tree
+from harness.storage import directory, events, eventually, fill, labels, tree
 
 pytestmark = pytest.mark.slow
 
@@ -76,6 +76,17 @@ def test_wrong_credentials_are_refused(site, kind, tmp_path):
         assert site.via.api.get("/drover/backup/targets").json() == []
         assert target.contents() == {}
         assert_nowhere(site, ["not-the-password", *target.secrets])
+
+
+def test_a_missing_target_is_reported_until_it_is_added(site, tmp_path):
+    app, missing = site.app({}), "there is no backup target later"
+    created = site.via.cli("create", "-v", f"{app.name}:/data", *labels({"backup.target": "later"}), "busybox")
+    assert created.returncode == 0 and missing in created.stderr.decode()
+    assert missing in site.hears("backup-failed", app)
+    assert missing in plugin.run(site.via, "doctor", status=None)[0]
+    site.drover("backup", "target", "add", "later", Directory(site.lab, tmp_path).url)
+    status = app.awaits(lambda status: status["LastBackup"], "the first backup")
+    assert (status["LastError"], status["Warnings"]) == ("", [])
 
 
 def test_a_server_with_a_private_ca_needs_its_certificate(site, tmp_path):

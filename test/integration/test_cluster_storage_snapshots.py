@@ -10,6 +10,7 @@ import pytest
 
 from harness import plugin
 from harness.compose import Project
+from harness.engine import wait_until
 from harness.services import await_running
 from harness.storage import (
     HIDDEN, REPLICATED, App, Volume, directory, events, eventually, fill, labels, state, tree,
@@ -222,6 +223,19 @@ def test_a_detached_job_is_seen_from_every_node_and_can_be_canceled(site):
     assert (job["State"], app.ids()) == ("done", [job["Result"]])
 
 
+def test_a_rollback_that_writes_cannot_be_canceled(site):
+    app = site.app()
+    app.write("old")
+    app.snapshot()
+    app.write("new")
+    job = app.do("restore", "-f", "--detach")
+    wait_until(lambda: site.via.api.get(f"/drover/jobs/{job}").json()["Progress"].startswith("Writing")
+               or app.read() == "old", 60, every=0.02, what="the files are written")  # fmt: skip
+    # The job may also have ended by now.
+    assert site.via.api.call("DELETE", f"/drover/jobs/{job}").status in (204, 409)
+    assert (site.job(job)["State"], app.read()) == ("done", "old")
+
+
 def test_clients_see_neither_workers_nor_pauses(site):
     began = time.time()
     app = site.app(REPLICATED, "--health-cmd=true", "--health-interval=4s", script=WRITER)
@@ -293,6 +307,10 @@ def test_a_removed_volume_can_be_restored(site):
     site.docker("create", "-v", f"{app.name}:/data", *labels(REPLICATED), "busybox")
     assert app.awaits(bool, "the new volume's policy")["ID"] != id
     assert app.snapshots() == []
+    assert id in app.refuses("restore", "--to", "again")
+    assert id[:12] in site.drover("volume", "ls", "--removed")
+    site.drover("volume", "restore", id[:12], "--to", "again")
+    assert Volume(site, "again").read() == "precious"
 
 
 def test_prune_skips_volumes_with_a_policy(site):
@@ -321,6 +339,7 @@ def test_malformed_labels_are_refused(site):
         ("replica.interval", "1s"),
         ("replica.constraint", "node.name =="),
         ("failover.max-loss", "20s", "--label=io.drover.replica.interval=15s"),
+        ("failover.max-loss", "30s"),
     ):
         flags = [*labels({key: value}), *beside]
         for command in (("volume", "create", *flags, "bad"), ("create", "-v", "bad:/data", *flags, "busybox")):
