@@ -52,9 +52,11 @@ const Volume* Directory::named(std::string_view name) const {
 
 const Volume& Directory::namedOrRemoved(const std::string& name) const {
   if (const Volume* current = named(name)) return *current;
-  const Volume* last = find(name);
+  constexpr size_t shortId = 12;
+  const Volume* last = nullptr;
   for (const auto& [id, volume] : volumes_) {
-    if (volume.name == name && (!last || volume.removed > last->removed)) last = &volume;
+    const bool isMeant = volume.name == name || (name.size() >= shortId && id.starts_with(name));
+    if (isMeant && (!last || volume.removed > last->removed)) last = &volume;
   }
   if (!last)
     throw base::ApiError(404, "volume " + name + " does not exist, or has no storage policy");
