@@ -105,8 +105,7 @@ int restoreCluster(Context& context) {
   if (!context.has("key-file")) throw UsageError("--key-file is required");
   base::JsonWriter json;
   writeTargetAccess(context, context.operands[0], json.object());
-  std::string key = readBackupInput(context.value("key-file"), "the recovery key");
-  key.erase(0, key.find_first_not_of(" \t\r\n")).erase(key.find_last_not_of(" \t\r\n") + 1);
+  const std::string key = readBackupInput(context.value("key-file"), "the recovery key");
   json.member("Key", key).member("TakeOver", context.has("take-over")).endObject();
   return runJob(context, "/drover/backup/restore", json.text());
 }

@@ -215,9 +215,7 @@ std::string Requests::restoreCluster(const std::string& body) {
   const rapidjson::Document json = requestObject(body);
   Target target = requestedTarget(json);
   target.name = target.url;
-  target.key = base::text(json, "Key");
-  if (target.key.empty() || target.key.find('\0') != std::string::npos)
-    throw base::ApiError(400, "the recovery key is required");
+  target.key = recoveryKeyIn(base::text(json, "Key"));
   return jobs_.start("restore-cluster", "",
                      std::bind_front(storage::restoreCluster, std::ref(site_), std::move(target),
                                      base::isTrue(json, "TakeOver")));

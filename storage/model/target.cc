@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
+#include <set>
 
 #include "base/api_error.h"
 #include "labels/text.h"
@@ -58,6 +60,18 @@ std::string checkedUrl(std::string_view given) {
   return url;
 }
 
+// Returns the value without its quotes, and without a comment after it.
+std::string_view assignedValue(std::string_view text) {
+  if (text.starts_with('"') || text.starts_with('\'')) {
+    const size_t end = text.find(text.front(), 1);
+    const std::string_view rest = end == text.npos ? text : labels::trimmed(text.substr(end + 1));
+    if (rest.empty() || rest.starts_with('#')) return text.substr(1, end - 1);
+    if (text.size() > 1 && text.back() == text.front()) return text.substr(1, text.size() - 2);
+    return text;
+  }
+  return labels::trimmed(text.substr(0, std::min(text.find(" #"), text.find("\t#"))));
+}
+
 // Accepts a shell's environment file, and a profile of ~/.aws/credentials.
 std::map<std::string, std::string> readCredentials(const std::string& text) {
   std::map<std::string, std::string> environment;
@@ -76,9 +90,7 @@ std::map<std::string, std::string> readCredentials(const std::string& text) {
     if (equals == line.npos || name == credentialNames.end())
       refuseTarget(where + "must be NAME=VALUE, where NAME is " +
                    labels::alternatives({credentialNames.begin(), credentialNames.end()}));
-    std::string_view value = labels::trimmed(line.substr(equals + 1));
-    if (value.size() >= 2 && value.front() == value.back() && (value[0] == '"' || value[0] == '\''))
-      value = value.substr(1, value.size() - 2);
+    const std::string_view value = assignedValue(labels::trimmed(line.substr(equals + 1)));
     if (!environment.emplace(*name, value).second)
       refuseTarget(where + "repeats " + *name + "; pass only one profile");
   }
@@ -125,6 +137,26 @@ Target requestedTarget(const rapidjson::Value& request) {
     refuseTarget("SFTP needs a private key without a passphrase; pass it with --credentials-stdin");
   target.sshKey = credentials.substr(begin) + "\n";
   return target;
+}
+
+std::string recoveryKeyIn(std::string_view text) {
+  constexpr size_t keyDigits = 64;
+  constexpr std::string_view digits = "0123456789abcdef";
+  std::string lower(text);
+  for (char& each : lower) each = static_cast<char>(std::tolower(static_cast<unsigned char>(each)));
+  std::set<std::string> keys;
+  for (size_t at = lower.find_first_of(digits); at != lower.npos;) {
+    const size_t end = std::min(lower.find_first_not_of(digits, at), lower.size());
+    if (end - at == keyDigits) keys.insert(lower.substr(at, keyDigits));
+    at = lower.find_first_of(digits, end);
+  }
+  // A key that was wrapped over several lines.
+  std::erase_if(lower, [](unsigned char each) { return std::isspace(each); });
+  if (lower.size() == keyDigits && lower.find_first_not_of(digits) == lower.npos) return lower;
+  if (keys.size() == 1) return *keys.begin();
+  throw base::ApiError(400,
+                       std::string("a recovery key has 64 hexadecimal digits; the input has ") +
+                           (keys.empty() ? "none of that length" : "more than one"));
 }
 
 std::string encodeTarget(const Target& target) {

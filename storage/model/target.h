@@ -28,6 +28,9 @@ struct Target {
 // holds no credentials.
 Target requestedTarget(const rapidjson::Value& request);
 
+// Finds the key in text that a user has saved or pasted. Throws base::ApiError.
+std::string recoveryKeyIn(std::string_view text);
+
 std::string encodeTarget(const Target& target);
 std::optional<Target> decodeTarget(std::string_view id, std::string_view json);
 

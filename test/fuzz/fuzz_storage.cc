@@ -20,6 +20,11 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     fuzz::require(storage::decodeStatus(storage::encodeStatus(*status)) == status);
   storage::decodeTarget("t1", text);
   try {
+    fuzz::require(storage::recoveryKeyIn(text).size() == 64);
+  } catch (const base::ApiError& refused) {
+    fuzz::require(refused.status() == 400);
+  }
+  try {
     const storage::Target target = storage::requestedTarget(base::parseJson(text));
     fuzz::require(target.url.find('\0') == std::string::npos && target.url.front() != '-');
   } catch (const base::ApiError& refused) {

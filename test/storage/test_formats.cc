@@ -29,6 +29,28 @@ std::string streamFrame(char stream, const std::string& bytes) {
 
 }  // namespace
 
+Test(storage_formats, a_recovery_key_is_found_in_pasted_text) {
+  const std::string half = "0123456789abcdef0123456789abcdef", key = half + half;
+  const std::string wrapped = half + "\n" + half;
+  for (const std::string& text :
+       {key + "\r\n", "export RESTIC_PASSWORD=\"" + key + "\"", "# a cafe\n" + key,
+        "Added backup target a.\n" + key + "\nKeep this key", wrapped,
+        "0123456789ABCDEF0123456789ABCDEF" + half})
+    cr_expect(recoveryKeyIn(text) == key, "%s", text.c_str());
+  for (const std::string& text :
+       {std::string(), key.substr(4), key + "0", key + "\n" + std::string(key.size(), 'f')})
+    cr_expect_throw(recoveryKeyIn(text), base::ApiError);
+}
+
+Test(storage_formats, a_comment_after_a_credential_is_not_part_of_it) {
+  const std::map<std::string, std::string> values{
+      {"a#b # prod", "a#b"}, {"'a # b' # prod", "a # b"}, {"\"a\"b\"", "a\"b"}, {"\"a", "\"a"}};
+  for (const auto& [text, value] : values) {
+    const Target target = targetOf("rest:https://a.example", "RESTIC_REST_PASSWORD=" + text);
+    cr_expect(target.environment.at("RESTIC_REST_PASSWORD") == value, "%s", text.c_str());
+  }
+}
+
 Test(storage_formats, a_stored_volume_opens_whole) {
   std::string stored;
   std::getline(std::ifstream(DROVER_SOURCE_DIR "/test/corpus/storage/volume"), stored);
