@@ -29,13 +29,27 @@ class ClusterRestore {
     }
     co_await restoreContainers();
     if (takesOver_) co_await takeOver();
-    job_.result = "Restored " + std::to_string(volumes_.size()) + " volumes, " +
-                  std::to_string(services_) + " services and " +
-                  std::to_string(containers_.size()) + " containers.";
+    job_.result = "Restored " + counted(volumes_.size(), "volume") + ", " +
+                  counted(services_, "service") + " and " +
+                  counted(containers_.size(), "container") + ".";
   }
 
  private:
   static std::string idIn(const std::string& key) { return key.substr(key.find('/') + 1); }
+
+  static std::string counted(size_t count, const std::string& noun) {
+    return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+  }
+
+  bool isRestored(const std::string& volume) const {
+    return volumes_.contains(volume) || restoredEarlier_.contains(volume);
+  }
+
+  // Its user must not be created yet, because that would create the volume without its data.
+  void requireNotAwaited(const std::string& volume) const {
+    if (const auto awaited = awaited_.find(volume); awaited != awaited_.end())
+      throw std::runtime_error("it waits for volume " + volume + " from target " + awaited->second);
+  }
 
   base::Task<> attempt(std::string what, base::Task<> task) {
     subject_ = std::move(what);
@@ -143,10 +157,19 @@ class ClusterRestore {
     const std::optional<Volume> old = decodeVolume(id, value);
     if (!old || old->removed) co_return;
     subject_ = "volume " + old->name;
-    const bool hasBackup =
-        old->policy.backupTarget == target_.name && !old->initializedTargets.empty();
-    if (!hasBackup && !old->policy.isShared)
-      throw std::runtime_error("it has no backup on this target");
+    const Volume* existing = site_.volumes.named(old->name);
+    const std::string& target = old->policy.backupTarget;
+    if (!old->policy.isShared && (target.empty() || old->initializedTargets.empty()))
+      throw std::runtime_error("it has no backup");
+    if (!old->policy.isShared && target != target_.name) {
+      if (existing && existing->backupId == old->backupId) {
+        restoredEarlier_.insert(old->name);
+        co_return;
+      }
+      awaited_[old->name] = target;
+      throw std::runtime_error("its backup is on target " + target +
+                               "; run this command for that target too");
+    }
     if (old->isExternal && !old->policy.isShared)
       throw std::runtime_error("it has a driver or driver options; restore its backup with restic");
     job_.progress = "Restoring volume " + old->name;
@@ -158,8 +181,10 @@ class ClusterRestore {
     volume.overrides = old->overrides;
     volume.backupId = old->backupId;
     // A shared volume's data is not on the nodes, and must not be overwritten.
-    if (!old->policy.isShared) volume.restore = restoreIntoNew(old->backupId, "", target_.name);
-    const Volume* existing = site_.volumes.named(old->name);
+    if (!old->policy.isShared) {
+      volume.restore = restoreIntoNew(old->backupId, "", target_.name);
+      volume.initializedTargets.insert(target_.id);
+    }
     const std::string node = existing ? existing->home : nodeFor(old->home);
     const bool hadLost = std::exchange(hasLostVolume_, true);
     co_await site_.peers.call(node, "restore-new", newVolumeRequest(volume),
@@ -183,8 +208,8 @@ class ClusterRestore {
     task.revision = service->revision;
     for (task.slot = 1; task.slot <= service->asked.replicas; task.slot++) {
       for (const std::string& each : services::volumesOf(*service, task).single) {
-        if (!volumes_.contains(each) && !services::volumesOf(*service, task).mayStartEmpty)
-          missing = each;
+        requireNotAwaited(each);
+        if (!isRestored(each) && !services::volumesOf(*service, task).mayStartEmpty) missing = each;
       }
     }
     if (!missing.empty() && service->asked.mode == services::Mode::replicated) {
@@ -221,6 +246,7 @@ class ClusterRestore {
     if (!site_.context.index.named(name).empty()) co_return;
     docker::CreateRequest spec(base::text(saved, "spec"));
     if (spec.removesItself()) co_return;
+    for (const std::string& each : spec.volumes()) requireNotAwaited(each);
     spec.replaceContainers(containers_);
     const rapidjson::Document policy = base::parseJson(base::text(saved, "restartPolicy"));
     if (policy.IsObject()) spec.setRestartPolicy(std::string(base::text(policy, "Name")));
@@ -233,7 +259,7 @@ class ClusterRestore {
     containers_[std::string(base::text(saved, "id"))] = id;
     if (!base::isTrue(saved, "running")) co_return;
     for (const std::string& each : spec.volumes()) {
-      if (volumes_.contains(each) || order.asked.policy.losesVolumes) continue;
+      if (isRestored(each) || order.asked.policy.losesVolumes) continue;
       job_.warnings.push_back(subject_ + " was created but not started, because its volume " +
                               each + " was not restored");
       co_return;
@@ -273,6 +299,8 @@ class ClusterRestore {
   std::map<std::string, std::string> homes_;       // new nodes, by old node
   std::map<std::string, std::string> containers_;  // new IDs, by old ID
   std::set<std::string> volumes_;
+  std::set<std::string> restoredEarlier_;       // volumes that came from another target
+  std::map<std::string, std::string> awaited_;  // the other target, by volume
   size_t services_ = 0;
   bool hasLostVolume_ = false;
 };

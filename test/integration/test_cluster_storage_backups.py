@@ -222,3 +222,24 @@ def test_a_new_cluster_restores_everything(site, tmp_path, take_over):
     else:
         assert app.refuses("snapshot", "--backup")
         assert target.contents() == stored
+
+
+def test_a_cluster_with_two_targets_is_restored_from_both(site, tmp_path):
+    site.form()
+    targets, apps = {name: Directory(site.lab, tmp_path / name) for name in ("first", "second")}, {}
+    for name, target in targets.items():
+        site.drover("backup", "target", "add", name, target.url)
+        apps[name] = site.app({"backup.target": name})
+        apps[name].write(name)
+    for app in [*apps.values(), apps["first"]]:
+        app.snapshot("--backup")
+    key = site.drover("backup", "key")
+
+    site.form()
+    _, warnings = targets["first"].restore_cluster(site, f'# production\nKEY="{key.upper()}"', "--take-over")
+    assert f"waits for volume {apps['second'].name} from target second" in warnings
+    result, warnings = targets["second"].restore_cluster(site, key, "--take-over")
+    assert "was not restored" not in warnings and "1 volume, 0 services and 1 container" in result
+    for name, app in apps.items():
+        app.await_running(*site.nodes)
+        assert app.read() == name
