@@ -237,7 +237,7 @@ Commands volumeCommands() {
        restoreVolume},
       {"volume export",
        "VOLUME[@SNAPSHOT] [PATH]",
-       "Write a snapshot, or one of its directories, to stdout as a tar archive",
+       "Write a snapshot, or a path relative to the volume's root, to stdout as a tar archive",
        {},
        exportVolume},
       {"volume verify", "VOLUME", "Check the integrity of a volume's replicas and snapshots",
