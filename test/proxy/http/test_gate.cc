@@ -59,15 +59,8 @@ bool mayPass(Sender sender, const Route& route) {
       return false;
     case Sender::node:
       return !certificates && pattern != "other" && !clusters.contains(first) &&
-             pattern != "/drover/placement" && pattern != "/drover/rebalance" &&
-             !pattern.starts_with("/drover/balance") && pattern != "/containers/{id}/clone" &&
-             !pattern.starts_with("/drover/certificates") && pattern != "/drover/heal" &&
-             !pattern.starts_with("/drover/hook") && pattern != "/drover/network" &&
-             pattern != "/drover/names" && pattern != "/drover/dns" &&
-             pattern != "/drover/notifications/test" && !pattern.starts_with("/drover/webhooks") &&
-             !pattern.starts_with("/drover/join-tokens") && pattern != "/drover/doctor" &&
-             pattern != "/drover/why" && pattern != "/drover/logs" &&
-             !pattern.starts_with("/drover/volumes");
+             pattern != "/containers/{id}/clone" &&
+             (first != "/drover" || pattern.starts_with("/drover/v1/"));
   }
   return false;
 }
