@@ -182,6 +182,8 @@ drover_room(hooks USES orchestrator)
 drover_room(services USES orchestrator LAYERS spec plan store "node webhooks" leader .)
 drover_room(storage USES services hooks cli replication WITH OpenSSL::SSL drover-volume-program
             LAYERS model worker jobs .)
+drover_room(monitoring USES services WITH PkgConfig::SQLITE)
+drover_room(alerts USES monitoring storage)
 drover_room(diagnosis USES services WITH PkgConfig::RE2)
 drover_room(proxy USES all
             WITH prometheus-cpp::core PkgConfig::NGHTTP2 PkgConfig::SYSTEMD

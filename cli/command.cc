@@ -7,9 +7,10 @@ namespace cli {
 const Commands& allCommands() {
   static const Commands all = [] {
     Commands commands;
-    for (auto provide : {diagnosisCommands, logCommands, nodeCommands, passthroughCommands,
-                         placementCommands, routingCommands, cloneCommands, webhookCommands,
-                         volumeCommands, backupCommands, jobCommands})
+    for (auto provide :
+         {diagnosisCommands, logCommands, nodeCommands, passthroughCommands, placementCommands,
+          routingCommands, cloneCommands, webhookCommands, volumeCommands, backupCommands,
+          jobCommands, topCommands, alertCommands, uiCommands})
       std::ranges::move(provide(), std::back_inserter(commands));
     std::ranges::sort(commands, {}, &Command::path);
     return commands;

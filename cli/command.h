@@ -69,6 +69,9 @@ Commands webhookCommands();
 Commands volumeCommands();
 Commands backupCommands();
 Commands jobCommands();
+Commands topCommands();
+Commands alertCommands();
+Commands uiCommands();
 
 const Commands& allCommands();
 const std::vector<Group>& allGroups();

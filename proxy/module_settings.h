@@ -6,6 +6,7 @@
 #include "dns/settings.h"
 #include "hooks/settings.h"
 #include "ingress/routing/settings.h"
+#include "monitoring/settings.h"
 #include "orchestrator/model/healing_settings.h"
 #include "orchestrator/move/rebalance_settings.h"
 #include "overlay/model/settings.h"
@@ -18,6 +19,6 @@ using ModuleSettings =
     base::SettingGroups<scheduler::PlacementSettings, orchestrator::RebalanceSettings,
                         orchestrator::HealingSettings, hooks::HookSettings,
                         overlay::NetworkSettings, dns::NameSettings, ingress::BalanceSettings,
-                        storage::StorageSettings>;
+                        storage::StorageSettings, monitoring::HistorySettings>;
 
 }  // namespace proxy

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "alerts/module.h"
 #include "diagnosis/module.h"
 #include "dns/module.h"
 #include "hooks/module.h"
@@ -63,6 +64,9 @@ struct Parts : Foundation {
   storage::Module storage{context,          scheduler,        volumes,
                           orchestrator,     services,         hooks,
                           options.settings, options.settings, options.agent.stateDir};
+  monitoring::Module monitoring{context, ingress, services, options.settings,
+                                options.agent.stateDir};
+  alerts::Module alerts{context, overlay, ingress, services, hooks, storage, monitoring};
   diagnosis::Module diagnosis{context,
                               overlay,
                               ingress,

@@ -1,0 +1,9 @@
+#include "cli/command.h"
+
+namespace cli {
+
+Commands alertCommands() {
+  return {};
+}
+
+}  // namespace cli

@@ -1,0 +1,9 @@
+#include "cli/command.h"
+
+namespace cli {
+
+Commands topCommands() {
+  return {};
+}
+
+}  // namespace cli

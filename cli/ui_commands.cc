@@ -1,0 +1,9 @@
+#include "cli/command.h"
+
+namespace cli {
+
+Commands uiCommands() {
+  return {};
+}
+
+}  // namespace cli
