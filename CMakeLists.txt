@@ -40,6 +40,7 @@ pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 pkg_check_modules(CARES REQUIRED IMPORTED_TARGET libcares)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash>=0.8)
+find_package(wslay REQUIRED CONFIG)
 
 # What every target of ours is compiled with. Libraries come in as SYSTEM, so their headers
 # do not answer to our warnings.
@@ -186,7 +187,7 @@ drover_room(monitoring USES services WITH PkgConfig::SQLITE)
 drover_room(alerts USES monitoring storage)
 drover_room(diagnosis USES services WITH PkgConfig::RE2)
 drover_room(proxy USES all
-            WITH prometheus-cpp::core PkgConfig::NGHTTP2 PkgConfig::SYSTEMD
+            WITH prometheus-cpp::core PkgConfig::NGHTTP2 PkgConfig::SYSTEMD OpenSSL::SSL wslay
             LAYERS "merge http" api .)
 
 add_executable(droverd proxy/main.cc)

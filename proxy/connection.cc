@@ -60,6 +60,7 @@ Connection::Connection(std::unique_ptr<base::Stream> stream, Arrival arrival, Ap
       api_(api),
       engine_(engine),
       limits_(limits),
+      bodies_(bodies),
       log_(log),
       quiet_(quiet),
       metrics_(metrics),
@@ -71,6 +72,9 @@ Connection::Connection(std::unique_ptr<base::Stream> stream, Arrival arrival, Ap
   if (!client_.fromNode)
     client_.principal.sender = base::isUnixSocket(fd) ? Sender::local : Sender::client;
   if (client_.principal.sender == Sender::local) client_.principal.name = base::userOf(fd);
+  client_.serveNested = [this](std::unique_ptr<base::Stream> nested) {
+    return serveNested(std::move(nested));
+  };
 }
 
 // Reports one request when it is destroyed, however the request ends.
@@ -154,6 +158,15 @@ base::Task<> Connection::serve() {
     base::Level level = timing_ == Timing::head ? base::Level::warn : base::Level::debug;
     tellLost(level, broken.what());
   }
+}
+
+base::Task<> Connection::serveNested(std::unique_ptr<base::Stream> stream) {
+  Arrival arrival = arrival_;
+  arrival.tls = nullptr;
+  Connection nested(std::move(stream), std::move(arrival), api_, engine_, limits_, bodies_, log_,
+                    quiet_, metrics_);
+  nested.client_.principal = client_.principal;
+  co_await nested.serve();
 }
 
 void Connection::tellLost(base::Level level, const char* why) {

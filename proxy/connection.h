@@ -58,6 +58,7 @@ class Connection {
  private:
   struct Record;
 
+  base::Task<> serveNested(std::unique_ptr<base::Stream> stream);
   base::Task<bool> shakeHands();
   void report(const RequestSummary& request);
   void tellLost(base::Level level, const char* why);
@@ -78,6 +79,7 @@ class Connection {
   Api& api_;
   docker::Engine& engine_;
   const ConnectionLimits& limits_;
+  BodyBudget& bodies_;
   base::Log& log_;
   QuietLog& quiet_;
   Metrics& metrics_;

@@ -25,6 +25,11 @@ constexpr std::pair<std::string_view, std::string_view> routeHelp[] = {
      "Removes a snapshot from the nodes. Backups stay."},
     {"GET /drover/volumes/{name}/snapshots/{snapshot}/archive",
      "Streams a snapshot, which may be `latest`, as a tar archive. Query: `path`."},
+    {"GET /drover/ui", "Returns the page of the web UI."},
+    {"GET /drover/ui/", "Returns the page of the web UI."},
+    {"GET /drover/ui/{path...}",
+     "Returns a file of the web UI, or its page for an unknown path outside `assets/`."},
+    {"GET /drover/ws/{path...}", "Runs the stream or hijack route at that path over a WebSocket."},
     {"GET /drover/why", "Explains a container, a service or a URL. Query: `target`."},
     {"GET /drover/logs",
      "Streams merged logs in Docker's multiplexed format; each line starts with "

@@ -1,6 +1,7 @@
 #include "proxy/api/routes.h"
 
 #include "base/url.h"
+#include "proxy/api/ui_calls.h"
 #include "proxy/http/respond.h"
 
 namespace proxy {
@@ -34,6 +35,9 @@ constexpr Answers inCluster{unlessForeign<cluster>, to<host>, to<node>};
 // Who is at the peers' port.
 template <auto method>
 constexpr Answers atPeersPort{passOn, passOn, to<method>};
+
+constexpr Answers uiFile{serveUiFile, serveUiFile, passOn};
+constexpr Answers webSocket{serveWebSocket, serveWebSocket, passOn};
 
 using When = SwarmApi::When;
 template <SwarmApi::Action action, When when>
@@ -262,6 +266,12 @@ constexpr Route table[] = {
     {"GET", "/configs/{id}", "config.read", inSwarm<&DataCalls::inspect>, forClients},
     {"DELETE", "/configs/{id}", "config.remove", inSwarm<&DataCalls::remove>, forClients},
     {"POST", "/configs/{id}/update", "config.update", inSwarm<&DataCalls::update>, forClients},
+
+    // For browsers
+    {"GET", "/drover/ui", "ui.read", uiFile, forClients},
+    {"GET", "/drover/ui/", "ui.read", uiFile, forClients},
+    {"GET", "/drover/ui/{path...}", "ui.read", uiFile, forClients},
+    {"GET", "/drover/ws/{path...}", "stream.open", webSocket, hijack | forClients},
 
     // For `droverd client-cert`
     {"POST", "/drover/v1/client-certificate", "client-certificate.create",

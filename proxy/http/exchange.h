@@ -2,6 +2,7 @@
 
 // One client's connection, as the handlers of requests see it.
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -32,6 +33,9 @@ struct Exchange {
   bool isStranger = false;       // has shown no certificate where one could be
   bool seesOneNode = false;  // came over a mounted socket that shows only this node's containers
   bool fromNode = false;     // came to where peers come: what it asks for is this host's
+
+  // Serves another connection with the same principal, until it ends.
+  std::function<base::Task<>(std::unique_ptr<base::Stream>)> serveNested;
 
   // Set by who answers.
   std::string upstream;   // the server that was asked, for messages

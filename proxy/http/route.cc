@@ -29,7 +29,7 @@ bool fits(std::string_view pattern, std::string_view path, bool twofold, std::st
     std::string_view wanted = takeSegment(pattern);
     std::string_view whole = path;
     std::string_view segment = takeSegment(path);
-    if (wanted.front() != '{') {
+    if (!wanted.starts_with('{')) {
       if (wanted != segment) return false;
       continue;
     }
