@@ -1,0 +1,57 @@
+// What the overview lists as needing attention.
+
+import type { Alert, ClusterNode, Container, Route, Service, VolumeStatus } from "../api/types";
+import * as states from "./states";
+
+export interface Problem {
+  kind: string;
+  name: string;
+  state: states.State;
+  link: string;
+  /** The target for /drover/why, if it can add a reason. */
+  target?: string;
+}
+
+export interface Inventory {
+  nodes: ClusterNode[];
+  services: Service[];
+  containers: Container[];
+  routes: Route[];
+  volumes: VolumeStatus[];
+  alerts: Alert[];
+}
+
+export function problemsOf({ nodes, services, containers, routes, volumes, alerts }: Inventory): Problem[] {
+  const problem = (kind: string, name: string, state: states.State, id = name, target?: string) => ({
+    kind,
+    name,
+    state,
+    link: `/${kind.toLowerCase()}s/${encodeURIComponent(id)}`,
+    target,
+  });
+  const found: Problem[] = [
+    ...nodes.map((each) => problem("Node", each.Description.Hostname, states.nodeState(each), each.ID)),
+    ...services.map((each) =>
+      problem("Service", each.Spec.Name, states.serviceState(each), each.Spec.Name, each.ID),
+    ),
+    // A service reports its own tasks.
+    ...containers
+      .filter((each) => !(states.serviceLabel in each.Labels))
+      .map((each) =>
+        problem("Container", states.displayName(each), states.containerState(each), each.Id, each.Id),
+      ),
+    ...routes.map((each) => problem("Route", each.Name, states.routeState(each))),
+    ...volumes.map((each) => problem("Volume", each.Name, states.volumeState(each))),
+  ].filter((each) => states.isProblem(each.state));
+  const covered = ["node-down", "service-degraded"];
+  for (const alert of alerts) {
+    if (alert.State === "firing" && !alert.Silenced && !covered.includes(alert.Rule))
+      found.push({
+        kind: "Alert",
+        name: alert.Rule,
+        state: { tone: "bad", text: alert.Message },
+        link: "/alerts",
+      });
+  }
+  return found.sort((a, b) => states.tones.indexOf(a.state.tone) - states.tones.indexOf(b.state.tone));
+}

@@ -1,0 +1,111 @@
+// The state of each kind of object, as a tone and words.
+
+import type { ClusterNode, Container, Route, Service, Task, VolumeStatus } from "../api/types";
+import { seconds, sentence, shortName } from "./format";
+
+export const tones = ["bad", "down", "warn", "ok", "off"] as const;
+export type Tone = (typeof tones)[number];
+
+export interface State {
+  tone: Tone;
+  text: string;
+}
+
+export const stackLabel = "com.docker.stack.namespace";
+export const projectLabel = "com.docker.compose.project";
+export const serviceLabel = "com.docker.swarm.service.name";
+
+export function isProblem({ tone }: State): boolean {
+  return tone !== "ok" && tone !== "off";
+}
+
+export function containerName(container: Container): string {
+  // The other names are those of links, such as /web/db.
+  return (
+    container.Names.find((name) => name.lastIndexOf("/") === 0) ??
+    container.Names[0] ??
+    container.Id
+  ).replace(/^\//, "");
+}
+
+export function displayName(container: Container): string {
+  return shortName(containerName(container));
+}
+
+export function stackOf(container: Container): string | undefined {
+  return container.Labels[stackLabel] ?? container.Labels[projectLabel];
+}
+
+export function containerState({ State, Status }: Container): State {
+  if (Status.startsWith("Host Down")) return { tone: "down", text: Status.replace("Host Down", "Host down") };
+  if (State === "running") {
+    if (Status.includes("(unhealthy")) return { tone: "bad", text: "Unhealthy" };
+    if (Status.includes("starting)")) return { tone: "warn", text: "Starting" };
+    return { tone: "ok", text: Status.includes("(healthy)") ? "Healthy" : "Running" };
+  }
+  const code = Number(/\((-?\d+)\)/.exec(Status)?.[1] ?? 0);
+  if (State === "restarting") return { tone: "bad", text: `Restarting after exit ${code}` };
+  if (State !== "exited")
+    return { tone: State === "dead" ? "bad" : State === "created" ? "off" : "warn", text: sentence(State) };
+  // `docker stop` ends a container with SIGTERM or SIGKILL.
+  return { tone: [0, 137, 143].includes(code) ? "off" : "bad", text: `Exited (${code})` };
+}
+
+export function isUp(node: ClusterNode): boolean {
+  return node.Status.State === "ready";
+}
+
+export function nodeState(node: ClusterNode): State {
+  if (!isUp(node)) return { tone: "down", text: "Down" };
+  if (node.Spec.Availability === "active") return { tone: "ok", text: "Ready" };
+  return { tone: "off", text: node.Spec.Availability === "drain" ? "Drained" : "Paused" };
+}
+
+/** Returns how many more nodes may fail. It is negative without a quorum. */
+export function spareNodes(nodes: ClusterNode[]): number {
+  return nodes.filter(isUp).length - (Math.floor(nodes.length / 2) + 1);
+}
+
+export function serviceState({ Spec, UpdateStatus, ServiceStatus }: Service): State {
+  const { RunningTasks: running = 0, DesiredTasks: desired = 0 } = ServiceStatus ?? {};
+  const update = UpdateStatus?.State;
+  if (update === "updating") return { tone: "warn", text: "Updating" };
+  if (update === "rollback_started") return { tone: "warn", text: "Rolling back" };
+  if (update === "paused") return { tone: "warn", text: "Update paused" };
+  if (update === "rollback_paused") return { tone: "bad", text: "Rollback paused" };
+  if (Spec.Mode.ReplicatedJob ?? Spec.Mode.GlobalJob)
+    return running > 0
+      ? { tone: "ok", text: "Running" }
+      : { tone: "off", text: `${ServiceStatus?.CompletedTasks ?? 0} completed` };
+  if (desired === 0) return { tone: "off", text: "Stopped" };
+  if (running >= desired) return { tone: "ok", text: "Running" };
+  return { tone: running === 0 ? "bad" : "warn", text: `${running} of ${desired} running` };
+}
+
+export function taskState({ Status }: Task): State {
+  const text = sentence(Status.State);
+  if (Status.State === "running") return { tone: "ok", text };
+  if (["failed", "rejected", "orphaned"].includes(Status.State)) return { tone: "bad", text };
+  return { tone: ["complete", "shutdown", "remove"].includes(Status.State) ? "off" : "warn", text };
+}
+
+export function routeState(route: Route): State {
+  if (route.Error) return { tone: "bad", text: sentence(route.Error) };
+  return route.Servers.length === 0 ? { tone: "warn", text: "No backend" } : { tone: "ok", text: "Active" };
+}
+
+export function volumeState(status: VolumeStatus): State {
+  if (status.LastError) return { tone: "bad", text: sentence(status.LastError) };
+  if (status.Warnings[0]) return { tone: "warn", text: sentence(status.Warnings[0]) };
+  return { tone: status.State === "ready" ? "ok" : "warn", text: sentence(status.State) };
+}
+
+export function findingTone(status: string): Tone {
+  return status === "ok" ? "ok" : status === "failure" ? "bad" : status === "warning" ? "warn" : "off";
+}
+
+/** Whether an update that is under way has yet to replace the task. */
+export function isOutdated(task: Task, { UpdateStatus }: Service): boolean {
+  const isUnderWay = UpdateStatus && !UpdateStatus.State.endsWith("completed");
+  return !!isUnderWay && seconds(task.CreatedAt) < seconds(UpdateStatus.StartedAt);
+}

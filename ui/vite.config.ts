@@ -1,0 +1,38 @@
+import license from "rollup-plugin-license";
+import { defineConfig, type Plugin } from "vitest/config";
+
+// React Aria has its few messages in over thirty languages, and the UI is English.
+function englishOnly(): Plugin {
+  const translation = /[/\\]intl[/\\].*[a-z]{2}-[A-Z]{2}\.(m?js|json)$/;
+  return {
+    name: "english-only",
+    enforce: "pre",
+    load: (id) => (translation.test(id) && !id.includes("en-US") ? "export default undefined" : null),
+  };
+}
+
+export default defineConfig({
+  base: "/drover/ui/",
+  esbuild: { jsx: "automatic" },
+  plugins: [englishOnly(), license({ thirdParty: { output: "dist/licenses.txt" } })],
+  build: {
+    target: "es2022",
+    assetsInlineLimit: 0,
+    reportCompressedSize: false,
+    chunkSizeWarningLimit: 700,
+    rollupOptions: {
+      // The "use client" directives of libraries mean nothing without a server that renders.
+      onwarn: (warning, warn) => warning.code === "MODULE_LEVEL_DIRECTIVE" || warn(warning),
+    },
+  },
+  server: {
+    proxy: {
+      "^/(v1\\.|drover/(?!ui))": {
+        target: { socketPath: process.env.DROVER_SOCKET ?? "/run/drover-lab/lab/1/drover.sock" } as never,
+        ws: true,
+        configure: (proxy) => proxy.on("proxyReqWs", (request) => request.removeHeader("origin")),
+      },
+    },
+  },
+  test: { include: ["src/**/*.test.ts"] },
+});
