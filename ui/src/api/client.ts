@@ -1,0 +1,96 @@
+// Requests to the Docker API and to drover's own routes.
+
+import { isSignedOut, session } from "./session";
+
+export class ApiError extends Error {
+  /** `status` is 0 if there was no response. */
+  constructor(
+    readonly status: number,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+export type Query = Record<string, string | number | boolean | object | undefined>;
+
+export interface Options {
+  query?: Query;
+  /** Sent as JSON, unless it is a Blob. */
+  body?: unknown;
+  headers?: Record<string, string>;
+  signal?: AbortSignal;
+}
+
+/** A template tag that escapes each value as one segment of a path. */
+export function path(parts: TemplateStringsArray, ...values: string[]): string {
+  return String.raw({ raw: parts }, ...values.map(encodeURIComponent));
+}
+
+export function target(route: string, query: Query = {}): string {
+  const search = new URLSearchParams();
+  for (const [key, value] of Object.entries(query)) {
+    if (value === undefined || value === "") continue;
+    search.set(key, typeof value === "object" ? JSON.stringify(value) : String(value));
+  }
+  const text = search.toString();
+  return (route.startsWith("/drover/") ? "" : "/v1.41") + route + (text && `?${text}`);
+}
+
+async function errorOf(response: Response): Promise<ApiError> {
+  const text = await response.text();
+  try {
+    return new ApiError(response.status, (JSON.parse(text) as { message: string }).message);
+  } catch {
+    return new ApiError(response.status, text || `The request failed with status ${response.status}.`);
+  }
+}
+
+export async function send(method: string, route: string, options: Options = {}): Promise<Response> {
+  const { query, body, headers, signal } = options;
+  const isJson = body !== undefined && !(body instanceof Blob);
+  let response: Response;
+  try {
+    response = await fetch(target(route, query), {
+      method,
+      signal,
+      cache: "no-store",
+      headers: {
+        "Drover-Session": session(),
+        ...(isJson && { "Content-Type": "application/json" }),
+        ...headers,
+      },
+      body: isJson ? JSON.stringify(body) : body,
+    });
+  } catch (error) {
+    if (signal?.aborted) throw error;
+    throw new ApiError(0, "The server does not respond. Check that “docker drover ui” is still running.");
+  }
+  // Docker responds with 304 if a container is in the requested state already.
+  if (response.ok || response.status === 304) return response;
+  const error = await errorOf(response);
+  // A registry can be the cause of a 401 too.
+  if (error.status === 401 && method === "GET") isSignedOut.set(true);
+  throw error;
+}
+
+async function json<T>(method: string, route: string, options?: Options): Promise<T> {
+  const text = await (await send(method, route, options)).text();
+  return (text ? JSON.parse(text) : undefined) as T;
+}
+
+export function get<T>(route: string, options?: Options): Promise<T> {
+  return json("GET", route, options);
+}
+
+export function post<T = undefined>(route: string, options?: Options): Promise<T> {
+  return json("POST", route, options);
+}
+
+export async function remove(route: string, query?: Query): Promise<undefined> {
+  await send("DELETE", route, { query });
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

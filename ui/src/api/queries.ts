@@ -1,0 +1,115 @@
+// The cached responses that several pages share. The first word of a key is the type of the events
+// that outdate it (see live.ts).
+
+import { QueryClient, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { useMemo } from "react";
+import { get, type Query } from "./client";
+import type * as api from "./types";
+
+export const queryClient = new QueryClient({
+  defaultOptions: { queries: { retry: false, networkMode: "always", staleTime: 2000 } },
+});
+
+export interface ReadOptions {
+  query?: Query;
+  /** Seconds between requests, for responses that change without an event. */
+  every?: number;
+  enabled?: boolean;
+}
+
+export function useRead<T>(topic: string, route: string, options: ReadOptions = {}): UseQueryResult<T> {
+  const { query, every, enabled } = options;
+  return useQuery({
+    queryKey: [topic, route, query],
+    queryFn: () => get<T>(route, { query }),
+    refetchInterval: every && every * 1000,
+    enabled,
+  });
+}
+
+export function useInfo(): UseQueryResult<api.Info> {
+  return useRead("node", "/info", { every: 30 });
+}
+
+/** Undefined until the answer is known. */
+export function useIsClustered(): boolean | undefined {
+  const info = useInfo().data;
+  return info && info.Swarm.LocalNodeState === "active";
+}
+
+/** Reads a route that exists only in a cluster. */
+export function useClusterRead<T>(
+  topic: string,
+  route: string,
+  options: ReadOptions = {},
+): UseQueryResult<T> {
+  const isClustered = useIsClustered() === true;
+  return useRead(topic, route, { ...options, enabled: isClustered && options.enabled !== false });
+}
+
+/** Events keep this list current, one container at a time. */
+export const containersKey = ["containers"];
+
+export function useContainers(withSystem = false): UseQueryResult<api.Container[]> {
+  return useQuery({
+    queryKey: withSystem ? ["container", "system"] : containersKey,
+    queryFn: () =>
+      get<api.Container[]>("/containers/json", {
+        query: { all: 1 },
+        headers: withSystem ? { "Drover-System": "true" } : {},
+      }),
+    staleTime: Infinity,
+    structuralSharing: false,
+  });
+}
+
+export function useNodes(): UseQueryResult<api.ClusterNode[]> {
+  return useClusterRead("node", "/nodes", { every: 10 });
+}
+
+export function useServices(): UseQueryResult<api.Service[]> {
+  return useClusterRead("service", "/services", { query: { status: true }, every: 10 });
+}
+
+export function useTasks(service: string): UseQueryResult<api.Task[]> {
+  return useRead("service", "/tasks", { query: { filters: { service: [service] } }, every: 2 });
+}
+
+export function useNetworks(): UseQueryResult<api.Network[]> {
+  return useRead("network", "/networks");
+}
+
+export function useVolumes(): UseQueryResult<{ Volumes: api.Volume[] | null }> {
+  return useRead("volume", "/volumes");
+}
+
+export function useVolumeStatuses(): UseQueryResult<api.VolumeStatus[]> {
+  return useClusterRead("volume", "/drover/volumes", { every: 10 });
+}
+
+export function useRoutes(): UseQueryResult<{ Routes: api.Route[]; Errors: string[] }> {
+  return useClusterRead("service", "/drover/balance", { every: 10 });
+}
+
+export function useAlerts(): UseQueryResult<{ Alerts: api.Alert[] }> {
+  return useClusterRead("alert", "/drover/alerts", { every: 10 });
+}
+
+export interface Usage {
+  nodes: Map<string, api.Stats["Nodes"][number]>;
+  containers: Map<string, api.Stats["Containers"][number]>;
+  routes: Map<string, api.Stats["Routes"][number]>;
+}
+
+/** Returns the latest samples by ID, and those of routes by name. */
+export function useUsage(): Usage {
+  const stats = useRead<api.Stats>("stats", "/drover/stats", { every: 10 }).data;
+  return useMemo(
+    () => ({
+      nodes: new Map(stats?.Nodes.map((each) => [each.ID, each])),
+      containers: new Map(stats?.Containers.map((each) => [each.ID, each])),
+      routes: new Map(stats?.Routes.map((each) => [each.Name, each])),
+    }),
+    [stats],
+  );
+}
