@@ -1,0 +1,82 @@
+// An action describes one dialog. Buttons, menus and the palette all open it in the same way.
+
+import type { ReactNode } from "react";
+import { messageOf } from "../api/client";
+import { connection } from "../api/live";
+import type { Progress } from "../api/operations";
+import { useNodes } from "../api/queries";
+import { createStore, useStore } from "../api/store";
+import { spareNodes } from "../model/states";
+
+export interface Field {
+  label: string;
+  kind?: "number" | "lines" | "check" | "percent" | "password" | "file" | "diff";
+  /** Makes it a list to choose from. */
+  options?: string[];
+  initial?: string | number;
+  placeholder?: string;
+  hint?: string;
+  isRequired?: boolean;
+  /** It shares its line with another field. */
+  isHalf?: boolean;
+  min?: number;
+}
+
+export interface Context {
+  progress: Progress;
+  file?: File;
+}
+
+export interface Action<Name extends string = string> {
+  /** On the button or the menu item that opens the dialog, and on the button that confirms it. */
+  label: string;
+  title: string;
+  description?: string;
+  fields?: Record<Name, Field>;
+  /** The names of the objects that it changes. */
+  affected?: string[];
+  /** Set if data is lost. The user has to type this text. */
+  confirmation?: string;
+  isDangerous?: boolean;
+  needsQuorum?: boolean;
+  preview?(values: Record<Name, string>): ReactNode;
+  /** The equivalent command lines. */
+  command(values: Record<Name, string>): string | string[];
+  /** A result keeps the dialog open. Without this function, the dialog only informs. */
+  run?(values: Record<Name, string>, context: Context): Promise<ReactNode>;
+}
+
+/** Checks the names of the fields. */
+export function action<Name extends string = never>(described: Action<Name>): Action {
+  return described;
+}
+
+export const currentAction = createStore<Action | undefined>(undefined);
+
+/** Returns a function that says why an action is not possible now, if it is not. */
+export function useObstacle(): (action: Action) => string | undefined {
+  const isDisconnected = useStore(connection).state === "disconnected";
+  const nodes = useNodes().data;
+  return ({ needsQuorum }) => {
+    if (isDisconnected) return "Not connected";
+    return needsQuorum && nodes && spareNodes(nodes) < 0 ? "Needs a quorum" : undefined;
+  };
+}
+
+/** Applies an operation to each item, a few at a time. One failure does not stop the others. */
+export async function forEach<T>(
+  items: T[],
+  nameOf: (item: T) => string,
+  operation: (item: T) => Promise<unknown>,
+): Promise<undefined> {
+  const waiting = [...items];
+  const errors: string[] = [];
+  const work = async () => {
+    for (let item = waiting.shift(); item !== undefined; item = waiting.shift()) {
+      const prefix = items.length > 1 ? `${nameOf(item)}: ` : "";
+      await operation(item).catch((error: unknown) => errors.push(prefix + messageOf(error)));
+    }
+  };
+  await Promise.all([work(), work(), work(), work()]);
+  if (errors.length > 0) throw new Error(errors.join("\n"));
+}

@@ -1,0 +1,206 @@
+import { lazy, useId, useState, type FormEvent, type ReactElement, type ReactNode } from "react";
+import { Dialog, Heading, Modal, ModalOverlay } from "react-aria-components";
+import { currentAction, useObstacle, type Action, type Field } from "../actions/action";
+import { refreshAfterAction } from "../api/live";
+import { useStore } from "../api/store";
+import { announce } from "../app/toast";
+import { Check } from "./buttons";
+import { Boundary, Failure } from "./states";
+import { Command } from "./values";
+
+const Editor = lazy(() => import("./Editor"));
+
+interface FieldProps {
+  field: Field;
+  value: string;
+  isFirst: boolean;
+  onChange: (value: string, file?: File) => void;
+}
+
+function Control({ id, field, value, isFirst, onChange }: FieldProps & { id: string }): ReactElement {
+  const common = {
+    id,
+    value,
+    autoFocus: isFirst,
+    required: field.isRequired,
+    "aria-describedby": field.hint && `${id}-hint`,
+    onChange: (event: { target: { value: string } }) => onChange(event.target.value),
+  };
+  const typed = { ...common, placeholder: field.placeholder, spellCheck: false, autoComplete: "off" };
+  if (field.options)
+    return (
+      <select {...common}>
+        {field.options.map((option) => (
+          <option key={option}>{option}</option>
+        ))}
+      </select>
+    );
+  switch (field.kind) {
+    case "lines":
+      return <textarea {...typed} rows={Math.min(Math.max(value.split("\n").length, 2), 10)} />;
+    case "percent":
+      return <input {...common} type="range" min={0} max={100} step={5} />;
+    case "file":
+      return (
+        <input
+          id={id}
+          type="file"
+          required
+          onChange={({ target }) => onChange(target.files?.[0]?.name ?? "", target.files?.[0])}
+        />
+      );
+    case "diff":
+      return (
+        <Boundary>
+          <Editor label={field.label} text={String(field.initial)} onChange={onChange} />
+        </Boundary>
+      );
+    default:
+      return <input {...typed} type={field.kind ?? "text"} min={field.min} />;
+  }
+}
+
+function FormField(props: FieldProps): ReactElement {
+  const id = useId();
+  const { field, value, onChange } = props;
+  if (field.kind === "check")
+    return (
+      <Check label={field.label} isOn={value !== ""} onChange={(isOn) => onChange(isOn ? "true" : "")} />
+    );
+  return (
+    <div className={field.isHalf ? "field half" : "field"}>
+      <label htmlFor={id}>{field.kind === "percent" ? `${field.label}: ${value}%` : field.label}</label>
+      <Control {...props} id={id} />
+      {field.hint && <small id={`${id}-hint`}>{field.hint}</small>}
+    </div>
+  );
+}
+
+// A command cannot be built from input that is still incomplete.
+function commandOf(action: Action, values: Record<string, string>): string {
+  try {
+    return [action.command(values)].flat().join("\n");
+  } catch {
+    return "# Correct the fields to see the command.";
+  }
+}
+
+type Phase = { progress?: string; error?: unknown; result?: ReactNode };
+
+function ActionForm({ action, close }: { action: Action; close: () => void }): ReactElement {
+  const fields = Object.entries(action.fields ?? {});
+  const [values, setValues] = useState(() =>
+    Object.fromEntries(
+      fields.map(([name, field]) => [name, String(field.initial ?? field.options?.[0] ?? "")]),
+    ),
+  );
+  const [file, setFile] = useState<File>();
+  const [typedName, setTypedName] = useState("");
+  const [{ progress, error, result }, setPhase] = useState<Phase>({});
+  const obstacle = useObstacle()(action);
+
+  const submit = async (event: FormEvent) => {
+    event.preventDefault();
+    setPhase({ progress: "Working" });
+    try {
+      const result = await action.run?.(values, {
+        file,
+        progress: (progress) => setPhase({ progress: progress || "Working" }),
+      });
+      setPhase({ result });
+      if (!result) close();
+      if (!result || currentAction.get() !== action) announce(`${action.title}: done`);
+    } catch (error) {
+      setPhase({ error });
+      // The user may have closed the dialog while the action ran.
+      if (currentAction.get() !== action)
+        currentAction.set({
+          ...action,
+          fields: {},
+          confirmation: undefined,
+          run: undefined,
+          preview: () => <Failure error={error} />,
+          command: () => action.command(values),
+        });
+    }
+    void refreshAfterAction();
+  };
+
+  const isDone = !action.run || result;
+  return (
+    <form onSubmit={submit}>
+      <Heading slot="title">{action.title}</Heading>
+      <div className="dialog-body" tabIndex={fields.length === 0 || result ? 0 : undefined}>
+        {result ?? (
+          <>
+            {action.description && <p>{action.description}</p>}
+            {action.affected && (
+              <pre className="affected" tabIndex={0}>
+                {action.affected.join("\n") || "Nothing matches."}
+              </pre>
+            )}
+            {fields.map(([name, field], index) => (
+              <FormField
+                key={name}
+                field={field}
+                isFirst={index === 0}
+                value={values[name] ?? ""}
+                onChange={(value, chosen) => {
+                  setValues((old) => ({ ...old, [name]: value }));
+                  if (chosen) setFile(chosen);
+                }}
+              />
+            ))}
+            {action.preview?.(values)}
+            {action.confirmation && (
+              <FormField
+                field={{ label: `Type “${action.confirmation}” to confirm` }}
+                isFirst={fields.length === 0}
+                value={typedName}
+                onChange={setTypedName}
+              />
+            )}
+          </>
+        )}
+      </div>
+      {!result && <Command text={commandOf(action, values)} />}
+      {error !== undefined && <Failure error={error} />}
+      <div className="dialog-foot">
+        <span role="status">{progress ? `${progress}…` : !isDone && obstacle}</span>
+        <button type="button" className="button" onClick={close}>
+          {isDone || progress ? "Close" : "Cancel"}
+        </button>
+        {!isDone && (
+          <button
+            className={`button ${action.isDangerous ? "dangerous" : "primary"}`}
+            autoFocus={fields.length === 0 && !action.isDangerous}
+            disabled={
+              !!progress ||
+              !!obstacle ||
+              typedName !== (action.confirmation ?? "") ||
+              action.affected?.length === 0
+            }
+          >
+            {action.label}
+          </button>
+        )}
+      </div>
+    </form>
+  );
+}
+
+export function ActionDialog(): ReactElement | null {
+  const action = useStore(currentAction);
+  if (!action) return null;
+  const close = () => currentAction.get() === action && currentAction.set(undefined);
+  const isWide = Object.values(action.fields ?? {}).some((field) => field.kind === "diff");
+  return (
+    <ModalOverlay isOpen onOpenChange={close} className="backdrop">
+      <Modal className={isWide ? "overlay dialog wide" : "overlay dialog"}>
+        <Dialog>
+          <ActionForm key={action.title} action={action} close={close} />
+        </Dialog>
+      </Modal>
+    </ModalOverlay>
+  );
+}

@@ -1,0 +1,196 @@
+import { useVirtualizer } from "@tanstack/react-virtual";
+import Anser from "anser";
+import { ArrowDown, Download, Search } from "lucide-react";
+import { memo, useDeferredValue, useLayoutEffect, useMemo, useState, type ReactElement } from "react";
+import { saveFile } from "../api/operations";
+import { useParameter } from "../app/location";
+import { count, shortName } from "../model/format";
+import { indentedJson, type LogLine } from "../model/logs";
+import { Check, Choice } from "./buttons";
+import { Empty, Failure, Partial, Skeleton } from "./states";
+import { maxLines, useLogs, type LogSource } from "./useLogs";
+import "../styles/logs.css";
+
+const ranges: Record<string, number> = { Recent: 0, "15m": 900, "1h": 3600, "24h": 86_400 };
+const maxShownLength = 4000;
+const timeFormat = new Intl.DateTimeFormat([], { timeStyle: "medium", hourCycle: "h23" });
+
+function sourceColor(source: string): number {
+  return [...source].reduce((sum, character) => sum + character.charCodeAt(0), 0) % 5;
+}
+
+function Colored({ text }: { text: string }): ReactElement {
+  if (!text.includes("\x1b")) return <>{text}</>;
+  return (
+    <>
+      {Anser.ansiToJson(text, { use_classes: true, remove_empty: true }).map(
+        ({ content, fg, decorations }, index) => (
+          <span
+            key={index}
+            className={[fg?.replace("bright-", ""), ...decorations.filter((each) => each === "bold")].join(
+              " ",
+            )}
+          >
+            {content}
+          </span>
+        ),
+      )}
+    </>
+  );
+}
+
+const Line = memo(function Line({
+  line,
+  showsSource,
+}: {
+  line: LogLine;
+  showsSource: boolean;
+}): ReactElement {
+  const [isExpanded, setExpanded] = useState(false);
+  const json = indentedJson(line.text);
+  const time = Date.parse(line.time);
+  const text = line.text.length > maxShownLength ? `${line.text.slice(0, maxShownLength)}…` : line.text;
+  const source = shortName(line.source);
+  return (
+    <>
+      <time title={line.time}>{time ? timeFormat.format(time) : ""}</time>
+      {showsSource && (
+        <span className={`source source-${sourceColor(source)}`} title={line.source}>
+          {source}
+        </span>
+      )}
+      {json ? (
+        <button
+          type="button"
+          className="text"
+          aria-expanded={isExpanded}
+          onClick={() => setExpanded(!isExpanded)}
+        >
+          {isExpanded ? json : text}
+        </button>
+      ) : (
+        <span className="text">
+          <Colored text={text} />
+        </span>
+      )}
+    </>
+  );
+});
+
+export interface LogViewProps {
+  name: string;
+  source: LogSource;
+  showsSource?: boolean;
+}
+
+export default function LogView({ name, source, showsSource = true }: LogViewProps): ReactElement {
+  const [range, setRange] = useParameter("since", "Recent");
+  const [search, setSearch] = useParameter("search");
+  const [wraps, setWraps] = useState(false);
+  const [attempt, setAttempt] = useState(0);
+  // The lines stand still while the user reads earlier ones.
+  const [held, setHeld] = useState<LogLine[]>();
+  const [scroller, setScroller] = useState<HTMLDivElement | null>(null);
+  const logs = useLogs(source, ranges[range] ?? 0, attempt);
+  const all = held ?? logs.lines;
+  const wanted = useDeferredValue(search.toLowerCase());
+  const lines = useMemo(
+    () => (wanted ? all.filter((line) => line.text.toLowerCase().includes(wanted)) : all),
+    [all, wanted],
+  );
+  const virtualizer = useVirtualizer({
+    count: lines.length,
+    getScrollElement: () => scroller,
+    estimateSize: () => 20,
+    overscan: 10,
+  });
+  const height = virtualizer.getTotalSize();
+  useLayoutEffect(() => {
+    if (!held) scroller?.scrollTo({ top: scroller.scrollHeight });
+  }, [scroller, held, lines, height]);
+
+  const download = () =>
+    saveFile(
+      `${name}.log`,
+      new Blob(lines.map((line) => `${[line.time, line.source, line.text].filter(Boolean).join(" ")}\n`)),
+    );
+  const onScroll = () => {
+    if (!scroller) return;
+    const isAtEnd = scroller.scrollHeight - scroller.scrollTop - scroller.clientHeight < 30;
+    setHeld(isAtEnd ? undefined : all);
+  };
+  return (
+    <div className="logs">
+      <div className="toolbar">
+        <label className="search">
+          <Search aria-hidden />
+          <input
+            type="search"
+            aria-label="Search the logs"
+            placeholder="Search"
+            value={search}
+            onChange={(event) => setSearch(event.target.value)}
+          />
+        </label>
+        <Choice
+          label="Time range"
+          options={Object.keys(ranges)}
+          value={range}
+          onChange={(value) => {
+            setHeld(undefined);
+            setRange(value);
+          }}
+        />
+        <Check label="Wrap" isOn={wraps} onChange={setWraps} />
+        <span className="spacer" />
+        <span className="muted">
+          {(all.length >= maxLines && !wanted ? "Newest " : "") + count(lines.length, "line")}
+        </span>
+        <button type="button" className="icon" aria-label="Download these lines" onClick={download}>
+          <Download />
+        </button>
+      </div>
+      <Partial nodes={logs.unreachable} what="logs" />
+      {logs.error && (
+        <Failure error={logs.error} retry={() => setAttempt(attempt + 1)} retryLabel="Reconnect" />
+      )}
+      {logs.state === "opening" && <Skeleton />}
+      {logs.state !== "opening" && lines.length === 0 && (
+        <Empty
+          text={all.length > 0 ? `No line contains “${search}”.` : "There is no output in this time range."}
+        />
+      )}
+      <div
+        ref={setScroller}
+        className={wraps ? "log wraps" : "log"}
+        role="log"
+        aria-live="off"
+        aria-label={`Logs of ${name}`}
+        tabIndex={0}
+        onScroll={onScroll}
+      >
+        <div style={{ height }}>
+          {virtualizer.getVirtualItems().map(({ index, start }) => {
+            const line = lines[index] as LogLine;
+            return (
+              <div
+                key={line.number}
+                ref={virtualizer.measureElement}
+                data-index={index}
+                className={line.isMark ? "line event" : line.isStderr ? "line stderr" : "line"}
+                style={{ top: start }}
+              >
+                <Line line={line} showsSource={showsSource} />
+              </div>
+            );
+          })}
+        </div>
+      </div>
+      {held && (
+        <button type="button" className="button follow" onClick={() => setHeld(undefined)}>
+          <ArrowDown /> Follow
+        </button>
+      )}
+    </div>
+  );
+}
