@@ -1,0 +1,164 @@
+import { useEffect, useState, type ReactElement } from "react";
+import { messageOf, path, post, remove } from "../api/client";
+import { runContainer } from "../api/operations";
+import { useIsClustered } from "../api/queries";
+import type { Container, Placement } from "../api/types";
+import { openShell } from "../app/shells";
+import { Lines } from "../components/values";
+import { Steps, type Step } from "../components/Why";
+import { docker, option, splitWords } from "../model/commands";
+import { count, sentence } from "../model/format";
+import { createRequest, lines } from "../model/input";
+import { containerName, displayName } from "../model/states";
+import { action, forEach, type Action } from "./action";
+
+function subjectOf(containers: Container[]): string {
+  const [only] = containers;
+  return only && containers.length === 1 ? displayName(only) : count(containers.length, "container");
+}
+
+export function changeContainers(
+  verb: "start" | "stop" | "restart" | "pause" | "unpause" | "kill",
+  containers: Container[],
+): Action {
+  return action({
+    label: sentence(verb),
+    title: `${sentence(verb)} ${subjectOf(containers)}`,
+    affected: containers.length > 1 ? containers.map(containerName) : undefined,
+    isDangerous: verb === "kill",
+    command: () => docker(verb, containers.map(containerName)),
+    run: () => forEach(containers, displayName, ({ Id }) => post(path`/containers/${Id}/${verb}`)),
+  });
+}
+
+export function removeContainers(containers: Container[]): Action {
+  return action({
+    label: "Remove",
+    title: `Remove ${subjectOf(containers)}`,
+    description: "Running containers are killed. Files outside of volumes are deleted; volumes stay.",
+    affected: containers.map(containerName),
+    confirmation: subjectOf(containers),
+    isDangerous: true,
+    command: () => docker("rm --force", containers.map(containerName)),
+    run: () => forEach(containers, displayName, ({ Id }) => remove(path`/containers/${Id}`, { force: 1 })),
+  });
+}
+
+export function cloneContainer(container: Container): Action {
+  return action({
+    label: "Clone",
+    title: `Clone ${displayName(container)}`,
+    description: "The clone has the same settings and routes. It receives requests once it has a weight.",
+    fields: {
+      name: { label: "Name", isRequired: true },
+      image: { label: "Image", initial: container.Image, isRequired: true },
+    },
+    command: ({ name, image }) =>
+      docker("drover container clone", option("--image", image), containerName(container), name),
+    async run({ name, image }) {
+      const { Id } = await post<{ Id: string }>(path`/containers/${container.Id}/clone`, {
+        query: { name },
+        body: { Image: image },
+      });
+      return post(path`/containers/${Id}/start`);
+    },
+  });
+}
+
+export function startShell(container: Container): void {
+  openShell({ container: container.Id, name: displayName(container) });
+}
+
+export function runCommand(container: Container): Action {
+  return action({
+    label: "Run a command",
+    title: `Run a command in ${displayName(container)}`,
+    fields: {
+      command: { label: "Command", initial: "sh", isRequired: true },
+      user: { label: "User", placeholder: "The image's user" },
+    },
+    command: ({ command, user }) =>
+      docker("exec -it", option("--user", user), containerName(container), splitWords(command)),
+    async run({ command, user }) {
+      openShell({
+        container: container.Id,
+        name: displayName(container),
+        user,
+        command: splitWords(command),
+      });
+      return undefined;
+    },
+  });
+}
+
+async function placementSteps(values: Parameters<typeof createRequest>[0]): Promise<Step[]> {
+  const { Candidates, Rejected } = await post<Placement>("/drover/placement", {
+    body: createRequest(values),
+  });
+  return [
+    ...Candidates.map(({ Node, Reason }, index): Step => ({
+      tone: index === 0 ? "ok" : "off",
+      name: Node,
+      text: index === 0 ? `Chosen. ${sentence(Reason)}` : "Eligible",
+    })),
+    ...Rejected.map(({ Node, Reason }): Step => ({ tone: "bad", name: Node, text: Reason })),
+  ];
+}
+
+function PlacementPreview({ values }: { values: Parameters<typeof createRequest>[0] }): ReactElement | null {
+  const [steps, setSteps] = useState<Step[]>([]);
+  const isWanted = useIsClustered() && values.image.trim() !== "";
+  useEffect(() => {
+    if (!isWanted) return;
+    let isCurrent = true;
+    const timer = setTimeout(async () => {
+      const found = await placementSteps(values).catch((error: unknown): Step[] => [
+        { tone: "warn", name: "Placement", text: messageOf(error) },
+      ]);
+      if (isCurrent) setSteps(found);
+    }, 400);
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
+  }, [isWanted, values]);
+  return isWanted ? <Steps steps={steps} /> : null;
+}
+
+export const newContainer = action({
+  label: "Run container",
+  title: "Run a container",
+  fields: {
+    image: { label: "Image", placeholder: "nginx:1.27", isRequired: true, isHalf: true },
+    name: { label: "Name", isHalf: true },
+    command: { label: "Command", placeholder: "The image's command" },
+    ports: { label: "Published ports", placeholder: "8080:80", isHalf: true },
+    restart: {
+      label: "Restart policy",
+      options: ["unless-stopped", "always", "on-failure", "no"],
+      isHalf: true,
+    },
+    volumes: { label: "Volumes", kind: "lines", placeholder: "data:/var/lib/data", isHalf: true },
+    environment: { label: "Environment", kind: "lines", placeholder: "NAME=VALUE", isHalf: true },
+    labels: { label: "Labels", kind: "lines", placeholder: "io.drover.constraint=node.zone == eu" },
+  },
+  preview: (values) => <PlacementPreview values={values} />,
+  command: (values) =>
+    docker(
+      "run --detach",
+      option("--name", values.name),
+      option("--restart", values.restart),
+      option("-p", values.ports.split(/[\s,]+/)),
+      option("-v", lines(values.volumes)),
+      option("-e", lines(values.environment)),
+      option("-l", lines(values.labels)),
+      values.image.trim() || "IMAGE",
+      splitWords(values.command),
+    ),
+  async run(values, { progress }) {
+    const warnings = await runContainer(values.name, createRequest(values), progress);
+    return warnings.length > 0 ? (
+      <Lines lines={["The container runs, with these warnings:", ...warnings]} empty="" />
+    ) : undefined;
+  },
+});

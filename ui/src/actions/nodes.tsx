@@ -1,0 +1,245 @@
+import { useQuery } from "@tanstack/react-query";
+import type { ReactElement } from "react";
+import { path, post, remove } from "../api/client";
+import { updateSpec } from "../api/operations";
+import { useContainers, useNodes, useServices, useVolumeStatuses } from "../api/queries";
+import type { Availability, ClusterNode, FailoverPlan } from "../api/types";
+import { Loaded } from "../components/states";
+import { Command } from "../components/values";
+import { Steps, type Step } from "../components/Why";
+import { docker, option } from "../model/commands";
+import { count, shortName } from "../model/format";
+import { labelChanges, labelLines, lines, parseLabels } from "../model/input";
+import { drainOutcome, failureOutcome } from "../model/outcomes";
+import { displayName, isUp, spareNodes } from "../model/states";
+import { action, type Action } from "./action";
+
+function quorumStep(node: ClusterNode, nodes: ClusterNode[]): Step {
+  const left = nodes.filter((each) => isUp(each) && each.ID !== node.ID).length;
+  const share = `${left} of ${count(nodes.length, "node")} would remain`;
+  return spareNodes(nodes) - Number(isUp(node)) >= 0
+    ? { tone: "ok", name: "Quorum", text: `It holds: ${share}.` }
+    : {
+        tone: "bad",
+        name: "Quorum",
+        text: `It is lost: ${share}.`,
+        remedy: "Containers on other nodes keep running, but nothing fails over and services cannot change.",
+      };
+}
+
+function FailurePreview({ node }: { node: ClusterNode }): ReactElement {
+  const plan = useQuery({
+    queryKey: ["node", "failover", node.ID],
+    queryFn: () => post<FailoverPlan>("/drover/heal", { query: { "dry-run": 1, node: node.ID } }),
+  });
+  const quorum = quorumStep(node, useNodes().data ?? []);
+  const containers = new Map(useContainers().data?.map((each) => [each.Id, each]));
+  const volumes = useVolumeStatuses().data ?? [];
+  return (
+    <Loaded query={plan}>
+      {({ Containers }) => (
+        <Steps
+          steps={[
+            quorum,
+            ...Containers.flatMap((planned) => {
+              const container = containers.get(planned.Id);
+              if (container?.State !== "running") return [];
+              const outcome =
+                quorum.tone === "ok"
+                  ? failureOutcome(container, planned, volumes)
+                  : ({ tone: "bad", text: "Stays down without a quorum" } as const);
+              return { name: shortName(planned.Name), ...outcome };
+            }),
+          ]}
+        />
+      )}
+    </Loaded>
+  );
+}
+
+export function whatIfNodeFails(node: ClusterNode): Action {
+  const name = node.Description.Hostname;
+  return action({
+    label: "What if it fails?",
+    title: `What if ${name} fails?`,
+    preview: () => <FailurePreview node={node} />,
+    command: () => docker("drover heal --dry-run --node", name),
+  });
+}
+
+function DrainPreview({ node }: { node: ClusterNode }): ReactElement {
+  const services = useServices().data ?? [];
+  const volumes = useVolumeStatuses().data ?? [];
+  return (
+    <Loaded query={useContainers()}>
+      {(containers) => (
+        <Steps
+          steps={containers
+            .filter((each) => each.Node?.ID === node.ID && each.State === "running")
+            .map((each) => ({ name: displayName(each), ...drainOutcome(each, services, volumes) }))}
+        />
+      )}
+    </Loaded>
+  );
+}
+
+const availabilities: Record<Availability, [string, string]> = {
+  active: ["Activate", "The node accepts new containers again. Nothing moves back by itself."],
+  pause: ["Pause", "The node accepts no new containers. Those that it has keep running."],
+  drain: ["Drain", "The node accepts no new containers. A container that moves needs another eligible node."],
+};
+
+export function setAvailability(node: ClusterNode, availability: Availability): Action | undefined {
+  if (node.Spec.Availability === availability) return undefined;
+  const [label, description] = availabilities[availability];
+  const name = node.Description.Hostname;
+  return action({
+    label,
+    title: `${label} ${name}`,
+    description,
+    preview: () => availability === "drain" && <DrainPreview node={node} />,
+    command: () => docker("node update --availability", availability, name),
+    run: () =>
+      updateSpec<ClusterNode["Spec"]>(path`/nodes/${node.ID}`, (spec) => (spec.Availability = availability)),
+  });
+}
+
+export function editNodeLabels(node: ClusterNode): Action {
+  const name = node.Description.Hostname;
+  const changes = (text: string) => labelChanges(node.Spec.Labels, parseLabels(text));
+  return action({
+    label: "Edit labels",
+    title: `Edit the labels of ${name}`,
+    fields: {
+      labels: {
+        label: "Labels",
+        kind: "lines",
+        initial: labelLines(node.Spec.Labels).join("\n"),
+        placeholder: "zone=eu-1",
+      },
+    },
+    command: ({ labels }) =>
+      docker(
+        "node update",
+        option("--label-add", labelLines(changes(labels).added)),
+        option("--label-rm", changes(labels).removed),
+        name,
+      ),
+    run: ({ labels }) =>
+      updateSpec<ClusterNode["Spec"]>(path`/nodes/${node.ID}`, (spec) => {
+        const { added, removed } = changes(labels);
+        spec.Labels = {
+          ...Object.fromEntries(Object.entries(spec.Labels).filter(([key]) => !removed.includes(key))),
+          ...added,
+        };
+      }),
+  });
+}
+
+export function removeNode(node: ClusterNode): Action {
+  const name = node.Description.Hostname;
+  if (isUp(node))
+    return action({
+      label: "Remove",
+      title: `Remove ${name}`,
+      description: "This node is up. Run this command, which drains it and makes it leave the cluster.",
+      isDangerous: true,
+      command: () => docker("drover node remove", name),
+    });
+  return action({
+    label: "Remove",
+    title: `Remove ${name}`,
+    description:
+      "The node can no longer rejoin with its certificate. Data that only this node has is lost to the cluster.",
+    confirmation: name,
+    isDangerous: true,
+    command: () => docker("node rm", name),
+    run: () => remove(path`/nodes/${node.ID}`),
+  });
+}
+
+export function addNode(address: string): Action {
+  return action({
+    label: "Add node",
+    title: "Add a node",
+    description:
+      "The first command installs drover over SSH, and the second prints cloud-init data. For a host that runs droverd already, create a token here.",
+    needsQuorum: true,
+    fields: {
+      life: { label: "Token lifetime", initial: "1h", isRequired: true },
+      labels: { label: "Node labels", kind: "lines", placeholder: "zone=eu-1" },
+    },
+    command: ({ life, labels }) => [
+      docker("drover node add root@HOST --package drover.deb", option("--label", lines(labels))),
+      docker(
+        "drover node join-command --format cloud-init --package URL",
+        option("--valid-for", life),
+        option("--label", lines(labels)),
+      ),
+    ],
+    async run({ life, labels }) {
+      const { Token } = await post<{ Token: string }>("/drover/join-tokens", {
+        body: { ValidFor: life, Labels: parseLabels(labels) },
+      });
+      return (
+        <>
+          <p>
+            Run this on the new host, against its droverd. The token admits one host, and is shown only once.
+          </p>
+          <Command text={docker("swarm join --token", Token, address)} />
+        </>
+      );
+    },
+  });
+}
+
+export const rebalance = action({
+  label: "Rebalance",
+  title: "Rebalance the cluster",
+  description: "Containers with the label io.drover.rebalance=true move until the load is even.",
+  needsQuorum: true,
+  command: () => docker("drover rebalance"),
+  async run() {
+    type Move = { Name: string; To: string; Reason: string };
+    const { Moved, Failed } = await post<{ Moved: Move[]; Failed: Move[] }>("/drover/rebalance");
+    const steps = [
+      ...Moved.map(({ Name, To }): Step => ({ tone: "ok", name: Name, text: `Moved to ${To}` })),
+      ...Failed.map(({ Name, Reason }): Step => ({ tone: "bad", name: Name, text: Reason })),
+    ];
+    return steps.length > 0 ? <Steps steps={steps} /> : <p>No container had to move.</p>;
+  },
+});
+
+const listenAddress = "0.0.0.0:2377";
+
+export const createCluster = action({
+  label: "Create cluster",
+  title: "Create a cluster",
+  description: "This host becomes the first node. Its containers keep running.",
+  fields: {
+    address: {
+      label: "Advertised address",
+      placeholder: "Detected",
+      hint: "The IP address or interface on which other nodes reach this host.",
+    },
+  },
+  command: ({ address }) => docker("swarm init", option("--advertise-addr", address)),
+  run: ({ address }) =>
+    post("/swarm/init", { body: { ListenAddr: listenAddress, AdvertiseAddr: address } }).then(
+      () => undefined,
+    ),
+});
+
+export const joinCluster = action({
+  label: "Join cluster",
+  title: "Join a cluster",
+  fields: {
+    address: { label: "Address of any node", isRequired: true },
+    token: { label: "Join token", kind: "password", isRequired: true },
+  },
+  command: ({ address }) => docker("swarm join --token TOKEN", address),
+  run: ({ address, token }) =>
+    post("/swarm/join", {
+      body: { ListenAddr: listenAddress, RemoteAddrs: [address], JoinToken: token.trim() },
+    }),
+});

@@ -1,0 +1,294 @@
+import { ApiError, path, post, remove } from "../api/client";
+import { updateSpec } from "../api/operations";
+import type { Service, ServiceSpec } from "../api/types";
+import { Command } from "../components/values";
+import { docker, option, splitWords } from "../model/commands";
+import { imageName } from "../model/format";
+import { lines, parseLabels, parsePorts } from "../model/input";
+import { action, type Action } from "./action";
+
+const routeLabel = "io.drover.route-to";
+const autoscaleLabel = "io.drover.autoscale";
+
+function update(
+  service: Service,
+  change: (spec: ServiceSpec) => void,
+  rollback?: string,
+): Promise<undefined> {
+  return updateSpec(path`/services/${service.ID}`, change, rollback);
+}
+
+export function imageOf(spec: ServiceSpec): string {
+  return imageName(spec.TaskTemplate.ContainerSpec.Image);
+}
+
+/** Returns the clone that receives traffic and its share, if there is one. */
+export function trafficSplit({ Spec }: Service): { clone: string; percent: number } | undefined {
+  const [clone, share = "100"] =
+    (Spec.Labels?.[routeLabel] ?? Spec.Labels?.["io.drover.answered-by"])?.split("=") ?? [];
+  return clone ? { clone, percent: parseInt(share) } : undefined;
+}
+
+export function autoscalingOf({ Spec }: Service): string | undefined {
+  return Spec.TaskTemplate.ContainerSpec.Labels?.[autoscaleLabel];
+}
+
+export function scaleService(
+  service: Service,
+  initial = service.Spec.Mode.Replicated?.Replicas,
+): Action | undefined {
+  const { Name, Mode } = service.Spec;
+  if (!Mode.Replicated) return undefined;
+  return action({
+    label: "Scale",
+    title: `Scale ${Name}`,
+    needsQuorum: true,
+    fields: { replicas: { label: "Replicas", kind: "number", min: 0, initial, isRequired: true } },
+    command: ({ replicas }) => docker("service scale", `${Name}=${replicas}`),
+    run: ({ replicas }) => update(service, (spec) => (spec.Mode.Replicated = { Replicas: Number(replicas) })),
+  });
+}
+
+export function changeImage(service: Service): Action {
+  const { Name } = service.Spec;
+  return action({
+    label: "Change image",
+    title: `Change the image of ${Name}`,
+    description: "The tasks are replaced as the service's update settings say. You can roll back afterwards.",
+    needsQuorum: true,
+    fields: { image: { label: "Image", initial: imageOf(service.Spec), isRequired: true } },
+    command: ({ image }) => docker("service update", option("--image", image.trim()), Name),
+    run: ({ image }) => update(service, (spec) => (spec.TaskTemplate.ContainerSpec.Image = image.trim())),
+  });
+}
+
+export function editService(service: Service): Action {
+  const route = path`/services/${service.ID}/update`;
+  return action({
+    label: "Update",
+    title: `Update ${service.Spec.Name}`,
+    needsQuorum: true,
+    fields: { spec: { label: "Spec", kind: "diff", initial: JSON.stringify(service.Spec, null, 2) } },
+    command: () => docker("drover api --data @spec.json", `${route}?version=${service.Version.Index}`),
+    // The version is the one that the user has seen, so that another's change is not overwritten.
+    run: async ({ spec }) =>
+      post(route, { query: { version: service.Version.Index }, body: JSON.parse(spec) }).then(
+        () => undefined,
+        (error: unknown) => {
+          if (!(error instanceof ApiError) || !error.message.includes("out of sequence")) throw error;
+          throw new Error(
+            "The service has changed since you opened this dialog. Copy your edit, and open it again.",
+          );
+        },
+      ),
+  });
+}
+
+export function rollBackService(service: Service): Action | undefined {
+  const { Spec, PreviousSpec } = service;
+  if (!PreviousSpec) return undefined;
+  const image = imageOf(PreviousSpec) === imageOf(Spec) ? "" : ` Its image is ${imageOf(PreviousSpec)}.`;
+  return action({
+    label: "Roll back",
+    title: `Roll back ${Spec.Name}`,
+    description: `The service returns to its previous spec.${image} Data is not restored.`,
+    needsQuorum: true,
+    command: () => docker("service rollback", Spec.Name),
+    run: () => update(service, () => undefined, "previous"),
+  });
+}
+
+export function resumeUpdate(service: Service): Action | undefined {
+  if (service.UpdateStatus?.State !== "paused") return undefined;
+  return action({
+    label: "Resume update",
+    title: `Resume the update of ${service.Spec.Name}`,
+    description: "The remaining tasks are updated. This also promotes a canary.",
+    needsQuorum: true,
+    command: () => docker("service update", service.Spec.Name),
+    run: () => update(service, () => undefined),
+  });
+}
+
+export function restartService(service: Service): Action {
+  return action({
+    label: "Restart",
+    title: `Restart ${service.Spec.Name}`,
+    description: "The tasks are replaced as in an update.",
+    needsQuorum: true,
+    command: () => docker("service update --force", service.Spec.Name),
+    run: () =>
+      update(service, ({ TaskTemplate }) => (TaskTemplate.ForceUpdate = (TaskTemplate.ForceUpdate ?? 0) + 1)),
+  });
+}
+
+export function cloneService(service: Service): Action {
+  const { Name } = service.Spec;
+  return action({
+    label: "Clone",
+    title: `Clone ${Name}`,
+    description: "The clone receives no traffic until you split it.",
+    needsQuorum: true,
+    fields: {
+      name: { label: "Name", initial: `${Name}-next`, isRequired: true },
+      image: { label: "Image", initial: imageOf(service.Spec), isRequired: true },
+    },
+    command: ({ name, image }) => docker("drover service clone", option("--image", image), Name, name),
+    async run({ name, image }) {
+      await post(path`/services/${service.ID}/clone`, {
+        body: { Name: name, TaskTemplate: { ContainerSpec: { Image: image } } },
+      });
+      return undefined;
+    },
+  });
+}
+
+export function splitTraffic(service: Service, all: Service[]): Action | undefined {
+  const { Name } = service.Spec;
+  const clones = all
+    .filter((each) => each.Spec.Labels?.["io.drover.clone-of"] === Name)
+    .map((each) => each.Spec.Name);
+  const split = trafficSplit(service);
+  if (clones.length === 0) return undefined;
+  return action({
+    label: "Split traffic",
+    title: `Split the traffic of ${Name}`,
+    needsQuorum: true,
+    fields: {
+      clone: { label: "Clone", options: clones, initial: split?.clone },
+      percent: { label: "Share of new connections", kind: "percent", initial: split?.percent ?? 10 },
+    },
+    command: ({ clone, percent }) =>
+      docker("drover service route", Name, percent === "0" ? "--reset" : `${clone}=${percent}%`),
+    run: ({ clone, percent }) =>
+      update(service, (spec) => {
+        const others = Object.entries(spec.Labels ?? {}).filter(
+          ([key]) => key !== routeLabel && key !== "io.drover.answered-by",
+        );
+        spec.Labels = {
+          ...Object.fromEntries(others),
+          ...(percent !== "0" && { [routeLabel]: `${clone}=${percent}%` }),
+        };
+      }),
+  });
+}
+
+export function autoscaleService(service: Service): Action | undefined {
+  const { Name, Mode } = service.Spec;
+  if (!Mode.Replicated) return undefined;
+  return action({
+    label: "Autoscale",
+    title: `Autoscale ${Name}`,
+    needsQuorum: true,
+    fields: {
+      rule: {
+        label: "Rule",
+        initial: autoscalingOf(service) ?? "min=2,max=10,cpu=70",
+        hint: "cpu and memory are the average use to keep, in percent. An empty rule turns autoscaling off.",
+      },
+    },
+    command: ({ rule }) =>
+      docker(
+        "service update",
+        rule
+          ? ["--container-label-add", `${autoscaleLabel}=${rule}`]
+          : ["--container-label-rm", autoscaleLabel],
+        Name,
+      ),
+    run: ({ rule }) =>
+      update(service, ({ TaskTemplate: { ContainerSpec } }) => {
+        const others = Object.entries(ContainerSpec.Labels ?? {}).filter(([key]) => key !== autoscaleLabel);
+        ContainerSpec.Labels = { ...Object.fromEntries(others), ...(rule && { [autoscaleLabel]: rule }) };
+      }),
+  });
+}
+
+export function createWebhook(services: string[]): Action {
+  return action({
+    label: "Create webhook",
+    title: "Create a webhook",
+    description: "Its token permits one action, on the address of the setting webhook_listen.",
+    needsQuorum: true,
+    fields: {
+      service: { label: "Service", options: services, isRequired: true },
+      kind: { label: "Action", options: ["update", "scale"] },
+      max: { label: "Maximum replicas", kind: "number", min: 1, hint: "Only for scale." },
+    },
+    command: ({ service, kind, max }) =>
+      docker("drover webhook create", kind === "scale" && option("--max", max), kind, service),
+    async run({ service, kind, max }) {
+      const body = { Action: kind, Service: service, Max: kind === "scale" && max ? Number(max) : undefined };
+      const { Token } = await post<{ Token: string }>("/drover/webhooks", { body });
+      return (
+        <>
+          <p>Call this path with POST. It is shown only once.</p>
+          <Command text={`/drover/webhooks/${Token}`} label="path" />
+        </>
+      );
+    },
+  });
+}
+
+export function removeService(service: Service): Action {
+  return action({
+    label: "Remove",
+    title: `Remove ${service.Spec.Name}`,
+    description: "The service and its containers are removed. Volumes stay.",
+    confirmation: service.Spec.Name,
+    isDangerous: true,
+    needsQuorum: true,
+    command: () => docker("service rm", service.Spec.Name),
+    run: () => remove(path`/services/${service.ID}`),
+  });
+}
+
+export const newService = action({
+  label: "Create service",
+  title: "Create a service",
+  needsQuorum: true,
+  fields: {
+    image: { label: "Image", placeholder: "nginx:1.27", isRequired: true },
+    name: { label: "Name", isRequired: true },
+    replicas: { label: "Replicas", kind: "number", min: 0, initial: 1, isRequired: true },
+    command: { label: "Command", placeholder: "The image's command" },
+    ports: { label: "Published ports", placeholder: "8080:80" },
+    environment: { label: "Environment", kind: "lines", placeholder: "NAME=VALUE" },
+    labels: {
+      label: "Container labels",
+      kind: "lines",
+      placeholder: "io.drover.lb.web.host=www.example.com",
+    },
+  },
+  command: (values) =>
+    docker(
+      "service create",
+      option("--name", values.name),
+      option("--replicas", values.replicas),
+      option("-p", values.ports.split(/[\s,]+/)),
+      option("-e", lines(values.environment)),
+      option("--container-label", lines(values.labels)),
+      values.image.trim() || "IMAGE",
+      splitWords(values.command),
+    ),
+  async run({ image, name, replicas, command, ports, environment, labels }) {
+    const ContainerSpec = {
+      Image: image.trim(),
+      Args: splitWords(command),
+      Env: lines(environment),
+      Labels: parseLabels(labels),
+    };
+    const Ports = parsePorts(ports).map((port) => ({
+      PublishedPort: port.published,
+      TargetPort: port.target,
+      Protocol: port.protocol,
+    }));
+    const body = {
+      Name: name,
+      Mode: { Replicated: { Replicas: Number(replicas) } },
+      TaskTemplate: { ContainerSpec },
+      EndpointSpec: { Ports },
+    };
+    await post("/services/create", { body });
+    return undefined;
+  },
+});

@@ -1,0 +1,74 @@
+import { post } from "../api/client";
+import { Command } from "../components/values";
+import { docker, option } from "../model/commands";
+import { action } from "./action";
+
+export const addNotification = action({
+  label: "Add target",
+  title: "Add a notification target",
+  description: "It receives the alerts of the whole cluster.",
+  needsQuorum: true,
+  fields: {
+    name: { label: "Name", isRequired: true },
+    url: { label: "URL", kind: "password", isRequired: true, hint: "The URL is stored as a secret." },
+    format: { label: "Format", options: ["json", "slack", "alertmanager"] },
+  },
+  command: ({ name, format }) =>
+    docker("drover notify add", option("--type", format), "--url-file", "-", name || "NAME"),
+  run: ({ name, url, format }) =>
+    post("/drover/notifications", { body: { Name: name, URL: url.trim(), Format: format } }).then(
+      () => undefined,
+    ),
+});
+
+export const testNotifications = action({
+  label: "Send a test",
+  title: "Send a test notification",
+  description: "The event “test” goes to these targets and to the hooks of this node.",
+  command: () => docker("drover notify test"),
+  run: () => post("/drover/notifications/test").then(() => undefined),
+});
+
+export const addBackupTarget = action({
+  label: "Add target",
+  title: "Add a backup target",
+  description: "drover writes to the target and reads from it before it accepts it.",
+  needsQuorum: true,
+  fields: {
+    name: { label: "Name", isRequired: true },
+    url: {
+      label: "URL",
+      placeholder: "s3:https://s3.example.com/backups",
+      isRequired: true,
+      hint: "s3:…, sftp:…, rest:…, or a directory that every node has.",
+    },
+    credentials: {
+      label: "Credentials",
+      kind: "lines",
+      placeholder: "AWS_ACCESS_KEY_ID=…\nAWS_SECRET_ACCESS_KEY=…",
+    },
+    hostKey: { label: "Host key", hint: "Only for SFTP, as ssh-keyscan prints it." },
+  },
+  command: ({ name, url, credentials, hostKey }) =>
+    docker(
+      "drover backup target add",
+      credentials && "--credentials-stdin",
+      option("--host-key", hostKey),
+      name || "NAME",
+      url || "URL",
+    ),
+  async run({ name, url, credentials, hostKey }) {
+    const body = { Name: name, URL: url, Credentials: credentials, HostKey: hostKey };
+    const { RecoveryKey } = await post<{ RecoveryKey?: string }>("/drover/backup/targets", { body });
+    if (!RecoveryKey) return undefined;
+    return (
+      <>
+        <p>
+          Keep this recovery key outside the cluster. If the cluster is lost, backups cannot be read without
+          it.
+        </p>
+        <Command text={RecoveryKey} label="recovery key" />
+      </>
+    );
+  },
+});

@@ -1,0 +1,190 @@
+import { path, post, remove, send } from "../api/client";
+import { runJob, saveFile } from "../api/operations";
+import type { Snapshot, VolumeStatus } from "../api/types";
+import { Lines } from "../components/values";
+import { docker, option } from "../model/commands";
+import { labelChanges, labelLines, lines, parseLabels } from "../model/input";
+import { action, forEach, type Action, type Context } from "./action";
+
+async function job(volume: string, verb: string, body: object, { progress }: Context) {
+  const { Result, Warnings } = await runJob(path`/drover/volumes/${volume}/${verb}`, body, progress);
+  // The result of a snapshot is its ID, which the list shows.
+  const told = verb === "snapshots" ? Warnings : [Result, ...Warnings].filter(Boolean);
+  return told.length > 0 ? <Lines lines={told} empty="" /> : undefined;
+}
+
+export const newVolume = action({
+  label: "Create volume",
+  title: "Create a volume",
+  fields: {
+    name: { label: "Name", isRequired: true },
+    labels: { label: "Labels", kind: "lines", placeholder: "io.drover.snapshot.schedule=1h" },
+  },
+  command: ({ name, labels }) => docker("volume create", option("--label", lines(labels)), name),
+  run: async ({ name, labels }) =>
+    post("/volumes/create", { body: { Name: name, Labels: parseLabels(labels) } }).then(() => undefined),
+});
+
+function removeVolumes(ids: string[]): Pick<Action, "isDangerous" | "affected" | "command" | "run"> {
+  return {
+    isDangerous: true,
+    affected: ids,
+    command: () => docker("volume rm", ids),
+    run: () =>
+      forEach(ids, String, (id) => remove(`/volumes/${id.split("/").map(encodeURIComponent).join("/")}`)),
+  };
+}
+
+export function removeVolume(id: string): Action {
+  return {
+    label: "Remove",
+    title: `Remove ${id}`,
+    description:
+      "The volume's data is deleted. Its snapshots are kept for a limited time, and its backups stay.",
+    confirmation: id,
+    ...removeVolumes([id]),
+  };
+}
+
+// Removes the listed volumes by name, so that one that becomes unused meanwhile is not included.
+export function pruneVolumes(unused: string[]): Action {
+  return {
+    label: "Prune",
+    title: "Remove unused volumes",
+    description:
+      "No container uses these volumes, and they have neither a lock nor a storage policy. Their data is deleted.",
+    confirmation: "prune",
+    ...removeVolumes(unused),
+  };
+}
+
+export function takeSnapshot(volume: string, status: VolumeStatus | undefined): Action {
+  const hasTarget = status?.Policy["io.drover.backup.target"] !== undefined;
+  return action<string>({
+    label: "Take snapshot",
+    title: `Take a snapshot of ${volume}`,
+    fields: {
+      name: { label: "Name", hint: "Optional. A snapshot with a name never expires." },
+      ...(hasTarget && { backup: { label: "Also copy it to the backup target", kind: "check" } }),
+    },
+    command: ({ name, backup }) =>
+      docker("drover volume snapshot", option("--name", name), backup && "--backup", volume),
+    run: ({ name, backup }, context) => job(volume, "snapshots", { Name: name, Backup: !!backup }, context),
+  });
+}
+
+export function snapshotActions(volume: string, { ID, Nodes }: Snapshot): (Action | false)[] {
+  const reference = `${volume}@${ID}`;
+  return [
+    action({
+      label: "Restore",
+      title: `Restore ${reference}`,
+      description:
+        "The volume's containers stop, its current data is saved as a snapshot, the files are replaced, and the containers start again.",
+      confirmation: volume,
+      needsQuorum: true,
+      command: () => docker("drover volume restore", reference),
+      run: (_, context) => job(volume, "restore", { Snapshot: ID }, context),
+    }),
+    action({
+      label: "Restore to a new volume",
+      title: `Restore ${reference} to a new volume`,
+      needsQuorum: true,
+      fields: { name: { label: "Name of the new volume", isRequired: true } },
+      command: ({ name }) => docker("drover volume restore", option("--to", name), reference),
+      run: ({ name }, context) => job(volume, "restore", { Snapshot: ID, To: name }, context),
+    }),
+    action({
+      label: "Download",
+      title: `Download ${reference}`,
+      description:
+        "The browser holds the whole archive until it is saved. Use the command for a large volume.",
+      command: () => `${docker("drover volume export", reference)} > ${volume}.tar`,
+      async run() {
+        saveFile(
+          `${volume}.tar`,
+          await (await send("GET", path`/drover/volumes/${volume}/snapshots/${ID}/archive`)).blob(),
+        );
+        return undefined;
+      },
+    }),
+    Nodes.length > 0 &&
+      action({
+        label: "Forget",
+        title: `Forget ${reference}`,
+        description: "The snapshot is deleted from the nodes. A backup of it stays.",
+        confirmation: volume,
+        isDangerous: true,
+        command: () => docker("drover volume forget", reference),
+        run: () => remove(path`/drover/volumes/${volume}/snapshots/${ID}`),
+      }),
+  ];
+}
+
+export function editPolicy(volume: string, status: VolumeStatus | undefined): Action {
+  const changes = (text: string) => labelChanges(status?.Policy ?? {}, parseLabels(text));
+  return action({
+    label: "Edit policy",
+    title: `Edit the storage policy of ${volume}`,
+    description:
+      "These labels override those of the volume and its containers. Deleting a line removes only an override.",
+    needsQuorum: true,
+    fields: {
+      labels: {
+        label: "Labels",
+        kind: "lines",
+        initial: labelLines(status?.Policy).join("\n"),
+        placeholder: "io.drover.snapshot.schedule=1h\nio.drover.backup.target=offsite",
+      },
+    },
+    command: ({ labels }) =>
+      docker(
+        "drover volume update",
+        option("--label-add", labelLines(changes(labels).added)),
+        option("--label-rm", changes(labels).removed),
+        volume,
+      ),
+    async run({ labels }) {
+      await post(path`/drover/volumes/${volume}/update`, {
+        body: { Add: changes(labels).added, Remove: changes(labels).removed },
+      });
+      return undefined;
+    },
+  });
+}
+
+export function moveVolume(volume: string, nodes: string[]): Action {
+  return action({
+    label: "Move",
+    title: `Move ${volume}`,
+    description:
+      "The data is copied while the volume's containers run. They stop for the last changes, and start on the new node.",
+    needsQuorum: true,
+    fields: { node: { label: "Node", options: nodes, isRequired: true } },
+    command: ({ node }) => docker("drover volume move", volume, node),
+    run: ({ node }, context) => job(volume, "move", { Node: node }, context),
+  });
+}
+
+export function verifyVolume(volume: string): Action {
+  return action({
+    label: "Verify",
+    title: `Verify ${volume}`,
+    description: "The replicas are compared with the volume, and the snapshots are read.",
+    command: () => docker("drover volume verify", volume),
+    run: (_, context) => job(volume, "verify", {}, context),
+  });
+}
+
+export function promoteReplica({ Name, Home }: VolumeStatus): Action {
+  return action({
+    label: "Promote a replica",
+    title: `Promote a replica of ${Name}`,
+    description: `Its home, ${Home}, is down. Writes since the replica's last sync will be missing.`,
+    confirmation: Name,
+    isDangerous: true,
+    needsQuorum: true,
+    command: () => docker("drover volume promote --accept-loss", Name),
+    run: (_, context) => job(Name, "promote", { AcceptLoss: true }, context),
+  });
+}

@@ -1,0 +1,109 @@
+import { Menu } from "lucide-react";
+import { useEffect, useState, type ReactElement } from "react";
+import { Dialog, Modal, ModalOverlay } from "react-aria-components";
+import { createCluster } from "../actions/nodes";
+import { useIsClustered } from "../api/queries";
+import { isSignedOut } from "../api/session";
+import { useStore } from "../api/store";
+import { ActionDialog } from "../components/ActionDialog";
+import { closePanel, Missing, Page, PanelContext } from "../components/Page";
+import { Boundary, Empty } from "../components/states";
+import { Banners } from "./Banners";
+import { useKeys } from "./keys";
+import { useParameter, useSegments } from "./location";
+import { pages } from "./pages";
+import { Palette } from "./Palette";
+import { ShellDrawer } from "./ShellDrawer";
+import { Shortcuts } from "./Shortcuts";
+import { Sidebar } from "./Sidebar";
+import { toast } from "./toast";
+
+function Content(): ReactElement {
+  const [path, id] = useSegments();
+  const [open] = useParameter("open");
+  const isClustered = useIsClustered();
+  useKeys({ Escape: open ? closePanel : undefined });
+  const page = pages.find((each) => each.path === path);
+  if (!page || (id && !page.Detail)) return <Missing kind="page" />;
+  if (page.needsCluster && isClustered === false)
+    return (
+      <Page title={page.title}>
+        <Empty text="This host is not in a cluster." action={createCluster} command="docker swarm init" />
+      </Page>
+    );
+  const { List, Detail } = page;
+  return (
+    <>
+      <Boundary key={`${path}/${id}`}>{Detail && id ? <Detail id={id} /> : <List />}</Boundary>
+      {Detail && open && !id && (
+        <section className="panel" aria-label="Details">
+          <PanelContext value={open}>
+            <Boundary key={open}>
+              <Detail id={open} />
+            </Boundary>
+          </PanelContext>
+        </section>
+      )}
+    </>
+  );
+}
+
+function Workspace(): ReactElement {
+  const [overlay, setOverlay] = useState<"palette" | "shortcuts" | "pages">();
+  const close = () => setOverlay(undefined);
+  const openPalette = () => setOverlay("palette");
+  useKeys({ "?": () => setOverlay("shortcuts") });
+  useEffect(() => {
+    const onKeyDown = (event: KeyboardEvent) => {
+      if (event.key !== "k" || !(event.ctrlKey || event.metaKey) || event.defaultPrevented) return;
+      event.preventDefault();
+      setOverlay("palette");
+    };
+    document.addEventListener("keydown", onKeyDown);
+    return () => document.removeEventListener("keydown", onKeyDown);
+  }, []);
+  return (
+    <div className="app">
+      <Sidebar openPalette={openPalette} />
+      <header className="phone-bar">
+        <button type="button" className="icon" aria-label="Pages" onClick={() => setOverlay("pages")}>
+          <Menu />
+        </button>
+        <strong>drover</strong>
+      </header>
+      <main>
+        <Banners />
+        <div className="content">
+          <Content />
+        </div>
+        <ShellDrawer />
+        <div className="toast" role="status">
+          {useStore(toast)}
+        </div>
+      </main>
+      <ActionDialog />
+      {overlay === "palette" && <Palette close={close} />}
+      {overlay === "shortcuts" && <Shortcuts close={close} />}
+      <ModalOverlay isOpen={overlay === "pages"} isDismissable onOpenChange={close} className="backdrop">
+        <Modal className="overlay phone-pages">
+          <Dialog aria-label="Pages">
+            <Sidebar openPalette={openPalette} onNavigate={close} />
+          </Dialog>
+        </Modal>
+      </ModalOverlay>
+    </div>
+  );
+}
+
+export function App(): ReactElement {
+  if (!useStore(isSignedOut)) return <Workspace />;
+  return (
+    <main className="signed-out">
+      <h1>This browser has no session</h1>
+      <Empty
+        text="A link works once. Press Enter where this command runs to get a new one, or run it again."
+        command="docker drover ui"
+      />
+    </main>
+  );
+}

@@ -1,0 +1,85 @@
+import type { ReactElement } from "react";
+import { useRead } from "../api/queries";
+import type { EngineEvent } from "../api/types";
+import { useParameter } from "../app/location";
+import { Choice } from "../components/buttons";
+import { List } from "../components/List";
+import { Page } from "../components/Page";
+import { Empty, Loaded, Partial, Warning } from "../components/states";
+import { sentence, shortId, shortName } from "../model/format";
+
+const spans: Record<string, string> = { "1h": "1h", "24h": "24h", "7d": "168h" };
+const limit = 1000;
+const timeFormat = new Intl.DateTimeFormat([], {
+  month: "short",
+  day: "numeric",
+  hour: "2-digit",
+  minute: "2-digit",
+  second: "2-digit",
+  hourCycle: "h23",
+});
+
+function objectOf({ Type, Actor }: EngineEvent): string {
+  return shortName(Actor.Attributes?.name ?? (Type === "volume" ? Actor.ID : shortId(Actor.ID)));
+}
+
+function detailsOf({ Actor }: EngineEvent): string {
+  const shown = /^(exitCode|signal|reason|snapshot|target|from|to|drain|.*\.new)$/;
+  return Object.entries(Actor.Attributes ?? {})
+    .filter(([key]) => shown.test(key))
+    .map(([key, value]) => `${key.replace(".new", "")}=${value}`)
+    .join(" ");
+}
+
+export function Events(): ReactElement {
+  const [span, setSpan] = useParameter("span", "24h");
+  const events = useRead<{ Events: EngineEvent[]; Unreachable: string[] }>(
+    "history",
+    "/drover/history/events",
+    { query: { since: spans[span] ?? "24h", limit }, every: 5 },
+  );
+  return (
+    <Page
+      title="Events"
+      filter="Filter, or node: type:"
+      controls={<Choice label="Time range" options={Object.keys(spans)} value={span} onChange={setSpan} />}
+    >
+      <Partial nodes={events.data?.Unreachable} what="events" />
+      {events.data?.Events.length === limit && (
+        <Warning>Only the newest {limit} events of this time range are shown.</Warning>
+      )}
+      <Loaded query={events}>
+        {({ Events }) => (
+          <List
+            label="Events"
+            rows={Events}
+            hasPanel={false}
+            idOf={(row) => `${row.timeNano} ${row.Node} ${row.Action} ${row.Actor.ID}`}
+            searchable={(row) => ({
+              text: `${objectOf(row)} ${row.Type} ${row.Action}`,
+              fields: { node: () => [row.Node], type: () => [row.Type] },
+            })}
+            empty={<Empty text="Nothing has happened in this time range." command="docker events" />}
+            columns={[
+              {
+                title: "Time",
+                width: 150,
+                value: (row) => row.timeNano,
+                render: (row) => timeFormat.format(row.time * 1000),
+              },
+              { title: "Event", width: 170, grow: 1, value: (row) => sentence(`${row.Type} ${row.Action}`) },
+              { title: "Object", width: 150, grow: 1, value: objectOf },
+              { title: "Node", width: 100, value: (row) => row.Node },
+              {
+                title: "Details",
+                width: 160,
+                grow: 2,
+                render: (row) => detailsOf(row) && <code title={detailsOf(row)}>{detailsOf(row)}</code>,
+              },
+            ]}
+          />
+        )}
+      </Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,164 @@
+import type { ReactElement, ReactNode } from "react";
+import type { Action } from "../actions/action";
+import { removal } from "../actions/removal";
+import { createWebhook } from "../actions/services";
+import { addBackupTarget, addNotification, testNotifications } from "../actions/settings";
+import { useIsClustered, useRead, useServices } from "../api/queries";
+import { useStore } from "../api/store";
+import { singleKeys, theme } from "../app/preferences";
+import { ActionButton, ActionMenu, Check, Choice } from "../components/buttons";
+import type { Column } from "../components/columns";
+import { DataTable } from "../components/DataTable";
+import { Body, Page, Section } from "../components/Page";
+import { Loaded } from "../components/states";
+import { Facts, None, Time } from "../components/values";
+import { docker } from "../model/commands";
+import { sentence, shortId } from "../model/format";
+
+interface ObjectsProps<Row> {
+  title: string;
+  route: string;
+  /** Removes one, after "docker". */
+  removeCommand: string;
+  idOf: (row: Row) => string;
+  columns: Column<Row>[];
+  empty: string;
+  actions: Action[];
+}
+
+function Objects<Row>({
+  title,
+  route,
+  removeCommand,
+  idOf,
+  columns,
+  empty,
+  actions,
+}: ObjectsProps<Row>): ReactElement {
+  const menu = (id: string): ReactNode => (
+    <ActionMenu
+      label={`Actions for ${id}`}
+      actions={[
+        removal({
+          name: id,
+          route: `${route}/${encodeURIComponent(id)}`,
+          command: docker(removeCommand, id),
+        }),
+      ]}
+    />
+  );
+  return (
+    <Section
+      title={title}
+      controls={actions.map((action) => (
+        <ActionButton key={action.label} action={action} />
+      ))}
+    >
+      <Loaded query={useRead<Row[]>("settings", route)}>
+        {(rows) => (
+          <DataTable
+            label={title}
+            rows={rows}
+            idOf={idOf}
+            empty={<None>{empty}</None>}
+            columns={[...columns, { title: "", width: 40, render: (row) => menu(idOf(row)) }]}
+          />
+        )}
+      </Loaded>
+    </Section>
+  );
+}
+
+function ClusterSettings(): ReactElement {
+  const services = (useServices().data ?? []).map((each) => each.Spec.Name).sort();
+  return (
+    <>
+      <Objects<{ Name: string; URL: string; Format: string; Events: string[] }>
+        title="Notifications"
+        route="/drover/notifications"
+        removeCommand="drover notify rm"
+        idOf={(row) => row.Name}
+        actions={[testNotifications, addNotification]}
+        empty="There is no target. Alerts reach only the hooks in each node's settings."
+        columns={[
+          { title: "Name", width: 140, grow: 1, value: (row) => row.Name },
+          { title: "URL", width: 200, grow: 2, value: (row) => row.URL },
+          { title: "Format", width: 110, value: (row) => row.Format },
+          { title: "Events", width: 180, grow: 1, value: (row) => row.Events.join(", ") },
+        ]}
+      />
+      <Objects<{ Name: string; URL: string; ReadOnly: boolean }>
+        title="Backup targets"
+        route="/drover/backup/targets"
+        removeCommand="drover backup target rm"
+        idOf={(row) => row.Name}
+        actions={[addBackupTarget]}
+        empty="There is no target, so nothing is backed up outside the cluster."
+        columns={[
+          { title: "Name", width: 140, grow: 1, value: (row) => row.Name },
+          { title: "URL", width: 200, grow: 3, value: (row) => row.URL },
+          { title: "Access", width: 110, value: (row) => (row.ReadOnly ? "Read-only" : "Read and write") },
+        ]}
+      />
+      <Objects<{ ID: string; Action: string; Service: string }>
+        title="Webhooks"
+        route="/drover/webhooks"
+        removeCommand="drover webhook rm"
+        idOf={(row) => row.ID}
+        actions={services.length > 0 ? [createWebhook(services)] : []}
+        empty="There are no webhooks."
+        columns={[
+          { title: "Service", width: 140, grow: 1, value: (row) => row.Service },
+          { title: "Action", width: 110, grow: 1, value: (row) => sentence(row.Action) },
+          { title: "ID", width: 130, render: (row) => <code>{shortId(row.ID)}</code> },
+        ]}
+      />
+      <Objects<{ ID: string; Expires: number; UsesLeft: number }>
+        title="Join tokens"
+        route="/drover/join-tokens"
+        removeCommand="drover node token rm"
+        idOf={(row) => row.ID}
+        actions={[]}
+        empty="There are no limited join tokens. “Add node” creates one."
+        columns={[
+          { title: "ID", width: 140, grow: 1, render: (row) => <code>{shortId(row.ID)}</code> },
+          { title: "Expires", width: 140, grow: 1, render: (row) => <Time value={row.Expires} /> },
+          { title: "Uses left", width: 100, isNumeric: true, value: (row) => row.UsesLeft },
+        ]}
+      />
+    </>
+  );
+}
+
+export function Settings(): ReactElement {
+  return (
+    <Page title="Settings">
+      <Body>
+        {useIsClustered() && <ClusterSettings />}
+        <Section title="This browser">
+          <Facts
+            rows={[
+              [
+                "Theme",
+                <Choice
+                  label="Theme"
+                  options={["System", "Light", "Dark"]}
+                  value={sentence(useStore(theme))}
+                  onChange={(value) => theme.set(value.toLowerCase())}
+                />,
+              ],
+              [
+                "Keyboard",
+                <Check
+                  label="Single-key shortcuts"
+                  isOn={useStore(singleKeys) === "on"}
+                  onChange={(isOn) => singleKeys.set(isOn ? "on" : "off")}
+                />,
+              ],
+            ]}
+          />
+        </Section>
+      </Body>
+    </Page>
+  );
+}

@@ -1,0 +1,111 @@
+import type { ReactElement } from "react";
+import { Link } from "wouter";
+import * as actions from "../../actions/services";
+import { useServices, useTasks } from "../../api/queries";
+import type { Service } from "../../api/types";
+import { linkTo } from "../../app/location";
+import { Inspect } from "../../components/Inspect";
+import { Logs } from "../../components/Logs";
+import { Metrics } from "../../components/Metrics";
+import { Body, Missing, Page, PageTabs, Section } from "../../components/Page";
+import { Loaded } from "../../components/states";
+import { Copyable, Facts, Time } from "../../components/values";
+import { Why } from "../../components/Why";
+import { count, sentence } from "../../model/format";
+import { serviceState, stackLabel } from "../../model/states";
+import { ServicePorts } from "./columns";
+import { Tasks } from "./Tasks";
+
+function modeOf({ Spec: { Mode } }: Service): string {
+  if (Mode.Replicated) return count(Mode.Replicated.Replicas ?? 1, "replica");
+  return Mode.Global ? "One task on each node" : "Job";
+}
+
+function Summary({ service }: { service: Service }): ReactElement {
+  const { Spec, UpdateStatus } = service;
+  const [stack, original, split] = [
+    Spec.Labels?.[stackLabel],
+    Spec.Labels?.["io.drover.clone-of"],
+    actions.trafficSplit(service),
+  ];
+  return (
+    <Body>
+      <Why target={service.ID} />
+      <Section title="Tasks">
+        <Loaded query={useTasks(service.ID)}>{(tasks) => <Tasks service={service} tasks={tasks} />}</Loaded>
+      </Section>
+      <Section title="Details">
+        <Facts
+          rows={[
+            [
+              "Image",
+              <Copyable text={Spec.TaskTemplate.ContainerSpec.Image} shown={actions.imageOf(Spec)} />,
+            ],
+            ["Mode", modeOf(service)],
+            ["Autoscaling", actions.autoscalingOf(service)],
+            ["Ports", <ServicePorts service={service} />],
+            ["Stack", stack && <Link href={linkTo("stacks", stack)}>{stack}</Link>],
+            ["Clone of", original && <Link href={linkTo("services", original)}>{original}</Link>],
+            [
+              "Traffic",
+              split && (
+                <>
+                  {split.percent}% goes to <Link href={linkTo("services", split.clone)}>{split.clone}</Link>
+                </>
+              ),
+            ],
+            ["Changed", <Time value={service.UpdatedAt} />],
+            ["Last update", UpdateStatus && sentence(UpdateStatus.Message)],
+          ]}
+        />
+      </Section>
+    </Body>
+  );
+}
+
+function Details({ service, all }: { service: Service; all: Service[] }): ReactElement {
+  const { Name } = service.Spec;
+  return (
+    <Page
+      title={Name}
+      state={serviceState(service)}
+      primary={actions.resumeUpdate(service) ?? actions.editService(service)}
+      actions={[
+        actions.scaleService(service),
+        actions.changeImage(service),
+        actions.resumeUpdate(service) && actions.editService(service),
+        actions.rollBackService(service),
+        actions.restartService(service),
+        actions.cloneService(service),
+        actions.splitTraffic(service, all),
+        actions.autoscaleService(service),
+        actions.createWebhook([Name]),
+        actions.removeService(service),
+      ]}
+    >
+      <PageTabs
+        tabs={{
+          Summary: <Summary service={service} />,
+          Logs: <Logs name={Name} source={{ service: [Name] }} />,
+          Metrics: (
+            <Body>
+              <Metrics selector={{ service: Name }} markers={[service.UpdatedAt]} />
+            </Body>
+          ),
+          Spec: <Inspect value={service.Spec} />,
+        }}
+      />
+    </Page>
+  );
+}
+
+export function ServicePage({ id }: { id: string }): ReactElement {
+  return (
+    <Loaded query={useServices()}>
+      {(all) => {
+        const service = all.find((each) => each.Spec.Name === id);
+        return service ? <Details service={service} all={all} /> : <Missing kind="service" />;
+      }}
+    </Loaded>
+  );
+}

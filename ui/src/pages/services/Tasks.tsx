@@ -1,0 +1,70 @@
+import type { ReactElement } from "react";
+import { useContainers, useNodes } from "../../api/queries";
+import type { Service, Task } from "../../api/types";
+import { goTo, linkTo } from "../../app/location";
+import { DataTable } from "../../components/DataTable";
+import { Squares } from "../../components/Squares";
+import { Status } from "../../components/Status";
+import { Middle, None, Time } from "../../components/values";
+import { compareText, imageName, seconds, sentence } from "../../model/format";
+import { isOutdated, taskState } from "../../model/states";
+
+function isCurrent(task: Task): boolean {
+  return task.DesiredState !== "shutdown" && task.DesiredState !== "remove";
+}
+
+export function Tasks({ service, tasks }: { service: Service; tasks: Task[] }): ReactElement {
+  const nodes = new Map(useNodes().data?.map((node) => [node.ID, node.Description.Hostname]));
+  const containers = new Set(useContainers().data?.map((each) => each.Id));
+  const nameOf = (task: Task) => `${service.Spec.Name}.${task.Slot || nodes.get(task.NodeID ?? "")}`;
+  const linkOf = ({ Status }: Task) => {
+    const id = Status.ContainerStatus?.ContainerID ?? "";
+    return containers.has(id) ? linkTo("containers", id) : undefined;
+  };
+  const sorted = tasks.toSorted(
+    (a, b) => compareText(nameOf(a), nameOf(b)) || seconds(b.CreatedAt) - seconds(a.CreatedAt),
+  );
+  const stateOf = (task: Task) => {
+    const { tone, text } = taskState(task);
+    return { tone, text: task.Status.Err ? sentence(task.Status.Err) : text };
+  };
+  return (
+    <>
+      <Squares
+        squares={sorted
+          .filter((task) => isCurrent(task) || task.Status.State === "running")
+          .map((task) => ({
+            key: task.ID,
+            name: nameOf(task),
+            state: taskState(task),
+            isOutdated: isOutdated(task, service),
+          }))}
+      />
+      <DataTable
+        label="Tasks"
+        rows={sorted}
+        idOf={(task) => task.ID}
+        isMuted={(task) => !isCurrent(task)}
+        open={(task) => linkOf(task) && goTo(linkOf(task) ?? "")}
+        empty={<None>The service has no tasks.</None>}
+        columns={[
+          {
+            title: "Task",
+            width: 120,
+            grow: 1,
+            render: (task) => (isCurrent(task) ? nameOf(task) : `↳ ${nameOf(task)}`),
+          },
+          { title: "State", width: 150, grow: 3, render: (task) => <Status state={stateOf(task)} /> },
+          { title: "Node", width: 80, grow: 1, render: (task) => nodes.get(task.NodeID ?? "") },
+          { title: "Since", width: 120, render: (task) => <Time value={task.Status.Timestamp} /> },
+          {
+            title: "Image",
+            width: 160,
+            grow: 2,
+            render: (task) => <Middle text={imageName(task.Spec.ContainerSpec.Image)} />,
+          },
+        ]}
+      />
+    </>
+  );
+}

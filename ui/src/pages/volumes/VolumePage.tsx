@@ -1,0 +1,172 @@
+import type { ReactElement } from "react";
+import { Link } from "wouter";
+import * as actions from "../../actions/volumes";
+import { path } from "../../api/client";
+import { useIsClustered, useNodes, useRead, useVolumes } from "../../api/queries";
+import type { Snapshot } from "../../api/types";
+import { linkTo } from "../../app/location";
+import { ActionMenu } from "../../components/buttons";
+import { DataTable } from "../../components/DataTable";
+import { Body, Missing, Page, PageTabs, Section } from "../../components/Page";
+import { Empty, Failure, Loaded, Warning } from "../../components/states";
+import { Facts, Lines, None, Time } from "../../components/values";
+import { docker } from "../../model/commands";
+import { bytes, seconds, sentence } from "../../model/format";
+import { labelLines } from "../../model/input";
+import { isUp } from "../../model/states";
+import { rowState, type VolumeRow } from "../../model/volumes";
+import { ContainerTable } from "../containers/columns";
+import { useVolumeRows } from "./Volumes";
+
+function Snapshots({
+  row: { name, status },
+  ofTarget,
+}: {
+  row: VolumeRow;
+  ofTarget?: boolean;
+}): ReactElement {
+  const snapshots = useRead<{ Snapshots: Snapshot[]; Warnings: string[] }>(
+    "volume",
+    path`/drover/volumes/${name}/snapshots`,
+    { query: { backups: ofTarget && 1 }, enabled: !!status },
+  );
+  const empty = (
+    <Empty
+      text={`This volume has no ${ofTarget ? "backups" : "snapshots"} yet.`}
+      action={actions.takeSnapshot(name, status)}
+      command={docker("drover volume snapshot", ofTarget && "--backup", name)}
+    />
+  );
+  if (!status) return empty;
+  return (
+    <Loaded query={snapshots}>
+      {({ Snapshots, Warnings }) => (
+        <>
+          {Warnings.map((warning) => (
+            <Warning key={warning}>{sentence(warning)}</Warning>
+          ))}
+          <DataTable
+            label={ofTarget ? "Backups" : "Snapshots"}
+            rows={Snapshots}
+            idOf={(row) => row.ID}
+            empty={empty}
+            columns={[
+              {
+                title: "Taken",
+                width: 130,
+                grow: 1,
+                value: (row) => seconds(row.Time),
+                render: (row) => <Time value={row.Time} />,
+              },
+              {
+                title: "Name",
+                width: 140,
+                grow: 2,
+                value: (row) => row.Name + (row.Diverged ? " (diverged)" : ""),
+              },
+              {
+                title: "Size",
+                width: 84,
+                isNumeric: true,
+                value: (row) => row.Size,
+                render: (row) => bytes(row.Size),
+              },
+              {
+                title: "Stored on",
+                width: 110,
+                grow: 1,
+                value: (row) => [...row.Nodes, ...row.Targets].join(", "),
+              },
+              { title: "ID", width: 120, render: (row) => <code>{row.ID}</code> },
+              {
+                title: "",
+                width: 40,
+                render: (row) => (
+                  <ActionMenu
+                    label={`Actions for ${row.Name || row.ID}`}
+                    actions={actions.snapshotActions(name, row)}
+                  />
+                ),
+              },
+            ]}
+          />
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+function Summary({ row: { volume, node, status, users } }: { row: VolumeRow }): ReactElement {
+  const replicas = status?.Replicas.map(({ Node, SyncedAt }) => (
+    <div key={Node}>
+      {Node}, synced <Time value={SyncedAt} never="never" />
+    </div>
+  ));
+  return (
+    <Body>
+      {status?.LastError && <Failure error={status.LastError} />}
+      {status?.Warnings.map((warning) => (
+        <Warning key={warning}>{sentence(warning)}</Warning>
+      ))}
+      <Facts
+        rows={[
+          ["Node", node && <Link href={linkTo("nodes", node)}>{node}</Link>],
+          ["Driver", volume?.Driver],
+          ["Created", volume && <Time value={volume.CreatedAt} />],
+          ["Replicas", status && (replicas?.[0] ? replicas : <None>None</None>)],
+          ["Last snapshot", status && <Time value={status.LastSnapshot} never="Never" />],
+          ["Last backup", status && <Time value={status.LastBackup} never="Never" />],
+          [
+            "Policy",
+            <Lines
+              lines={labelLines(status?.Policy)}
+              empty="None: no scheduled snapshots, backups or failover"
+            />,
+          ],
+        ]}
+      />
+      <Section title="Used by">
+        <ContainerTable containers={users} empty="No container uses this volume." />
+      </Section>
+    </Body>
+  );
+}
+
+function Details({ row }: { row: VolumeRow }): ReactElement {
+  const { id, name, status } = row;
+  const nodes = (useNodes().data ?? []).filter(isUp).map((node) => node.Description.Hostname);
+  const others = nodes.filter((node) => node !== row.node).sort();
+  const canHavePolicy = useIsClustered() === true && id === name;
+  const isHomeDown = status && nodes.length > 0 && !nodes.includes(status.Home);
+  return (
+    <Page
+      title={name}
+      state={rowState(row)}
+      primary={
+        isHomeDown ? actions.promoteReplica(status) : canHavePolicy && actions.takeSnapshot(name, status)
+      }
+      actions={[
+        canHavePolicy && actions.editPolicy(name, status),
+        canHavePolicy && others.length > 0 && actions.moveVolume(name, others),
+        status && actions.verifyVolume(name),
+        actions.removeVolume(id),
+      ]}
+    >
+      <PageTabs
+        tabs={{
+          Summary: <Summary row={row} />,
+          Snapshots: canHavePolicy && <Snapshots row={row} />,
+          Backups: status?.Policy["io.drover.backup.target"] && <Snapshots row={row} ofTarget />,
+        }}
+      />
+    </Page>
+  );
+}
+
+export function VolumePage({ id }: { id: string }): ReactElement {
+  const rows = useVolumeRows();
+  const row = rows.find((each) => each.id === id) ?? rows.find((each) => each.name === id);
+  return (
+    <Loaded query={useVolumes()}>{() => (row ? <Details row={row} /> : <Missing kind="volume" />)}</Loaded>
+  );
+}

@@ -1,0 +1,95 @@
+import { useMemo, type ReactElement } from "react";
+import { newVolume, pruneVolumes } from "../../actions/volumes";
+import { useContainers, useIsClustered, useRead, useVolumes, useVolumeStatuses } from "../../api/queries";
+import type { Volume } from "../../api/types";
+import { List, stateColumn } from "../../components/List";
+import { Page } from "../../components/Page";
+import { Empty, Loaded } from "../../components/states";
+import { Time } from "../../components/values";
+import { bytes, seconds } from "../../model/format";
+import { displayName } from "../../model/states";
+import { isPrunable, rowState, volumeRows, type VolumeRow } from "../../model/volumes";
+
+export function useVolumeRows(): VolumeRow[] {
+  const [volumes, statuses, containers] = [useVolumes().data, useVolumeStatuses().data, useContainers().data];
+  return useMemo(
+    () => volumeRows(volumes?.Volumes ?? [], statuses ?? [], containers ?? []),
+    [volumes, statuses, containers],
+  );
+}
+
+/** The engines have to read every volume for this, so events do not refresh it. */
+function useSizeOf(): (row: VolumeRow) => number | undefined {
+  const volumes = useRead<{ Volumes: Volume[] | null }>("sizes", "/system/df").data?.Volumes;
+  const sizes = useMemo(
+    () => new Map(volumes?.map((each) => [`${each.Node?.Name}/${each.Name}`, each.UsageData?.Size ?? -1])),
+    [volumes],
+  );
+  return ({ node, name }) => {
+    const size = sizes.get(`${node}/${name}`) ?? -1;
+    return size < 0 ? undefined : size;
+  };
+}
+
+export function Volumes(): ReactElement {
+  const rows = useVolumeRows();
+  const sizeOf = useSizeOf();
+  // Until users and policies are known, every volume looks unused.
+  const [containers, statuses, isClustered] = [useContainers(), useVolumeStatuses(), useIsClustered()];
+  const isComplete = containers.isSuccess && (statuses.isSuccess || isClustered === false);
+  const timeColumn = (title: string, key: "LastSnapshot" | "LastBackup") => ({
+    title,
+    width: 124,
+    value: (row: VolumeRow) => seconds(row.status?.[key]),
+    render: (row: VolumeRow) => <Time value={row.status?.[key]} />,
+  });
+  return (
+    <Page
+      title="Volumes"
+      filter="Filter, or node: state:"
+      primary={newVolume}
+      actions={[isComplete && pruneVolumes(rows.filter(isPrunable).map((row) => row.id))]}
+    >
+      <Loaded query={useVolumes()}>
+        {() => (
+          <List
+            label="Volumes"
+            rows={rows}
+            idOf={(row) => row.id}
+            searchable={(row) => ({
+              text: row.name,
+              fields: { node: () => [row.node], state: () => [rowState(row).text] },
+            })}
+            empty={
+              <Empty
+                text="There are no volumes yet."
+                action={newVolume}
+                command="docker volume create data"
+              />
+            }
+            columns={[
+              { title: "Name", width: 150, grow: 2, value: (row) => row.name },
+              stateColumn(rowState),
+              { title: "Node", width: 90, grow: 1, value: (row) => row.node },
+              {
+                title: "Size",
+                width: 90,
+                isNumeric: true,
+                value: sizeOf,
+                render: (row) => (sizeOf(row) === undefined ? undefined : bytes(sizeOf(row) ?? 0)),
+              },
+              {
+                title: "Used by",
+                width: 140,
+                grow: 2,
+                value: (row) => [...new Set(row.users.map(displayName))].join(", "),
+              },
+              timeColumn("Last snapshot", "LastSnapshot"),
+              timeColumn("Last backup", "LastBackup"),
+            ]}
+          />
+        )}
+      </Loaded>
+    </Page>
+  );
+}
