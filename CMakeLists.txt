@@ -161,7 +161,7 @@ include(volume_program)
 include(pause_image)
 drover_room(docker USES base WITH drover-pause-image)
 include(installer)
-drover_room(cli USES docker WITH drover-installer)
+drover_room(cli USES docker WITH drover-installer OpenSSL::SSL)
 drover_room(labels USES docker WITH PkgConfig::RE2)
 drover_room(cluster USES base wire WITH OpenSSL::SSL PkgConfig::SQLITE
             LAYERS . transport "membership state claims objects" ca agent)
@@ -196,6 +196,7 @@ drover_precompile(droverd)
 # droverd is also the Docker CLI plugin, which it recognizes by the name that it is started under.
 add_custom_command(TARGET droverd POST_BUILD COMMAND ln -sf droverd docker-drover
                                              COMMAND ln -sf droverd drover)
+include(ui)
 install(TARGETS droverd DESTINATION ${CMAKE_INSTALL_SBINDIR})
 
 if(DROVER_TESTS)

@@ -61,7 +61,7 @@ set(CPACK_PACKAGE_DESCRIPTION
 that the hosts look like one Docker to the docker command, Compose and other
 clients. It adds placement, overlay networks, DNS, load balancing and failover,
 without dedicated managers or a database. The package includes the Docker CLI
-plugin 'docker drover', rancher-compose and the manual.")
+plugin 'docker drover', a web UI, rancher-compose and the manual.")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_PACKAGE_CHECKSUM SHA256)
