@@ -99,6 +99,11 @@ bool Connection::write(std::string_view bytes) {
   return true;
 }
 
+void Connection::copyTo(Connection& other) {
+  for (std::string bytes = read(); !bytes.empty() && other.write(bytes); bytes = read()) {
+  }
+}
+
 void Connection::closeWrite() {
   ::shutdown(socket_.get(), SHUT_WR);
 }
@@ -111,6 +116,24 @@ void Connection::waitUntilClosed() {
   pollfd hangUp{socket_.get(), 0, 0};
   while (::poll(&hangUp, 1, -1) < 0 && errno == EINTR) {
   }
+}
+
+void Connection::setReadTimeout(std::chrono::seconds timeout) {
+  const timeval limit{timeout.count(), 0};
+  ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
+}
+
+bool Connection::isReadable() const {
+  pollfd readable{socket_.get(), POLLIN, 0};
+  return !unread_.empty() || ::poll(&readable, 1, 0) > 0;
+}
+
+bool Connection::waitUntilReadable(const Connection& watched) const {
+  if (!unread_.empty()) return true;
+  pollfd both[] = {{socket_.get(), POLLIN, 0}, {watched.socket_.get(), POLLRDHUP, 0}};
+  while (::poll(both, std::size(both), -1) < 0 && errno == EINTR) {
+  }
+  return both[1].revents == 0;
 }
 
 bool Connection::readHead(base::MessageReader& reader) {

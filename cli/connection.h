@@ -5,6 +5,7 @@
 // It normally runs `docker system dial-stdio`, so that contexts, TLS and ssh:// behave as they do
 // for every other Docker command.
 
+#include <chrono>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -36,10 +37,19 @@ class Connection {
   void unread(std::string_view bytes) { unread_.insert(0, bytes); }
   // Returns false if the other side has closed the connection.
   bool write(std::string_view bytes);
+  // Copies the stream until it ends, or until the other connection takes no more.
+  void copyTo(Connection& other);
   void closeWrite();
   void close();
   // Blocks until both directions are closed.
   void waitUntilClosed();
+
+  // After this time without data, read() reports the end of the stream. Zero is no limit.
+  void setReadTimeout(std::chrono::seconds timeout);
+  // Returns whether read() would return at once.
+  bool isReadable() const;
+  // Blocks until it would. Returns false if the peer of `watched` closes its connection first.
+  bool waitUntilReadable(const Connection& watched) const;
 
   // Feeds the reader until it has a head. Returns false if the stream ends first.
   bool readHead(base::MessageReader& reader);

@@ -17,23 +17,18 @@ namespace {
 // A signal handler can reach nothing but a global.
 std::atomic<bool> hasGotSigterm = false;
 
-void copyStream(Connection& from, Connection& to) {
-  for (std::string bytes = from.read(); !bytes.empty() && to.write(bytes); bytes = from.read()) {
-  }
-}
-
 // After an upgrade, and in HTTP/2, the bytes are no longer HTTP/1 requests.
 void copyRequests(Connection& from, Connection& to, const std::string& headers) {
   const std::string first = from.read();
   from.unread(first);
-  if (first.starts_with("PRI ")) return copyStream(from, to);
+  if (first.starts_with("PRI ")) return from.copyTo(to);
   base::MessageReader reader(base::MessageReader::Kind::request, base::HttpLimits());
   for (; from.readHead(reader); reader.reset()) {
     std::string head;
     base::appendRequestHead(head, reader.head(), headers);
     to.write(head);
     while (!reader.bodyDone()) to.write(from.readBody(reader));
-    if (!reader.head().upgrade().empty()) return copyStream(from, to);
+    if (!reader.head().upgrade().empty()) return from.copyTo(to);
   }
 }
 
@@ -90,7 +85,7 @@ int runDockerThrough(const Endpoint& endpoint, const Words& arguments, Process::
 void relay(Connection& docker, const Endpoint& endpoint, const std::string& headers) {
   Connection server(endpoint);
   const std::jthread responses([&] {
-    copyStream(server, docker);
+    server.copyTo(docker);
     docker.close();
   });
   try {
