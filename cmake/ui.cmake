@@ -51,13 +51,15 @@ else()
 
   set(ui_copy ${CMAKE_CURRENT_BINARY_DIR}/ui)
   set(ui_dist ${ui_copy}/dist)
-  # While AUTO skips the UI this file is missing, so the next build tries again.
-  set(ui_inputs ${ui_dist}/index.html)
-  add_custom_command(OUTPUT ${ui_inputs} COMMENT "Building the web UI" VERBATIM
+  set(ui_inputs ${CMAKE_CURRENT_BINARY_DIR}/ui.stamp)
+  # While AUTO skips the UI, index.html is missing, so the next build tries again.
+  add_custom_command(OUTPUT ${ui_inputs} ${ui_dist}/index.html
+                     COMMENT "Building the web UI" VERBATIM
                      DEPENDS ${ui_sources} ${ui_list} ${CMAKE_CURRENT_LIST_DIR}/ui_build.cmake
                      COMMAND ${CMAKE_COMMAND} -DNPM=${NPM} -DMODE=${DROVER_UI} -DSOURCE=${ui_source}
                              -DLIST=${ui_list} -DCOPY=${ui_copy}
-                             -P ${CMAKE_CURRENT_LIST_DIR}/ui_build.cmake)
+                             -P ${CMAKE_CURRENT_LIST_DIR}/ui_build.cmake
+                     COMMAND ${CMAKE_COMMAND} -E touch ${ui_inputs})
 endif()
 
 add_custom_command(OUTPUT ${ui_embedded}/ui_files.c COMMENT "Embedding the web UI" VERBATIM
