@@ -3,6 +3,7 @@
 #include "base/spelling.h"
 #include "labels/drover_labels.h"
 #include "labels/health_labels.h"
+#include "labels/metrics_endpoint.h"
 #include "labels/node_labels.h"
 #include "labels/rancher_labels.h"
 #include "labels/swarm_labels.h"
@@ -120,6 +121,10 @@ constexpr Key keyTable[] = {
      drover::readImageWatch},
     {drover, containerLabel, "io.drover.metadata", "JSON object",
      "Service metadata that containers can read at `http://drover/`.", drover::readMetadata},
+    {drover, containerLabel, metricsLabel, "`PORT` or `PORT/PATH`, such as `9100/metrics`",
+     "Lists the container as a Prometheus target, which is scraped through its node; see "
+     "[monitoring](../guides/monitoring.md). The default path is `/metrics`.",
+     checkMetricsEndpoint},
     {drover, containerLabel, "io.drover.node", "name or ID", "The node to run the container on.",
      drover::readNode},
     {drover, containerLabel, "io.drover.whitelist", "comma-separated names or IDs",
