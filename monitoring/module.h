@@ -2,8 +2,12 @@
 
 // Builds and connects the classes of this folder.
 
+#include <optional>
 #include <string>
 
+#include "monitoring/api.h"
+#include "monitoring/sampler.h"
+#include "monitoring/scrape_targets.h"
 #include "monitoring/settings.h"
 #include "monitoring/usage.h"
 #include "services/module.h"
@@ -11,12 +15,28 @@
 namespace monitoring {
 
 struct Module {
-  Module(catalog::Context& c, ingress::Module& ingress, services::Module& services,
-         const HistorySettings& settings, const std::string& stateDir);
+  Module(catalog::Context& context, ingress::Module& ingress, services::Module& services,
+         const HistorySettings& historySettings, const std::string& stateDir);
+
+  // Starts sampling and the history. Until then the module does no I/O, which keeps tests on a
+  // virtual clock deterministic.
+  void start();
+  // Saves the history that is only in memory.
+  base::Task<> flush();
 
   const Sample& latest() const { return sample; }
 
+  catalog::Context& c;
+  services::ServiceEvents& serviceEvents;
+  const HistorySettings settings;
+  const std::string historyPath;
   Sample sample;
+  ContainerWatch watch;
+  Sampler sampler;
+  std::optional<History> history;
+  Api api;
+  ScrapeTargets targets;
+  base::Scope tasks;
 };
 
 }  // namespace monitoring

@@ -18,6 +18,8 @@ struct NodeUsage : Usage {
   double cpus = 0, memoryTotal = 0, load = 0;
   double disk = 0, diskTotal = 0;  // of the fuller one of the engine's and the state directory
   double inodes = 0, inodesTotal = 0;
+  // Share of the last ten seconds in which a task waited for the resource.
+  double cpuPressure = 0, memoryPressure = 0, ioPressure = 0;
 };
 
 struct ContainerUsage : Usage {

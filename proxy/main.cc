@@ -118,7 +118,8 @@ class Daemon : catalog::Daemon {
       metricsServer_.emplace(
           loop_, *config_.metricsListen, parts_.metrics,
           [this] { return parts_.ingress.balancer.statistics(); },
-          [this] { return balancePage(parts_.ingress.balancer.report(), config_.name); }, log_);
+          [this] { return balancePage(parts_.ingress.balancer.report(), config_.name); },
+          parts_.monitoring.targets, log_);
     if (config_.webhookListen)
       webhookServer_.emplace(loop_, *config_.webhookListen, parts_.services.webhooks, log_);
   }
@@ -137,6 +138,7 @@ class Daemon : catalog::Daemon {
                          [this] { parts_.metrics.engineUp(false); }});
     parts_.metrics.turnsAre([this] { return loop_.takeTurnTimes(); });
     parts_.orchestrator.localCreate.setSocketMounts(mountedSockets_);
+    parts_.monitoring.start();
     background_.spawn(parts_.run());
     background_.spawn(mountedSockets_.resume());
     base::dropKeptSockets();
@@ -231,6 +233,7 @@ class Daemon : catalog::Daemon {
 
   base::Task<> finish() {
     co_await server_.finish(config_.graceTime);
+    co_await parts_.monitoring.flush();
     loop_.stop();
   }
 

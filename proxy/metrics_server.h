@@ -1,12 +1,14 @@
 #pragma once
 
-// GET /metrics for Prometheus, and GET /drover/balance/ui for people, on a listener of its own.
+// A listener of its own for Prometheus (GET /metrics, /targets and /metrics/containers/{id}) and
+// for the load balancer's status page (GET /drover/balance/ui).
 
 #include <functional>
 #include <string>
 
 #include "base/answer_server.h"
 #include "base/log.h"
+#include "monitoring/scrape_targets.h"
 #include "proxy/http/metrics.h"
 #include "proxy/listen_url.h"
 
@@ -18,14 +20,17 @@ class MetricsServer {
   // must outlive it. Throws std::runtime_error if the address cannot be used.
   MetricsServer(base::Loop& loop, const Address& address, Metrics& metrics,
                 std::function<base::Task<std::string>()> more, std::function<std::string()> page,
-                base::Log& log);
+                const monitoring::ScrapeTargets& targets, base::Log& log);
 
  private:
   base::Task<base::AnswerServer::Answer> answer(base::AnswerServer::Question question);
+  base::Task<base::AnswerServer::Answer> scrapeContainer(std::string id);
 
+  const Address address_;
   Metrics& metrics_;
   const std::function<base::Task<std::string>()> more_;
   const std::function<std::string()> page_;
+  const monitoring::ScrapeTargets& targets_;
   base::AnswerServer server_;
 };
 

@@ -145,6 +145,8 @@ grace_time: 0
 storage_keep_removed: 2h
 storage_min_free: 5
 storage_restic: /opt/restic
+history: off
+history_max_bytes: 64MiB
 )");
   Config want;
   want.engine = {"/e.sock"};
@@ -205,6 +207,8 @@ storage_restic: /opt/restic
   want.idleTimeout = 2h;
   want.connectTimeout = 1min;
   want.graceTime = 0ms;
+  want.history = false;
+  want.historyMaxBytes = size_t{64} << 20;
   want.keepRemoved = 2h;
   want.minFree = 5;
   want.restic = "/opt/restic";

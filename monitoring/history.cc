@@ -1,0 +1,123 @@
+#include "monitoring/history.h"
+
+#include <utility>
+
+#include "base/offload.h"
+#include "base/wall_clock.h"
+#include "cluster/agent/store_error.h"
+
+namespace monitoring {
+namespace {
+
+constexpr size_t maxUnsavedEventBytes = size_t{8} << 20;
+
+}  // namespace
+
+// The exclusive use of the file. Callers wait on the loop, so that a slow disk does not occupy all
+// threads of the pool.
+class History::Turn {
+ public:
+  explicit Turn(History& history) : history_(history) {}
+  Turn(const Turn&) = delete;
+  Turn& operator=(const Turn&) = delete;
+  ~Turn() {
+    if (!isHeld_) return;
+    history_.isFileInUse_ = false;
+    history_.wakeWaiters_.start({}, [&released = history_.fileReleased_] { released.fire(); });
+  }
+
+  base::Task<> acquire() {
+    while (history_.isFileInUse_) co_await history_.fileReleased_.wait();
+    isHeld_ = history_.isFileInUse_ = true;
+  }
+
+ private:
+  History& history_;
+  bool isHeld_ = false;
+};
+
+History::History(base::Loop& loop, base::Log& log, std::string path, size_t maxBytes)
+    : loop_(loop), log_(log), file_(std::make_shared<HistoryFile>(std::move(path), maxBytes)) {}
+
+void History::add(StoredEvent event) {
+  if (unsavedEventBytes_ + event.json.size() > maxUnsavedEventBytes) return;
+  unsavedEventBytes_ += event.json.size();
+  unsavedEvents_.push_back(std::move(event));
+}
+
+base::Task<> History::saveIfDue() {
+  if (isSaving_) co_return;
+  const int64_t minute = roundDown(recent_.newest(), minuteTier.width);
+  const bool isDue = std::exchange(savedMinute_, minute) != minute;
+  isSaving_ = true;
+  co_await save(isDue);
+  isSaving_ = false;
+}
+
+base::Task<> History::save(bool withSamples) {
+  if (!withSamples && unsavedEvents_.empty()) co_return;
+  Turn turn(*this);
+  co_await turn.acquire();
+  const int64_t through = recent_.newest();
+  std::vector<MinuteBucket> minutes;
+  if (withSamples) minutes = recent_.unsaved();
+  unsavedEventBytes_ = 0;
+  auto write = [file = file_, minutes = std::move(minutes),
+                events = std::exchange(unsavedEvents_, {}), now = base::unixTime()] {
+    try {
+      file->write(minutes, events, now);
+      return std::string();
+    } catch (const cluster::StoreError& error) {
+      return std::string(error.what());
+    }
+  };
+  std::string error = co_await base::offload(loop_, std::move(write));
+  if (withSamples && error.empty()) recent_.markSaved(through);
+  setError(std::move(error));
+}
+
+void History::setError(std::string error) {
+  if (error == error_) return;
+  error_ = std::move(error);
+  if (error_.empty()) {
+    log_.info("saving the monitoring history again");
+  } else {
+    log_.warn("failed to save the monitoring history", {{"reason", error_}});
+  }
+}
+
+base::Task<std::string> History::chart(HistoryQuery query) {
+  Chart chart(std::move(query));
+  if (chart.query().start < recent_.start()) {
+    Turn turn(*this);
+    co_await turn.acquire();
+    auto read = [file = file_, query = chart.query(), before = recent_.start()] {
+      try {
+        Chart stored(query);
+        file->addTo(stored, before);
+        return stored;
+      } catch (const cluster::StoreError&) {
+        return Chart(query);  // the next write reports the error
+      }
+    };
+    chart = co_await base::offload(loop_, std::move(read));
+  }
+  recent_.addTo(chart);
+  co_return chart.encodePart();
+}
+
+base::Task<std::string> History::events(EventQuery query) {
+  co_await save(false);
+  Turn turn(*this);
+  co_await turn.acquire();
+  auto read = [file = file_, query] {
+    try {
+      return file->events(query);
+    } catch (const cluster::StoreError&) {
+      return std::string("[]");  // the next write reports the error
+    }
+  };
+  co_return co_await base::offload(loop_, std::move(read));
+}
+
+}  // namespace monitoring
