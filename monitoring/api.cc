@@ -101,8 +101,9 @@ std::vector<cluster::Node> Api::resolve(HistoryQuery& query) const {
 }
 
 base::Task<std::string> Api::stats() {
-  const Parts parts = co_await collect(c_.nodes.nodes(), "/drover/v1/stats", ownStats());
-  co_return mergeStats(parts.bodies, parts.unreachable);
+  Parts parts = co_await collect(c_.nodes.nodes(), "/drover/v1/stats", ownStats());
+  auto merge = [parts = std::move(parts)] { return mergeStats(parts.bodies, parts.unreachable); };
+  co_return co_await base::offload(c_.loop, std::move(merge));
 }
 
 base::Task<std::string> Api::chart(HistoryQuery query) {

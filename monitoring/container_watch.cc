@@ -24,6 +24,7 @@ void ContainerWatch::noteEvent(std::string_view event) {
   if (head.action == "die") {
     containers_.erase(head.actor);
     changed_.erase(head.actor);
+    if (head.actor == inspecting_) inspecting_.clear();
   } else if (head.action == "start" || head.action == "rename" || head.action == "update") {
     changed_.insert(head.actor);
   }
@@ -56,7 +57,9 @@ base::Task<> ContainerWatch::refresh() {
   for (const std::string& id : ids) {
     if (loop.now() >= deadline) break;
     if (changed_.erase(id) == 0) continue;
+    inspecting_ = id;
     const catalog::NodeReply reply = co_await client_.inspect(here, id, catalog::lookupTimeout);
+    if (inspecting_.empty()) continue;
     if (!reply.done && reply.status != 404) {
       changed_.insert(id);
     } else if (std::optional<RunningContainer> container = parseRunningContainer(reply.body)) {

@@ -35,6 +35,7 @@ class ContainerWatch {
   catalog::NodeClient client_;
   Containers containers_;
   std::set<std::string> changed_;
+  std::string inspecting_;  // cleared if that container dies before the response arrives
   std::string engineDirectory_;
   bool needsList_ = true;
 };

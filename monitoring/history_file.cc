@@ -114,18 +114,27 @@ int64_t usedBytes(Database& database) {
          database.number("PRAGMA page_size");
 }
 
-// Deletes the oldest part of each tier in turn, so that all of them become shorter.
+struct TierExtent {
+  std::string table;
+  int64_t first = 0, seconds = 0, buckets = 0;  // without the newest bucket
+};
+
+TierExtent extentOf(Database& database, const Tier& tier) {
+  const std::string table = tier.table;
+  const int64_t first = database.number(("SELECT min(time) FROM " + table).c_str());
+  const int64_t last = database.number(("SELECT max(time) FROM " + table).c_str());
+  return {table, first, last - first, (last - first) / tier.width};
+}
+
+// Shortens the tier that has more buckets, so that the coarse tier still reaches further back.
 void shrinkTo(Database& database, int64_t maxBytes) {
   constexpr int64_t parts = 32;
-  bool hasBuckets = true;
-  while (hasBuckets && usedBytes(database) > maxBytes) {
-    hasBuckets = false;
-    for (const std::string table : {minuteTier.table, quarterTier.table}) {
-      const int64_t first = database.number(("SELECT min(time) FROM " + table).c_str());
-      const int64_t last = database.number(("SELECT max(time) FROM " + table).c_str());
-      deleteBefore(database, table, first + (last - first) / parts + 1);
-      hasBuckets = hasBuckets || last > first;
-    }
+  while (usedBytes(database) > maxBytes) {
+    const TierExtent minutes = extentOf(database, minuteTier);
+    const TierExtent quarters = extentOf(database, quarterTier);
+    const TierExtent& larger = minutes.buckets >= quarters.buckets ? minutes : quarters;
+    if (larger.buckets == 0) return;
+    deleteBefore(database, larger.table, larger.first + larger.seconds / parts + 1);
     deleteUnusedSeries(database);
   }
 }
@@ -212,9 +221,8 @@ void HistoryFile::write(const std::vector<MinuteBucket>& minutes,
 void HistoryFile::addTo(Chart& chart, int64_t before) {
   const Tier& tier = chart.query().tier();
   use([&](Database& database) {
-    const std::string table = tier.table;
-    const int64_t last = database.number(("SELECT max(time) FROM " + table).c_str());
-    const int64_t to = std::min({chart.query().end(), before, last + 1});
+    const TierExtent extent = extentOf(database, tier);
+    const int64_t to = std::min({chart.query().end(), before, extent.first + extent.seconds + 1});
     const int64_t from = roundDown(std::max(chart.query().start, to - tier.retention), tier.width);
     if (from >= to) return;
     const std::map<int64_t, SeriesKey> series = seriesFor(database, chart);
