@@ -9,6 +9,8 @@ std::string encode(const Event& event) {
   json.object().member("Event", event.name).member("Text", event.text).member("Node", event.node);
   if (!event.containerId.empty())
     json.member("Container", event.container).member("ContainerId", event.containerId);
+  if (!event.alert.empty())
+    json.member("Alert", event.alert).member("Rule", event.rule).member("Object", event.object);
   if (!event.action.empty()) json.member("Action", event.action);
   return json.member("Time", event.time).endObject().text();
 }

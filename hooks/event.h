@@ -28,7 +28,10 @@ inline constexpr EventKind eventKinds[] = {
     {"backup-overdue", "A volume has had no backup for two periods of its schedule."},
     {"replica-behind", "A volume's replica has missed its syncs, or its node is down."},
     {"volume-diverged",
-     "A node returned after a failover, and its copy of the volume was saved as a snapshot."}};
+     "A node returned after a failover, and its copy of the volume was saved as a snapshot."},
+    {"alert-firing", "An alert has started to fire, or its silence has ended."},
+    {"alert-resolved", "An alert that was sent as `alert-firing` no longer fires."},
+    {"heartbeat", "The cluster has a quorum. Sent each minute, only to hooks that list it."}};
 
 struct Event {
   std::string name;  // "container-unhealthy"
@@ -38,10 +41,12 @@ struct Event {
   int64_t time = 0;                              // seconds since 1970
   // What the container's label io.drover.on.* says of such events.
   std::string action = {};
+  std::string alert = {}, rule = {}, object = {};  // of an alert; `alert` is its ID
+  bool isOptIn = false;                            // only hooks that list the event receive it
 };
 
 // {"Event":"node-down","Text":"node db-1 is down","Node":"db-1","Time":1797962400}, and for a
-// container "Container" and "ContainerId".
+// container "Container" and "ContainerId", and for an alert "Alert", "Rule" and "Object".
 std::string encode(const Event& event);
 
 }  // namespace hooks

@@ -3,24 +3,40 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/json.h"
+#include "base/rfc3339.h"
 #include "docker/merge_json.h"
 
 namespace hooks {
 namespace {
 
+constexpr std::string_view alertmanagerBody =
+    R"([{"labels":{"alertname":{{event}},"instance":{{node}},)"
+    R"("container":{{container}}},"annotations":{"summary":{{text}}}}])";
+
 constexpr std::pair<std::string_view, std::string_view> formats[] = {
     {"json", ""},
     {"slack", R"({"text":{{text}}})"},
-    {"alertmanager", R"([{"labels":{"alertname":{{event}},"instance":{{node}},)"
-                     R"("container":{{container}}},"annotations":{"summary":{{text}}}}])"},
+    {"alertmanager", alertmanagerBody},
 };
 
 constexpr std::pair<std::string_view, std::string Event::*> fields[] = {
-    {"{{event}}", &Event::name},
-    {"{{text}}", &Event::text},
-    {"{{node}}", &Event::node},
-    {"{{container}}", &Event::container},
+    {"{{event}}", &Event::name}, {"{{text}}", &Event::text},
+    {"{{node}}", &Event::node},  {"{{container}}", &Event::container},
+    {"{{rule}}", &Event::rule},  {"{{object}}", &Event::object},
 };
+
+// Alertmanager pairs the two events of an alert by their labels. It resolves an alert that is not
+// repeated within minutes, unless the alert states a later end.
+std::string alertmanagerAlert(const Event& event) {
+  const std::chrono::seconds end =
+      std::chrono::seconds(event.time) + std::chrono::days(event.name == "alert-firing" ? 30 : 0);
+  base::JsonWriter json;
+  json.list().object().object("labels").member("alertname", event.rule);
+  json.member("instance", event.node).member("object", event.object).endObject();
+  json.object("annotations").member("summary", event.text).endObject();
+  return json.member("endsAt", base::rfc3339(end)).endObject().endList().text();
+}
 
 // A hook that subscribes to an event by its current name receives it under that name.
 Event asSubscribed(const Hook& hook, Event event) {
@@ -51,6 +67,16 @@ std::string takeFormat(Hook& hook, std::string_view name) {
   return "format must be json, slack or alertmanager";
 }
 
+std::string flawOf(const Hook& hook) {
+  if (hook.url.empty() == hook.program.empty()) return "requires either url= or exec=";
+  if (hook.name == "none") return "name must not be none, which labels use to disable hooks";
+  if (hook.url.empty()) return hook.program.starts_with('/') ? "" : "exec must be an absolute path";
+  bool isHttp = hook.url.starts_with("http://") || hook.url.starts_with("https://");
+  return isHttp ? "" : "url must start with http:// or https://";
+}
+
+}  // namespace
+
 std::string takeOption(Hook& hook, std::string_view key, std::string_view value) {
   if (key == "event") return takeEvent(hook, value);
   if (key == "format") return takeFormat(hook, value);
@@ -65,16 +91,6 @@ std::string takeOption(Hook& hook, std::string_view key, std::string_view value)
   *text = value;
   return {};
 }
-
-std::string flawOf(const Hook& hook) {
-  if (hook.url.empty() == hook.program.empty()) return "requires either url= or exec=";
-  if (hook.name == "none") return "name must not be none, which labels use to disable hooks";
-  if (hook.url.empty()) return hook.program.starts_with('/') ? "" : "exec must be an absolute path";
-  bool isHttp = hook.url.starts_with("http://") || hook.url.starts_with("https://");
-  return isHttp ? "" : "url must start with http:// or https://";
-}
-
-}  // namespace
 
 base::Result<Hook> parseHook(std::string_view text) {
   if (std::any_of(text.begin(), text.end(), [](unsigned char each) { return each < ' '; }))
@@ -105,12 +121,14 @@ std::string textOf(const Hook& hook) {
 bool hears(const Hook& hook, const std::vector<Hook>& all, const Event& event) {
   auto isNamed = [&](const Hook& each) { return !each.name.empty() && each.name == event.action; };
   if (std::any_of(all.begin(), all.end(), isNamed)) return isNamed(hook);
-  return hook.events.empty() || std::ranges::count(hook.events, asSubscribed(hook, event).name) > 0;
+  if (hook.events.empty()) return !event.isOptIn;
+  return std::ranges::count(hook.events, asSubscribed(hook, event).name) > 0;
 }
 
 std::string bodyFor(const Hook& hook, const Event& occurred) {
   const Event event = asSubscribed(hook, occurred);
   if (hook.body.empty()) return encode(event);
+  if (hook.body == alertmanagerBody && !event.alert.empty()) return alertmanagerAlert(event);
   std::string body;
   for (std::string_view rest = hook.body; !rest.empty();) {
     auto field = std::find_if(std::begin(fields), std::end(fields),

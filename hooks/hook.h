@@ -17,13 +17,15 @@ struct Hook {
   std::string url;                  // that is posted to; it may be a secret
   std::string program;              // that is run instead
   std::string body;                 // a template; empty: the event's JSON
-  std::vector<std::string> events;  // empty: all
+  std::vector<std::string> events;  // empty: all that are not opt-in
 
   bool operator==(const Hook&) const = default;
 };
 
 // The reason of a failure quotes nothing of the text.
 base::Result<Hook> parseHook(std::string_view text);
+// Applies one option, such as "format" and "slack". Returns what is wrong with it, or nothing.
+std::string takeOption(Hook& hook, std::string_view key, std::string_view value);
 // What parseHook() reads as the same.
 std::string textOf(const Hook& hook);
 
@@ -31,8 +33,8 @@ std::string textOf(const Hook& hook);
 // is none of that name, those that ask for such events.
 bool hears(const Hook& hook, const std::vector<Hook>& all, const Event& event);
 
-// What is posted, or given to the program: in the template {{event}}, {{text}}, {{node}} and
-// {{container}} become JSON strings.
+// What is posted, or given to the program: in the template {{event}}, {{text}}, {{node}},
+// {{container}}, {{rule}} and {{object}} become JSON strings.
 std::string bodyFor(const Hook& hook, const Event& event);
 
 }  // namespace hooks

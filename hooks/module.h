@@ -6,6 +6,7 @@
 
 #include "hooks/runner.h"
 #include "hooks/settings.h"
+#include "hooks/targets.h"
 #include "hooks/watch.h"
 #include "ingress/module.h"
 
@@ -16,18 +17,25 @@ struct Module {
          const std::string& stateDir)
       : runner(c.loop, c.log, settings.hooks),
         watch({c, c.state, c.store, c.index, runner, stateDir,
-               [&ingress] { return ingress.certificateEnds(); }}) {
+               [&ingress] { return ingress.certificateEnds(); }}),
+        targets(c, [this](const std::vector<Hook>& hooks) {
+          runner.setClusterHooks(hooks);
+          watch.hooksChanged();
+        }) {
     c.routes.add({.method = "POST",
                   .pattern = "/drover/notifications/test",
                   .action = "notification.test",
-                  .help = "Sends the event `test` to every entry of the setting `hooks`.",
+                  .help = "Sends the event `test` to every notification target and every entry of "
+                          "the setting `hooks`.",
                   .alias = "/drover/hook"},
                  [this](const auto&) { return sendTest(); });
   }
 
   base::Task<> sendTest() {
     if (!runner.isOn())
-      throw base::ApiError(400, "this node has no hooks; add one to the hooks setting");
+      throw base::ApiError(400,
+                           "this node has no hooks; add one with \"docker drover notify add\" or "
+                           "in the hooks setting");
     Event event = watch.test();
     const base::Status sent = co_await runner.test(std::move(event));
     if (!sent.ok()) throw base::ApiError(502, sent.why());
@@ -35,6 +43,7 @@ struct Module {
 
   Runner runner;
   Watch watch;
+  Targets targets;
 };
 
 }  // namespace hooks

@@ -1,5 +1,6 @@
 #include "hooks/runner.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/fault.h"
@@ -20,12 +21,31 @@ Runner::Queue::Queue(base::Loop& loop, const Hook& of, size_t number)
     : hook(of), name(of.name.empty() ? std::to_string(number) : of.name), pause(loop) {}
 
 Runner::Runner(base::Loop& loop, base::Log& log, std::vector<Hook> hooks)
-    : loop_(loop), log_(log), hooks_(std::move(hooks)), tasks_(base::tellFaults(log, "hooks")) {
-  for (const Hook& each : hooks_) queues_.emplace_back(loop, each, queues_.size() + 1);
+    : loop_(loop),
+      log_(log),
+      hooks_(std::move(hooks)),
+      ownHooks_(hooks_.size()),
+      tasks_(base::tellFaults(log, "hooks")) {
+  for (const Hook& each : hooks_)
+    queues_.push_back(std::make_shared<Queue>(loop, each, queues_.size() + 1));
+}
+
+void Runner::setClusterHooks(const std::vector<Hook>& hooks) {
+  Queues former(queues_.begin() + static_cast<ptrdiff_t>(ownHooks_), queues_.end());
+  hooks_.resize(ownHooks_);
+  queues_.resize(ownHooks_);
+  for (const Hook& each : hooks) {
+    const auto kept = std::ranges::find(former, each, &Queue::hook);
+    hooks_.push_back(each);
+    queues_.push_back(kept == former.end() ? std::make_shared<Queue>(loop_, each, hooks_.size())
+                                           : *kept);
+    if (kept != former.end()) former.erase(kept);
+  }
 }
 
 void Runner::tell(const Event& event) {
-  for (Queue& queue : queues_) {
+  for (const std::shared_ptr<Queue>& each : queues_) {
+    Queue& queue = *each;
     if (!hears(queue.hook, hooks_, event)) continue;
     if (queue.waiting.size() == maxWaiting) {
       auto oldest = queue.waiting.begin() + 1;  // the first may be under way
@@ -45,9 +65,11 @@ void Runner::wake() {
 // Hooks take turns: a delivery holds one of the few threads that networks need, too.
 base::Task<> Runner::deliverAll() {
   for (bool goesOn = true; std::exchange(goesOn, false);) {
-    for (Queue& queue : queues_) {
-      if (queue.waiting.empty() || queue.isPaused) continue;
-      co_await deliverFirst(queue);
+    const Queues turn = queues_;
+    for (const std::shared_ptr<Queue>& queue : turn) {
+      const bool isRemoved = std::ranges::count(queues_, queue) == 0;
+      if (isRemoved || queue->waiting.empty() || queue->isPaused) continue;
+      co_await deliverFirst(*queue);
       goesOn = true;
     }
   }
@@ -73,10 +95,11 @@ base::Task<> Runner::deliverFirst(Queue& queue) {
 
 base::Task<base::Status> Runner::test(Event event) {
   std::string why;
-  for (const Queue& queue : queues_) {
-    base::Status told = co_await attempt(queue.hook, event);
+  const Queues all = queues_;
+  for (const std::shared_ptr<Queue>& queue : all) {
+    base::Status told = co_await attempt(queue->hook, event);
     if (!told.ok())
-      why += (why.empty() ? "hook " : "; hook ") + queue.name + " failed: " + told.why();
+      why += (why.empty() ? "hook " : "; hook ") + queue->name + " failed: " + told.why();
   }
   co_return why.empty() ? base::Status() : base::Status::failed(std::move(why));
 }

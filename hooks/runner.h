@@ -5,6 +5,7 @@
 // dropped.
 
 #include <deque>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,9 @@ class Runner {
   Runner(const Runner&) = delete;
   Runner& operator=(const Runner&) = delete;
 
+  // Replaces the hooks that follow those of the constructor. An unchanged hook keeps its queue.
+  void setClusterHooks(const std::vector<Hook>& hooks);
+
   // To the hooks that hear of it.
   void tell(const Event& event);
   // To all hooks, now and once, whatever waits. A failure names each hook that failed.
@@ -33,13 +37,15 @@ class Runner {
  private:
   struct Queue {
     Queue(base::Loop& loop, const Hook& of, size_t number);
-    const Hook& hook;
+    const Hook hook;
     const std::string name;  // the hook's, or its number in the list
     std::deque<Event> waiting;
     int failures = 0;  // of the first one
     bool isPaused = false;
     base::Timer pause;
   };
+  // Shared with the deliveries in progress, during which a hook may be removed.
+  using Queues = std::vector<std::shared_ptr<Queue>>;
 
   void wake();
   base::Task<> deliverAll();
@@ -48,8 +54,9 @@ class Runner {
 
   base::Loop& loop_;
   base::Log& log_;
-  const std::vector<Hook> hooks_;
-  std::deque<Queue> queues_;
+  std::vector<Hook> hooks_;
+  const size_t ownHooks_;  // how many of them come from this host's settings
+  Queues queues_;          // one for each hook
   bool isBusy_ = false;
   base::Scope tasks_;
 };

@@ -15,7 +15,7 @@
 namespace hooks {
 namespace {
 
-constexpr base::milliseconds nodeHookDelay(500), diskEvery(10'000);
+constexpr base::milliseconds nodeHookDelay(500), diskEvery(10'000), heartbeatEvery(60'000);
 // So many seconds before its end a certificate is told of.
 constexpr int64_t beforeItsEnd = 30 * 24 * 3'600;
 // Shares of the disk that are used.
@@ -41,15 +41,17 @@ bool isHarmless(std::string_view signal) {
 Watch::Watch(Parts parts)
     : parts_(std::move(parts)),
       nodeWatch_(
-          parts_,
-          {.name = "node-notifications",
-           .runsOn = parts_.runner.isOn() ? catalog::RunsOn::everyNode : catalog::RunsOn::demand,
-           .delay = nodeHookDelay},
-          [this] { checkNodes(); }, [this] { reset(); }),
+          parts_, {.name = "node-notifications", .delay = nodeHookDelay}, [this] { checkNodes(); },
+          [this] { reset(); }),
       diskWatch_(parts_, {.name = "disk-notifications", .runsOn = catalog::RunsOn::demand},
-                 [this] { checkDisk(); }) {
-  if (!parts_.runner.isOn()) return;
-  diskWatch_.wake();
+                 [this] { checkDisk(); }),
+      heartbeat_(parts_,
+                 {.name = "heartbeat",
+                  .runsOn = catalog::RunsOn::leader,
+                  .resync = heartbeatEvery,
+                  .wakesOnNodes = false},
+                 [this] { sendHeartbeat(); }) {
+  hooksChanged();
   parts_.state.listen({nullptr, [this](std::string_view json) { engineEvent(json); }, nullptr});
   parts_.feed.on(catalog::containerKind,
                  {[this](const auto& record) {
@@ -58,6 +60,10 @@ Watch::Watch(Parts parts)
                   [this](const cluster::NodeId&, const std::string& id) { health_.erase(id); }});
   parts_.feed.onObject(orchestrator::healedKind.prefix,
                        [this](const std::string& key) { healed(key); });
+}
+
+void Watch::hooksChanged() {
+  if (parts_.runner.isOn()) diskWatch_.wake();
 }
 
 void Watch::reset() {
@@ -84,6 +90,7 @@ Event Watch::test() const {
 }
 
 void Watch::engineEvent(std::string_view text) {
+  if (!parts_.runner.isOn()) return;
   const rapidjson::Document json = base::parseJson(text);
   const rapidjson::Value* actor = base::member(json, "Actor");
   const rapidjson::Value* attributes = actor ? base::member(*actor, "Attributes") : nullptr;
@@ -165,6 +172,7 @@ void Watch::checkNodes() {
 }
 
 void Watch::checkDisk() {
+  if (!parts_.runner.isOn()) return;
   diskWatch_.wakeAfter(diskEvery);
   lookAtCertificates();
   double used = usedShare(parts_.directory);
@@ -188,6 +196,13 @@ void Watch::lookAtCertificates() {
     if (ending.insert(name).second && !ending_.contains(name)) parts_.runner.tell(event);
   }
   ending_ = std::move(ending);
+}
+
+void Watch::sendHeartbeat() {
+  if (!parts_.leadership.hasQuorum()) return;
+  Event event = made("heartbeat", "the cluster is running, and node " + here() + " is its leader");
+  event.isOptIn = true;
+  parts_.runner.tell(event);
 }
 
 }  // namespace hooks

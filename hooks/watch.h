@@ -31,6 +31,9 @@ class Watch {
   };
   explicit Watch(Parts parts);
 
+  // Call it after the runner's hooks have changed. The disk is watched only while there are any.
+  void hooksChanged();
+
   // An event of this node that says that nothing has happened.
   Event test() const;
 
@@ -45,6 +48,7 @@ class Watch {
   void checkNodes();
   void checkDisk();
   void lookAtCertificates();
+  void sendHeartbeat();
   void tellOf(Event event, std::string name, std::string id);
 
   Parts parts_;
@@ -54,7 +58,7 @@ class Watch {
   std::map<cluster::NodeId, bool> up_;
   bool isFull_ = false;
   std::set<std::string> ending_;  // certificates that were told of
-  catalog::Controller nodeWatch_, diskWatch_;
+  catalog::Controller nodeWatch_, diskWatch_, heartbeat_;
 };
 
 }  // namespace hooks

@@ -66,3 +66,20 @@ Test(hook, a_renamed_event_arrives_under_the_name_that_the_hook_subscribed_to) {
               option.c_str());
   }
 }
+
+Test(hook, an_opt_in_event_reaches_only_hooks_that_list_it) {
+  hooks::Event event{"heartbeat", "", ""};
+  event.isOptIn = true;
+  cr_expect_not(hears(hooks::parseHook("exec=/a").value(), {}, event));
+  cr_expect(hears(hooks::parseHook("exec=/a,event=heartbeat").value(), {}, event));
+}
+
+Test(hook, alertmanager_gets_both_events_of_an_alert_with_the_same_labels) {
+  const hooks::Hook hook = hooks::parseHook("exec=/a,format=alertmanager").value();
+  const std::string start = R"([{"labels":{"alertname":"cpu","instance":"a","object":"web"},)"
+                            R"("annotations":{"summary":"Busy."},"endsAt":)";
+  hooks::Event event{"alert-firing", "Busy.", "a", "", "", 0, "", "1", "cpu", "web"};
+  cr_expect(bodyFor(hook, event).starts_with(start + "\"1970-01-31T"));
+  event.name = "alert-resolved";
+  cr_expect(bodyFor(hook, event).starts_with(start + "\"1970-01-01T"));
+}

@@ -89,3 +89,15 @@ Test(hook_runner, a_full_queue_drops_the_oldest_that_waits) {
   hook.stage.until([&] { return hook.wrote().size() >= 6; });
   cr_expect(hook.wrote().starts_with("1\n502\n"));
 }
+
+Test(hook_runner, a_cluster_hook_keeps_its_queue_until_it_is_removed) {
+  Program kept("cd $(dirname $0); echo x >> out"), removed("cd $(dirname $0); echo x >> out");
+  const hooks::Hook first = hooks::parseHook("exec=" + kept.program).value();
+  const hooks::Hook second = hooks::parseHook("exec=" + removed.program).value();
+  hooks::Runner runner(kept.stage.loop, kept.log, {});
+  runner.setClusterHooks({first, second});
+  for (int i = 0; i < 3; i++) runner.tell(event);
+  runner.setClusterHooks({first});
+  kept.stage.until([&] { return kept.wrote() == "x\nx\nx\n"; });
+  cr_expect_eq(removed.wrote(), "");
+}

@@ -1,0 +1,100 @@
+#include "hooks/target.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include "base/json.h"
+
+namespace hooks {
+namespace {
+
+constexpr size_t maxTargetName = 64, maxTargetUrl = 2'048, maxTargetEvents = 32;
+
+bool isAlphanumericOr(std::string_view text, std::string_view others) {
+  return !text.empty() && std::ranges::all_of(text, [&](char each) {
+    return std::isalnum(static_cast<unsigned char>(each)) || others.find(each) != others.npos;
+  });
+}
+
+// Returns "https://example.com", or nothing for an invalid URL.
+std::string schemeAndHostOf(std::string_view url) {
+  const bool isPrintable =
+      std::ranges::all_of(url, [](char each) { return each > ' ' && each <= '~'; });
+  if (!isPrintable || !(url.starts_with("http://") || url.starts_with("https://"))) return {};
+  const std::string_view scheme = url.substr(0, url.find('/') + 2);
+  std::string_view host = url.substr(scheme.size());
+  host = host.substr(0, host.find_first_of("/?#"));
+  if (const size_t at = host.rfind('@'); at != host.npos) host.remove_prefix(at + 1);
+  if (const size_t colon = host.rfind(':'); colon != host.npos && !host.ends_with(']')) {
+    if (host.find_first_not_of("0123456789", colon + 1) != host.npos) return {};
+    host = host.substr(0, colon);
+  }
+  if (!isAlphanumericOr(host, host.starts_with('[') ? "[:.]" : "-._")) return {};
+  return std::string(scheme).append(host);
+}
+
+Target readTarget(const rapidjson::Value& json) {
+  Target target{std::string(base::text(json, "Name")), std::string(base::text(json, "URL")),
+                std::string(base::text(json, "Format")), base::texts(json, "Events")};
+  if (target.format.empty()) target.format = "json";
+  if (target.events.empty()) target.events = {"alert-firing", "alert-resolved"};
+  return target;
+}
+
+std::string flawOfNameAndUrl(const Target& target) {
+  if (!isAlphanumericOr(target.name, "-._") || target.name.size() > maxTargetName ||
+      !isAlphanumericOr(target.name.substr(0, 1), ""))
+    return "Name must have 1 to 64 letters, digits, '-', '.' or '_', and start with a letter or "
+           "digit";
+  if (target.name == "none") return "Name must not be none, which labels use to disable hooks";
+  if (target.url.size() > maxTargetUrl || schemeAndHostOf(target.url).empty())
+    return "URL must start with http:// or https:// and a host, and have at most 2048 ASCII "
+           "characters without spaces";
+  return {};
+}
+
+}  // namespace
+
+base::Result<Target> parseTarget(std::string_view text) {
+  const rapidjson::Document json = base::parseJson(text);
+  Target target = readTarget(json);
+  if (std::string flaw = flawOfNameAndUrl(target); !flaw.empty()) return base::Status(400, flaw);
+  const rapidjson::Value& events = base::child(json, "Events");
+  const bool areTexts = std::ranges::all_of(base::elements(events), &rapidjson::Value::IsString);
+  if (!(events.IsNull() || events.IsArray()) || !areTexts || target.events.size() > maxTargetEvents)
+    return base::Status(400, "Events must be a list of at most 32 event names");
+  const rapidjson::Value& format = base::child(json, "Format");
+  Hook hook;
+  std::string flaw =
+      takeOption(hook, "format", format.IsNull() || format.IsString() ? target.format : "");
+  for (const std::string& each : target.events) {
+    if (flaw.empty()) flaw = takeOption(hook, "event", each);
+  }
+  if (!flaw.empty()) return base::Status(400, flaw);
+  return target;
+}
+
+std::optional<Target> decodeTarget(std::string_view json) {
+  Target target = readTarget(base::parseJson(json));
+  if (!flawOfNameAndUrl(target).empty()) return std::nullopt;
+  return target;
+}
+
+std::string encodeTarget(const Target& target) {
+  base::JsonWriter json;
+  json.object().member("Name", target.name).member("URL", target.url);
+  return json.member("Format", target.format).members("Events", target.events).endObject().text();
+}
+
+Target redacted(Target target) {
+  target.url = schemeAndHostOf(target.url);
+  return target;
+}
+
+Hook hookOf(const Target& target) {
+  Hook hook{target.name, target.url, {}, {}, target.events};
+  takeOption(hook, "format", target.format);  // an unknown format leaves JSON
+  return hook;
+}
+
+}  // namespace hooks

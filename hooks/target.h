@@ -1,0 +1,39 @@
+#pragma once
+
+// A notification target: a hook with a URL that is stored once for the whole cluster. Pure.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/status.h"
+#include "catalog/object_kind.h"
+#include "hooks/hook.h"
+
+namespace hooks {
+
+struct Target {
+  std::string name;
+  std::string url;  // a secret
+  std::string format;
+  std::vector<std::string> events;  // never empty
+
+  bool operator==(const Target&) const = default;
+};
+
+// Reads {"Name","URL","Format","Events"}. The reason of a failure quotes nothing of the URL.
+base::Result<Target> parseTarget(std::string_view json);
+// Unlike parseTarget(), accepts the events and formats of later releases.
+std::optional<Target> decodeTarget(std::string_view json);
+std::string encodeTarget(const Target& target);
+// Returns the target with only the scheme and the host of its URL.
+Target redacted(Target target);
+Hook hookOf(const Target& target);
+
+inline constexpr catalog::ObjectKind<Target> targetKind{
+    "notification/",
+    [](std::string_view, const auto& stored) { return decodeTarget(stored.value); }, encodeTarget,
+    true};
+
+}  // namespace hooks
