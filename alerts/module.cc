@@ -1,8 +1,16 @@
 #include "alerts/module.h"
 
+#include "alerts/routes.h"
+
 namespace alerts {
 
-Module::Module(catalog::Context&, overlay::Module&, ingress::Module&, services::Module&,
-               hooks::Module&, storage::Module&, const monitoring::Module&) {}
+Module::Module(catalog::Context& c, overlay::Module& overlay, ingress::Module& ingress,
+               services::Module& services, hooks::Module& hooks, storage::Module& storage,
+               const monitoring::Module& monitoring)
+    : observer({c, overlay, ingress, services.directory, storage.site, monitoring}),
+      monitor({c, c.store, [this](const Rules& rules) { return observer.observe(rules); },
+               [&hooks](const hooks::Event& event) { hooks.runner.tell(event); }}) {
+  addAlertRoutes(c.routes, c.store, c.nodes);
+}
 
 }  // namespace alerts

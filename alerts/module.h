@@ -2,9 +2,9 @@
 
 // Builds and connects the classes of this folder.
 
+#include "alerts/monitor.h"
+#include "alerts/observer.h"
 #include "hooks/module.h"
-#include "monitoring/module.h"
-#include "storage/module.h"
 
 namespace alerts {
 
@@ -12,6 +12,9 @@ struct Module {
   Module(catalog::Context& c, overlay::Module& overlay, ingress::Module& ingress,
          services::Module& services, hooks::Module& hooks, storage::Module& storage,
          const monitoring::Module& monitoring);
+
+  Observer observer;
+  Monitor monitor;
 };
 
 }  // namespace alerts

@@ -1,0 +1,60 @@
+#include "alerts/fields.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/api_error.h"
+#include "base/digest.h"
+#include "labels/quantity.h"
+
+namespace alerts {
+
+rapidjson::Document parseRequest(std::string_view json) {
+  rapidjson::Document request = base::parseJson(json);
+  if (!request.IsObject()) throw base::ApiError(400, "the request must be a JSON object");
+  return request;
+}
+
+std::optional<std::string> textMember(const rapidjson::Value& json, const char* name) {
+  const rapidjson::Value& value = base::child(json, name);
+  if (value.IsNull()) return std::nullopt;
+  if (!value.IsString() ||
+      boundedText(std::string(base::asText(value)), maxObjectName) != base::asText(value))
+    throw base::ApiError(400, std::string(name) + " must be one line of at most 256 bytes");
+  return std::string(base::asText(value));
+}
+
+std::optional<seconds> durationMember(const rapidjson::Value& json, const char* name) {
+  if (base::child(json, name).IsNull()) return std::nullopt;
+  const auto duration = labels::parseLongDuration(base::text(json, name));
+  if (!duration || duration->count() < 0 || *duration > std::chrono::days(365))
+    throw base::ApiError(
+        400, std::string(name) + " must be a duration such as 30s, 5m or 2h, and at most 365d");
+  return std::chrono::ceil<seconds>(*duration);
+}
+
+std::string durationText(seconds duration) {
+  constexpr std::pair<int64_t, char> units[] = {{3'600, 'h'}, {60, 'm'}, {1, 's'}};
+  std::string text;
+  int64_t rest = duration.count();
+  for (const auto& [length, unit] : units) {
+    if (rest >= length) text += std::to_string(rest / length) + unit;
+    rest %= length;
+  }
+  return text.empty() ? "0s" : text;
+}
+
+std::string boundedText(std::string text, size_t limit) {
+  std::ranges::replace_if(
+      text, [](unsigned char each) { return each < ' '; }, ' ');
+  if (text.size() <= limit) return text;
+  while (limit > 0 && (static_cast<unsigned char>(text[limit]) & 0xC0U) == 0x80U) limit--;
+  text.resize(limit);
+  return text;
+}
+
+std::string shortIdOf(std::string_view text) {
+  return base::sha256(text).substr(0, 12);
+}
+
+}  // namespace alerts

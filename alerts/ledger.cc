@@ -1,0 +1,90 @@
+#include "alerts/ledger.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace alerts {
+namespace {
+
+// Firing alerts come first, and the latest first among both kinds.
+void sortForReading(Alerts& alerts) {
+  std::ranges::stable_sort(alerts, std::greater(), [](const Alert& each) {
+    return std::tuple(each.isFiring(), each.resolved, each.since);
+  });
+}
+
+// A hook that has heard of an alert also hears of its end, even during a silence.
+void markResolved(Alert& alert, const LedgerChange& change) {
+  alert.resolved = std::max({change.now, alert.since, int64_t{1}});
+  if (!alert.sender.empty()) alert.sender = change.sender;
+}
+
+hooks::Event eventOf(const Alert& alert) {
+  hooks::Event event{alert.isFiring() ? "alert-firing" : "alert-resolved",
+                     (alert.isFiring() ? "" : "Resolved: ") + alert.message, alert.subject.node};
+  event.time = alert.isFiring() ? alert.since : alert.resolved;
+  event.alert = alert.id;
+  event.rule = alert.subject.rule;
+  event.object = alert.subject.object;
+  event.isOptIn = repeatsAnEvent(alert.subject.rule);
+  return event;
+}
+
+}  // namespace
+
+bool applyChange(Alerts& ledger, const LedgerChange& change) {
+  const Alerts before = ledger;
+  std::set<Subject> firing;
+  for (Alert& alert : ledger) {
+    if (!alert.isFiring()) continue;
+    if (change.decisions.release.contains(alert.id) && alert.sender.empty())
+      alert.sender = change.sender;
+    if (change.decisions.resolve.contains(alert.id)) markResolved(alert, change);
+    if (alert.isFiring()) firing.insert(alert.subject);
+  }
+  for (Alert alert : change.decisions.fire) {
+    if (firing.size() >= maxFiringAlerts || !firing.insert(alert.subject).second) continue;
+    if (!isSilenced(alert.subject, change.silences)) alert.sender = change.sender;
+    ledger.push_back(std::move(alert));
+  }
+  for (const Alert& outage : change.outages) {
+    if (std::ranges::count(ledger, outage.id, &Alert::id) == 0)
+      markResolved(ledger.emplace_back(outage), change);
+  }
+  if (ledger == before) return false;
+  sortForReading(ledger);
+  ledger.resize(std::min(ledger.size(), firing.size() + maxResolvedAlerts));
+  return true;
+}
+
+std::vector<hooks::Event> Outbox::takeNew(const Alerts& alerts, const std::string& sender) {
+  std::vector<hooks::Event> events;
+  std::set<std::pair<std::string, bool>> present;
+  for (const Alert& alert : alerts) {
+    if (sender.empty() || alert.sender != sender) continue;
+    const auto [state, isFirst] = present.emplace(alert.id, alert.isFiring());
+    if (isFirst && !sent_.contains(*state)) events.push_back(eventOf(alert));
+  }
+  sent_ = std::move(present);
+  return events;
+}
+
+std::string shownAlerts(Alerts alerts, const Silences& silences,
+                        const std::set<std::string>& downNodes) {
+  sortForReading(alerts);
+  base::JsonWriter json;
+  json.object().list("Alerts");
+  for (const Alert& each : alerts) {
+    if (each.isFiring() && isSuppressed(each.subject, downNodes)) continue;
+    json.object().member("ID", each.id).member("Rule", each.subject.rule);
+    json.member("Object", each.subject.object).member("Node", each.subject.node);
+    json.member("State", each.isFiring() ? "firing" : "resolved").member("Message", each.message);
+    json.member("Since", each.since).member("Resolved", each.resolved);
+    json.member("Silenced", each.isFiring() && isSilenced(each.subject, silences)).endObject();
+  }
+  json.endList().list("Unreachable");
+  for (const std::string& each : downNodes) json.value(each);
+  return json.endList().endObject().text() + "\n";
+}
+
+}  // namespace alerts

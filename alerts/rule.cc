@@ -1,0 +1,177 @@
+#include "alerts/rule.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "alerts/filter.h"
+#include "alerts/silence.h"
+#include "base/api_error.h"
+
+namespace alerts {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr size_t maxCustomRules = 100, maxRuleName = 64;
+constexpr seconds customRuleDuration = 5min;
+constexpr int builtInThreshold = 90;
+
+struct BuiltIn {
+  std::string_view name;
+  seconds duration;
+  std::string_view description;  // empty for a threshold, whose metric is the rule's name
+  bool repeatsAnEvent = false;
+};
+constexpr BuiltIn builtIns[] = {
+    {"node-down", 30s, "A node does not respond.", true},
+    {"quorum-lost", 30s, "Half of the nodes or more are unreachable."},
+    {"mesh-down", 30s, "The overlay network does not reach a node that is up."},
+    {"engine-down", 30s, "The Docker Engine of a node does not respond."},
+    {"service-degraded", 5min, "A service has fewer healthy tasks than it should."},
+    {"deploy-failed", 0s, "An update of a service failed, and was paused or rolled back."},
+    {"crash-loop", 0s, "A service or a container failed 5 times in 10 minutes."},
+    {"disk", 1min, {}, true},
+    {"memory", 5min, {}},
+    {"cpu", 15min, {}},
+    {"route-errors", 0s, "Over 5% of at least 100 requests to a route failed in 5 minutes."},
+    {"certificate", 0s, "An HTTPS certificate expires within 14 days.", true},
+    {"sync-failed", 10min, "The backups of a volume keep failing.", true}};
+
+const BuiltIn* findBuiltIn(std::string_view name) {
+  const auto* found = std::ranges::find(builtIns, name, &BuiltIn::name);
+  return found == std::end(builtIns) ? nullptr : found;
+}
+
+Rule defaultsOf(std::string_view name) {
+  const BuiltIn* builtIn = findBuiltIn(name);
+  if (!builtIn) return {.duration = customRuleDuration};
+  if (!builtIn->description.empty()) return {.duration = builtIn->duration};
+  return {true, std::string(name), builtInThreshold, builtIn->duration};
+}
+
+void require(bool holds, const std::string& complaint) {
+  if (!holds) throw base::ApiError(400, complaint);
+}
+
+void checkRuleName(const std::string& name) {
+  constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyz0123456789-_";
+  require(!name.empty() && name.size() <= maxRuleName && name.front() != '-' &&
+              name.find_first_not_of(allowed) == std::string::npos,
+          "a rule's name must have 1 to 64 lowercase letters, digits, '-' or '_', and must not "
+          "start with '-'");
+  require(name != allRules, "a rule must not be named all, which silences use for all rules");
+}
+
+void checkRule(const std::string& name, const Rule& rule) {
+  checkRuleName(name);
+  const BuiltIn* builtIn = findBuiltIn(name);
+  if (builtIn && !builtIn->description.empty()) {
+    require(rule.metric.empty() && rule.above == 0 && rule.filter.empty(),
+            "rule " + name + " has no threshold; only Enabled and For can be changed");
+    return;
+  }
+  if (!builtIn && rule.metric.empty())
+    throw base::ApiError(404,
+                         "no such alert rule: " + name + "; a new rule requires Metric and Above");
+  require(rule.metric == "cpu" || rule.metric == "memory" || rule.metric == "disk",
+          "Metric must be cpu, memory or disk");
+  require(rule.above >= 1 && rule.above <= 99, "Above must be a whole percentage from 1 to 99");
+  const std::optional<Filter> filter = Filter::parse(rule.filter);
+  if (!filter)
+    throw base::ApiError(400,
+                         "Filter must be node=, container=, service= or stack= with a name, or "
+                         "node.label= or label= with KEY or KEY=VALUE");
+  require(
+      !builtIn || (rule.metric == name && !filter->selectsContainers()),
+      "rule " + name + " watches the " + name + " use of nodes; create a rule with another name");
+  require(rule.metric != "disk" || !filter->selectsContainers(),
+          "the metric disk applies only to nodes");
+}
+
+Rule changedRule(const std::string& name, Rule rule, const rapidjson::Value& change) {
+  const rapidjson::Value &enabled = base::child(change, "Enabled"),
+                         &above = base::child(change, "Above");
+  require(enabled.IsNull() || enabled.IsBool(), "Enabled must be true or false");
+  if (enabled.IsBool()) rule.isEnabled = enabled.GetBool();
+  if (!above.IsNull()) rule.above = above.IsInt() ? above.GetInt() : -1;
+  rule.metric = textMember(change, "Metric").value_or(rule.metric);
+  rule.filter = textMember(change, "Filter").value_or(rule.filter);
+  rule.duration = durationMember(change, "For").value_or(rule.duration);
+  checkRule(name, rule);
+  return rule;
+}
+
+std::string descriptionOf(std::string_view name, const Rule& rule) {
+  if (const BuiltIn* builtIn = findBuiltIn(name); builtIn && rule.metric.empty())
+    return std::string(builtIn->description);
+  const bool isOfContainers = Filter::parse(rule.filter).value_or(Filter()).selectsContainers();
+  return std::string(isOfContainers ? "A container" : "A node") + " uses over " +
+         std::to_string(rule.above) + "% of its " + (rule.metric == "cpu" ? "CPU" : rule.metric) +
+         ".";
+}
+
+void writeRuleSettings(base::JsonWriter& json, const Rule& rule) {
+  json.member("Enabled", rule.isEnabled).member("Metric", rule.metric).member("Above", rule.above);
+  json.member("For", durationText(rule.duration)).member("Filter", rule.filter);
+}
+
+}  // namespace
+
+Rules withBuiltIns(Rules stored) {
+  for (const BuiltIn& each : builtIns) stored.emplace(each.name, defaultsOf(each.name));
+  return stored;
+}
+
+bool repeatsAnEvent(std::string_view rule) {
+  const BuiltIn* builtIn = findBuiltIn(rule);
+  return builtIn && builtIn->repeatsAnEvent;
+}
+
+void changeRule(Rules& stored, const std::string& name, std::string_view request) {
+  const auto known = stored.find(name);
+  Rule rule = changedRule(name, known == stored.end() ? defaultsOf(name) : known->second,
+                          parseRequest(request));
+  const Rules all = withBuiltIns(stored);
+  require(all.contains(name) || all.size() < std::size(builtIns) + maxCustomRules,
+          "the cluster already has 100 custom alert rules; remove one first");
+  stored[name] = std::move(rule);
+}
+
+void removeRule(Rules& stored, const std::string& name) {
+  if (stored.erase(name) == 0 && !findBuiltIn(name))
+    throw base::ApiError(404, "no such alert rule: " + name);
+}
+
+std::string shownRule(std::string_view name, const Rule& rule) {
+  base::JsonWriter json;
+  json.object().member("Name", name).member("Description", descriptionOf(name, rule));
+  json.member("BuiltIn", findBuiltIn(name) != nullptr);
+  writeRuleSettings(json, rule);
+  return json.endObject().text();
+}
+
+std::string encodeRules(const Rules& stored) {
+  base::JsonWriter json;
+  json.list();
+  for (const auto& [name, rule] : stored) {
+    writeRuleSettings(json.object().member("Name", name), rule);
+    json.endObject();
+  }
+  return json.endList().text();
+}
+
+Rules decodeRules(std::string_view text) {
+  const rapidjson::Document json = base::parseJson(text);
+  Rules stored;
+  for (const rapidjson::Value& each : base::elements(json)) {
+    const std::string name(base::text(each, "Name"));
+    try {
+      stored.emplace(name, changedRule(name, defaultsOf(name), each));
+    } catch (const base::ApiError&) {
+      continue;  // a rule of a later release
+    }
+  }
+  return stored;
+}
+
+}  // namespace alerts

@@ -1,0 +1,19 @@
+#pragma once
+
+// Reads this node's copy of the cluster's rules, silences and alerts.
+
+#include "alerts/alert.h"
+#include "alerts/rule.h"
+#include "alerts/silence.h"
+#include "catalog/object_store.h"
+
+namespace alerts {
+
+// Including the built-in ones.
+Rules currentRules(const catalog::ObjectStore& store);
+// The unexpired ones.
+Silences currentSilences(const catalog::ObjectStore& store);
+// The ledger, and the outages that it does not have yet.
+Alerts currentAlerts(const catalog::ObjectStore& store);
+
+}  // namespace alerts
