@@ -20,6 +20,8 @@ const Commands& allCommands() {
 
 const std::vector<Group>& allGroups() {
   static const std::vector<Group> all = {
+      {"alert", "List and silence alerts"},
+      {"alert rule", "Manage the rules that raise alerts"},
       {"backup", "Manage backups of volumes and of the cluster"},
       {"backup target", "Manage the places where backups are stored"},
       {"cert", "Manage HTTPS certificates"},
@@ -30,7 +32,7 @@ const std::vector<Group>& allGroups() {
       {"network", "Inspect the overlay network"},
       {"node", "Install, add, remove and upgrade nodes"},
       {"node token", "Manage limited join tokens"},
-      {"notify", "Test notifications"},
+      {"notify", "Manage and test notification targets"},
       {"service", "Clone services and shift their traffic"},
       {"volume", "Snapshot, restore and move volumes"},
       {"webhook", "Manage webhooks that scale or update services", "hooks"}};

@@ -1,4 +1,4 @@
-// webhook and notify.
+// webhook.
 
 #include <ostream>
 
@@ -77,12 +77,6 @@ int removeWebhooks(Context& context) {
   return exitSuccess;
 }
 
-int testNotifications(Context& context) {
-  context.client.post("/drover/notifications/test");
-  context.out << "Every hook accepted the test event.\n";
-  return exitSuccess;
-}
-
 }  // namespace
 
 Commands webhookCommands() {
@@ -102,12 +96,7 @@ Commands webhookCommands() {
            {formatOption,
             {"--replicas", "NUMBER", "Number of tasks, for a scale webhook without --by"}},
            runWebhook},
-          {"webhook rm", "WEBHOOK...", "Remove webhooks", {forceOption}, removeWebhooks},
-          {"notify test",
-           "",
-           "Send a test event to every entry of the setting hooks",
-           {},
-           testNotifications}};
+          {"webhook rm", "WEBHOOK...", "Remove webhooks", {forceOption}, removeWebhooks}};
 }
 
 }  // namespace cli
