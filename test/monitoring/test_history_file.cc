@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "base/wall_clock.h"
 #include "cluster/agent/store_error.h"
 #include "monitoring/history.h"
 #include "test/monitoring/samples.h"
@@ -110,15 +111,16 @@ Test(history, samples_wait_in_memory_until_the_file_can_be_written) {
   log.setLevel(base::Level::error);
   const test::TempDir directory;
   const std::string path = directory / "later/history.db";
-  const auto query = test::queryOf("metric=cpu", 0, 60, 2);
+  const int64_t now = monitoring::roundDown(base::unixTime(), 60) - test::midnight;
+  const auto query = test::queryOf("metric=cpu", now, 60, 2);
   {
     monitoring::History history(stage.loop, log, path, oneMebibyte);
-    history.add(test::sampleAt(0));
+    history.add(test::sampleAt(now));
     stage.run(history.saveIfDue());
     cr_expect(test::holds(history.error(), "cannot open"));
     cr_expect(test::pointsOf(query, {stage.run(history.chart(query))}) == "[1,null] [1,null]");
     std::filesystem::create_directory(directory / "later");
-    history.add(test::sampleAt(60));
+    history.add(test::sampleAt(now + 60));
     stage.start(history.saveIfDue());
     cr_expect(stage.run(history.events({0, 1, 1})) == "[]");  // waits for the write
     cr_expect(history.error().empty());
