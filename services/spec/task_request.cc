@@ -70,6 +70,16 @@ void writeConfig(JsonWriter& json, const Value& container, const Spec& asked, Fi
     json.member("StopTimeout", grace / 1'000'000'000);
 }
 
+// The scheduler counts what a container's label reserves, or else its limits.
+std::string reserveLabelOf(const labels::Resources& reserve) {
+  std::string label;
+  if (reserve.nanoCpus > 0)
+    label = "cpus=" + std::to_string(static_cast<double>(reserve.nanoCpus) / 1e9);
+  if (reserve.memory > 0)
+    label += (label.empty() ? "memory=" : ",memory=") + std::to_string(reserve.memory);
+  return label;
+}
+
 void writeLabels(JsonWriter& json, const Value& container, const Service& service, const Task& task,
                  const TaskNode& node) {
   std::map<std::string, std::string> labels;
@@ -77,6 +87,8 @@ void writeLabels(JsonWriter& json, const Value& container, const Service& servic
     if (given.value.IsString())
       labels[std::string(base::asText(given.name))] = base::asText(given.value);
   }
+  if (std::string reserve = reserveLabelOf(service.asked.reserve); !reserve.empty())
+    labels.emplace("io.drover.reserve", std::move(reserve));
   labels[std::string(label::task)] = "";
   labels[std::string(label::taskId)] = task.id;
   labels[std::string(label::taskName)] = nameOf(task, service.asked.name);

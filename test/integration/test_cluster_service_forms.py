@@ -134,6 +134,16 @@ def test_a_service_has_one_address_of_ipv6(cluster):
     wait_until(lambda: address not in two.host.run("ip", "-6", "address"), 15, what="the address is given up")
 
 
+def test_a_running_task_keeps_its_reservation(cluster):
+    one = cluster[0]
+    most = one.direct.get("/info").json()["NCPU"] * 0.6
+    flags = ("--reserve-cpu", f"{most:.1f}", "--constraint", f"node.hostname=={one.name}")
+    service(one, "first", *flags)
+    await_running(one, "first", 1)
+    service(one, "second", *flags)
+    wait_until(lambda: "insufficient resources" in one.docker("service", "ps", "--no-trunc", "second"), 60)
+
+
 def test_tasks_that_have_ended_reserve_nothing(cluster):
     one = cluster[0]
     most = one.direct.get("/info").json()["NCPU"] * 0.6

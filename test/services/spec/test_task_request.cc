@@ -5,6 +5,7 @@
 #include <criterion/criterion.h>
 
 #include "docker/create_request.h"
+#include "labels/decode.h"
 #include "services/spec/template.h"
 #include "test/services/service_stage.h"
 
@@ -33,6 +34,15 @@ TaskRequest asked(const std::string& container, const std::string& more = "") {
 }
 
 }  // namespace
+
+Test(task_request, its_container_keeps_the_reservations) {
+  const TaskRequest made =
+      asked("", R"(,"Resources":{"Reservations":{"NanoCPUs":1500000000,"MemoryBytes":8388608}})");
+  const labels::Resources reserve = labels::decode(made.body).policy.reserve;
+  cr_expect_eq(reserve.nanoCpus, 1'500'000'000u);
+  cr_expect_eq(reserve.memory, 8'388'608u);
+  cr_expect(asked("").body.find("io.drover.reserve") == std::string::npos);
+}
 
 Test(task_request, has_the_containers_settings) {
   TaskRequest made = asked(
