@@ -2,6 +2,7 @@
 
 #include "base/digest.h"
 #include "catalog/container_spec.h"
+#include "hooks/target.h"
 #include "ingress/routing/weights.h"
 #include "ingress/tls/cluster_certificates.h"
 #include "orchestrator/model/container_labels.h"
@@ -22,6 +23,8 @@ const std::vector<std::string_view>& savedPrefixes() {
                                                       ingress::certificateKind.prefix,
                                                       ingress::weightsKind.prefix,
                                                       "acme/",
+                                                      hooks::targetKind.prefix,
+                                                      "alert/rules",
                                                       storedVolumeKind.prefix};
   return prefixes;
 }

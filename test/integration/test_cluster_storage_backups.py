@@ -190,6 +190,8 @@ def test_a_new_cluster_restores_everything(site, tmp_path, take_over):
     site.docker("config", "create", "settings", "-", input=b"the config's text")
     service(site.via, "web", "--network=shop", "--secret=password", "--config=settings")
     await_running(site.via, "web", 1)
+    site.drover("notify", "add", "--url-file=-", "ops", input=b"http://127.0.0.1:9/hook")
+    site.drover("alert", "rule", "set", "busy", "--metric=cpu", "--above=99")
     unprotected = site.app({})
     app = site.app({"backup.target": "offsite"}, "--network=shop", "--env=COLOR=green")
     fill(app.path)
@@ -211,6 +213,7 @@ def test_a_new_cluster_restores_everything(site, tmp_path, take_over):
     files = site.docker("exec", task["Status"]["ContainerStatus"]["ContainerID"], "cat", "/run/secrets/password",
                         "/settings")  # fmt: skip
     assert files == "the secret's textthe config's text"
+    assert "ops" in site.drover("notify", "ls") and "busy" in site.drover("alert", "rule", "ls")
     assert unprotected.name in warnings and unprotected.listed() == "Created"
 
     (listed,) = site.via.api.get("/drover/backup/targets").json()
