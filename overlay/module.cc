@@ -1,8 +1,26 @@
 #include "overlay/module.h"
 
+#include <algorithm>
+
+#include "base/api_error.h"
 #include "overlay/shown_networks.h"
 
 namespace overlay {
+namespace {
+
+base::Task<std::string> meshReport(catalog::Context& c, DataPath& dataPath, std::string name) {
+  const std::vector<cluster::Node> nodes = c.nodes.nodes();
+  const auto node = std::ranges::find_if(nodes, [&](const cluster::Node& each) {
+    return each.name == name || each.id.text() == name;
+  });
+  if (!name.empty() && node == nodes.end()) throw base::ApiError(404, "no such node: " + name);
+  if (name.empty() || node->self) co_return co_await dataPath.report();
+  catalog::NodeReply reply = co_await c.nodeClient.get(*node, "/drover/v1/network");
+  if (reply.status != 200) throw base::ApiError(503, "node " + name + ": " + reply.why());
+  co_return std::move(reply.body);
+}
+
+}  // namespace
 
 Module::Module(catalog::Context& c, const NetworkSettings& settings,
                const cluster::AgentOptions& node, const Kernel& kernel)
@@ -41,8 +59,13 @@ Module::Module(catalog::Context& c, const NetworkSettings& settings,
                   [this] { return dataPath.fault().empty() ? 0 : 1; });
 
   c.routes.add({"GET", "/drover/network", "cluster.diagnose",
-                "Shows how this node reaches each other node through the mesh."},
-               [this](const auto&) { return dataPath.report(); });
+                "Shows how this node reaches each other node through the mesh. Query: `node`, for "
+                "another node's view."},
+               [this, &c](const auto& request) {
+                 return meshReport(c, dataPath, request.query.value("node"));
+               });
+  c.routes.addForNodes("GET", "/drover/v1/network",
+                       [this](const auto&) { return dataPath.report(); });
   c.routes.addForNodes("POST", "/drover/v1/networks/remove-part",
                        [this](const auto& request) { return service.removePart(request.body); });
   c.routes.addForNodes("POST", "/drover/v1/networks/address", [this](const auto& request) {

@@ -336,6 +336,9 @@ def test_how_nodes_reach_each_other_is_told(cluster):
     peers = {each["Name"]: each for each in told["Peers"]}
     assert told["Fault"] == "" and len(peers) == 2
     assert 0 <= peers[two.name]["SecondsSinceHandshake"] < 180 and peers[two.name]["BytesSent"] > 0
+    seen_by_two = {each["Name"] for each in one.api.get(f"/drover/network?node={two.name}").json()["Peers"]}
+    assert seen_by_two == {node.name for node in cluster} - {two.name}
+    assert one.api.get("/drover/network?node=none").status == 404
 
 
 def test_keys_change_with_the_authority_and_nobody_loses_a_connection(cluster):
