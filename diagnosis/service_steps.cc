@@ -132,7 +132,8 @@ ServiceSteps serviceSteps(const ServiceFacts& facts) {
                 "run \"docker drover why\" for that service, or change io.drover.depends-on")};
     return result;
   }
-  if (service.status.isPaused() || service.status.isRollback())
+  // A rollback by a user keeps the other spec as the previous one, and is no failure.
+  if (service.status.isPaused() || (service.status.isRollback() && service.previous.empty()))
     result.steps.push_back(warning("update",
                                    "the last update did not complete: " + service.status.message,
                                    "correct the cause, and run \"docker service update\" again"));
