@@ -8,6 +8,7 @@
 #include "base/url.h"
 #include "base/wall_clock.h"
 #include "docker/list_query.h"
+#include "docker/merge_json.h"
 #include "docker/socket_mounts.h"
 #include "docker/version.h"
 
@@ -39,6 +40,18 @@ std::string createdId(std::string_view body) {
   rapidjson::Document document;
   document.Parse(body.data(), body.size());
   return std::string(text(document, "Id"));
+}
+
+std::string withEditedEntries(std::string list, const std::function<void(std::string&)>& edit) {
+  const std::optional<std::vector<std::string_view>> entries = jsonElements(list);
+  if (!entries) return list;
+  std::string edited = "[";
+  for (std::string_view each : *entries) {
+    std::string entry(each);
+    edit(entry);
+    edited.append(edited.size() > 1 ? "," : "").append(entry);
+  }
+  return edited + "]\n";
 }
 
 }  // namespace
@@ -162,6 +175,7 @@ base::Task<base::HttpReply> ContainerListCache::askEngine(std::string target,
   co_await makeFresh();
   reply.body = maskedList(std::move(reply.body), state_.pauseMasks());
   reply.body = cache_.withHealth(std::move(reply.body), healths, true);
+  if (listed_) reply.body = withEditedEntries(std::move(reply.body), listed_);
   co_return reply;
 }
 

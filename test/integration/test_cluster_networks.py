@@ -327,6 +327,16 @@ def test_what_is_removed_by_hand_is_mended(cluster, harm):
     wait_until(lambda: reaches(one, "first", second), 5, what="mended")
 
 
+def test_a_filtered_list_has_the_networks_cluster_wide_id(cluster):
+    one = cluster[0]
+    id = one.docker("network", "create", "app")
+    two_containers(cluster)
+    for name in ("first", "second"):
+        container = one.docker("inspect", "--format", "{{.Id}}", name)
+        (entry,) = one.api.get("/containers/json?filters=%7B%22id%22:%5B%22" + container + "%22%5D%7D").json()
+        assert entry["NetworkSettings"]["Networks"]["app"]["NetworkID"] == id
+
+
 def test_how_nodes_reach_each_other_is_told(cluster):
     one, two, _ = cluster
     one.docker("network", "create", "app")
