@@ -1,0 +1,304 @@
+// Each dialog changes the cluster as its command would. The Docker CLI checks the results.
+
+import { mkdir, readFile } from "node:fs/promises";
+import { button, complete, confirming, dialogOf, expect, fromMenu, row, submit, test } from "./fixtures";
+import { docker, nodeName } from "./lab";
+
+test.use({ expectsFailedRequests: true });
+
+const inspect = (kind: string, name: string, field: string) =>
+  docker(kind, "inspect", "--format", `{{${field}}}`, name);
+const sleeper = (name: string, ...options: string[]) =>
+  docker("run", "-d", "--init", "--name", name, ...options, "busybox", "sleep", "1d");
+
+test("a container is run, cloned, stopped and removed", async ({ page }) => {
+  await page.goto("containers?filter=greeter");
+  await button(page, "Run container").click();
+  const fields = {
+    Image: "busybox",
+    Name: "greeter",
+    Command: "httpd -f -h '/etc'",
+    "Published ports": "8081:80",
+    Environment: "A=b c",
+    Labels: `io.drover.node=${nodeName(2)}`,
+  };
+  for (const [label, value] of Object.entries(fields))
+    await dialogOf(page).getByLabel(label, { exact: true }).fill(value);
+  await expect(dialogOf(page).getByRole("listitem").first()).toContainText(
+    new RegExp(`${nodeName(2)}Chosen`),
+  );
+  await expect(dialogOf(page)).toContainText("--name greeter --restart unless-stopped -p 8081:80 -e 'A=b c'");
+  await complete(page, "Run container");
+  await expect(row(page, "greeter")).toContainText("8081:80");
+  expect(await docker("exec", "greeter", "sh", "-c", "echo $A")).toBe("b c");
+
+  await button(page, "greeter").click();
+  await fromMenu(page, "Clone");
+  await complete(page, "Clone", { Name: "greeter-2" });
+  await expect(row(page, "greeter-2")).toContainText("Running");
+  await fromMenu(page, "Kill");
+  await complete(page, "Kill");
+  await expect(row(page, /greeter(?!-)/)).toContainText("Exited (137)");
+
+  await page.keyboard.press("Escape");
+  await page.getByLabel("Select all").check();
+  await button(page, "Remove").click();
+  await expect(button(dialogOf(page), "Remove")).toBeDisabled();
+  await complete(page, "Remove", confirming("2 containers"));
+  await expect(page.getByText("Nothing matches")).toBeVisible();
+  expect(await docker("ps", "-aq", "--filter", "name=greeter")).toBe("");
+});
+
+test("a file is uploaded, listed and downloaded", async ({ page }) => {
+  await sleeper("files");
+  await page.goto("containers/files?tab=files");
+  await button(page, "Directory tmp").click();
+  await button(page, "Upload").click();
+  await dialogOf(page)
+    .getByLabel("File")
+    .setInputFiles({ name: "é b.txt", mimeType: "text/plain", buffer: Buffer.from("content") });
+  await complete(page, "Upload");
+  expect(await docker("exec", "files", "cat", "/tmp/é b.txt")).toBe("content");
+  await button(page, "é b.txt").click();
+  const download = page.waitForEvent("download");
+  await complete(page, "Download");
+  expect(await readFile(await (await download).path(), "utf8")).toBe("content");
+  await docker("rm", "-f", "files");
+});
+
+test("a service is created, edited, cloned and split", async ({ page }) => {
+  await page.goto("services");
+  await button(page, "Create service").click();
+  await complete(page, "Create service", {
+    Image: "busybox",
+    Name: "blue",
+    Command: "httpd -f",
+    "Published ports": "8082:80",
+  });
+  await expect(row(page, "blue")).toContainText("1/1");
+
+  await page.goto("services/blue");
+  await button(page, "Update").click();
+  await page.getByRole("textbox", { name: "Spec" }).getByText('"Name"').first().click();
+  await page.keyboard.press("End");
+  await docker("service", "update", "-d", "--label-add", "other=tab", "blue");
+  await submit(page, "Update");
+  await expect(dialogOf(page)).toContainText("has changed since you opened");
+  await button(page, "Cancel").click();
+
+  await button(page, "Update").click();
+  await page.getByRole("textbox", { name: "Spec" }).getByText('"tab"').click();
+  await page.keyboard.press("End");
+  await page.keyboard.type(', "edited": "yes"');
+  await complete(page, "Update");
+  expect(await inspect("service", "blue", ".Spec.Labels.edited")).toBe("yes");
+
+  await fromMenu(page, "Clone");
+  await complete(page, "Clone", { Name: "green" });
+  await fromMenu(page, "Split traffic");
+  await dialogOf(page).getByRole("slider").fill("25");
+  await complete(page, "Split traffic");
+  await expect(page.getByText("25% goes to")).toBeVisible();
+  expect(await inspect("service", "blue", 'index .Spec.Labels "io.drover.route-to"')).toBe("green=25%");
+
+  await fromMenu(page, "Autoscale");
+  await complete(page, "Autoscale", { Rule: "min=1,max=2,cpu=70" });
+  await fromMenu(page, "Create webhook");
+  await submit(page, "Create webhook");
+  await expect(dialogOf(page)).toContainText("/drover/webhooks/");
+  await button(page, "Close").click();
+  await fromMenu(page, "Remove");
+  await complete(page, "Remove", confirming("blue"));
+  await expect(page.getByText("has been removed")).toBeVisible();
+  await docker("service", "rm", "green");
+});
+
+test("the keyboard filters, moves, opens logs and scales", async ({ page }) => {
+  await page.goto("containers");
+  await row(page, "shop_db.1").waitFor();
+  await page.keyboard.press("/");
+  await page.keyboard.type("stack:shop state:running db\njl");
+  await expect(page.getByRole("log")).toContainText("accept connections");
+  await page.keyboard.press("Control+k");
+  await page.keyboard.type("scale shop_web 4\n");
+  await expect(dialogOf(page)).toContainText("docker service scale shop_web=4");
+  await page.keyboard.press("Enter");
+  await expect.poll(() => inspect("service", "shop_web", ".Spec.Mode.Replicated.Replicas")).toBe("4");
+  await docker("service", "scale", "-d", "shop_web=3");
+});
+
+test("a node is labeled, drained and activated, and a token is created", async ({ page }) => {
+  const name = nodeName(3);
+  await sleeper("pinned", "--label", `io.drover.node=${name}`);
+  await page.goto(`nodes/${name}`);
+  await button(page, "What if it fails?").click();
+  await expect(dialogOf(page)).toContainText("It holds: 2 of 3 nodes");
+  await expect(dialogOf(page)).toContainText("pinnedStays down");
+  await button(page, "Close").click();
+  await fromMenu(page, "Edit labels");
+  await complete(page, "Edit labels", { Labels: "disk = ssd\n" });
+  expect(await inspect("node", name, ".Spec.Labels.disk")).toBe("ssd");
+  await expect(await fromMenu(page, "Drain")).toContainText("pinnedStays");
+  await complete(page, "Drain");
+  expect(await inspect("node", name, ".Spec.Availability")).toBe("drain");
+  await fromMenu(page, "Activate");
+  await complete(page, "Activate");
+  await page.goto("nodes");
+  await fromMenu(page, "Rebalance");
+  await submit(page, "Rebalance");
+  await expect(dialogOf(page)).toContainText("No container had to move");
+  await button(page, "Close").click();
+  await button(page, "Add node").click();
+  await submit(page, "Add node");
+  await expect(dialogOf(page)).toContainText("docker swarm join --token");
+  await docker("rm", "-f", "pinned");
+});
+
+test("a network is created, joined, queried and removed", async ({ page }) => {
+  await sleeper("member");
+  await page.goto("networks");
+  await button(page, "Create network").click();
+  await complete(page, "Create network", { Name: "private", Subnet: "10.44.0.0/24" });
+  await button(page, "private").click();
+  await button(page, "Connect").click();
+  await dialogOf(page).getByLabel("Container").selectOption("member");
+  await complete(page, "Connect");
+  await expect(row(page, "member")).toContainText("10.44.0.");
+  await button(page, "More actions").first().click();
+  await page.getByRole("menuitem", { name: "Look up a name" }).click();
+  await dialogOf(page).getByLabel("As container").selectOption("member");
+  await submit(page, "Look up a name", { Name: "member" });
+  await expect(dialogOf(page)).toContainText(/10\.44\.0\.\d+ member/);
+  await button(page, "Close").click();
+  await fromMenu(page, "Disconnect");
+  await complete(page, "Disconnect");
+  await fromMenu(page, "Remove");
+  await complete(page, "Remove");
+  await expect(row(page, "private")).toHaveCount(0);
+  await docker("rm", "-f", "member");
+});
+
+test("a weight is set, and an invalid certificate is refused", async ({ page }) => {
+  await page.goto("routes/shop%2Fshop");
+  await fromMenu(page, "Set weight", "Actions for shop_web.1");
+  await complete(page, "Set weight", { Weight: "7" });
+  await expect(row(page, "shop_web.1")).toContainText("Serving7");
+  await page.goto("routes?view=certificates");
+  await fromMenu(page, "Upload certificate");
+  await submit(page, "Upload certificate", { Name: "bad", "Certificate and its chain": "text" });
+  await expect(dialogOf(page).getByRole("alert")).toContainText(/certificate/i);
+});
+
+test("a volume gets a policy and moves, and prune spares it", async ({ page }, testInfo) => {
+  await page.goto("settings");
+  await button(page, "Add target").last().click();
+  await docker("volume", "create", "unused");
+  await mkdir(testInfo.outputPath("backups"), { recursive: true });
+  await submit(page, "Add target", { Name: "offsite", URL: testInfo.outputPath("backups") });
+  await expect(dialogOf(page)).toContainText(/[0-9a-f]{64}/);
+
+  await page.goto("volumes");
+  await button(page, "Create volume").click();
+  await complete(page, "Create volume", { Name: "kept", Labels: `io.drover.node=${nodeName(1)}` });
+  await page.goto("volumes/kept");
+  await fromMenu(page, "Edit policy");
+  await complete(page, "Edit policy", { Labels: "io.drover.backup.target=offsite" });
+  await button(page, "Take snapshot").click();
+  await dialogOf(page).getByLabel("Also copy it").check();
+  await complete(page, "Take snapshot", { Name: "both" });
+  await page.getByRole("tab", { name: "Backups" }).click();
+  await expect(row(page, "both")).toContainText("offsite");
+  await fromMenu(page, "Move");
+  await dialogOf(page).getByLabel("Node").selectOption(nodeName(2));
+  await submit(page, "Move");
+  await expect.poll(() => inspect("volume", "kept", ".Status.Home")).toBe(nodeName(2));
+
+  await page.goto("volumes");
+  await expect(row(page, "kept")).toContainText(nodeName(2));
+  await expect((await fromMenu(page, "Prune")).locator(".affected")).not.toContainText(/kept|shop_data/);
+  await complete(page, "Prune", confirming("prune"));
+  expect((await docker("volume", "ls", "-q")).split("\n")).toEqual(expect.not.arrayContaining(["unused"]));
+});
+
+test("an image is removed, and a failed pull says why", async ({ page }) => {
+  await docker("create", "--name=source", "busybox");
+  await docker("commit", "source", "team/tool:1");
+  await docker("rm", "source");
+  await page.goto("images");
+  await expect((await fromMenu(page, "Prune")).locator(".affected")).toHaveText("team/tool:1");
+  await complete(page, "Prune");
+  await expect(row(page, "team/tool")).toHaveCount(0);
+  await button(page, "Pull image").click();
+  await submit(page, "Pull image", { Image: "127.0.0.1:9/none" });
+  await expect(dialogOf(page).getByRole("alert")).toContainText("127.0.0.1:9");
+});
+
+test("a config is created, rotated and removed", async ({ page }) => {
+  await page.goto("secrets?view=configs");
+  await button(page, "Create config").first().click();
+  await complete(page, "Create config", { Name: "motd", Content: "grüß dich" });
+  await expect((await fromMenu(page, "Rotate", "Actions for motd")).getByLabel("New content")).toHaveValue(
+    "grüß dich",
+  );
+  await complete(page, "Rotate", { "New content": "hello" });
+  expect(await docker("config", "inspect", "--pretty", "motd")).toContain("hello");
+  await fromMenu(page, "Remove", "Actions for motd");
+  await complete(page, "Remove", confirming("motd"));
+  await expect(row(page, "motd")).toHaveCount(0);
+});
+
+test("a rule fires, is silenced and is removed", async ({ page }) => {
+  await page.goto("settings");
+  await button(page, "Add target").first().click();
+  await complete(page, "Add target", { Name: "ops", URL: "http://127.0.0.1:9/secret-path" });
+  await expect(row(page, "ops")).not.toContainText("secret-path");
+  await fromMenu(page, "Remove", "Actions for ops");
+  await complete(page, "Remove");
+
+  await page.goto("alerts");
+  await button(page, "Create rule").click();
+  await dialogOf(page).getByLabel("Metric").selectOption("disk");
+  await complete(page, "Create rule", {
+    Name: "any-disk",
+    "Above, in percent": "1",
+    For: "1s",
+    Filter: `node=${nodeName(2)}`,
+  });
+  await expect(row(page, "any-disk")).toContainText("Firing");
+  await fromMenu(page, "Silence", /Actions for any-disk/);
+  await complete(page, "Silence");
+  await expect(row(page, "any-disk")).toContainText("Silenced");
+  await page.getByRole("tab", { name: "Rules" }).click();
+  await fromMenu(page, "Edit", "Actions for any-disk");
+  await complete(page, "Edit", { "Above, in percent": "2" });
+  await fromMenu(page, "Disable", "Actions for any-disk");
+  await complete(page, "Disable");
+  await expect(row(page, "any-disk")).toContainText(/Disabled.*2%/);
+  await fromMenu(page, "Remove", "Actions for any-disk");
+  await complete(page, "Remove");
+});
+
+test("a Compose project is stopped and removed, and so is a stack", async ({ page }) => {
+  await sleeper(
+    "blog-web-1",
+    "-l",
+    "com.docker.compose.project=blog",
+    "-l",
+    "com.docker.compose.service=web",
+  );
+  await page.goto("stacks/blog");
+  await expect(await fromMenu(page, "Stop")).toContainText("docker compose -p blog stop");
+  await complete(page, "Stop");
+  await expect(row(page, "blog-web-1")).toContainText("Exited");
+  await fromMenu(page, "Remove");
+  await complete(page, "Remove", confirming("blog"));
+  expect(await docker("ps", "-aq", "--filter", "name=blog")).toBe("");
+
+  await docker("stack", "deploy", "--detach", "--resolve-image=never", "-c", "e2e/shop.yml", "copy");
+  await page.goto("stacks/copy");
+  await expect(row(page, "copy_web.3")).toContainText("Running");
+  await fromMenu(page, "Remove");
+  await complete(page, "Remove", confirming("copy"));
+  expect(await docker("service", "ls", "-q", "--filter", "name=copy")).toBe("");
+  await expect.poll(() => docker("network", "ls", "-q", "--filter", "name=copy")).toBe("");
+});

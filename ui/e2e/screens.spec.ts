@@ -1,0 +1,140 @@
+// Every screen in both themes, on a desktop and on a phone. Look at the screenshots in test-results/screens.
+
+import type { Page } from "@playwright/test";
+import { button, expect, fromMenu, submit, test, violationsOf } from "./fixtures";
+import { docker, nodeName } from "./lab";
+
+type Prepare = (page: Page) => Promise<unknown>;
+
+const press =
+  (name: string): Prepare =>
+  (page) =>
+    button(page, name).first().click();
+const node = `nodes/${nodeName(2)}`;
+const screens: [string, string, Prepare?][] = [
+  ["overview", "?span=10m"],
+  ["stacks", "stacks"],
+  ["stack", "stacks/shop"],
+  ["topology", "stacks/shop?tab=topology"],
+  ["stack-logs", "stacks/shop?tab=logs"],
+  ["services", "services"],
+  ["service-panel", "services?open=render"],
+  ["service-metrics", "services/shop_web?tab=metrics&span=10m"],
+  ["service-update", "services/shop_web", press("Update")],
+  ["containers", "containers"],
+  ["container-panel", "containers?open=migrate"],
+  ["container-files", "containers/cache?tab=files&path=/etc"],
+  ["container-inspect", "containers/cache?tab=inspect"],
+  ["shell", "containers/cache", press("Shell")],
+  [
+    "run",
+    "containers",
+    (page) =>
+      press("Run container")(page).then(() => page.getByLabel("Image", { exact: true }).fill("busybox")),
+  ],
+  ["no-match", "containers?filter=nothing"],
+  ["nodes", "nodes"],
+  ["nodes-table", "nodes?view=Table"],
+  ["node", `${node}?span=10m`],
+  ["doctor", `${node}?tab=doctor`],
+  ["what-if", node, press("What if it fails?")],
+  ["drain", node, (page) => fromMenu(page, "Drain")],
+  ["networks", "networks?open=shop_front"],
+  ["mesh", "networks?view=mesh"],
+  ["routes", "routes"],
+  ["route", "routes/shop%2Fshop?span=10m"],
+  [
+    "trace",
+    "routes",
+    (page) => press("Trace URL")(page).then(() => submit(page, "Trace URL", { URL: "shop.example/api" })),
+  ],
+  ["certificates", "routes?view=certificates"],
+  ["volumes", "volumes"],
+  ["volume", "volumes/shop_data"],
+  ["snapshots", "volumes?open=shop_data&tab=snapshots"],
+  ["images", "images"],
+  ["secrets", "secrets"],
+  ["alerts", "alerts"],
+  ["rules", "alerts?view=rules"],
+  ["events", "events"],
+  ["settings", "settings"],
+  [
+    "palette",
+    "services",
+    (page) => page.keyboard.press("Control+k").then(() => page.keyboard.type("logs shop")),
+  ],
+  ["shortcuts", "services", (page) => page.keyboard.press("?")],
+  ["not-found", "services/none"],
+];
+
+test.beforeAll(async () => {
+  if (await docker("ps", "--all", "--quiet", "--filter", "name=^migrate$")) return;
+  await docker(
+    "run",
+    "-d",
+    "--init",
+    "--name=cache",
+    "-p",
+    "6379:80",
+    "-m",
+    "128m",
+    "-v",
+    "cache:/data",
+    "busybox",
+    "httpd",
+    "-f",
+  );
+  await docker(
+    "run",
+    "-d",
+    "--name=migrate",
+    "busybox",
+    "sh",
+    "-c",
+    "echo 'cannot reach db: connection refused' >&2; exit 1",
+  );
+  await docker(
+    "service",
+    "create",
+    "-d",
+    "--name=render",
+    "--constraint=node.labels.gpu==true",
+    "busybox",
+    "sleep",
+    "1d",
+  );
+  await docker("secret", "create", "db-password", "package.json");
+  const load =
+    "while sleep 1; do wget -qO- --header 'Host: shop.example' http://127.0.0.1/hostname; done >/dev/null";
+  await docker("run", "-d", "--init", "--name=load-test", "--network=host", "busybox", "sh", "-c", load);
+});
+
+const looks = [
+  { colorScheme: "light", width: 1440 },
+  { colorScheme: "dark", width: 1440 },
+  { colorScheme: "light", width: 390 },
+  { colorScheme: "dark", width: 390 },
+] as const;
+
+for (const [name, link, prepare] of screens) {
+  test(`${name} is accessible and fits`, async ({ page }) => {
+    await page.emulateMedia({ reducedMotion: "reduce" });
+    await page.goto(link);
+    await page.getByRole("heading", { level: 1 }).waitFor();
+    await prepare?.(page);
+    await page.waitForLoadState("networkidle");
+    await expect(page.getByLabel("Loading")).toHaveCount(0);
+    await expect(page.getByRole("alert")).toHaveCount(0);
+    for (const { colorScheme, width } of looks) {
+      await page.setViewportSize({ width, height: width > 800 ? 900 : 800 });
+      await page.emulateMedia({ colorScheme });
+      await expect(page.locator("html")).toHaveAttribute("data-theme", colorScheme);
+      expect.soft(await violationsOf(page), `${colorScheme} at ${width}`).toEqual([]);
+      const overflows = await page
+        .locator("html, .body, .page, .dialog-body")
+        .evaluateAll((all) => all.some((each) => each.scrollWidth > each.clientWidth));
+      expect.soft(overflows, `scrolls sideways at ${width}`).toBe(false);
+      await page.screenshot({ path: `test-results/screens/${name}-${colorScheme}-${width}.png` });
+    }
+  });
+}
