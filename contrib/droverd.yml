@@ -253,4 +253,12 @@
 # /usr/libexec/drover, /usr/local/libexec/drover or the PATH.
 #storage_restic: ""
 
+# Whether this node keeps 30 days of resource usage and 7 days of events in history.db in the state
+# directory. Current usage is sampled in either case. Takes on or off. Default: on.
+#history: on
+
+# Maximum size of history.db. The oldest data is deleted first. Takes a size from 1MiB to 64GiB,
+# such as 65536, 64KiB or 1MiB. Default: 256MiB.
+#history_max_bytes: 256MiB
+
 # reference:end
