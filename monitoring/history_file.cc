@@ -15,6 +15,8 @@ namespace {
 
 using cluster::Database;
 
+constexpr int64_t historyVersion = 1;
+
 // Buckets are ordered by time, so that a write touches only the first and last pages of a table.
 // An event's `position` is the number of bytes of all events up to it, which makes their size cheap
 // to limit. `newest` is the last quarter of an hour in which a series had a sample.
@@ -23,6 +25,7 @@ constexpr const char* historySchema = R"(
   PRAGMA journal_mode = TRUNCATE;
   PRAGMA synchronous = NORMAL;
   PRAGMA cache_size = -256;
+  PRAGMA user_version = 1;
   CREATE TABLE IF NOT EXISTS series (
     id INTEGER PRIMARY KEY AUTOINCREMENT, kind INTEGER, name TEXT, service TEXT, stack TEXT,
     newest INTEGER, UNIQUE (kind, name, service, stack));
@@ -188,6 +191,9 @@ void HistoryFile::use(const std::function<void(Database&)>& work) {
         throw cluster::StoreUnwritable("cannot open " + path_ + ": " +
                                        std::generic_category().message(errno));
       database_ = std::make_unique<Database>(path_);
+      if (database_->number("PRAGMA user_version") > historyVersion)
+        throw cluster::StoreError(path_ +
+                                  " is from a later release; upgrade droverd, or delete the file");
       database_->run(historySchema);
     }
     work(*database_);

@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "base/wall_clock.h"
+#include "cluster/agent/database.h"
 #include "cluster/agent/store_error.h"
 #include "monitoring/history.h"
 #include "test/monitoring/samples.h"
@@ -95,6 +96,24 @@ Test(history_file, a_flood_of_events_does_not_displace_usage) {
   history.file.write({}, std::vector(2000, eventAt(1, std::string(1000, '1'))), test::midnight);
   cr_expect_leq(std::filesystem::file_size(history.path), oneMebibyte);
   cr_expect(history.points("metric=cpu", 0, 60, 1) == "[1] [1]");
+}
+
+Test(history_file, format_1_opens) {
+  StoredHistory history;
+  std::string sql;
+  std::getline(std::ifstream(DROVER_SOURCE_DIR "/test/golden/history.1.sql"), sql, '\0');
+  std::ofstream(history.path).close();
+  cluster::Database(history.path).run(sql.c_str());
+  cr_expect(history.points("container=a", 0, 60, 1) == "[2] [3]");
+  cr_expect(history.points("container=a", 0, 900, 1) == "[2] [3]");
+}
+
+Test(history_file, a_later_format_is_left_alone) {
+  StoredHistory history;
+  std::ofstream(history.path).close();
+  cluster::Database(history.path).run("PRAGMA user_version = 2");
+  cr_expect_throw(history.save(test::sampleAt(0)), cluster::StoreError);
+  cr_expect_eq(cluster::Database(history.path).number("PRAGMA user_version"), 2);
 }
 
 Test(history_file, a_damaged_file_is_replaced) {
