@@ -1,6 +1,7 @@
 #include "diagnosis/service_steps.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "diagnosis/container_steps.h"
 
@@ -91,6 +92,30 @@ Findings taskSteps(const Task& task, const ServiceFacts& facts) {
   return steps;
 }
 
+std::optional<Finding> updateStep(const ServiceFacts& facts) {
+  const services::Service& service = facts.service;
+  // A rollback by a user keeps the other spec as the previous one, and is no failure.
+  const bool isRolledBack = service.status.isRollback() && service.previous.empty();
+  if (!service.status.isPaused() && !isRolledBack) return std::nullopt;
+  const std::string& name = service.asked.name;
+  if (service.status.message.find("io.drover.update.canary") != std::string::npos)
+    return warning("update", "the update waits, because its canary tasks are running",
+                   "run \"docker service update " + name +
+                       "\" to continue, or \"docker service rollback " + name + "\"");
+  const Task* failed = nullptr;
+  for (const auto& [id, task] : facts.tasks) {
+    const bool hasFailed = task.state == State::failed || task.state == State::rejected;
+    if (hasFailed && (!failed || task.created > failed->created)) failed = &task;
+  }
+  std::string message = "the last update did not complete: " + service.status.message;
+  std::string remedy = "correct the cause, and run \"docker service update\" again";
+  if (failed) {
+    message += "; the last task that failed: " + failed->error;
+    remedy = "read \"docker service logs " + name + "\", " + remedy;
+  }
+  return warning("update", std::move(message), std::move(remedy));
+}
+
 Finding runningStep(const ServiceFacts& facts) {
   std::map<std::string, size_t> counts;  // by node
   for (const auto& [id, task] : facts.tasks) {
@@ -118,7 +143,6 @@ bool waitsForVolume(const Task& task) {
 }
 
 ServiceSteps serviceSteps(const ServiceFacts& facts) {
-  const services::Service& service = facts.service;
   ServiceSteps result;
   if (!facts.hasQuorum) {
     result.steps = {
@@ -132,11 +156,7 @@ ServiceSteps serviceSteps(const ServiceFacts& facts) {
                 "run \"docker drover why\" for that service, or change io.drover.depends-on")};
     return result;
   }
-  // A rollback by a user keeps the other spec as the previous one, and is no failure.
-  if (service.status.isPaused() || (service.status.isRollback() && service.previous.empty()))
-    result.steps.push_back(warning("update",
-                                   "the last update did not complete: " + service.status.message,
-                                   "correct the cause, and run \"docker service update\" again"));
+  if (std::optional<Finding> update = updateStep(facts)) result.steps.push_back(std::move(*update));
   // Such a task keeps its last reported state until it is replaced.
   for (const auto& [id, task] : facts.tasks) {
     if (!services::isWanted(task) || !services::isLive(task) ||
