@@ -113,6 +113,31 @@ test("a service is created, edited, cloned and split", async ({ page }) => {
   await docker("service", "rm", "green");
 });
 
+test("a canary is promoted, and a failed update names its cause", async ({ page }) => {
+  const flags = ["--detach", "--no-resolve-image", "--update-monitor=2s", "--update-failure-action=rollback"];
+  await docker(
+    "service",
+    "create",
+    ...flags,
+    "--init",
+    "--replicas=2",
+    "--name=bird",
+    "busybox",
+    "sleep",
+    "1d",
+  );
+  await page.goto("services/bird");
+  await expect(page.getByRole("row").filter({ hasText: "Running" })).toHaveCount(2);
+  await docker("service", "update", ...flags, "--container-label-add=io.drover.update.canary=1", "bird");
+  await expect(page.getByText("its canary tasks are running")).toBeVisible();
+  await button(page, "Resume update").click();
+  await complete(page, "Resume update");
+  await expect(page.getByText("Update completed", { exact: true })).toBeVisible();
+  await docker("service", "update", ...flags, "--args=sh -c 'exit 7'", "bird");
+  await expect(page.getByText(/the last task that failed: .*7/)).toBeVisible();
+  await docker("service", "rm", "bird");
+});
+
 test("the keyboard filters, moves, opens logs and scales", async ({ page }) => {
   await page.goto("containers");
   await row(page, "shop_db.1").waitFor();
@@ -149,7 +174,7 @@ test("a node is labeled, drained and activated, and a token is created", async (
   await expect(dialogOf(page)).toContainText("No container had to move");
   await button(page, "Close").click();
   await button(page, "Add node").click();
-  await submit(page, "Add node");
+  await submit(page, "Create token");
   await expect(dialogOf(page)).toContainText("docker swarm join --token");
   await docker("rm", "-f", "pinned");
 });

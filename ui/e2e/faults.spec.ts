@@ -67,6 +67,22 @@ test("a flooding log keeps the newest lines, and the page responds", async ({ pa
   await docker("rm", "flood");
 });
 
+test("a lack of memory and a failed start are problems, and a kill is none", async ({ page }) => {
+  const hog = ["--memory=8m", "--memory-swap=8m", "busybox", "sh", "-c", "x=a; while :; do x=$x$x; done"];
+  await page.goto("containers?filter=ended-");
+  await docker("run", "-d", "--name=ended-hog", ...hog);
+  await expect(docker("run", "-d", "--name=ended-typo", "busybox", "nosuchcommand")).rejects.toThrow();
+  await docker("run", "-d", "--name=ended-killed", "busybox", "sleep", "1d");
+  await docker("kill", "ended-killed");
+  await expect(row(page, "ended-hog")).toContainText("Out of memory");
+  await expect(row(page, "ended-typo")).toContainText("Failed to start");
+  await expect(row(page, "ended-killed")).toContainText("Exited (137)");
+  await page.getByRole("link", { name: "Overview" }).click();
+  await expect(page.getByRole("link", { name: "ended-hog" })).toBeVisible();
+  await expect(page.getByRole("link", { name: "ended-killed" })).toBeHidden();
+  await docker("rm", "ended-hog", "ended-typo", "ended-killed");
+});
+
 test("an image without a shell says so", async ({ page }) => {
   await docker("run", "-d", "--init", "--name=bare", "busybox", "sh", "-c", "rm /bin/sh; exec sleep 1d");
   await page.goto("containers/bare?tab=files");

@@ -1,6 +1,7 @@
 import { QueryClientProvider } from "@tanstack/react-query";
 import { createRoot } from "react-dom/client";
 import { Router } from "wouter";
+import { followFailures } from "./api/failures";
 import { followEvents } from "./api/live";
 import { queryClient } from "./api/queries";
 import { openSession } from "./api/session";
@@ -16,6 +17,7 @@ import "./styles/views.css";
 
 function start(): void {
   followEvents();
+  followFailures();
   createRoot(document.getElementById("root") as HTMLElement).render(
     <QueryClientProvider client={queryClient}>
       <Router base={base}>

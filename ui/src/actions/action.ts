@@ -28,8 +28,9 @@ export interface Context {
 }
 
 export interface Action<Name extends string = string> {
-  /** On the button or the menu item that opens the dialog, and on the button that confirms it. */
+  /** On the button or the menu item that opens the dialog, and by default on the one that confirms it. */
   label: string;
+  submitLabel?: string;
   title: string;
   description?: string;
   fields?: Record<Name, Field>;
@@ -40,8 +41,8 @@ export interface Action<Name extends string = string> {
   isDangerous?: boolean;
   needsQuorum?: boolean;
   preview?(values: Record<Name, string>): ReactNode;
-  /** The equivalent command lines. */
-  command(values: Record<Name, string>): string | string[];
+  /** The equivalent command line. */
+  command(values: Record<Name, string>): string;
   /** A result keeps the dialog open. Without this function, the dialog only informs. */
   run?(values: Record<Name, string>, context: Context): Promise<ReactNode>;
 }

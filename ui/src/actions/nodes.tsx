@@ -161,22 +161,17 @@ export function removeNode(node: ClusterNode): Action {
 export function addNode(address: string): Action {
   return action({
     label: "Add node",
+    submitLabel: "Create token",
     title: "Add a node",
     description:
-      "The first command installs drover over SSH, and the second prints cloud-init data. For a host that runs droverd already, create a token here.",
+      "Run the command below, which installs drover over SSH. For a host that runs droverd already, create a token instead. “docker drover node join-command” prints a script or cloud-init data.",
     needsQuorum: true,
     fields: {
       life: { label: "Token lifetime", initial: "1h", isRequired: true },
       labels: { label: "Node labels", kind: "lines", placeholder: "zone=eu-1" },
     },
-    command: ({ life, labels }) => [
+    command: ({ labels }) =>
       docker("drover node add root@HOST --package drover.deb", option("--label", lines(labels))),
-      docker(
-        "drover node join-command --format cloud-init --package URL",
-        option("--valid-for", life),
-        option("--label", lines(labels)),
-      ),
-    ],
     async run({ life, labels }) {
       const { Token } = await post<{ Token: string }>("/drover/join-tokens", {
         body: { ValidFor: life, Labels: parseLabels(labels) },

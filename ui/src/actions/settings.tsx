@@ -14,7 +14,7 @@ export const addNotification = action({
     format: { label: "Format", options: ["json", "slack", "alertmanager"] },
   },
   command: ({ name, format }) =>
-    docker("drover notify add", option("--type", format), "--url-file", "-", name || "NAME"),
+    `echo URL | ${docker("drover notify add --url-file -", option("--type", format), name || "NAME")}`,
   run: ({ name, url, format }) =>
     post("/drover/notifications", { body: { Name: name, URL: url.trim(), Format: format } }).then(
       () => undefined,

@@ -45,6 +45,8 @@ export interface Container {
   Mounts: Mount[] | null;
   NetworkSettings?: { Networks: Endpoints | null };
   Node?: NodeReference;
+  /** Not from the API; see failures.ts. */
+  Failure?: string;
 }
 
 export interface ContainerDetails {
@@ -54,7 +56,12 @@ export interface ContainerDetails {
   RestartCount: number;
   Config: { Env: string[] | null };
   HostConfig: { Memory: number; NanoCpus: number; RestartPolicy: { Name: string } };
-  State: { StartedAt: string; Health?: { Log: { End: string; ExitCode: number; Output: string }[] | null } };
+  State: {
+    OOMKilled: boolean;
+    Error: string;
+    StartedAt: string;
+    Health?: { Log: { End: string; ExitCode: number; Output: string }[] | null };
+  };
 }
 
 export interface Versioned<Spec> {

@@ -7,7 +7,7 @@ import { setAvailability, whatIfNodeFails } from "../actions/nodes";
 import { changeImage, newService, restartService, rollBackService, scaleService } from "../actions/services";
 import { newVolume, takeSnapshot } from "../actions/volumes";
 import { useContainers, useIsClustered, useNetworks, useNodes, useRoutes, useServices } from "../api/queries";
-import { displayName } from "../model/states";
+import { displayName, isEndedTask } from "../model/states";
 import { useStacks } from "../pages/stacks/Stacks";
 import { useVolumeRows } from "../pages/volumes/Volumes";
 import { goTo, linkTo } from "./location";
@@ -73,14 +73,17 @@ export function usePaletteEntries(): Entry[] {
           "What if": () => open(whatIfNodeFails(each)),
         }),
       ),
-      ...(containers ?? []).flatMap((each) => {
-        const isRunning = each.State === "running";
-        return entriesOf("Container", displayName(each), each.Id, {
-          Shell: isRunning && (() => startShell(each)),
-          Restart: isRunning && (() => open(changeContainers("restart", [each]))),
-          [isRunning ? "Stop" : "Start"]: () => open(changeContainers(isRunning ? "stop" : "start", [each])),
-        });
-      }),
+      ...(containers ?? [])
+        .filter((each) => !isEndedTask(each))
+        .flatMap((each) => {
+          const isRunning = each.State === "running";
+          return entriesOf("Container", displayName(each), each.Id, {
+            Shell: isRunning && (() => startShell(each)),
+            Restart: isRunning && (() => open(changeContainers("restart", [each]))),
+            [isRunning ? "Stop" : "Start"]: () =>
+              open(changeContainers(isRunning ? "stop" : "start", [each])),
+          });
+        }),
       ...volumes.flatMap((each) =>
         entriesOf("Volume", each.id, each.id, {
           Snapshot: isClustered && (() => open(takeSnapshot(each.name, each.status))),

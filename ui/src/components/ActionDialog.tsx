@@ -79,7 +79,7 @@ function FormField(props: FieldProps): ReactElement {
 // A command cannot be built from input that is still incomplete.
 function commandOf(action: Action, values: Record<string, string>): string {
   try {
-    return [action.command(values)].flat().join("\n");
+    return action.command(values);
   } catch {
     return "# Correct the fields to see the command.";
   }
@@ -181,7 +181,7 @@ function ActionForm({ action, close }: { action: Action; close: () => void }): R
               action.affected?.length === 0
             }
           >
-            {action.label}
+            {action.submitLabel ?? action.label}
           </button>
         )}
       </div>

@@ -2,7 +2,7 @@
 
 export type Word = string | number | false | undefined | Word[];
 
-function quoted(word: string): string {
+export function quoted(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 

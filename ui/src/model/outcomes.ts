@@ -48,5 +48,5 @@ export function drainOutcome(container: Container, services: Service[], volumes:
       "io.drover.failover.max-loss" in labels);
   return mayMove
     ? { tone: "ok", text: "Moves" }
-    : { tone: "warn", text: "Stays, because it has no label that lets it move" };
+    : { tone: "warn", text: "Stays; the label io.drover.reschedule=on-node-failure would let it move" };
 }

@@ -43,9 +43,12 @@ export function problemsOf({ nodes, services, containers, routes, volumes, alert
     ...routes.map((each) => problem("Route", each.Name, states.routeState(each))),
     ...volumes.map((each) => problem("Volume", each.Name, states.volumeState(each))),
   ].filter((each) => states.isProblem(each.state));
-  const covered = ["node-down", "service-degraded"];
+  // One incident is one problem.
+  const listed = new Set(found.map((each) => each.name));
+  const isRepeated = ({ Rule, Object }: Alert) =>
+    ["node-down", "service-degraded", "crash-loop", "deploy-failed"].includes(Rule) && listed.has(Object);
   for (const alert of alerts) {
-    if (alert.State === "firing" && !alert.Silenced && !covered.includes(alert.Rule))
+    if (alert.State === "firing" && !alert.Silenced && !isRepeated(alert))
       found.push({
         kind: "Alert",
         name: alert.Rule,

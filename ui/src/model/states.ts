@@ -32,11 +32,17 @@ export function displayName(container: Container): string {
   return shortName(containerName(container));
 }
 
+/** Services keep the containers of their earlier tasks. */
+export function isEndedTask(container: Container): boolean {
+  return container.State === "exited" && serviceLabel in container.Labels;
+}
+
 export function stackOf(container: Container): string | undefined {
   return container.Labels[stackLabel] ?? container.Labels[projectLabel];
 }
 
-export function containerState({ State, Status }: Container): State {
+export function containerState({ State, Status, Failure }: Container): State {
+  if (Failure) return { tone: "bad", text: Failure };
   if (Status.startsWith("Host Down")) return { tone: "down", text: Status.replace("Host Down", "Host down") };
   if (State === "running") {
     if (Status.includes("(unhealthy")) return { tone: "bad", text: "Unhealthy" };

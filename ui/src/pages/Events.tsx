@@ -2,10 +2,11 @@ import type { ReactElement } from "react";
 import { useRead } from "../api/queries";
 import type { EngineEvent } from "../api/types";
 import { useParameter } from "../app/location";
-import { Choice } from "../components/buttons";
+import { Check, Choice } from "../components/buttons";
 import { List } from "../components/List";
 import { Page } from "../components/Page";
 import { Empty, Loaded, Partial, Warning } from "../components/states";
+import { Status } from "../components/Status";
 import { sentence, shortId, shortName } from "../model/format";
 
 const spans: Record<string, string> = { "1h": "1h", "24h": "24h", "7d": "168h" };
@@ -31,7 +32,24 @@ function detailsOf({ Actor }: EngineEvent): string {
     .join(" ");
 }
 
+// Each start and stop of a container causes several of these.
+function isRoutine({ Action }: EngineEvent): boolean {
+  return ["connect", "disconnect", "mount", "unmount", "attach", "kill", "resize"].includes(Action);
+}
+
+function EventName({ event }: { event: EngineEvent }): ReactElement {
+  const { Type, Action, Actor } = event;
+  const hasFailed = Action === "die" && !["0", "137", "143"].includes(Actor.Attributes?.exitCode ?? "0");
+  const text = sentence(`${Type} ${Action}`);
+  return hasFailed || Action === "oom" || Action.endsWith("unhealthy") ? (
+    <Status state={{ tone: "bad", text }} />
+  ) : (
+    <>{text}</>
+  );
+}
+
 export function Events(): ReactElement {
+  const [all, setAll] = useParameter("all");
   const [span, setSpan] = useParameter("span", "24h");
   const events = useRead<{ Events: EngineEvent[]; Unreachable: string[] }>(
     "history",
@@ -42,7 +60,12 @@ export function Events(): ReactElement {
     <Page
       title="Events"
       filter="Filter, or node: type:"
-      controls={<Choice label="Time range" options={Object.keys(spans)} value={span} onChange={setSpan} />}
+      controls={
+        <>
+          <Check label="Routine events" isOn={all !== ""} onChange={(isOn) => setAll(isOn ? "1" : "")} />
+          <Choice label="Time range" options={Object.keys(spans)} value={span} onChange={setSpan} />
+        </>
+      }
     >
       <Partial nodes={events.data?.Unreachable} what="events" />
       {events.data?.Events.length === limit && (
@@ -52,7 +75,7 @@ export function Events(): ReactElement {
         {({ Events }) => (
           <List
             label="Events"
-            rows={Events}
+            rows={all ? Events : Events.filter((event) => !isRoutine(event))}
             hasPanel={false}
             idOf={(row) => `${row.timeNano} ${row.Node} ${row.Action} ${row.Actor.ID}`}
             searchable={(row) => ({
@@ -67,7 +90,13 @@ export function Events(): ReactElement {
                 value: (row) => row.timeNano,
                 render: (row) => timeFormat.format(row.time * 1000),
               },
-              { title: "Event", width: 170, grow: 1, value: (row) => sentence(`${row.Type} ${row.Action}`) },
+              {
+                title: "Event",
+                width: 170,
+                grow: 1,
+                value: (row) => `${row.Type} ${row.Action}`,
+                render: (row) => <EventName event={row} />,
+              },
               { title: "Object", width: 150, grow: 1, value: objectOf },
               { title: "Node", width: 100, value: (row) => row.Node },
               {

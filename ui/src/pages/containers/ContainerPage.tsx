@@ -14,7 +14,8 @@ import { Body, Missing, Page, PageTabs, Section } from "../../components/Page";
 import { Empty, Loaded } from "../../components/states";
 import { Copyable, Facts, Lines, None, Time } from "../../components/values";
 import { Why } from "../../components/Why";
-import { imageName, shortId } from "../../model/format";
+import { quoted } from "../../model/commands";
+import { bytes, imageName, shortId } from "../../model/format";
 import { labelLines } from "../../model/input";
 import { containerName, containerState, displayName, serviceLabel, stackOf } from "../../model/states";
 import { ContainerPorts, isOnDownNode } from "./columns";
@@ -65,8 +66,9 @@ function Summary({ container, details }: { container: Container; details?: Conta
                 </>
               ),
             ],
+            ["Memory limit", details?.HostConfig.Memory ? bytes(details.HostConfig.Memory) : undefined],
             ["Ports", <ContainerPorts container={container} />],
-            ["Command", details && <code>{[details.Path, ...details.Args].join(" ")}</code>],
+            ["Command", details && <code>{[details.Path, ...details.Args].map(quoted).join(" ")}</code>],
           ]}
         />
       </Section>

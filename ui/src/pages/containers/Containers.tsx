@@ -9,7 +9,7 @@ import { Page } from "../../components/Page";
 import { Empty, Loaded } from "../../components/states";
 import type { Searchable } from "../../model/filter";
 import { labelLines } from "../../model/input";
-import { containerState, stackOf } from "../../model/states";
+import { containerState, isEndedTask, stackOf } from "../../model/states";
 import { containerId, isOnDownNode, useContainerColumns } from "./columns";
 
 function searchable(container: Container): Searchable {
@@ -65,7 +65,7 @@ export function Containers(): ReactElement {
             columns={columns}
             idOf={containerId}
             searchable={searchable}
-            isMuted={isOnDownNode}
+            isMuted={(row) => isOnDownNode(row) || isEndedTask(row)}
             selection={{ ids, set: setIds }}
             keys={{ l: (row) => setParameters({ open: row.Id, tab: "logs" }), s: startShell }}
             empty={

@@ -7,7 +7,7 @@ import { DataTable } from "../../components/DataTable";
 import { stateColumn } from "../../components/List";
 import { Middle, None, Ports } from "../../components/values";
 import * as format from "../../model/format";
-import { containerState, displayName } from "../../model/states";
+import { containerState, displayName, isEndedTask } from "../../model/states";
 
 export function containerId(container: Container): string {
   return container.Id;
@@ -44,7 +44,12 @@ export function useContainerColumns(): Column<Container>[] {
       };
     };
     return [
-      { title: "Name", width: 150, grow: 3, value: displayName },
+      {
+        title: "Name",
+        width: 150,
+        grow: 3,
+        value: (row) => displayName(row) + (isEndedTask(row) ? " (earlier task)" : ""),
+      },
       stateColumn(containerState, 1),
       { title: "Node", width: 90, grow: 1, value: (row) => row.Node?.Name },
       measured("CPU", "CPU", format.cpu),

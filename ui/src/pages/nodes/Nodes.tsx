@@ -15,7 +15,7 @@ import { matcher, type Searchable } from "../../model/filter";
 import { bytes, compareText, cores } from "../../model/format";
 import { labelLines } from "../../model/input";
 import { groupBy } from "../../model/stacks";
-import { containerState, displayName, isUp, nodeState, serviceLabel, stackOf } from "../../model/states";
+import { containerState, displayName, isUp, nodeState, isEndedTask, stackOf } from "../../model/states";
 
 const resources = ["CPU", "Memory", "Disk"] as const;
 
@@ -48,8 +48,7 @@ function NodeMeter({
 }
 
 function Card({ node, containers }: { node: ClusterNode; containers: Container[] }): ReactElement {
-  // Services keep the containers of earlier tasks, which would crowd out the current ones.
-  const shown = containers.filter((each) => each.State !== "exited" || !(serviceLabel in each.Labels));
+  const shown = containers.filter((each) => !isEndedTask(each));
   const groups = [...groupBy(shown, (each) => stackOf(each) ?? "")].sort(
     ([a], [b]) => Number(!a) - Number(!b) || compareText(a, b),
   );
