@@ -222,7 +222,8 @@ def test_state_directories_of_a_release_open(nodes, commit, tmp_path):
     for node in survivors:
         node.stop()
         node.check_log_has_no_error()
-        assert object_kinds(node.directory / "state") == OBJECT_KINDS
+        # The third node is down, for which an alert may have been stored by now.
+        assert object_kinds(node.directory / "state") - {"alert"} == OBJECT_KINDS
 
 
 @pytest.mark.slow
