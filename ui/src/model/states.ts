@@ -29,7 +29,9 @@ export function containerName(container: Container): string {
 }
 
 export function displayName(container: Container): string {
-  return shortName(containerName(container));
+  const name = shortName(containerName(container));
+  // The task of a global service is named after its node's ID.
+  return container.Node ? name.replace(container.Node.ID, container.Node.Name) : name;
 }
 
 /** Services keep the containers of their earlier tasks. */
