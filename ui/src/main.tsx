@@ -3,7 +3,7 @@ import { createRoot } from "react-dom/client";
 import { Router } from "wouter";
 import { followFailures } from "./api/failures";
 import { followEvents } from "./api/live";
-import { queryClient } from "./api/queries";
+import { prefetchContainers, queryClient } from "./api/queries";
 import { openSession } from "./api/session";
 import { App } from "./app/App";
 import { base } from "./app/location";
@@ -18,6 +18,7 @@ import "./styles/views.css";
 function start(): void {
   followEvents();
   followFailures();
+  prefetchContainers();
   createRoot(document.getElementById("root") as HTMLElement).render(
     <QueryClientProvider client={queryClient}>
       <Router base={base}>

@@ -1,7 +1,7 @@
 // The cached responses that several pages share. The first word of a key is the type of the events
 // that outdate it (see live.ts).
 
-import { QueryClient, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { QueryClient, useQuery, type UseQueryOptions, type UseQueryResult } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { get, type Query } from "./client";
 import type * as api from "./types";
@@ -50,8 +50,8 @@ export function useClusterRead<T>(
 /** Events keep this list current, one container at a time. */
 export const containersKey = ["containers"];
 
-export function useContainers(withSystem = false): UseQueryResult<api.Container[]> {
-  return useQuery({
+function containersQuery(withSystem: boolean): UseQueryOptions<api.Container[]> {
+  return {
     queryKey: withSystem ? ["container", "system"] : containersKey,
     queryFn: () =>
       get<api.Container[]>("/containers/json", {
@@ -60,7 +60,16 @@ export function useContainers(withSystem = false): UseQueryResult<api.Container[
       }),
     staleTime: Infinity,
     structuralSharing: false,
-  });
+  };
+}
+
+export function useContainers(withSystem = false): UseQueryResult<api.Container[]> {
+  return useQuery(containersQuery(withSystem));
+}
+
+/** Most pages need the list, so it is requested before the first render. */
+export function prefetchContainers(): void {
+  void queryClient.prefetchQuery(containersQuery(false));
 }
 
 export function useNodes(): UseQueryResult<api.ClusterNode[]> {

@@ -17,12 +17,9 @@ import {
   Signpost,
   type LucideIcon,
 } from "lucide-react";
-import type { ComponentType } from "react";
-import { Alerts } from "../pages/Alerts";
+import { lazy, type ComponentType } from "react";
 import { ContainerPage } from "../pages/containers/ContainerPage";
 import { Containers } from "../pages/containers/Containers";
-import { Events } from "../pages/Events";
-import { Images } from "../pages/Images";
 import { MergedLogs } from "../pages/MergedLogs";
 import { NetworkPage } from "../pages/networks/NetworkPage";
 import { Networks } from "../pages/networks/Networks";
@@ -31,14 +28,19 @@ import { Nodes } from "../pages/nodes/Nodes";
 import { Overview } from "../pages/Overview";
 import { RoutePage } from "../pages/routes/RoutePage";
 import { Routes } from "../pages/routes/Routes";
-import { Secrets } from "../pages/Secrets";
 import { ServicePage } from "../pages/services/ServicePage";
 import { Services } from "../pages/services/Services";
-import { Settings } from "../pages/Settings";
 import { StackPage } from "../pages/stacks/StackPage";
 import { Stacks } from "../pages/stacks/Stacks";
 import { VolumePage } from "../pages/volumes/VolumePage";
 import { Volumes } from "../pages/volumes/Volumes";
+
+// No other page shares code with these, so they load on demand.
+const Alerts = lazy(() => import("../pages/Alerts"));
+const Events = lazy(() => import("../pages/Events"));
+const Images = lazy(() => import("../pages/Images"));
+const Secrets = lazy(() => import("../pages/Secrets"));
+const Settings = lazy(() => import("../pages/Settings"));
 
 export interface PageRow {
   path: string;

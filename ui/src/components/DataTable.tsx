@@ -15,6 +15,7 @@ export interface TableProps<Row> {
   rows: Row[];
   idOf: (row: Row) => string;
   empty: ReactNode;
+  isShown?: (row: Row) => boolean;
   open?: (row: Row) => void;
   /** The ID of the row that is open. */
   current?: string;
@@ -35,7 +36,7 @@ function contentOf<Row>(column: Column<Row>, row: Row): ReactNode {
 }
 
 export function DataTable<Row>(props: TableProps<Row>): ReactElement {
-  const { label, columns, rows, idOf, open, isMain, selection } = props;
+  const { label, columns, rows, idOf, open, isMain, selection, isShown } = props;
   const [scroller, setScroller] = useState<HTMLDivElement | null>(null);
   const [sort, setSort] = useState({ title: columns[0]?.title, isReversed: false });
   const [cursor, setCursor] = useState<string>();
@@ -47,14 +48,16 @@ export function DataTable<Row>(props: TableProps<Row>): ReactElement {
     ? columns.filter((column, index) => index < 3 || !column.title)
     : fittingColumns(columns, width - 16 - (selection ? checkWidth : 0));
 
-  const ordered = useMemo(() => {
-    const sorted = sortedRows(
+  // Sorting comes first and is kept, because it takes longer than a keystroke in the filter may.
+  const sorted = useMemo(() => {
+    const all = sortedRows(
       rows,
       columns.find((column) => column.title === sort.title),
       sort.isReversed,
     );
-    return heldOrder ? inOrder(sorted, heldOrder, idOf) : sorted;
+    return heldOrder ? inOrder(all, heldOrder, idOf) : all;
   }, [rows, columns, sort, heldOrder, idOf]);
+  const ordered = useMemo(() => (isShown ? sorted.filter(isShown) : sorted), [sorted, isShown]);
   const virtualizer = useVirtualizer({
     count: ordered.length,
     getScrollElement: () => scroller,
@@ -87,7 +90,7 @@ export function DataTable<Row>(props: TableProps<Row>): ReactElement {
   });
   useKeys(isMain ? { j: move(1), k: move(-1), ...Object.fromEntries(rowKeys) } : {});
 
-  if (rows.length === 0) return <>{props.empty}</>;
+  if (ordered.length === 0) return <>{props.empty}</>;
   const tracks = shown.map(({ width, grow }) => (grow ? `minmax(${width}px, ${grow}fr)` : `${width}px`));
   const grid = isPhone
     ? {}
@@ -149,7 +152,7 @@ export function DataTable<Row>(props: TableProps<Row>): ReactElement {
         className="rows"
         style={{ height: ordered.length * rowHeight }}
         // Rows must not move away from under the pointer.
-        onPointerEnter={() => setHeldOrder(ordered.map(idOf))}
+        onPointerEnter={() => setHeldOrder(sorted.map(idOf))}
         onPointerLeave={() => setHeldOrder(undefined)}
       >
         {virtualizer.getVirtualItems().map(({ index }) => {

@@ -17,15 +17,16 @@ export interface ListProps<Row> extends TableProps<Row> {
 export function List<Row>({ searchable, hasPanel = true, rows, ...table }: ListProps<Row>): ReactElement {
   const [filter] = useParameter("filter");
   const [current] = useParameter("open");
-  const matching = useMemo(() => {
+  const isShown = useMemo(() => {
     const matches = matcher(filter);
-    return filter ? rows.filter((row) => matches(searchable(row))) : rows;
-  }, [filter, rows, searchable]);
+    return filter ? (row: Row) => matches(searchable(row)) : undefined;
+  }, [filter, searchable]);
   return (
     <DataTable
       {...table}
       isMain
-      rows={matching}
+      rows={rows}
+      isShown={isShown}
       current={current}
       open={hasPanel ? (row) => openPanel(table.idOf(row)) : table.open}
       empty={rows.length > 0 ? <Empty text={`Nothing matches “${filter}”.`} /> : table.empty}

@@ -173,7 +173,7 @@ function SilenceList(): ReactElement {
   );
 }
 
-export function Alerts(): ReactElement {
+export default function Alerts(): ReactElement {
   return (
     <Page title="Alerts" filter="Filter" primary={newRule}>
       <PageTabs

@@ -48,7 +48,7 @@ function EventName({ event }: { event: EngineEvent }): ReactElement {
   );
 }
 
-export function Events(): ReactElement {
+export default function Events(): ReactElement {
   const [all, setAll] = useParameter("all");
   const [span, setSpan] = useParameter("span", "24h");
   const events = useRead<{ Events: EngineEvent[]; Unreachable: string[] }>(

@@ -29,7 +29,7 @@ function useNodesOf(): (image: Image) => string[] {
   return (image) => nodes.filter((_, index) => namesOf(image).some((name) => names[index]?.has(name)));
 }
 
-export function Images(): ReactElement {
+export default function Images(): ReactElement {
   const images = useRead<Image[]>("image", "/images/json");
   const containers = useContainers(true).data;
   const nodesOf = useNodesOf();

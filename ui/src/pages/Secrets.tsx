@@ -77,7 +77,7 @@ function DataList({ kind }: { kind: DataKind }): ReactElement {
   );
 }
 
-export function Secrets(): ReactElement {
+export default function Secrets(): ReactElement {
   const [view] = useParameter("view");
   return (
     <Page title="Secrets" filter="Filter" primary={newData(view === "configs" ? "config" : "secret")}>

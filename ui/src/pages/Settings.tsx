@@ -130,7 +130,7 @@ function ClusterSettings(): ReactElement {
   );
 }
 
-export function Settings(): ReactElement {
+export default function Settings(): ReactElement {
   return (
     <Page title="Settings">
       <Body>
