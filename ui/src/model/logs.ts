@@ -8,7 +8,7 @@ export interface LogLine {
   source: string;
   isStderr: boolean;
   text: string;
-  /** It tells of a start or an exit, and is not output. */
+  /** The line marks a start or an exit, and is not output of the container. */
   isMark?: boolean;
 }
 

@@ -26,7 +26,8 @@ function layOutOnce([ids, edges]: Structure): Layout {
   for (const id of ids) graph.setNode(id, { ...box });
   for (const [from, to] of edges) graph.setEdge(from, to, {});
   dagre.layout(graph);
-  const { width = 0, height = 0 } = graph.graph();
+  // Dagre gives an empty graph a size of minus infinity.
+  const { width = 0, height = 0 } = ids.length > 0 ? graph.graph() : {};
   return { width, height, places: new Map(ids.map((id) => [id, graph.node(id)])) };
 }
 
