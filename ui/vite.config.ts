@@ -1,4 +1,5 @@
-import license from "rollup-plugin-license";
+import { readFileSync } from "node:fs";
+import license, { type Dependency } from "rollup-plugin-license";
 import { defineConfig, type Plugin } from "vitest/config";
 
 // React Aria has its few messages in over thirty languages, and the UI is English.
@@ -11,10 +12,21 @@ function englishOnly(): Plugin {
   };
 }
 
+// The plugin finds only scripts, and the fonts come in through CSS.
+function licensesOf(dependencies: Dependency[]): string {
+  const fonts = ["inter", "jetbrains-mono"].map((name) =>
+    readFileSync(`node_modules/@fontsource-variable/${name}/LICENSE`, "utf8"),
+  );
+  return [...dependencies.map((each) => each.text()), ...fonts].join("\n\n---\n\n");
+}
+
 export default defineConfig({
   base: "/drover/ui/",
   esbuild: { jsx: "automatic" },
-  plugins: [englishOnly(), license({ thirdParty: { output: "dist/licenses.txt" } })],
+  plugins: [
+    englishOnly(),
+    license({ thirdParty: { output: { file: "dist/licenses.txt", template: licensesOf } } }),
+  ],
   build: {
     target: "es2022",
     assetsInlineLimit: 0,
