@@ -1,5 +1,7 @@
 // The parts of the API's responses that the UI reads. Docker's own are those of API version 1.41.
 
+import type { Probe } from "../model/health";
+
 export type Labels = Record<string, string>;
 
 export interface NodeReference {
@@ -60,7 +62,7 @@ export interface ContainerDetails {
     OOMKilled: boolean;
     Error: string;
     StartedAt: string;
-    Health?: { Log: { End: string; ExitCode: number; Output: string }[] | null };
+    Health?: { Log: Probe[] | null };
   };
 }
 

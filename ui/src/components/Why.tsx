@@ -9,12 +9,14 @@ import { findingTone, type Tone } from "../model/states";
 import { Section } from "./Page";
 import { Loaded } from "./states";
 import { Shape } from "./Status";
+import { None, Time } from "./values";
 
 export interface Step {
   tone: Tone;
   name: string;
   text: string;
   remedy?: string;
+  time?: string;
 }
 
 const toneNames: Record<Tone, string> = { ok: "OK", warn: "Warning", bad: "Failed", off: "No", down: "Down" };
@@ -22,7 +24,7 @@ const toneNames: Record<Tone, string> = { ok: "OK", warn: "Warning", bad: "Faile
 export function Steps({ steps }: { steps: Step[] }): ReactElement {
   return (
     <ul className="steps">
-      {steps.map(({ tone, name, text, remedy }, index) => (
+      {steps.map(({ tone, name, text, remedy, time }, index) => (
         <li key={index} className={tone}>
           <Shape tone={tone} />
           <span className="step-name">
@@ -31,6 +33,12 @@ export function Steps({ steps }: { steps: Step[] }): ReactElement {
           </span>
           <span className="step-text">
             {sentence(shortName(text))}
+            {time && (
+              <None>
+                {" "}
+                · <Time value={time} />
+              </None>
+            )}
             {remedy && <span className="remedy">{sentence(remedy)}</span>}
           </span>
         </li>

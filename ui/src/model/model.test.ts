@@ -6,6 +6,7 @@ import { parseListing } from "./files";
 import { matcher } from "./filter";
 import { bytes, imageName, relativeTime, seconds, shortName } from "./format";
 import { LineSplitter } from "./frames";
+import { latestProbes } from "./health";
 import { createRequest, labelChanges, parseLabels, parsePorts } from "./input";
 import { LogDecoder } from "./logs";
 import { containerState, spareNodes } from "./states";
@@ -198,4 +199,14 @@ test("values are formatted", () => {
   expect(["", "0001-01-01T00:00:00Z", undefined].map(seconds)).toEqual([0, 0, 0]);
   expect(imageName("host:5000/a:1@sha256:00")).toBe("host:5000/a:1");
   expect(shortName("/web.1.c2cfmft522am9cdzuu5pl0nl4")).toBe("web.1");
+});
+
+test("a health log has one entry for each observer", () => {
+  const outputs = ["from node b: 200 OK", "from node a: timed out", "from node b: 503\nbusy", "pong"];
+  const log = outputs.map((Output) => ({ End: "", ExitCode: 0, Output }));
+  expect(latestProbes(log).map(([observer, probe]) => [observer, probe.Output])).toEqual([
+    ["a", "timed out"],
+    ["b", "503\nbusy"],
+    ["Docker Engine", "pong"],
+  ]);
 });

@@ -13,9 +13,10 @@ import { Metrics } from "../../components/Metrics";
 import { Body, Missing, Page, PageTabs, Section } from "../../components/Page";
 import { Empty, Loaded } from "../../components/states";
 import { Copyable, Facts, Lines, None, Time } from "../../components/values";
-import { Why } from "../../components/Why";
+import { Steps, Why } from "../../components/Why";
 import { quoted } from "../../model/commands";
 import { bytes, imageName, shortId } from "../../model/format";
+import { latestProbes, type Probe } from "../../model/health";
 import { labelLines } from "../../model/input";
 import { containerName, containerState, displayName, serviceLabel, stackOf } from "../../model/states";
 import { ContainerPorts, isOnDownNode } from "./columns";
@@ -37,13 +38,29 @@ function Environment({ variables }: { variables: string[] }): ReactElement {
   );
 }
 
+function Health({ log }: { log: Probe[] }): ReactElement | null {
+  if (log.length === 0) return null;
+  return (
+    <Section title="Health by observer">
+      <Steps
+        steps={latestProbes(log).map(([name, { End, ExitCode, Output }]) => ({
+          tone: ExitCode === 0 ? "ok" : "bad",
+          name,
+          text: Output.trim() || `Exit status ${ExitCode}`,
+          time: End,
+        }))}
+      />
+    </Section>
+  );
+}
+
 function Summary({ container, details }: { container: Container; details?: ContainerDetails }): ReactElement {
   const { Node: node, Labels: labels } = container;
   const [service, stack] = [labels[serviceLabel], stackOf(container)];
-  const check = details?.State.Health?.Log?.at(-1);
   return (
     <Body>
       <Why target={container.Id} />
+      <Health log={details?.State.Health?.Log ?? []} />
       <Section title="Details">
         <Facts
           rows={[
@@ -57,14 +74,6 @@ function Summary({ container, details }: { container: Container; details?: Conta
               "Restart policy",
               details &&
                 `${details.HostConfig.RestartPolicy.Name || "no"}${details.RestartCount ? `, restarted ${details.RestartCount} times` : ""}`,
-            ],
-            [
-              "Last health check",
-              check && (
-                <>
-                  <Time value={check.End} />, exit status {check.ExitCode} <code>{check.Output}</code>
-                </>
-              ),
             ],
             ["Memory limit", details?.HostConfig.Memory ? bytes(details.HostConfig.Memory) : undefined],
             ["Ports", <ContainerPorts container={container} />],
