@@ -28,6 +28,11 @@ EXPORTER = "mkdir /w; echo 'shop_orders 42' >/w/figures; echo private >/w/other;
 
 
 @pytest.fixture(scope="module")
+def with_prometheus():
+    subprocess.run([REPOSITORY / "contrib/install-deps", "monitoring"], check=True)
+
+
+@pytest.fixture(scope="module")
 def cluster(lab, workdir, config_dir):
     """A cluster with a two-task service in a stack, a route, an exporter, and a container that holds memory."""
     with clustered(lab, workdir, config_dir, ENTRIES, f"--metrics-listen=0.0.0.0:{PORT}") as nodes:
@@ -234,7 +239,7 @@ def test_only_the_labeled_port_and_path_are_forwarded(one, two, third):
     assert b"PORT/PATH" in one.cli("create", "--label", "io.drover.metrics=http", "busybox").stderr
 
 
-def test_the_alert_rules_pass_their_tests():
+def test_the_alert_rules_pass_their_tests(with_prometheus):
     for command in (("check", "config", "prometheus.yml"), ("test", "rules", "alerts_test.yml")):
         done = subprocess.run(["promtool", *command], cwd=CONTRIB, capture_output=True, text=True)
         assert done.returncode == 0, done.stdout + done.stderr
@@ -262,7 +267,7 @@ def prometheus(node, workdir):
         server.wait()
 
 
-def test_prometheus_discovers_everything_and_every_panel_has_data(cluster, workdir):
+def test_prometheus_discovers_everything_and_every_panel_has_data(with_prometheus, cluster, workdir):
     panels = json.loads((CONTRIB / "dashboard.json").read_text())["panels"]
     with prometheus(cluster[0], workdir) as query:
         names, up = {each.name for each in cluster}, 'up{job="drover"} == 1'
