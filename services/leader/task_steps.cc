@@ -2,6 +2,7 @@
 
 #include "services/leader/task_runner.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/json.h"
@@ -12,6 +13,11 @@ namespace services {
 namespace {
 
 constexpr base::milliseconds pauseAfterFailure(1'000);
+
+bool reservesOnNode(const Spec& spec) {
+  return std::ranges::any_of(spec.ports, &ServicePort::onHost) ||
+         spec.reserve != labels::Resources();
+}
 
 }  // namespace
 
@@ -90,8 +96,9 @@ base::Task<> TaskRunner::start(std::string id) {
   std::optional<cluster::Node> node = parts_.locator.node(*cluster::NodeId::parse(task->node));
   const Service* service = parts_.directory.service(task->service).object;
   std::string asked = service ? request(*service, *task).body : "{}";
+  const bool reserves = service && reservesOnNode(service->asked);
   catalog::NodeReply reply =
-      co_await startContainers(parts_.nodeClient, std::move(*node), std::move(asked), container);
+      co_await startContainers(parts_.nodeClient, *node, std::move(asked), container);
   Task* now = tasks_.find(id);
   if (!now || isOver(now->state)) co_return;
   if (reply.done) {
@@ -101,6 +108,8 @@ base::Task<> TaskRunner::start(std::string id) {
   } else {
     placement_.rejected(*now);
     tasks_.enter(*now, State::failed, "starting container failed: " + reply.why());
+    // The container stays in the state "created", in which it would keep its successor out.
+    if (reserves) co_await parts_.nodeClient.removeWithVolumes(*node, container);
   }
 }
 

@@ -168,3 +168,13 @@ def test_services_share_one_head_request_for_a_watched_image(lab, one):
     wait_until(lambda: len(requests()) >= 4)
     seconds, methods = zip(*requests())
     assert set(methods) == {"HEAD"} and len(set(seconds)) == len(seconds)
+
+
+def test_a_task_that_cannot_start_does_not_keep_its_host_port(cluster):
+    one = cluster[0]
+    options = ["--publish", "mode=host,published=5130,target=80", "--constraint", f"node.hostname=={one.name}"]
+    service(one, "broken", *options, "--restart-delay", "1ms", "--user", "no-such-user")
+    wait_until(lambda: sum(each["Status"]["State"] == "failed" for each in tasks(one, "broken")) >= 2, 30,
+               what=lambda: one.docker("service", "ps", "--no-trunc", "broken"))
+    one.docker("service", "update", "--detach", "--user", "root", "broken")
+    await_running(one, "broken", 1)
