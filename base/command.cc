@@ -15,9 +15,7 @@
 extern char** environ;
 
 namespace base {
-namespace {
 
-// In memory, so that neither side waits for the other.
 Fd memoryFile(std::string_view content) {
   Fd file(::memfd_create("command", MFD_CLOEXEC));
   bool isWritten = file && ::pwrite(file.get(), content.data(), content.size(), 0) ==
@@ -31,8 +29,6 @@ std::string contentOf(const Fd& file) {
   if (::pread(file.get(), content.data(), content.size(), 0) < 0) content.clear();
   return content;
 }
-
-}  // namespace
 
 CommandResult runCommand(const std::vector<std::string>& words, std::string_view input) {
   Fd in = memoryFile(input), out = memoryFile({}), err = memoryFile({});

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/fd.h"
+
 namespace base {
 
 struct CommandResult {
@@ -19,5 +21,9 @@ struct CommandResult {
 CommandResult runCommand(const std::vector<std::string>& words, std::string_view input = {});
 // The same for one that has to succeed: throws std::runtime_error with what it complained of.
 void runOrThrow(const std::vector<std::string>& words, std::string_view input = {});
+
+// A file in memory for a program's input or output, so that neither side waits for the other.
+Fd memoryFile(std::string_view content);
+std::string contentOf(const Fd& file);
 
 }  // namespace base
