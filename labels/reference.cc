@@ -69,6 +69,9 @@ constexpr struct {
      "The name of the original service. `docker drover service clone` sets it."},
     {"io.drover.rebalance.after", "service",
      "A duration. Tasks move to emptier nodes once the service has been stable for this long."},
+    {"io.drover.depends-on", "service", "As on its containers, but a change replaces no task."},
+    {"io.drover.stopped", "service",
+     "Set by `docker drover stack stop`, to the earlier number of replicas."},
     {"io.drover.scale.min", "service",
      "A number of tasks. The replica count becomes a maximum, and an update completes with this "
      "many tasks."},

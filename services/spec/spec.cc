@@ -120,13 +120,15 @@ Spec readSpec(const ServiceSpec& document) {
         {std::string(text(network, "Target")), base::texts(network, "Aliases")});
   });
   const Value& given = part(part(task, "ContainerSpec"), "Labels");
-  for (const labels::Part& each : labels::parts(text(given, "io.drover.depends-on"))) {
-    if (!each.text.empty()) spec.dependsOn.emplace_back(each.text);
+  const Value& own = part(json, "Labels");
+  for (const Value* from : {&given, &own}) {
+    for (const labels::Part& each : labels::parts(text(*from, "io.drover.depends-on"))) {
+      if (!each.text.empty()) spec.dependsOn.emplace_back(each.text);
+    }
   }
   spec.watch = labels::parseDuration(text(given, "io.drover.image.watch")).value_or(spec.watch);
   spec.canaries = labels::parseCount(text(given, "io.drover.update.canary")).value_or(0);
   spec.autoscale = readAutoscale(text(given, "io.drover.autoscale"));
-  const Value& own = part(json, "Labels");
   spec.keepsOld =
       labels::parseDuration(textOrAlias(own, "io.drover.update.keep", "io.drover.upgrade.keep"));
   spec.progressDeadline =

@@ -29,6 +29,8 @@ std::optional<std::string> valueOf(std::string_view action, const TemplateValues
   if (isIndex) rest.remove_prefix(ofService.size());
   std::optional<std::string_view> argument = takeQuoted(rest);
   if (!argument || !labels::trimmed(rest).empty()) return std::nullopt;
+  // A string constant, as in {{"{{"}}. Escapes in it are not supported.
+  if (name.empty() && argument->find('\\') == argument->npos) return std::string(*argument);
   if (isIndex) {
     auto label = values.serviceLabels.find(*argument);
     return label == values.serviceLabels.end() ? std::string() : label->second;

@@ -72,7 +72,8 @@ base::Task<> DataEdits::update(DataKind kind, std::string reference, uint64_t ve
                                std::string spec) {
   std::string id = find(kind, reference).id;
   if (asksForRotation(find(kind, id), spec)) {
-    co_await rotate(kind, std::move(id), version, std::move(spec));
+    std::string successor = co_await supersede(kind, id, version, std::move(spec));
+    co_await finishRotation(kind, std::move(id), std::move(successor));
     co_return;
   }
   auto change = [&](std::optional<DataObject>& stored) {
@@ -98,7 +99,8 @@ base::Task<> DataEdits::update(DataKind kind, std::string reference, uint64_t ve
 }
 
 // The old one stays without a name, so that a rollback brings back what was in it.
-base::Task<> DataEdits::rotate(DataKind kind, std::string id, uint64_t version, std::string spec) {
+base::Task<std::string> DataEdits::supersede(DataKind kind, std::string id, uint64_t version,
+                                             std::string spec) {
   std::string fault = dataFault(kind, spec);
   if (!fault.empty()) refuse(400, "InvalidArgument", fault);
   std::string successor = catalog::randomId();
@@ -112,6 +114,10 @@ base::Task<> DataEdits::rotate(DataKind kind, std::string id, uint64_t version, 
   std::string action = "update " + std::string(nameOf(kind)) + " " + name;
   co_await store_.withLease(std::string(nameOf(kind)) + "-name/" + name, std::move(action),
                             std::move(work));
+  co_return successor;
+}
+
+base::Task<> DataEdits::finishRotation(DataKind kind, std::string id, std::string successor) {
   co_await services_.replaceData(std::move(id), std::move(successor));
   co_await eraseUnused(kind);
 }

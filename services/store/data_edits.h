@@ -28,13 +28,19 @@ class DataEdits {
   base::Task<> update(DataKind kind, std::string object, uint64_t version, std::string spec);
   base::Task<> remove(DataKind kind, std::string object);
 
+  // The two steps of a rotation, for a caller that updates some services itself in between.
+  // The first gives the object's name to a new one, whose ID it returns. The second updates the
+  // services that still use the old one.
+  base::Task<std::string> supersede(DataKind kind, std::string id, uint64_t version,
+                                    std::string spec);
+  base::Task<> finishRotation(DataKind kind, std::string id, std::string successor);
+
   // Of what clients name. Throws ApiError if there is none, or several.
   const DataObject& find(DataKind kind, std::string_view reference) const;
 
  private:
   base::Task<> make(DataKind kind, std::string id, std::string name, DataObject value);
 
-  base::Task<> rotate(DataKind kind, std::string id, uint64_t version, std::string spec);
   base::Task<> replace(DataKind kind, std::string id, uint64_t version, std::string successor,
                        DataObject value);
   base::Task<> eraseUnused(DataKind kind);

@@ -137,6 +137,14 @@ void ServiceEdits::choosePorts(Service& service) const {
   }
 }
 
+Service ServiceEdits::check(const ServiceSpec& spec) const {
+  validate(spec).throwIfFailed();
+  Service service;
+  setSpec(service, normalizedSpec(spec));
+  tryContainer(service);
+  return service;
+}
+
 base::Task<std::string> ServiceEdits::createService(ServiceSpec spec, std::string auth) {
   validate(spec).throwIfFailed();
   Service service;

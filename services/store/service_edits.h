@@ -27,6 +27,9 @@ class ServiceEdits {
   // All must outlive it.
   explicit ServiceEdits(Parts parts) : parts_(parts) {}
 
+  // Throws if no service could be created from the spec. The networks, secrets and configs that it
+  // names need not exist. Returns the service that it describes.
+  Service check(const ServiceSpec& spec) const;
   // `auth`: X-Registry-Auth, may be empty. The new one's id.
   base::Task<std::string> createService(ServiceSpec spec, std::string auth);
   struct Update {
