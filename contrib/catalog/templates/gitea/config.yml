@@ -1,0 +1,3 @@
+name: Gitea
+description: Git hosting with issues and pull requests.
+category: Development

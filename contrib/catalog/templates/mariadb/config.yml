@@ -1,0 +1,3 @@
+name: MariaDB
+description: A relational database that is compatible with MySQL.
+category: Databases

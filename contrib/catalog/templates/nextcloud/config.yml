@@ -1,0 +1,3 @@
+name: Nextcloud
+description: File sharing, calendars and contacts, with PostgreSQL.
+category: Productivity

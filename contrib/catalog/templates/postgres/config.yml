@@ -1,0 +1,3 @@
+name: PostgreSQL
+description: A relational database.
+category: Databases

@@ -1,0 +1,3 @@
+name: RabbitMQ
+description: A message broker with a management UI.
+category: Messaging

@@ -1,0 +1,3 @@
+name: Registry
+description: A private registry for container images.
+category: Development

@@ -1,0 +1,3 @@
+name: Vaultwarden
+description: A password manager for Bitwarden's clients.
+category: Security

@@ -1,0 +1,3 @@
+name: WordPress
+description: A website and blog, with MariaDB.
+category: Websites
