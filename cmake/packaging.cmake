@@ -74,7 +74,7 @@ set(CPACK_DEBIAN_PACKAGE_PRIORITY optional)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "nftables, wireguard-tools")
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "docker.io | docker-ce, wireguard-go, haproxy, dehydrated, curl, python3-yaml")
-string(APPEND CPACK_DEBIAN_PACKAGE_RECOMMENDS ", openssh-client, ca-certificates")
+string(APPEND CPACK_DEBIAN_PACKAGE_RECOMMENDS ", openssh-client, ca-certificates, git")
 # contrib/install-deps provides this file where the distribution's restic is too old.
 set(restic /usr/local/libexec/drover/restic)
 if(EXISTS ${restic})

@@ -177,7 +177,7 @@ install_docker() {
   fi
   systemctl -q is-active docker || quietly "cannot start Docker Engine" systemctl enable --now docker
   docker compose version >/dev/null 2>&1 || install_compose >"$work/log" 2>&1 ||
-    say "warning: cannot install Compose 2; drover works without it"
+    say "warning: cannot install Compose 2; only docker drover stack and app need it"
 }
 
 # Debian 12 has only Compose 1, so the program comes from Debian 13, with a package state of its own.
@@ -216,7 +216,7 @@ install_package() {
   changed "installing drover $wanted"
   [ ! -e "$state/drover.db" ] || copy_state
   set --
-  for each in haproxy dehydrated curl wireguard-go python3-yaml; do [ -n "$(version_of $each)" ] || set -- "$@" $each; done
+  for each in haproxy dehydrated curl wireguard-go python3-yaml git openssh-client; do [ -n "$(version_of $each)" ] || set -- "$@" $each; done
   [ $# = 0 ] || quietly "cannot install $*" apt_get install --no-install-recommends "$@"
   # droverd runs its own HAProxy.
   case " $* " in *" haproxy "*) systemctl -q disable --now haproxy 2>/dev/null ;; esac
