@@ -40,6 +40,7 @@ pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 pkg_check_modules(CARES REQUIRED IMPORTED_TARGET libcares)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash>=0.8)
+pkg_check_modules(TOML REQUIRED IMPORTED_TARGET tomlplusplus>=3)
 find_package(wslay REQUIRED CONFIG)
 
 # What every target of ours is compiled with. Libraries come in as SYSTEM, so their headers
@@ -163,6 +164,7 @@ drover_room(docker USES base WITH drover-pause-image)
 include(installer)
 drover_room(cli USES docker WITH drover-installer OpenSSL::SSL)
 drover_room(labels USES docker WITH PkgConfig::RE2)
+drover_room(templates USES labels WITH PkgConfig::RE2 PkgConfig::TOML OpenSSL::SSL)
 drover_room(cluster USES base wire WITH OpenSSL::SSL PkgConfig::SQLITE
             LAYERS . transport "membership state claims objects" ca agent)
 drover_room(catalog USES docker labels cluster)
@@ -185,6 +187,9 @@ drover_room(storage USES services hooks cli replication WITH OpenSSL::SSL drover
             LAYERS model worker jobs .)
 drover_room(monitoring USES services WITH PkgConfig::SQLITE)
 drover_room(alerts USES monitoring storage)
+include(shipped_files)
+drover_room(apps USES services hooks templates WITH PkgConfig::RE2 drover-shipped-files
+            LAYERS model tools .)
 drover_room(diagnosis USES services WITH PkgConfig::RE2)
 drover_room(proxy USES all
             WITH prometheus-cpp::core PkgConfig::NGHTTP2 PkgConfig::SYSTEMD OpenSSL::SSL wslay

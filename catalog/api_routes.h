@@ -21,6 +21,7 @@ struct ApiRequest {
   std::string object;  // what stands for {…} in the pattern, decoded
   docker::Query query;
   std::string body;
+  bool liftsProtection = false;  // see docker/protection.h
 };
 
 // The strings are literals.

@@ -261,4 +261,8 @@
 # such as 65536, 64KiB or 1MiB. Default: 256MiB.
 #history_max_bytes: 256MiB
 
+# Compose 2.17 or later, which reads the files of `docker drover stack deploy`. Takes a path.
+# Default: the system's Docker CLI plugin.
+#compose_program: ""
+
 # reference:end

@@ -36,9 +36,10 @@ class Watch {
 
   // An event of this node that says that nothing has happened.
   Event test() const;
+  // An event of this node that has just happened.
+  Event made(std::string name, std::string text) const;
 
  private:
-  Event made(std::string name, std::string text) const;
   std::string here() const;
   void engineEvent(std::string_view json);
   void containerChanged(const std::string& id);

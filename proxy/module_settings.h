@@ -2,6 +2,7 @@
 
 // The settings of all modules. Each group is declared beside the code that uses it.
 
+#include "apps/settings.h"
 #include "base/setting.h"
 #include "dns/settings.h"
 #include "hooks/settings.h"
@@ -19,6 +20,6 @@ using ModuleSettings =
     base::SettingGroups<scheduler::PlacementSettings, orchestrator::RebalanceSettings,
                         orchestrator::HealingSettings, hooks::HookSettings,
                         overlay::NetworkSettings, dns::NameSettings, ingress::BalanceSettings,
-                        storage::StorageSettings, monitoring::HistorySettings>;
+                        storage::StorageSettings, monitoring::HistorySettings, apps::StackSettings>;
 
 }  // namespace proxy

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "alerts/module.h"
+#include "apps/module.h"
 #include "diagnosis/module.h"
 #include "dns/module.h"
 #include "hooks/module.h"
@@ -67,6 +68,8 @@ struct Parts : Foundation {
   monitoring::Module monitoring{context, ingress, services, options.settings,
                                 options.agent.stateDir};
   alerts::Module alerts{context, overlay, ingress, services, hooks, storage, monitoring};
+  apps::Module apps{context,  scheduler, overlay,          ingress,
+                    services, hooks,     options.settings, options.agent.stateDir};
   diagnosis::Module diagnosis{context,
                               overlay,
                               ingress,

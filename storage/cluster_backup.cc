@@ -25,6 +25,9 @@ const std::vector<std::string_view>& savedPrefixes() {
                                                       "acme/",
                                                       hooks::targetKind.prefix,
                                                       "alert/rules",
+                                                      "stack/",
+                                                      "stack-revision/",
+                                                      "catalog/",
                                                       storedVolumeKind.prefix};
   return prefixes;
 }

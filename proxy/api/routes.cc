@@ -1,6 +1,7 @@
 #include "proxy/api/routes.h"
 
 #include "base/url.h"
+#include "proxy/api/protection_guard.h"
 #include "proxy/api/ui_calls.h"
 #include "proxy/http/respond.h"
 
@@ -59,7 +60,7 @@ base::Task<> toModule(const Handlers& handlers, Exchange& exchange, RouteMatch m
   const catalog::ApiRoute& route = *match.route().registered;
   catalog::ApiRequest request{exchange.principal,
                               base::decodePath(match.object).value_or(std::string(match.object)),
-                              docker::parseQuery(match.query), ""};
+                              docker::parseQuery(match.query), "", liftsProtection(exchange)};
   if (route.maxBody > 0) request.body = co_await readBody(exchange, route.maxBody);
   const std::string body = co_await route.handler(request);
   std::string_view headers;

@@ -33,8 +33,10 @@ std::string webhookId(std::string_view token) {
 std::string webhookFault(std::string_view text) {
   const rapidjson::Document json = base::parseJson(text);
   std::string_view action = base::text(json, "Action");
+  if (action == "sync")
+    return base::text(json, "Stack").empty() ? "the sync action requires a Stack" : "";
   if (action != "scale" && action != "update")
-    return "Action must be scale or update, not \"" + std::string(action) + "\"";
+    return "Action must be scale, update or sync, not \"" + std::string(action) + "\"";
   if (action == "update") return {};
   if (base::text(json, "Service").empty()) return "the scale action requires a Service";
   int64_t by = signedNumber(json, "By", 0), least = signedNumber(json, "Min", 1),
@@ -61,6 +63,11 @@ std::optional<Webhook> decodeWebhook(std::string_view id, std::string_view text)
   Webhook hook;
   hook.id = id;
   hook.created = base::text(json, "CreatedAt");
+  if (base::text(json, "Action") == "sync") {
+    hook.action = Webhook::Action::sync;
+    hook.stack = base::text(json, "Stack");
+    return hook;
+  }
   hook.action =
       base::text(json, "Action") == "scale" ? Webhook::Action::scale : Webhook::Action::update;
   hook.service = base::text(json, "Service");
@@ -75,6 +82,8 @@ std::string encode(const Webhook& hook) {
   bool scales = hook.action == Webhook::Action::scale;
   base::JsonWriter json;
   json.object().member("ID", hook.id).member("CreatedAt", hook.created);
+  if (hook.action == Webhook::Action::sync)
+    return json.member("Action", "sync").member("Stack", hook.stack).endObject().text();
   json.member("Action", scales ? "scale" : "update").member("Service", hook.service);
   if (scales && hook.by != 0) json.member("By", hook.by);
   if (scales) json.member("Min", hook.least).member("Max", hook.most);

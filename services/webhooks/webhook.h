@@ -17,11 +17,13 @@ struct Webhook {
   enum class Action {
     scale,   // as many tasks more, or fewer, as `by` says, or as many as who calls it asks for
     update,  // to the image that its registry has by now
+    sync,    // deploys a stack from its Git repository
   };
   std::string id;
   std::string created;  // RFC 3339
   Action action = Action::update;
   std::string service;           // its id; empty: of an update all whose image was pushed
+  std::string stack;             // its name, for a sync
   int64_t by = 0;                // 0: the caller says how many there are to be
   uint64_t least = 1, most = 0;  // tasks, between which it scales
 
@@ -37,6 +39,7 @@ std::string webhookId(std::string_view token);
 // Why this asks for no webhook; empty if it does.
 //   {"Action": "scale", "Service": "web", "By": 1, "Min": 1, "Max": 10}, or without By
 //   {"Action": "update", "Service": "web"}
+//   {"Action": "sync", "Stack": "shop"}
 std::string webhookFault(std::string_view json);
 // The number of tasks that a caller asks for, {"Replicas": 3}; nothing if it is none.
 std::optional<uint64_t> replicasIn(std::string_view message);

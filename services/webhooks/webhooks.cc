@@ -29,6 +29,7 @@ base::Task<std::string> Webhooks::create(std::string request) {
   std::string token(cluster::makeTokenSecret().reveal());
   Webhook hook = *decodeWebhook(webhookId(token), request);
   hook.created = base::rfc3339Now();
+  if (hook.action == Webhook::Action::sync) stacks_->requireLink(hook.stack);
   if (!hook.service.empty()) {
     const Service& service = parts_.edits.service(hook.service);
     if (hook.action == Webhook::Action::scale && service.asked.mode != Mode::replicated)
@@ -63,8 +64,8 @@ void Webhooks::addRoutes(catalog::ApiRoutes& routes) {
       {"GET", "/drover/webhooks", "webhook.read", "Lists webhooks.", 0, 200, "/drover/hooks"},
       [this](const auto&) { return list(); });
   routes.add({"POST", "/drover/webhooks", "webhook.create",
-              "Creates a webhook and returns its token once. Body: `Action` (`scale` or `update`), "
-              "`Service`, `By`, `Min`, `Max`.",
+              "Creates a webhook and returns its token once. Body: `Action` (`scale`, `update` or "
+              "`sync`), `Service`, `Stack`, `By`, `Min`, `Max`.",
               maxWebhook, 201, "/drover/hooks"},
              [this](const auto& request) { return create(request.body); });
   routes.add({"POST", "/drover/webhooks/{id}", "webhook.run",
@@ -80,7 +81,10 @@ base::Task<std::string> Webhooks::call(std::string id, std::string body) {
   std::optional<Webhook> hook = parts_.store.get(webhookKind, id);
   if (!hook) throw ApiError(404, "no such webhook");
   Done done;
-  if (hook->action == Webhook::Action::update) {
+  if (hook->action == Webhook::Action::sync) {
+    stacks_->requireLink(hook->stack);
+    stacks_->startSync(hook->stack);
+  } else if (hook->action == Webhook::Action::update) {
     done = beginUpdates(*hook, body);
   } else {
     std::optional<uint64_t> asked = replicasIn(body);
@@ -90,6 +94,7 @@ base::Task<std::string> Webhooks::call(std::string id, std::string body) {
   }
   base::JsonWriter json;
   json.object().members("Services", done.services);
+  if (hook->action == Webhook::Action::sync) json.member("Stack", hook->stack);
   if (done.isScaled) json.member("Replicas", done.replicas);
   co_return json.endObject().text() + "\n";
 }

@@ -18,6 +18,16 @@ namespace services {
 
 inline constexpr size_t maxWebhookBody = 1024 * 1024;  // bytes; GitHub's are the largest by far
 
+// What the sync action needs from the stacks, which are built on services.
+class GitStacks {
+ public:
+  virtual ~GitStacks() = default;
+  // Throws unless the stack is deployed from Git.
+  virtual void requireLink(const std::string& stack) const = 0;
+  // Starts a sync, and returns before it ends.
+  virtual void startSync(const std::string& stack) = 0;
+};
+
 class Webhooks {
  public:
   struct Parts : catalog::Runtime {
@@ -34,6 +44,9 @@ class Webhooks {
   // Adds the routes under /drover/webhooks. They name a webhook by its ID, because paths are
   // logged.
   void addRoutes(catalog::ApiRoutes& routes);
+
+  // `stacks` must outlive every call.
+  void setGitStacks(GitStacks& stacks) { stacks_ = &stacks; }
 
   // `body`: what the caller sent. Services are updated afterwards, which the log tells of:
   // registries wait for a fraction of a second. Returns the JSON of the response.
@@ -53,6 +66,7 @@ class Webhooks {
   base::Task<> update(std::string service);
 
   Parts parts_;
+  GitStacks* stacks_ = nullptr;
   std::map<std::string, bool> updating_;  // services, and whether there was another call since
   base::Scope tasks_;
 };

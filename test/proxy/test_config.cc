@@ -147,6 +147,7 @@ storage_min_free: 5
 storage_restic: /opt/restic
 history: off
 history_max_bytes: 64MiB
+compose_program: /opt/compose
 )");
   Config want;
   want.engine = {"/e.sock"};
@@ -207,6 +208,7 @@ history_max_bytes: 64MiB
   want.idleTimeout = 2h;
   want.connectTimeout = 1min;
   want.graceTime = 0ms;
+  want.composeProgram = "/opt/compose";
   want.history = false;
   want.historyMaxBytes = size_t{64} << 20;
   want.keepRemoved = 2h;

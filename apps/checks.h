@@ -1,0 +1,42 @@
+#pragma once
+
+// Checks the specs of a stack against the cluster, before anything is written.
+
+#include "apps/model/request.h"
+#include "apps/stacks.h"
+
+namespace apps {
+
+class Checks {
+ public:
+  // All must outlive it.
+  Checks(Site site, const Stacks& stacks, scheduler::Scheduler& scheduler,
+         const ingress::Balancer& balancer)
+      : site_(site), stacks_(stacks), scheduler_(scheduler), balancer_(balancer) {}
+
+  // Pins each image to the digest that its registry has. An image that is not looked up, or whose
+  // lookup fails, keeps the digest with which it runs. The arguments must outlive the task.
+  base::Task<> resolveImages(const Stack& stack, ResolveImages mode, StackSpecs& wanted,
+                             Plan& plan);
+
+  // Throws base::ApiError if the plan's changes could not be applied. Otherwise it adds warnings,
+  // and says which services fit on no node. The arguments must outlive the task.
+  base::Task<> check(const StackSpecs& wanted, const StackSpecs& live, bool liftsProtection,
+                     Plan& plan);
+
+ private:
+  void checkData(const StackSpecs& wanted, const StackSpecs& live) const;
+  void checkReferences(const std::string& spec, const StackSpecs& wanted) const;
+  void checkPorts(const StackSpecs& wanted, const StackSpecs& live) const;
+  std::string whyUnplaced(const services::Service& service, bool isNew);
+
+  Site site_;
+  const Stacks& stacks_;
+  scheduler::Scheduler& scheduler_;
+  const ingress::Balancer& balancer_;
+};
+
+// Throws base::ApiError if the service is protected against this action: "update" or "remove".
+void guardService(const services::Service& service, std::string_view action);
+
+}  // namespace apps

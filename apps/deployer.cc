@@ -1,0 +1,149 @@
+#include "apps/deployer.h"
+
+#include "apps/sources.h"
+#include "base/wall_clock.h"
+
+namespace apps {
+namespace {
+
+constexpr base::milliseconds convergencePoll(200), applyAgainAfter(1000);
+constexpr int applyAttempts = 3;
+// A deploy stores its content before the revision that refers to it.
+constexpr std::chrono::minutes orphansStayFor(10);
+
+}  // namespace
+
+void reportFailure(Site site, hooks::Module& hooks, const std::string& stack,
+                   const std::string& error) {
+  site.context.log.warn("failed to deploy a stack", {{"stack", stack}, {"reason", error}});
+  hooks.runner.tell(
+      hooks.watch.made("deploy-failed", "stack " + stack + " could not be deployed: " + error));
+}
+
+Deployer::Deployer(Site site, Stacks& stacks, StackEdits& edits, hooks::Module& hooks)
+    : site_(site),
+      stacks_(stacks),
+      edits_(edits),
+      hooks_(hooks),
+      controller_(site.context, {.name = "stacks", .runsOn = catalog::RunsOn::leader},
+                  [this] { reconcile(); }),
+      collector_(
+          site.context,
+          {.name = "stack-revisions",
+           .runsOn = catalog::RunsOn::leader,
+           .resync = orphansStayFor,
+           .wakesOnNodes = false},
+          [this] { return collectContent(); }, [this] { orphans_.clear(); }) {
+  stacks.onChange([this] { controller_.wake(); });
+}
+
+void Deployer::reconcile() {
+  if (!controller_.hasTasks()) busy_.clear();  // leaving the cluster cancels them
+  if (!site_.context.leadership.hasQuorum()) return;
+  for (const auto& [name, stack] : stacks_.all()) {
+    if (!stack.current().isUnderWay()) continue;
+    controller_.wakeAfter(convergencePoll);
+    if (busy_.contains(name)) continue;
+    Verdict verdict;
+    if (stack.current().state == Revision::State::converging) {
+      auto services = stacks_.services(name);
+      verdict = services.empty() ? Verdict{true, "its services were removed"}
+                                 : verdictOf(stacks_.progress(name, services[name]));
+      if (!verdict.isFinal) continue;
+    }
+    busy_.insert(name);
+    controller_.spawn(work(stack, std::move(verdict)));
+  }
+}
+
+base::Task<> Deployer::work(Stack stack, Verdict verdict) {
+  co_await base::sleepFor(site_.context.loop, base::milliseconds(0));  // after the pass
+  base::Task<> step = verdict.isFinal ? finish(stack, verdict.error) : apply(stack);
+  const base::Status done = co_await base::statusOf(std::move(step));
+  if (!done.ok()) {
+    site_.context.log.warn("failed to continue the deploy of a stack, retrying",
+                           {{"stack", stack.name}, {"reason", done.why()}});
+    co_await base::sleepFor(site_.context.loop, applyAgainAfter);
+  }
+  busy_.erase(stack.name);
+  controller_.wake();
+}
+
+base::Task<> Deployer::apply(const Stack& stack) {
+  const std::function<bool()> isWanted = [this, &stack] {
+    const Stack* now = stacks_.find(stack.name);
+    return site_.context.leadership.isLeader() && now && now->id == stack.id &&
+           now->version() == stack.version() && now->current().state == Revision::State::applying;
+  };
+  // A conflict with a client or with the former leader passes.
+  for (int attempt = 1;; attempt++) {
+    base::Task<> edits = edits_.apply(stack, isWanted);
+    const base::Status applied = co_await base::statusOf(std::move(edits));
+    if (!isWanted()) co_return;
+    if (applied.ok()) break;
+    if (applied.code() == 503) applied.throwIfFailed();
+    if (attempt == applyAttempts || applied.code() == jobFailedStatus)
+      co_return co_await finish(stack, applied.why());
+    co_await base::sleepFor(site_.context.loop, applyAgainAfter);
+  }
+  const std::function<bool(Stack&)> change = [&](Stack& now) {
+    if (now.version() != stack.version() || now.current().state != Revision::State::applying)
+      return false;
+    now.revisions.back().state = Revision::State::converging;
+    now.revisions.back().appliedAt = base::wallTime().count();
+    return true;
+  };
+  co_await stacks_.update(stack.id, change);
+}
+
+base::Task<> Deployer::finish(const Stack& stack, std::string error) {
+  const Revision& revision = stack.current();
+  if (error.empty()) {
+    co_await edits_.prune(stack);
+  } else {
+    error = redactionFor(revision, stacks_.content(revision).source).apply(std::move(error));
+  }
+  const bool hasServices = !stacks_.services(stack.name).empty();
+  bool isStored = false;
+  const std::function<bool(Stack&)> change = [&](Stack& now) {
+    isStored = now.version() == revision.number && now.current().isUnderWay();
+    if (!isStored) return false;
+    now.revisions.back().state =
+        error.empty() ? Revision::State::deployed : Revision::State::failed;
+    now.revisions.back().error = error;
+    if (error.empty() || !revision.rollsBackOnFailure || revision.rollbackTo || !now.lastGood() ||
+        !hasServices)
+      return true;
+    Revision back = rollbackTo(*now.lastGood());
+    back.author = revision.author;
+    back.message = "revision " + std::to_string(revision.number) + " failed";
+    back.rollsBackOnFailure = true;
+    now.add(std::move(back));
+    return true;
+  };
+  co_await stacks_.update(stack.id, change);
+  if (isStored && !error.empty()) reportFailure(site_, hooks_, stack.name, error);
+  if (isStored && error.empty())
+    site_.context.log.info("stack deployed",
+                           {{"stack", stack.name}, {"revision", revision.number}});
+}
+
+base::Task<> Deployer::collectContent() {
+  std::set<std::string> unused;
+  site_.context.agent.eachObject(std::string(contentKind.prefix),
+                                 [&](const std::string& key, const auto&) {
+                                   unused.insert(key.substr(contentKind.prefix.size()));
+                                 });
+  for (const auto& each : stacks_.all()) {
+    for (const Revision& revision : each.second.revisions) unused.erase(revision.content);
+  }
+  if (site_.context.leadership.isDegraded()) unused.clear();  // a silent node may have the revision
+  std::erase_if(orphans_, [&](const auto& each) { return !unused.contains(each.first); });
+  const base::Time now = site_.context.loop.now();
+  for (const std::string& each : unused) {
+    if (now - orphans_.try_emplace(each, now).first->second >= orphansStayFor)
+      co_await site_.context.store.erase(contentKind, each, catalog::Wait::quorum, "");
+  }
+}
+
+}  // namespace apps

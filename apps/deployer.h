@@ -1,0 +1,40 @@
+#pragma once
+
+// Runs on the leader. It applies each stack's current revision, waits for the services, and stores
+// the result. The revision's state is all that a new leader needs to continue.
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "apps/stack_edits.h"
+#include "hooks/module.h"
+
+namespace apps {
+
+class Deployer {
+ public:
+  // All must outlive it.
+  Deployer(Site site, Stacks& stacks, StackEdits& edits, hooks::Module& hooks);
+
+ private:
+  void reconcile();
+  base::Task<> work(Stack stack, Verdict verdict);
+  base::Task<> apply(const Stack& stack);
+  base::Task<> finish(const Stack& stack, std::string error);
+  base::Task<> collectContent();
+
+  Site site_;
+  Stacks& stacks_;
+  StackEdits& edits_;
+  hooks::Module& hooks_;
+  std::set<std::string> busy_;                 // names of stacks
+  std::map<std::string, base::Time> orphans_;  // content of no revision, and since when
+  catalog::Controller controller_, collector_;
+};
+
+// Logs a failure, and sends it to the notification targets.
+void reportFailure(Site site, hooks::Module& hooks, const std::string& stack,
+                   const std::string& error);
+
+}  // namespace apps

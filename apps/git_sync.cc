@@ -1,0 +1,123 @@
+#include "apps/git_sync.h"
+
+#include <algorithm>
+
+#include "apps/deployer.h"
+#include "apps/model/stopping.h"
+#include "base/fault.h"
+
+namespace apps {
+
+GitSync::GitSync(Site site, Stacks& stacks, Git& git, Planner& planner, hooks::Module& hooks)
+    : site_(site),
+      stacks_(stacks),
+      git_(git),
+      planner_(planner),
+      hooks_(hooks),
+      controller_(site.context, {.name = "git", .runsOn = catalog::RunsOn::leader},
+                  [this] { poll(); }),
+      tasks_(base::tellFaults(site.context.log, "Git syncs")) {
+  stacks.onChange([this] { controller_.wake(); });
+  site.services.webhooks.setGitStacks(*this);
+}
+
+void GitSync::requireLink(const std::string& stack) const {
+  if (!stacks_.get(stack).git)
+    throw base::ApiError(409, "stack " + stack +
+                                  " is not linked to Git; deploy it with \"docker drover stack "
+                                  "deploy --git URL\"");
+}
+
+void GitSync::poll() {
+  std::erase_if(polledAt_, [this](const auto& each) { return !stacks_.find(each.first); });
+  if (!site_.context.leadership.hasQuorum()) return;
+  const base::Time now = site_.context.loop.now();
+  for (const auto& [name, stack] : stacks_.all()) {
+    if (!stack.git || stack.git->poll.count() == 0) continue;
+    base::Time& last = polledAt_.try_emplace(name, now).first->second;
+    if (now >= last + stack.git->poll) {
+      last = now;
+      if (!syncing_.contains(name)) startSync(name);
+    }
+    controller_.wakeAt(last + stack.git->poll);
+  }
+}
+
+void GitSync::startSync(const std::string& stack) {
+  if (syncing_.insert_or_assign(stack, true).second) tasks_.spawn(keepSyncing(stack));
+}
+
+// A push during a sync may come too late for it.
+base::Task<> GitSync::keepSyncing(std::string name) {
+  while (std::exchange(syncing_[name], false)) {
+    try {
+      co_await syncNewCommit(name);
+    } catch (const std::exception& error) {
+      site_.context.log.warn("failed to sync a stack", {{"stack", name}, {"reason", error.what()}});
+    }
+  }
+  syncing_.erase(name);
+}
+
+base::Task<> GitSync::syncNewCommit(std::string name) {
+  const Stack stack = stacks_.copyOf(name);
+  auto services = stacks_.services(name);
+  // A push does not undo `stack stop` or `docker stack rm`.
+  const bool isRemoved = services.empty() && stack.git && stack.current().error.empty();
+  if (!stack.git || isRemoved ||
+      std::ranges::any_of(services[name], [](const auto* each) { return isStopped(each->spec); }))
+    co_return;
+  DeployRequest request;
+  request.stack = name;
+  request.author = stack.git->author;
+  request.version = stack.version();
+  request.resolve = ResolveImages::changed;
+  request.isSync = true;
+  request.git = stack.git;
+  request.git->error.clear();
+  std::string commit = stack.git->commit, error;
+  try {
+    const Git::Head head = co_await git_.resolve(stack.git->remote);
+    if (head.commit != commit) {
+      request.git->commit = head.commit;
+      co_await planner_.deploy(request);
+      co_return;
+    }
+    // An error that names the commit stays until the next one.
+    if (stack.git->error.starts_with("commit ")) co_return;
+  } catch (const base::ApiError& failure) {
+    error = failure.what();
+    // A failure of the server or of the cluster is not the commit's, which is tried again.
+    if (failure.status() < 500 && request.git->commit != commit) {
+      commit = request.git->commit;
+      error = "commit " + commit.substr(0, 12) + ": " + error;
+    }
+  }
+  if (error != stack.git->error) co_await recordResult(stack, commit, error);
+}
+
+base::Task<> GitSync::recordResult(Stack stack, std::string commit, std::string error) {
+  bool isNews = false;
+  const std::function<bool(Stack&)> change = [&](Stack& now) {
+    if (now.version() != stack.version() || !now.git || now.git->commit != stack.git->commit)
+      return false;
+    // The text of a server's failure may differ each time.
+    isNews = now.git->commit != commit || now.git->error.empty() != error.empty();
+    now.git->commit = commit;
+    now.git->error = error;
+    return isNews;
+  };
+  co_await stacks_.update(stack.id, change);
+  if (isNews && !error.empty()) reportFailure(site_, hooks_, stack.name, error);
+}
+
+base::Task<std::string> GitSync::sync(DeployRequest request) {
+  requireLink(request.stack);
+  request.git = stacks_.get(request.stack).git;
+  request.git->commit.clear();
+  request.git->error.clear();
+  request.isSync = stacks_.get(request.stack).current().error.empty();
+  return planner_.deploy(std::move(request));
+}
+
+}  // namespace apps

@@ -1,0 +1,42 @@
+#pragma once
+
+// Deploys the new commits of stacks that are linked to Git. The leader polls, and any node serves a
+// webhook or a request. A commit is tried once, unless a user asks again.
+
+#include <map>
+#include <string>
+
+#include "apps/planner.h"
+#include "hooks/module.h"
+
+namespace apps {
+
+class GitSync : public services::GitStacks {
+ public:
+  // All must outlive it.
+  GitSync(Site site, Stacks& stacks, Git& git, Planner& planner, hooks::Module& hooks);
+
+  // Deploys the commit that the ref names now. Returns the plan, and throws base::ApiError.
+  base::Task<std::string> sync(DeployRequest request);
+
+  void requireLink(const std::string& stack) const override;
+  void startSync(const std::string& stack) override;
+
+ private:
+  void poll();
+  base::Task<> keepSyncing(std::string name);
+  base::Task<> syncNewCommit(std::string name);
+  base::Task<> recordResult(Stack stack, std::string commit, std::string error);
+
+  Site site_;
+  Stacks& stacks_;
+  Git& git_;
+  Planner& planner_;
+  hooks::Module& hooks_;
+  std::map<std::string, base::Time> polledAt_;  // by stack
+  std::map<std::string, bool> syncing_;         // stacks, and whether to look once more
+  catalog::Controller controller_;
+  base::Scope tasks_;
+};
+
+}  // namespace apps

@@ -1,0 +1,121 @@
+#include "apps/model/convergence.h"
+
+#include <algorithm>
+
+#include "apps/model/stopping.h"
+#include "services/plan/plan.h"
+
+namespace apps {
+namespace {
+
+using ProgressState = ServiceProgress::State;
+
+constexpr uint64_t toleratedFailures = 2;
+// A global service without tasks may yet get some.
+constexpr std::chrono::seconds firstTasksWithin(3);
+
+struct TaskTally {
+  uint64_t stable = 0, completed = 0, failed = 0, pending = 0;
+  uint64_t starting = 0;  // live, and neither stable nor pending
+  std::string error, pendingReason;
+};
+
+TaskTally tallyTasks(const services::Service& service, std::span<const services::Task* const> tasks,
+                     const Observation& seen, ServiceProgress& progress) {
+  const auto monitor = seen.isChanged ? service.asked.update.monitor : services::Instant(0);
+  TaskTally tally;
+  for (const services::Task* task : tasks) {
+    const bool isCurrent = task->revision == service.revision;
+    const bool runs = task->state == services::State::running && isWanted(*task);
+    if (runs && isCurrent && task->ran + monitor <= seen.now) {
+      tally.stable++;
+      progress.lastStart = std::max(progress.lastStart, task->ran);
+    } else if (isLive(*task) && task->state == services::State::pending && !task->error.empty()) {
+      tally.pending++;
+      tally.pendingReason = task->error;
+    } else if (isLive(*task)) {
+      tally.starting++;
+    } else if (isCurrent && task->state == services::State::complete) {
+      tally.completed += task->iteration == service.iteration;
+    } else if (isCurrent && task->state >= services::State::failed) {
+      tally.failed += task->changed >= seen.since;
+      if (task->created < progress.lastFailure) continue;
+      progress.lastFailure = task->created;
+      tally.error = task->error;
+    }
+  }
+  return tally;
+}
+
+bool hasConverged(const services::Service& service, const TaskTally& tally,
+                  const Observation& seen) {
+  const services::Spec& spec = service.asked;
+  if (service.status.isUnderWay() || tally.starting + tally.pending > 0) return false;
+  const bool mayEnd =
+      isJob(spec.mode) || spec.restart.condition != services::RestartPolicy::Condition::any;
+  const uint64_t done = (isJob(spec.mode) ? 0 : tally.stable) + (mayEnd ? tally.completed : 0);
+  if (!isGlobal(spec.mode)) return done >= spec.replicas;
+  if (isJob(spec.mode) && tally.stable > 0) return false;
+  return done > 0 || (tally.stable + tally.failed == 0 && seen.now > seen.since + firstTasksWithin);
+}
+
+}  // namespace
+
+ServiceProgress progressOf(const services::Service& service,
+                           std::span<const services::Task* const> tasks, const Observation& seen) {
+  const services::Progress counts = services::progressOf(service, tasks);
+  ServiceProgress progress{.name = service.asked.name,
+                           .running = isJob(service.asked.mode) ? counts.completed : counts.running,
+                           .desired = counts.desired};
+  const TaskTally tally = tallyTasks(service, tasks, seen, progress);
+  const services::UpdateStatus& status = service.status;
+  const std::string cause = tally.error.empty() ? "" : ": " + tally.error;
+  auto as = [&progress](ProgressState state, std::string message) {
+    progress.state = state;
+    progress.message = std::move(message);
+    return progress;
+  };
+  if (isStopped(service.spec)) return as(ProgressState::stopped, "");
+  if (status.isPaused() && status.message.find("io.drover.update.canary") != std::string::npos)
+    return as(ProgressState::starting, status.message);
+  if (status.isPaused()) return as(ProgressState::failed, "its update has paused" + cause);
+  if (status.isRollback() && seen.isChanged && seen.hasDeadline)
+    return as(ProgressState::failed, "it has rolled back: " + status.message);
+  if (hasConverged(service, tally, seen)) return as(ProgressState::ready, "");
+  const bool isOutOfAttempts =
+      tally.failed > 0 && tally.starting + tally.pending == 0 &&
+      seen.now > progress.lastFailure + service.asked.restart.delay + firstTasksWithin &&
+      tally.stable == 0;
+  if (tally.failed > toleratedFailures * std::max<uint64_t>(1, progress.desired) || isOutOfAttempts)
+    return as(isOutOfAttempts ? ProgressState::failed : ProgressState::failing,
+              "its tasks fail" + cause);
+  if (seen.hasDeadline &&
+      seen.now > std::max(seen.since, progress.lastStart) + service.asked.progressDeadline)
+    return as(ProgressState::failed, "it has made no progress before its deadline" +
+                                         (tally.pending ? ": " + tally.pendingReason : cause));
+  if (tally.pending > 0) return as(ProgressState::blocked, tally.pendingReason);
+  return as(ProgressState::starting, tally.failed > 0      ? "a task has failed" + cause
+                                     : status.isUnderWay() ? "updating"
+                                     : progress.running < progress.desired
+                                         ? "starting"
+                                         : "verifying that its tasks are stable");
+}
+
+Verdict verdictOf(std::span<const ServiceProgress> all) {
+  services::Instant lastStart{0};
+  bool isStarting = false, isDone = true;
+  for (const ServiceProgress& each : all) {
+    if (each.state == ProgressState::ready) lastStart = std::max(lastStart, each.lastStart);
+    isStarting |= each.state == ProgressState::starting;
+    isDone &= each.state == ProgressState::ready || each.state == ProgressState::stopped;
+  }
+  for (const ServiceProgress& each : all) {
+    // An application often exits until its database is up, so it gets a further attempt.
+    if (each.state == ProgressState::failed ||
+        (each.state == ProgressState::failing && !isStarting && each.lastFailure > lastStart))
+      return {true, "service " + each.name + ": " + each.message};
+  }
+  return {isDone};
+}
+
+}  // namespace apps

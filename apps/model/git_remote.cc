@@ -1,0 +1,53 @@
+#include "apps/model/git_remote.h"
+
+#include <re2/re2.h>
+
+#include "base/api_error.h"
+#include "docker/compose_project.h"
+
+namespace apps {
+
+std::string GitRemote::text() const {
+  const std::string place = ref + (directory.empty() ? "" : ":" + directory);
+  return url + (place.empty() ? "" : "#" + place);
+}
+
+GitRemote readGitRemote(const rapidjson::Value& json) {
+  constexpr size_t maxWord = 1024, maxKeys = size_t{64} * 1024;
+  auto read = [&json](const char* name, size_t limit) {
+    const std::string_view text = base::text(json, name);
+    if (text.size() > limit) throw base::ApiError(400, std::string(name) + " is too long");
+    return std::string(text);
+  };
+  GitRemote remote{read("URL", maxWord),    read("Ref", maxWord), read("Dir", maxWord),
+                   read("Secret", maxWord), read("CA", maxKeys),  read("HostKey", maxKeys)};
+  if (std::string url, ref, directory;
+      RE2::FullMatch(remote.url, "([^#]*)#([^:]*):?(.*)", &url, &ref, &directory)) {
+    remote.url = url;
+    if (!ref.empty()) remote.ref = ref;
+    if (!directory.empty()) remote.directory = directory;
+  }
+  // No message repeats the URL, because it may contain a password.
+  if (RE2::PartialMatch(remote.url, "^https?://[^/]*@|^[a-z]+://[^/:]*:[^/]*@"))
+    throw base::ApiError(400,
+                         "the Git URL must not contain credentials; store USER:TOKEN in a secret, "
+                         "and name it with --secret");
+  if (!RE2::FullMatch(remote.url, R"((https://|ssh://(\w[\w.-]*@)?)[\w\[][\w.:\[\]-]*/[!-~]+|)"
+                                  R"(\w[\w.-]*@\w[\w.-]*:[\w/~.][!-~]*)"))
+    throw base::ApiError(400,
+                         "the Git URL must be https://HOST/PATH, ssh://USER@HOST/PATH or "
+                         "USER@HOST:PATH");
+  if (!RE2::FullMatch(remote.ref, R"((\w[\w./+@-]*)?)"))
+    throw base::ApiError(400, "the Git ref must be the name of a branch or tag, or a commit ID");
+  const std::optional<std::string> directory = docker::resolvePath("", "./" + remote.directory);
+  if (!directory) throw base::ApiError(400, "the directory must be within the repository");
+  remote.directory = *directory;
+  return remote;
+}
+
+void writeGitRemote(base::JsonWriter& json, const GitRemote& remote) {
+  json.member("URL", remote.url).member("Ref", remote.ref).member("Dir", remote.directory);
+  json.member("Secret", remote.secret).member("CA", remote.ca).member("HostKey", remote.hostKey);
+}
+
+}  // namespace apps

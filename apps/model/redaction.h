@@ -1,0 +1,28 @@
+#pragma once
+
+// Removes passwords from messages and plans, which other programs build from a stack's files. Pure.
+
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "apps/model/stack.h"
+
+namespace apps {
+
+// Returns whether a variable's name suggests a password.
+bool isSecretName(const std::string& name);
+
+class Redaction {
+ public:
+  void add(const std::string& secret);
+  // Adds the variables with such names, also those that the files assign.
+  void add(const Source& source);
+
+  std::string apply(std::string text) const;
+
+ private:
+  std::set<std::string, std::greater<>> secrets_;  // a text comes before its own beginning
+};
+
+}  // namespace apps

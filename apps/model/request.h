@@ -1,0 +1,41 @@
+#pragma once
+
+// A request to deploy a stack, and its limits. Pure. The functions throw base::ApiError.
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "apps/model/stack.h"
+#include "catalog/api_routes.h"
+
+namespace apps {
+
+// Which images are looked up in their registries, as for `docker stack deploy --resolve-image`.
+enum class ResolveImages { always, changed, never };
+
+struct DeployRequest {
+  std::string stack, author;
+  std::optional<uint64_t> version;  // the revision that the client has seen
+  bool isDryRun = false, overwritesDrift = false, liftsProtection = false;
+  ResolveImages resolve = ResolveImages::always;
+
+  Source source;  // without files unless they were sent
+  std::optional<GitLink> git;
+  std::optional<TemplateOrigin> origin;
+  std::set<std::string> unset;  // variables
+  bool hasProfiles = false;
+  std::string message;
+  std::optional<bool> rollsBackOnFailure;  // unset: as in the current revision
+  docker::Variables registryAuth;
+  bool isSync = false;  // new files that change no object are no revision
+};
+
+DeployRequest readDeployRequest(const catalog::ApiRequest& request);
+// Returns a parameter that names a revision.
+std::optional<uint64_t> revisionParameter(const docker::Query& query, const std::string& name);
+
+// Checks the paths and sizes of the files, and fills in the default Compose files.
+void checkFiles(Source& source);
+
+}  // namespace apps

@@ -1,0 +1,209 @@
+#include "apps/model/stack.h"
+
+#include <algorithm>
+#include <array>
+
+#include "apps/model/json_edit.h"
+#include "base/api_error.h"
+#include "base/base64.h"
+#include "base/rfc3339.h"
+#include "base/utf8.h"
+#include "docker/image_reference.h"
+
+namespace apps {
+namespace {
+
+constexpr std::array<std::string_view, 5> storedStates{"applying", "converging", "deployed",
+                                                       "failed", "superseded"};
+
+void writeRevision(base::JsonWriter& json, const Revision& revision) {
+  json.object().member("Number", revision.number).member("Content", revision.content);
+  json.member("CreatedAt", revision.created).member("Author", revision.author);
+  json.member("Message", revision.message).member("Commit", revision.commit);
+  if (const auto& origin = revision.origin) {
+    json.object("Template").member("Catalog", origin->catalog).member("Name", origin->name);
+    json.member("Version", origin->version).member("Format", origin->format);
+    json.member("Digest", origin->digest).endObject();
+  }
+  json.member("RollbackTo", revision.rollbackTo).member("RollsBack", revision.rollsBackOnFailure);
+  json.object("Replicas");
+  for (const auto& [service, count] : revision.replicas) json.member(service, count);
+  json.endObject().members("Changed", revision.changed);
+  json.member("State", storedStates.at(static_cast<size_t>(revision.state)));
+  json.member("AppliedAt", revision.appliedAt).member("Error", revision.error).endObject();
+}
+
+Revision readRevision(const Json& json) {
+  auto text = [&json](std::string_view path) { return plainText(at(json, path)); };
+  Revision revision;
+  revision.number = base::number(json, "Number");
+  revision.content = text("Content");
+  revision.created = text("CreatedAt");
+  revision.author = text("Author");
+  revision.message = text("Message");
+  revision.commit = text("Commit");
+  if (base::member(json, "Template"))
+    revision.origin = {text("Template.Catalog"), text("Template.Name"), text("Template.Version"),
+                       text("Template.Format"), text("Template.Digest")};
+  revision.rollbackTo = base::number(json, "RollbackTo");
+  revision.rollsBackOnFailure = base::isTrue(json, "RollsBack");
+  for (const auto& [service, count] : membersOf(at(json, "Replicas")))
+    revision.replicas[service] = count->IsUint64() ? count->GetUint64() : 0;
+  revision.changed = base::texts(json, "Changed");
+  const auto state = std::ranges::find(storedStates, text("State"));
+  revision.state = state == storedStates.end()
+                       ? Revision::State::failed
+                       : static_cast<Revision::State>(state - storedStates.begin());
+  revision.appliedAt = static_cast<int64_t>(base::number(json, "AppliedAt"));
+  revision.error = text("Error");
+  return revision;
+}
+
+void writeSpecMap(base::JsonWriter& json, const char* name, const Labels& specs) {
+  json.object(name);
+  for (const auto& [each, spec] : specs) json.raw(each, spec);
+  json.endObject();
+}
+
+}  // namespace
+
+const Revision* Stack::find(uint64_t number) const {
+  auto found = std::ranges::find(revisions, number, &Revision::number);
+  return found == revisions.end() ? nullptr : &*found;
+}
+
+const Revision* Stack::lastGood() const {
+  const Revision* good = nullptr;
+  for (const Revision& each : revisions) {
+    if (each.state == Revision::State::deployed && &each != &current()) good = &each;
+  }
+  return good;
+}
+
+void Stack::add(Revision revision) {
+  revision.number = version() + 1;
+  revision.created = base::rfc3339Now();
+  if (!revisions.empty() && current().isUnderWay())
+    revisions.back().state = Revision::State::superseded;
+  revisions.push_back(std::move(revision));
+  if (revisions.size() > maxRevisions)
+    revisions.erase(revisions.begin() + (lastGood() == &revisions.front() ? 1 : 0));
+}
+
+std::string Stack::authFor(std::string_view image) const {
+  const std::optional<docker::ImageReference> reference = docker::parseImageReference(image);
+  auto found = reference ? registryAuth.find(reference->domain) : registryAuth.end();
+  return found == registryAuth.end() ? "" : found->second;
+}
+
+Revision rollbackTo(const Revision& earlier) {
+  Revision revision;
+  revision.content = earlier.content;
+  revision.commit = earlier.commit;
+  revision.origin = earlier.origin;
+  revision.rollbackTo = earlier.number;
+  return revision;
+}
+
+void writeSource(base::JsonWriter& json, const Source& source) {
+  docker::Files texts, binaries;
+  for (const auto& [path, content] : source.files) {
+    if (base::isText(content)) {
+      texts[path] = content;
+    } else {
+      binaries[path] = base::toBase64(content);
+    }
+  }
+  json.members("Files", texts).members("BinaryFiles", binaries);
+  json.members("ComposeFiles", source.composeFiles).members("Profiles", source.profiles);
+  json.members("Variables", source.variables).members("Environment", source.environment);
+}
+
+Source readSource(const rapidjson::Value& json) {
+  Source source{base::textMap(json, "Files"), base::texts(json, "ComposeFiles"),
+                base::texts(json, "Profiles"), textMembers(at(json, "Variables")),
+                textMembers(at(json, "Environment"))};
+  for (const auto& [path, encoded] : base::textMap(json, "BinaryFiles")) {
+    std::optional<std::string> content = base::fromBase64(encoded);
+    if (!content) throw base::ApiError(400, "BinaryFiles: " + path + " is not valid base64");
+    source.files[path] = std::move(*content);
+  }
+  return source;
+}
+
+std::string encode(const Stack& stack) {
+  base::JsonWriter json;
+  json.object().member("Name", stack.name).members("RegistryAuth", stack.registryAuth);
+  if (const auto& git = stack.git) {
+    writeGitRemote(json.object("Git"), git->remote);
+    json.members("Files", git->files).member("Poll", git->poll.count());
+    json.member("Author", git->author).member("Commit", git->commit);
+    json.member("Error", git->error).endObject();
+  }
+  json.list("Revisions");
+  for (const Revision& each : stack.revisions) writeRevision(json, each);
+  return json.endList().endObject().text();
+}
+
+std::optional<Stack> decodeStack(std::string_view id, std::string_view text) {
+  const JsonEdit json(text);
+  Stack stack{std::string(id), plainText(json["Name"]), {}, {}, textMembers(json["RegistryAuth"])};
+  for (const Json& each : base::elements(json["Revisions"]))
+    stack.revisions.push_back(readRevision(each));
+  if (stack.name.empty() || stack.revisions.empty()) return std::nullopt;
+  if (const Json& git = json["Git"]; git.IsObject()) {
+    Labels member = base::textMap(json.json(), "Git");
+    stack.git = {{member["URL"], member["Ref"], member["Dir"], member["Secret"], member["CA"],
+                  member["HostKey"]},
+                 base::texts(git, "Files"),
+                 std::chrono::seconds(base::number(git, "Poll")),
+                 member["Author"],
+                 member["Commit"],
+                 member["Error"]};
+  }
+  return stack;
+}
+
+// Data that equals one of the files is stored as that file's path.
+std::string encode(const Content& content) {
+  base::JsonWriter json;
+  writeSource(json.object(), content.source);
+  writeSpecMap(json, "networks", content.specs.networks);
+  writeSpecMap(json, "services", content.specs.services);
+  const docker::Files& files = content.source.files;
+  for (const DataNames& names : dataKinds) {
+    json.object(names.composeKey);
+    for (const auto& [name, data] : content.specs.data(names.kind)) {
+      json.object(name).raw("Spec", data.spec);
+      auto file = std::ranges::find(files, data.content, &docker::Files::value_type::second);
+      if (file != files.end()) {
+        json.member("File", file->first).endObject();
+      } else {
+        json.member("Data", base::toBase64(data.content)).endObject();
+      }
+    }
+    json.endObject();
+  }
+  return json.endObject().text();
+}
+
+std::optional<Content> decodeContent(std::string_view text) {
+  const JsonEdit json(text);
+  if (!json["services"].IsObject()) return std::nullopt;
+  Content content{readSource(json.json()), {}};
+  content.specs.networks = textMembers(json["networks"]);
+  content.specs.services = textMembers(json["services"]);
+  for (const DataNames& names : dataKinds) {
+    for (const auto& [name, data] : membersOf(json[names.composeKey])) {
+      auto file = content.source.files.find(std::string(base::text(*data, "File")));
+      content.specs.data(names.kind)[name] = {
+          plainText(at(*data, "Spec")),
+          file != content.source.files.end()
+              ? file->second
+              : base::fromBase64(base::text(*data, "Data")).value_or("")};
+    }
+  }
+  return content;
+}
+
+}  // namespace apps

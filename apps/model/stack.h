@@ -1,0 +1,103 @@
+#pragma once
+
+// A stack as the cluster stores it. The object stack/ID has its history and is small. The files and
+// specs of a revision are an object stack-revision/ID, which a rollback uses again. Pure.
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "apps/model/git_remote.h"
+#include "apps/model/specs.h"
+#include "apps/model/template_origin.h"
+#include "catalog/object_kind.h"
+#include "docker/compose_project.h"
+
+namespace apps {
+
+// What the user provided. For an application, the files are those of its template.
+struct Source {
+  docker::Files files;
+  std::vector<std::string> composeFiles, profiles;
+  docker::Variables variables;    // kept for later deploys
+  docker::Variables environment;  // from the client's shell, for these files only
+  bool operator==(const Source&) const = default;
+};
+
+struct Content {
+  Source source;
+  StackSpecs specs;
+};
+
+using ReplicaCounts = std::map<std::string, uint64_t>;  // by service
+
+struct Revision {
+  enum class State { applying, converging, deployed, failed, superseded };
+
+  uint64_t number = 0;
+  std::string content;  // its ID
+  std::string created, author, message;
+  std::string commit;  // URL#REF:DIR@ID if it is from Git
+  std::optional<TemplateOrigin> origin;
+  uint64_t rollbackTo = 0;
+  bool rollsBackOnFailure = false;
+  ReplicaCounts replicas;            // to set; all other services keep their count
+  std::vector<std::string> changed;  // services that the plan creates or updates
+  State state = State::applying;
+  int64_t appliedAt = 0;  // nanoseconds since 1970
+  std::string error;
+
+  bool isUnderWay() const { return state <= State::converging; }
+};
+
+struct GitLink {
+  GitRemote remote;
+  std::vector<std::string> files;  // below the remote's directory; empty for the default names
+  std::chrono::seconds poll{60};   // 0: only a request or a webhook syncs it
+  std::string author;
+  std::string commit;  // the last that was tried
+  std::string error;   // of the last sync
+};
+
+inline constexpr size_t maxRevisions = 10;
+
+struct Stack {
+  std::string id, name;
+  std::vector<Revision> revisions;  // the oldest first; never empty once it is stored
+  std::optional<GitLink> git;
+  docker::Variables registryAuth;  // X-Registry-Auth by registry; never shown
+
+  const Revision& current() const { return revisions.back(); }
+  uint64_t version() const { return revisions.empty() ? 0 : current().number; }
+  const Revision* find(uint64_t number) const;
+  // Returns the last revision before the current one that was deployed, or nullptr.
+  const Revision* lastGood() const;
+  // Numbers and appends a revision. The oldest is dropped, unless it is the last good one.
+  void add(Revision revision);
+  // Returns the credentials for an image, or an empty string.
+  std::string authFor(std::string_view image) const;
+};
+
+// Returns a revision with the content of an earlier one.
+Revision rollbackTo(const Revision& earlier);
+
+std::string encode(const Stack& stack);
+std::string encode(const Content& content);
+std::optional<Stack> decodeStack(std::string_view id, std::string_view json);
+std::optional<Content> decodeContent(std::string_view json);
+
+// The members Files, BinaryFiles, ComposeFiles, Profiles, Variables and Environment, which requests
+// and responses share with the stored form.
+void writeSource(base::JsonWriter& json, const Source& source);
+Source readSource(const rapidjson::Value& json);
+
+inline constexpr catalog::ObjectKind<Stack> stackKind{
+    "stack/", [](std::string_view id, const auto& stored) { return decodeStack(id, stored.value); },
+    encode, true};
+inline constexpr catalog::ObjectKind<Content> contentKind{
+    "stack-revision/",
+    [](std::string_view, const auto& stored) { return decodeContent(stored.value); }, encode, true};
+
+}  // namespace apps

@@ -1,0 +1,15 @@
+#pragma once
+
+// A stopped service has no tasks. Its spec says how to start it again, so that stopping needs no
+// revision and no other state. Pure.
+
+#include <string>
+
+namespace apps {
+
+bool isStopped(const std::string& spec);
+// Both return the spec unchanged if there is nothing to do. A job is not stopped.
+std::string stoppedSpec(const std::string& spec);
+std::string startedSpec(const std::string& spec);
+
+}  // namespace apps

@@ -1,0 +1,21 @@
+#include "apps/module.h"
+
+namespace apps {
+
+Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Module& overlay,
+               ingress::Module& ingress, services::Module& services, hooks::Module& hooks,
+               const StackSettings& settings, const std::string& stateDir)
+    : site{c, services, overlay},
+      git(c.loop, services.directory),
+      catalogs(c, git, stateDir),
+      stacks(site),
+      sources(stacks, git, catalogs),
+      checks(site, stacks, placement.scheduler, ingress.balancer),
+      planner(site, stacks, sources, checks, settings.composeProgram),
+      edits(site, stacks),
+      deployer(site, stacks, edits, hooks),
+      gitSync(site, stacks, git, planner, hooks) {
+  addStackRoutes(*this);
+}
+
+}  // namespace apps

@@ -1,0 +1,31 @@
+#pragma once
+
+// Builds and connects the classes of this folder.
+
+#include <string>
+
+#include "apps/deployer.h"
+#include "apps/git_sync.h"
+#include "apps/settings.h"
+#include "apps/stack_routes.h"
+
+namespace apps {
+
+struct Module {
+  Module(catalog::Context& c, scheduler::Module& placement, overlay::Module& overlay,
+         ingress::Module& ingress, services::Module& services, hooks::Module& hooks,
+         const StackSettings& settings, const std::string& stateDir);
+
+  const Site site;
+  Git git;
+  Catalogs catalogs;
+  Stacks stacks;
+  Sources sources;
+  Checks checks;
+  Planner planner;
+  StackEdits edits;
+  Deployer deployer;
+  GitSync gitSync;
+};
+
+}  // namespace apps

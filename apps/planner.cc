@@ -1,0 +1,187 @@
+#include "apps/planner.h"
+
+#include "apps/model/json_edit.h"
+#include "apps/model/mapping.h"
+#include "apps/tools/compose.h"
+
+namespace apps {
+namespace {
+
+[[noreturn]] void throwNewerRevision(const Stack& stack) {
+  throw base::ApiError(409, "stack " + stack.name + " has changed and is at revision " +
+                                std::to_string(stack.version()) +
+                                "; review the plan again before you deploy");
+}
+
+std::string whyDriftBlocks(const Draft& draft) {
+  std::string list;
+  for (const Change& each : draft.plan.drift) {
+    std::string fields;
+    for (const FieldChange& field : each.fields)
+      fields += (fields.empty() ? "" : ", ") + field.name;
+    list += (list.empty() ? "" : "; ") + each.kind + " " + each.name + " (" +
+            (fields.empty() ? "not in the files" : fields) + ")";
+  }
+  return "this would undo manual changes to stack " + draft.stack.name + ": " + list +
+         "; add them to the files, or overwrite them with --force";
+}
+
+void warnOfExistingVolumes(const catalog::ObjectIndex& held, Draft& draft) {
+  for (const auto& service : draft.content.specs.services) {
+    const JsonEdit spec(service.second);
+    for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
+      const std::string name(base::text(mount, "Source"));
+      if (base::member(at(mount, "VolumeOptions.Labels"), stackLabel) &&
+          !held.holders(docker::ObjectKind::volume, name).empty())
+        draft.plan.warnings.push_back("volume " + name +
+                                      " exists, and its data may need the passwords of an earlier "
+                                      "installation; give them with --set, or remove the volume");
+    }
+  }
+}
+
+}  // namespace
+
+Draft Planner::begin(const DeployRequest& request) const {
+  Draft draft{stacks_.copyOf(request.stack)};
+  if (request.version && *request.version != draft.stack.version()) throwNewerRevision(draft.stack);
+  draft.plan.stack = request.stack;
+  draft.plan.version = draft.stack.version();
+  for (const auto& [registry, auth] : request.registryAuth)
+    draft.stack.registryAuth[registry] = auth;
+  return draft;
+}
+
+base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
+  const docker::ComposeProject project = co_await sources_.read(request, draft);
+  const LoadedProject loaded =
+      co_await loadProject(site_.context.loop, composeProgram_, request.stack, project);
+  MappedProject mapped = mapProject(request.stack, loaded.json, project);
+  const std::vector<std::string>& ofMapping = mapped.warnings;
+  for (const auto* each : {&project.warnings, &loaded.warnings, &ofMapping})
+    draft.plan.warnings.insert(draft.plan.warnings.end(), each->begin(), each->end());
+  draft.content.specs = std::move(mapped.specs);
+  co_await checks_.resolveImages(draft.stack, request.resolve, draft.content.specs, draft.plan);
+  if (draft.revision.origin && draft.stack.revisions.empty())
+    warnOfExistingVolumes(site_.context.objects, draft);
+  const std::vector<StackSpecs> deployed = stacks_.sinceDeployed(draft.stack);
+  draft.revision.replicas =
+      changedReplicas(draft.content.specs, deployed.empty() ? nullptr : &deployed.back());
+  // A revision that did not succeed may not have set its counts.
+  if (deployed.size() > 1)
+    draft.revision.replicas.merge(changedReplicas(draft.content.specs, &deployed.front()));
+  draft.revision.rollsBackOnFailure = request.rollsBackOnFailure.value_or(
+      !draft.stack.revisions.empty() && draft.stack.current().rollsBackOnFailure);
+}
+
+base::Task<> Planner::plan(const DeployRequest& request, Draft& draft) {
+  LiveStack live = stacks_.live(request.stack);
+  const StackSpecs wanted =
+      withKeptValues(draft.content.specs, live.specs, draft.revision.replicas);
+  live.specs = managedPart(std::move(live.specs), wanted, stacks_.history(draft.stack));
+  for (const auto& [name, network] : wanted.networks) {
+    if (live.specs.networks.contains(name) || !site_.overlay.networks.find(name)) continue;
+    live.specs.networks[name] = network;
+    draft.plan.warnings.push_back("network " + name +
+                                  " exists outside this stack, and is used as it is");
+  }
+  draft.plan.changes = compareSpecs(live, wanted);
+  for (std::string& each : volumeWarnings(draft.plan.changes))
+    draft.plan.warnings.push_back(std::move(each));
+  draft.plan.drift = overwrittenDrift(findDrift(live.specs, stacks_.sinceDeployed(draft.stack)),
+                                      draft.plan.changes);
+  co_await checks_.check(wanted, live.specs, request.liftsProtection, draft.plan);
+  if (!draft.plan.drift.empty() && !request.overwritesDrift && !request.isDryRun)
+    throw base::ApiError(409, whyDriftBlocks(draft));
+  for (const Change& each : draft.plan.changes) {
+    if (each.kind == "service" && each.action != Change::Action::none &&
+        each.action != Change::Action::remove)
+      draft.revision.changed.push_back(each.name);
+  }
+}
+
+base::Task<> Planner::create(Draft& draft) {
+  if (const Stack* other = stacks_.find(draft.stack.name)) throwNewerRevision(*other);
+  draft.stack.id = catalog::randomId();
+  draft.stack.add(draft.revision);
+  co_await site_.context.store.create(stackKind, draft.stack.id, draft.stack,
+                                      catalog::Wait::allNodes, draft.stack.name);
+}
+
+base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
+  catalog::ObjectStore& store = site_.context.store;
+  Revision& revision = draft.revision;
+  revision.author = request.author;
+  revision.message = request.message;
+  bool isNeeded = draft.stack.revisions.empty() || draft.plan.changesAnything();
+  if (!isNeeded && !request.isSync) {
+    const Revision& current = draft.stack.current();
+    isNeeded = current.state != Revision::State::deployed || current.origin != revision.origin ||
+               current.rollsBackOnFailure != revision.rollsBackOnFailure ||
+               stacks_.content(current).source != draft.content.source;
+  }
+  if (!site_.context.leadership.hasQuorum())
+    throw base::ApiError(503, "cannot change stack " + request.stack +
+                                  ": no quorum; restore the nodes that are down, or remove them "
+                                  "with \"docker node rm\"");
+  if (isNeeded && revision.content.empty()) {
+    revision.content = catalog::randomId();
+    co_await store.create(contentKind, revision.content, draft.content, catalog::Wait::allNodes,
+                          request.stack);
+  }
+  if (draft.stack.revisions.empty()) {
+    std::function<base::Task<>()> work = [this, &draft] { return create(draft); };
+    co_await store.withLease("stack/" + request.stack, "create stack " + request.stack, work);
+  } else {
+    bool exists = false;
+    std::function<bool(Stack&)> change = [&](Stack& stack) {
+      if (stack.version() != draft.plan.version) throwNewerRevision(stack);
+      exists = true;
+      const std::string before = encode(stack);
+      stack.git = draft.stack.git;
+      stack.registryAuth = draft.stack.registryAuth;
+      if (isNeeded) stack.add(revision);
+      return encode(stack) != before;
+    };
+    co_await stacks_.update(draft.stack.id, change);
+    if (!exists) throw base::ApiError(409, "stack " + request.stack + " was removed meanwhile");
+  }
+  if (isNeeded) draft.plan.revision = draft.plan.version + 1;
+}
+
+base::Task<std::string> Planner::deploy(DeployRequest request) {
+  Draft draft = begin(request);
+  try {
+    co_await load(request, draft);
+    co_await plan(request, draft);
+    if (!request.isDryRun) co_await store(request, draft);
+  } catch (const base::ApiError& error) {
+    throw base::ApiError(error.status(), draft.redaction.apply(error.what()));
+  }
+  co_return encodePlan(draft.plan, draft.redaction);
+}
+
+base::Task<std::string> Planner::rollBack(DeployRequest request, std::optional<uint64_t> to) {
+  const Revision* earlier =
+      to ? &stacks_.revision(request.stack, *to) : stacks_.get(request.stack).lastGood();
+  if (!earlier)
+    throw base::ApiError(409,
+                         "stack " + request.stack + " has no earlier revision that was deployed");
+  Draft draft = begin(request);
+  const Revision& current = draft.stack.current();
+  draft.revision = rollbackTo(*earlier);
+  draft.revision.rollsBackOnFailure = current.rollsBackOnFailure;
+  draft.content = stacks_.content(*earlier);
+  draft.redaction = redactionFor(*earlier, draft.content.source,
+                                 redactionFor(current, stacks_.content(current).source));
+  draft.plan.warnings.emplace_back("a rollback does not restore the data in volumes");
+  try {
+    co_await plan(request, draft);
+    if (!request.isDryRun) co_await store(request, draft);
+  } catch (const base::ApiError& error) {
+    throw base::ApiError(error.status(), draft.redaction.apply(error.what()));
+  }
+  co_return encodePlan(draft.plan, draft.redaction);
+}
+
+}  // namespace apps

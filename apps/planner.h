@@ -1,0 +1,40 @@
+#pragma once
+
+// Serves a deploy or a rollback on whichever node receives it: loads, maps and checks the stack,
+// computes the plan, and stores a revision for the leader to apply. Nothing is written unless
+// every step passes. The functions return the plan's JSON and throw base::ApiError.
+
+#include "apps/checks.h"
+#include "apps/sources.h"
+
+namespace apps {
+
+class Planner {
+ public:
+  // All must outlive it.
+  Planner(Site site, Stacks& stacks, Sources& sources, Checks& checks, std::string composeProgram)
+      : site_(site),
+        stacks_(stacks),
+        sources_(sources),
+        checks_(checks),
+        composeProgram_(std::move(composeProgram)) {}
+
+  base::Task<std::string> deploy(DeployRequest request);
+  // Without `to`, it goes back to the last earlier revision that was deployed.
+  base::Task<std::string> rollBack(DeployRequest request, std::optional<uint64_t> to);
+
+ private:
+  Draft begin(const DeployRequest& request) const;
+  base::Task<> load(const DeployRequest& request, Draft& draft);
+  base::Task<> plan(const DeployRequest& request, Draft& draft);
+  base::Task<> store(const DeployRequest& request, Draft& draft);
+  base::Task<> create(Draft& draft);
+
+  Site site_;
+  Stacks& stacks_;
+  Sources& sources_;
+  Checks& checks_;
+  const std::string composeProgram_;
+};
+
+}  // namespace apps

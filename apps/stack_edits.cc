@@ -1,0 +1,233 @@
+#include "apps/stack_edits.h"
+
+#include <algorithm>
+
+#include "apps/checks.h"
+#include "apps/model/json_edit.h"
+#include "apps/model/stopping.h"
+#include "base/base64.h"
+#include "base/wall_clock.h"
+#include "orchestrator/model/container_labels.h"
+#include "overlay/model/network_request.h"
+#include "services/spec/spec_json.h"
+
+namespace apps {
+namespace {
+
+constexpr base::milliseconds tasksLeaveWithin(60'000), tasksPoll(200);
+
+}  // namespace
+
+base::Task<> StackEdits::applyData(services::DataKind kind, std::string name, DataSpec data,
+                                   std::vector<Rotation>& rotations) {
+  services::DataEdits& edits = site_.services.dataEdits;
+  JsonEdit wanted(data.spec);
+  const std::string spec = wanted.setText("Data", base::toBase64(data.content)).text();
+  const services::DataObject* found = stacks_.data(kind, name);
+  if (!found) {
+    co_await edits.create(kind, spec);
+    co_return;
+  }
+  const services::DataObject present = *found;
+  if (services::dataOf(present) != data.content ||
+      present.isTemplate != wanted["Templating"].IsObject()) {
+    std::string successor = co_await edits.supersede(kind, present.id, present.index, spec);
+    rotations.push_back({kind, present.id, std::move(successor)});
+  } else if (present.labels != textMembers(wanted["Labels"])) {
+    co_await edits.update(kind, present.id, present.index, spec);
+  }
+}
+
+std::string StackEdits::withDataIds(const std::string& text) const {
+  const JsonEdit named(text);
+  JsonEdit spec(text);
+  for (const DataNames& names : dataKinds) {
+    spec.erase(names.list);
+    for (const Json& each : base::elements(named[names.list])) {
+      const services::DataObject& data =
+          site_.services.dataEdits.find(names.kind, base::text(each, names.name));
+      spec.append(names.list, JsonEdit(jsonText(each)).setText(names.id, data.id));
+    }
+  }
+  return spec.text();
+}
+
+base::Task<> StackEdits::applyService(const Stack& stack, const LiveStack& live, std::string name,
+                                      std::string wanted) {
+  services::ServiceEdits& edits = site_.services.edits;
+  JsonEdit spec(withDataIds(wanted));
+  services::ServiceEdits::Update update;
+  update.auth = stack.authFor(plainText(spec["TaskTemplate.ContainerSpec.Image"]));
+  const services::Service* running = stacks_.service(name);
+  if (running && live.specs.services.contains(name)) {
+    const Change change = compareService(name, live.specs.services.at(name), wanted);
+    const bool restarts = change.restarts || live.stale.contains(name);
+    const bool hasNewAuth =
+        !update.auth.empty() && update.auth != running->auth && !isJob(running->asked.mode);
+    if (change.action == Change::Action::none && !restarts && !hasNewAuth &&
+        !running->status.isPaused())
+      co_return;
+    if (change.action != Change::Action::recreate) {
+      // Another client may have written the same task differently, which would replace the tasks.
+      const JsonEdit stored(running->spec);
+      for (const char* part : {"TaskTemplate.ContainerSpec", "TaskTemplate.Resources",
+                               "TaskTemplate.LogDriver", "TaskTemplate.Networks"}) {
+        if (!restarts && stored[part].IsNull()) spec.erase(part);
+        if (!restarts && !stored[part].IsNull()) spec.set(part, stored[part]);
+      }
+      update.version = running->index;
+      services::ServiceSpec next(spec.json());
+      co_await edits.updateService(name, std::move(next), std::move(update));
+      co_return;
+    }
+    co_await edits.removeService(name);
+  }
+  services::ServiceSpec first(spec.json());
+  co_await edits.createService(std::move(first), std::move(update.auth));
+}
+
+base::Task<> StackEdits::awaitJob(std::string name, const std::function<bool()>& isWanted) {
+  const services::Instant since = base::wallTime();
+  while (isWanted()) {
+    const services::Service& job = site_.services.edits.service(name);
+    const Observation seen{since, base::wallTime(), true, true};
+    const std::vector<ServiceProgress> progress{stacks_.progressOf(job, seen)};
+    const Verdict verdict = verdictOf(progress);
+    if (!verdict.error.empty()) throw base::ApiError(jobFailedStatus, verdict.error);
+    if (verdict.isFinal) break;
+    co_await base::sleepFor(site_.context.loop, tasksPoll);
+  }
+}
+
+base::Task<> StackEdits::apply(Stack stack, std::function<bool()> isWanted) {
+  const StackSpecs specs = stacks_.content(stack.current()).specs;
+  for (const auto& [name, request] : specs.networks) {
+    if (!isWanted() || site_.overlay.networks.find(name)) continue;
+    overlay::Network network = overlay::askedNetwork(request).value();
+    const auto created = co_await site_.overlay.service.create(std::move(network));
+    created.refusal.throwIfFailed();
+  }
+  std::vector<Rotation> rotations;
+  for (const DataNames& names : dataKinds) {
+    for (const auto& [name, data] : specs.data(names.kind)) {
+      if (isWanted()) co_await applyData(names.kind, name, data, rotations);
+    }
+  }
+  const LiveStack live = stacks_.live(stack.name);
+  const StackSpecs wanted = withKeptValues(specs, live.specs, stack.current().replicas);
+  // Removals come first, because a new service may publish the port of an old one.
+  for (const auto& each : live.specs.services) {
+    if (isWanted() && !wanted.services.contains(each.first))
+      co_await site_.services.edits.removeService(each.first);
+  }
+  // A service that fails does not stop the others, one of which may hold the port that it needs.
+  base::Status failure;
+  for (const auto& [name, jobs] : inUpdateOrder(stack, wanted, live.specs)) {
+    for (const std::string& job : jobs) co_await awaitJob(job, isWanted);
+    if (!isWanted()) co_return;
+    const std::string& spec = wanted.services.at(name);
+    base::Task<> change = applyService(stack, live, name, spec);
+    const base::Status applied = co_await base::statusOf(std::move(change));
+    if (applied.code() == 503) applied.throwIfFailed();
+    if (!applied.ok()) failure = {applied.code(), "service " + name + ": " + applied.why()};
+  }
+  failure.throwIfFailed();
+  for (const Rotation& each : rotations)
+    co_await site_.services.dataEdits.finishRotation(each.kind, each.before, each.after);
+}
+
+base::Task<> StackEdits::removeNetwork(std::string name) {
+  const overlay::Network* network = site_.overlay.networks.find(name);
+  if (!network) co_return;
+  const std::string id = network->id;
+  for (const auto& [serviceId, service] : site_.services.directory.services()) {
+    if (service.spec.find(id) != std::string::npos)
+      throw base::ApiError(409, "network " + name + " is in use by service " + service.asked.name);
+  }
+  // The tasks of removed services take some time to stop.
+  const base::Time deadline = site_.context.loop.now() + tasksLeaveWithin;
+  auto hasTasks = [&] {
+    for (const cluster::Node& node : site_.context.nodes.nodes()) {
+      for (const auto& each : site_.context.index.of(node.id)) {
+        const catalog::ContainerFacts& facts = each.second->second;
+        if (node.up && facts.running && orchestrator::isTask(facts.labels) &&
+            std::ranges::count(facts.endpoints, name, &catalog::Endpoint::network) > 0)
+          return true;
+      }
+    }
+    return false;
+  };
+  while (hasTasks() && site_.context.loop.now() < deadline)
+    co_await base::sleepFor(site_.context.loop, tasksPoll);
+  const base::Status removed = co_await site_.overlay.service.remove(id);
+  removed.throwIfFailed();
+}
+
+// Tries all of the objects, and returns the last failure.
+base::Task<base::Status> StackEdits::removeUnused(StackSpecs objects) {
+  std::vector<base::Task<>> removals;
+  for (const DataNames& names : dataKinds) {
+    for (const auto& each : objects.data(names.kind))
+      removals.push_back(site_.services.dataEdits.remove(names.kind, each.first));
+  }
+  for (const auto& each : objects.networks) removals.push_back(removeNetwork(each.first));
+  base::Status failure;
+  for (base::Task<>& each : removals) {
+    base::Status removed = co_await base::statusOf(std::move(each));
+    if (!removed.ok()) failure = std::move(removed);
+  }
+  co_return failure;
+}
+
+base::Task<> StackEdits::prune(Stack stack) {
+  const StackSpecs wanted = stacks_.content(stack.current()).specs;
+  StackSpecs unused = managedPart(stacks_.live(stack.name).specs, wanted, stacks_.history(stack));
+  for (const auto& each : wanted.networks) unused.networks.erase(each.first);
+  for (const auto& each : wanted.secrets) unused.secrets.erase(each.first);
+  for (const auto& each : wanted.configs) unused.configs.erase(each.first);
+  const base::Status removed = co_await removeUnused(std::move(unused));
+  if (!removed.ok())
+    site_.context.log.warn("failed to remove an object that a stack no longer has",
+                           {{"stack", stack.name}, {"reason", removed.why()}});
+}
+
+base::Task<> StackEdits::setStopped(std::string name, bool isStopped, bool liftsProtection) {
+  const StackSpecs live = stacks_.live(name).specs;
+  if (live.services.empty()) throw base::ApiError(404, "stack " + name + " has no services");
+  if (const Stack* stack = stacks_.find(name);
+      stack && stack->current().state == Revision::State::applying)
+    throw base::ApiError(409, "stack " + name + " is being deployed; try again");
+  for (const auto& each : live.services) {
+    if (!liftsProtection) guardService(*stacks_.service(each.first), "update");
+  }
+  for (const auto& each : live.services) {
+    const services::Service& service = site_.services.edits.service(each.first);
+    const std::string text = isStopped ? stoppedSpec(service.spec) : startedSpec(service.spec);
+    if (text == service.spec) continue;
+    services::ServiceEdits::Update update{.version = service.index};
+    services::ServiceSpec spec(text);
+    co_await site_.services.edits.updateService(each.first, std::move(spec), std::move(update));
+  }
+}
+
+base::Task<> StackEdits::remove(std::string name, bool liftsProtection) {
+  const Stack stack = stacks_.copyOf(name);
+  StackSpecs live = stacks_.live(name).specs;
+  if (stack.revisions.empty() && live == StackSpecs())
+    throw base::ApiError(404, "no such stack: " + name);
+  for (const auto& each : live.services) {
+    if (!liftsProtection) guardService(*stacks_.service(each.first), "remove");
+  }
+  // The record goes first, so that the leader creates nothing again.
+  catalog::ObjectStore& store = site_.context.store;
+  if (!stack.revisions.empty())
+    co_await store.erase(stackKind, stack.id, catalog::Wait::allNodes, name);
+  for (const Revision& each : stack.revisions)
+    co_await store.erase(contentKind, each.content, catalog::Wait::quorum, name);
+  while (!(live = stacks_.live(name).specs).services.empty())
+    co_await site_.services.edits.removeService(live.services.begin()->first);
+  const base::Status removed = co_await removeUnused(std::move(live));
+  removed.throwIfFailed();
+}
+
+}  // namespace apps

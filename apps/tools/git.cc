@@ -1,0 +1,208 @@
+#include "apps/tools/git.h"
+
+#include <re2/re2.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <fstream>
+#include <sstream>
+
+#include "base/api_error.h"
+#include "base/base64.h"
+#include "base/sandbox.h"
+#include "labels/quantity.h"
+#include "labels/text.h"
+
+namespace apps {
+namespace {
+
+constexpr const char* gitProgram = "/usr/bin/git";
+constexpr uid_t nobodyUser = 65534;  // ssh does not run as a user without an account
+constexpr size_t maxGitPack = size_t{256} << 20, maxGitRead = size_t{64} << 20;
+constexpr std::chrono::seconds gitLookupTimeout(30), gitFetchTimeout(120);
+
+// Git ends its errors with general advice.
+std::string gitComplaint(std::string_view errors) {
+  std::string complaint;
+  for (const labels::Part& line : labels::parts(errors.substr(0, 2000), '\n')) {
+    if (line.text.starts_with("fatal: Could not read from remote")) break;
+    if (line.text.empty() || line.text.starts_with("Warning: Perm") || line.text.starts_with('@'))
+      continue;
+    if (line.text.find("could not read Username") != line.text.npos)
+      return "the server requires credentials; check the URL and the secret";
+    if (line.text.find("certificate verification failed") != line.text.npos)
+      return "the server's certificate is not trusted; name its CA with --ca";
+    if (line.text.starts_with("IT IS POSSIBLE"))
+      return "the server's SSH host key has changed; if that is expected, give the URL again";
+    complaint.append(complaint.empty() ? "" : "; ")
+        .append(line.text.substr(line.text.starts_with("fatal: ") ? 7 : 0));
+  }
+  return complaint;
+}
+
+}  // namespace
+
+// A temporary directory with the settings and credentials for one remote. The credentials are in
+// memory, and the repository is on disk.
+class GitSession {
+ public:
+  GitSession(base::Loop& loop, GitRemote remote, const std::string& secret)
+      : loop_(loop),
+        remote_(std::move(remote)),
+        directory_("/var/tmp", remote_.isSsh() ? nobodyUser : base::sandboxUser),
+        keys_("/dev/shm", directory_.user()) {
+    std::string config =
+        "[protocol]\nallow=never\n[protocol \"https\"]\nallow=always\n[protocol \"ssh\"]\n"
+        "allow=always\n[fetch]\nunpackLimit=1\n[gc]\nauto=0\n[maintenance]\nauto=false\n";
+    if (remote_.isSsh()) {
+      config += "[core]\nsshCommand=" + sshCommand(secret) + "\n";
+    } else {
+      config += "[http]\n" + httpSettings(std::string(labels::trimmed(secret)));
+    }
+    environment_ = {"PATH=/usr/bin:/bin",
+                    "HOME=" + directory_.path(),
+                    "GIT_DIR=" + directory_.path() + "/repository",
+                    "GIT_CONFIG_GLOBAL=" + keys_.write("config", config),
+                    "GIT_CONFIG_NOSYSTEM=1",
+                    "GIT_TERMINAL_PROMPT=0"};
+    for (const char* name : {"https_proxy", "HTTPS_PROXY", "no_proxy", "NO_PROXY"}) {
+      if (const char* value = std::getenv(name))
+        environment_.push_back(std::string(name) + "=" + value);
+    }
+  }
+
+  // Returns the output of a command that succeeds.
+  base::Task<std::string> run(std::vector<std::string> words, std::string input,
+                              std::chrono::seconds timeout) {
+    base::SandboxedCommand command{
+        .words = std::move(words),
+        .environment = environment_,
+        .readable = {"/usr", "/bin", "/etc", "/etc/resolv.conf", "/dev/urandom", keys_.path()},
+        .writesFiles = true,
+        .usesNetwork = true,
+        .input = std::move(input),
+        .timeout = timeout,
+        .maxFileBytes = maxGitPack};
+    command.words.insert(command.words.begin(), gitProgram);
+    base::CommandResult result = co_await base::runSandboxed(loop_, directory_, std::move(command));
+    if (result.status == 0) co_return std::move(result.out);
+    const std::string why = result.status == base::timedOutStatus
+                                ? "it did not finish in " + std::to_string(timeout.count()) + " s"
+                                : gitComplaint(result.err);
+    throw base::ApiError(502, "cannot read " + remote_.url + ": " + why);
+  }
+
+  std::string hostKey() const {
+    std::ostringstream text;
+    if (remote_.isSsh()) text << std::ifstream(directory_.path() + "/known_hosts").rdbuf();
+    return remote_.hostKey.empty() ? text.str() : remote_.hostKey;
+  }
+
+ private:
+  std::string sshCommand(std::string key) const {
+    if (key.find("PRIVATE KEY") == key.npos)
+      throw base::ApiError(400,
+                           "an SSH URL needs a secret with a private key; name it with --secret");
+    std::erase(key, '\r');
+    const bool isKnown = !remote_.hostKey.empty();
+    return "ssh -F none -i " + keys_.write("key", key + "\n") +
+           " -o BatchMode=yes -o IdentitiesOnly=yes -o ConnectTimeout=20 -o UpdateHostKeys=no" +
+           " -o StrictHostKeyChecking=" + (isKnown ? "yes" : "accept-new") +
+           " -o UserKnownHostsFile=" +
+           (isKnown ? keys_.write("known_hosts", remote_.hostKey)
+                    : directory_.path() + "/known_hosts");
+  }
+
+  std::string httpSettings(const std::string& token) const {
+    std::string settings;
+    if (!remote_.ca.empty()) settings += "sslCAInfo=" + keys_.write("ca.pem", remote_.ca) + "\n";
+    if (token.empty()) return settings;
+    // Git would send the header to the target of a redirect.
+    return settings + "followRedirects=false\nextraHeader=Authorization: Basic " +
+           base::toBase64(token.find(':') == token.npos ? "git:" + token : token) + "\n";
+  }
+
+  base::Loop& loop_;
+  const GitRemote remote_;
+  const base::SandboxDirectory directory_, keys_;
+  std::vector<std::string> environment_;
+};
+
+GitCommit::GitCommit(std::unique_ptr<GitSession> session) : session_(std::move(session)) {}
+GitCommit::GitCommit(GitCommit&&) noexcept = default;
+GitCommit::~GitCommit() = default;
+
+base::Task<docker::Files> GitCommit::read(std::vector<std::string> paths) {
+  std::string ids;
+  size_t bytes = 0;
+  for (const std::string& each : paths) {
+    ids += blobs_.at(each) + "\n";
+    bytes += std::ranges::lower_bound(files_, each, {}, &docker::FileEntry::path)->size;
+  }
+  if (bytes > maxGitRead) throw base::ApiError(400, "the files are larger than 64 MiB in all");
+  std::vector<std::string> words{"cat-file", "--batch=%(objectsize)"};
+  const std::string output = co_await session_->run(words, std::move(ids), gitFetchTimeout);
+  docker::Files files;
+  std::string_view rest = output;
+  for (std::string& each : paths) {
+    const size_t end = rest.find('\n');
+    const std::optional<uint64_t> size = labels::parseCount(rest.substr(0, end));
+    if (end == rest.npos || !size || rest.size() < end + *size + 2)
+      throw base::ApiError(502, "Git did not return the file " + each);
+    files.emplace(std::move(each), rest.substr(end + 1, *size));
+    rest.remove_prefix(end + *size + 2);
+  }
+  co_return files;
+}
+
+std::unique_ptr<GitSession> Git::open(const GitRemote& remote) const {
+  if (::access(gitProgram, X_OK) != 0)
+    throw base::ApiError(501, "Git is not installed on this node; install the package git");
+  const services::DataObject* secret =
+      remote.secret.empty() ? nullptr
+                            : secrets_.data(services::DataKind::secret, remote.secret).object;
+  if (!remote.secret.empty() && !secret)
+    throw base::ApiError(400, "the secret for " + remote.url +
+                                  " does not exist; create it with \"docker secret create\"");
+  return std::make_unique<GitSession>(loop_, remote, secret ? services::dataOf(*secret) : "");
+}
+
+base::Task<Git::Head> Git::resolve(GitRemote remote) {
+  const std::unique_ptr<GitSession> session = open(remote);
+  const bool isCommit = RE2::FullMatch(remote.ref, "[0-9a-f]{40}");
+  const std::string ref = remote.ref.empty() || isCommit ? "HEAD" : remote.ref;
+  std::vector<std::string> words{"ls-remote", "--", remote.url, ref, ref + "^{}"};
+  const std::string refs = co_await session->run(words, "", gitLookupTimeout);
+  Head head{remote.ref, session->hostKey()};
+  if (isCommit) co_return head;
+  // The patterns also match the ends of longer names.
+  for (const std::string& name :
+       {ref, "refs/heads/" + ref, "refs/tags/" + ref + "^{}", "refs/tags/" + ref}) {
+    if (RE2::PartialMatch(refs, "(?m)^([0-9a-f]{40})\t" + RE2::QuoteMeta(name) + "$", &head.commit))
+      co_return head;
+  }
+  throw base::ApiError(400, remote.url + (remote.ref.empty() ? " has no default branch"
+                                                             : " has no branch or tag " + ref));
+}
+
+base::Task<GitCommit> Git::fetch(GitRemote remote, std::string id) {
+  GitCommit commit(open(remote));
+  std::vector<std::string> words{"init", "--quiet", "--bare", "--template="};
+  co_await commit.session_->run(words, "", gitLookupTimeout);
+  words = {"fetch", "--quiet", "--depth=1", "--no-tags", "--", remote.url, id};
+  co_await commit.session_->run(words, "", gitFetchTimeout);
+  words = {"ls-tree", "-r", "-l", "-z", id};
+  const std::string tree = co_await commit.session_->run(words, "", gitFetchTimeout);
+  const RE2 entry(R"((\d+) \w+ (\w+) +(\S+)\t([^\x00]*)\x00)", RE2::Latin1);
+  re2::StringPiece rest(tree);
+  for (std::string mode, blob, size, path;
+       RE2::Consume(&rest, entry, &mode, &blob, &size, &path);) {
+    if (!mode.starts_with("100") || docker::resolvePath("", path) != path) continue;
+    commit.files_.push_back({path, labels::parseCount(size).value_or(0)});
+    commit.blobs_.emplace(path, blob);
+  }
+  std::ranges::sort(commit.files_, {}, &docker::FileEntry::path);
+  co_return commit;
+}
+
+}  // namespace apps

@@ -1,0 +1,62 @@
+#pragma once
+
+// Reads Git repositories with the git program, which runs in a sandbox. Nothing is checked out, so
+// no hook, filter, submodule or symbolic link has an effect. The functions throw base::ApiError:
+// 400 for a wrong secret or ref, 501 without Git, and 502 if the server fails.
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "apps/model/git_remote.h"
+#include "base/loop.h"
+#include "docker/compose_project.h"
+#include "services/store/service_directory.h"
+
+namespace apps {
+
+class GitSession;
+
+// One commit in a temporary repository, which exists for as long as this object.
+class GitCommit {
+ public:
+  GitCommit(GitCommit&&) noexcept;
+  ~GitCommit();
+
+  // The regular files of the whole repository, sorted by path.
+  const std::vector<docker::FileEntry>& files() const { return files_; }
+  // `paths` are of files(), with 64 MiB in all at most.
+  base::Task<docker::Files> read(std::vector<std::string> paths);
+
+ private:
+  friend class Git;
+  explicit GitCommit(std::unique_ptr<GitSession> session);
+
+  std::unique_ptr<GitSession> session_;
+  std::vector<docker::FileEntry> files_;
+  std::map<std::string, std::string> blobs_;  // IDs by path
+};
+
+class Git {
+ public:
+  // Both must outlive it.
+  Git(base::Loop& loop, const services::ServiceDirectory& secrets)
+      : loop_(loop), secrets_(secrets) {}
+
+  struct Head {
+    std::string commit;
+    std::string hostKey;  // store it in the remote, so that a later change is noticed
+  };
+  // Returns the commit that the remote's ref names now, without fetching it.
+  base::Task<Head> resolve(GitRemote remote);
+  base::Task<GitCommit> fetch(GitRemote remote, std::string commit);
+
+ private:
+  std::unique_ptr<GitSession> open(const GitRemote& remote) const;
+
+  base::Loop& loop_;
+  const services::ServiceDirectory& secrets_;
+};
+
+}  // namespace apps

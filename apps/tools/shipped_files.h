@@ -1,0 +1,14 @@
+#pragma once
+
+// The files of contrib/ that the build embeds in droverd (cmake/shipped_files.cmake).
+
+#include <string_view>
+
+#include "docker/compose_project.h"
+
+namespace apps {
+
+// Returns the files whose path below contrib/ starts with `prefix`, by the rest of their path.
+docker::Files shippedFiles(std::string_view prefix);
+
+}  // namespace apps

@@ -1,0 +1,58 @@
+// When a revision has succeeded or failed.
+
+#include "apps/model/convergence.h"
+
+#include <criterion/criterion.h>
+
+using namespace apps;
+using namespace std::chrono_literals;
+
+namespace {
+
+using TaskState = services::State;
+
+// One task for each state, created a second apart from 100 s on. Only the last is wanted.
+ServiceProgress observe(const std::vector<TaskState>& states, std::chrono::seconds now) {
+  services::Service service;
+  service.asked.name = "web";
+  std::vector<services::Task> tasks(states.size());
+  std::vector<const services::Task*> pointers;
+  for (size_t i = 0; i < tasks.size(); i++) {
+    tasks[i].state = states[i];
+    tasks[i].created = tasks[i].changed = tasks[i].ran = 100s + std::chrono::seconds(i);
+    tasks[i].error = "exit 1";
+    if (i + 1 < tasks.size()) tasks[i].desired = services::Desired::shutdown;
+    pointers.push_back(&tasks[i]);
+  }
+  return progressOf(service, pointers, {100s, now, true, true});
+}
+
+bool isFinal(const std::vector<ServiceProgress>& all) {
+  return verdictOf(all).isFinal;
+}
+
+}  // namespace
+
+Test(convergence, a_new_task_must_run_for_the_monitor_period) {
+  cr_expect(!isFinal({observe({TaskState::running}, 104s)}));
+  cr_expect(isFinal({observe({TaskState::running}, 105s)}));
+}
+
+Test(convergence, a_pending_task_fails_the_revision_at_the_deadline) {
+  cr_expect(!isFinal({observe({TaskState::pending}, 700s)}));
+  cr_expect(verdictOf(std::vector{observe({TaskState::pending}, 701s)})
+                .error.starts_with("service web: it has made no progress"));
+}
+
+Test(convergence, failing_tasks_wait_for_the_services_that_are_starting) {
+  const ServiceProgress failing =
+      observe({TaskState::failed, TaskState::failed, TaskState::failed, TaskState::ready}, 104s);
+  ServiceProgress database{.name = "db"};
+  cr_expect(verdictOf(std::vector{failing}).error == "service web: its tasks fail: exit 1");
+  cr_expect(!isFinal({failing, database}));
+  database.state = ServiceProgress::State::ready;
+  database.lastStart = 103s;
+  cr_expect(!isFinal({failing, database}));
+  database.lastStart = 101s;
+  cr_expect(isFinal({failing, database}));
+}

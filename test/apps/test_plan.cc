@@ -1,0 +1,107 @@
+// Plans, manual changes, replica counts, and the stored form of a stack.
+
+#include "apps/model/plan.h"
+
+#include <criterion/criterion.h>
+
+#include "apps/model/json_edit.h"
+#include "apps/model/stopping.h"
+
+using namespace apps;
+
+namespace {
+
+StackSpecs webWith(const std::string& container, int replicas = 1) {
+  StackSpecs specs;
+  specs.services["web"] = R"({"Name":"web","Mode":{"Replicated":{"Replicas":)" +
+                          std::to_string(replicas) + R"(}},"TaskTemplate":{"ContainerSpec":{)" +
+                          container + "}}}";
+  return specs;
+}
+
+size_t blockingDrift(const StackSpecs& live, const std::vector<StackSpecs>& deployed,
+                     const StackSpecs& wanted) {
+  return overwrittenDrift(findDrift(live, deployed), compareSpecs({live}, wanted)).size();
+}
+
+}  // namespace
+
+Test(plan, defaults_are_no_change) {
+  const Changes changes =
+      compareSpecs({webWith(R"("Image":"a","StopGracePeriod":10000000000,"TTY":false,"Env":[])")},
+                   webWith(R"("Image":"a")"));
+  cr_expect(changes.at(0).action == Change::Action::none);
+}
+
+Test(plan, it_shows_no_value_that_may_be_a_password) {
+  Plan plan;
+  plan.changes = compareSpecs(
+      {webWith(R"("Image":"a")")},
+      webWith(R"("Image":"b","Env":["URL=sesame"],"Args":["sesame"],"Labels":{"l":"sesame"},)"
+              R"("Healthcheck":{"Test":["sesame"]},"Mounts":[{"Target":"/m","VolumeOptions":)"
+              R"({"DriverConfig":{"Options":{"o":"sesame"}}}}])"));
+  plan.warnings = {"cannot parse Open-Sesame1 or db://me:sesame@db"};
+  Redaction redaction;
+  redaction.add(Source{{{".env", "DB_PASSWORD='Open-Sesame1\n"}}, {}, {}, {}, {}});
+  const std::string json = encodePlan(plan, redaction);
+  cr_expect(plan.changes.at(0).fields.size() == 7 && plan.changes.at(0).restarts);
+  cr_expect(json.find("esame") == json.npos && json.find(R"("Old":"a","New":"b")") != json.npos,
+            "%s", json.c_str());
+}
+
+Test(plan, only_a_manual_change_that_would_be_undone_blocks) {
+  const StackSpecs first = webWith(R"("Image":"a:1")"), second = webWith(R"("Image":"a:2")");
+  cr_expect(blockingDrift(second, {first}, first) == 1);
+  cr_expect(blockingDrift(second, {first}, webWith(R"("Image":"a:2@sha256:0")")) == 0);
+  cr_expect(blockingDrift(first, {first, second}, webWith(R"("Image":"a:3")")) == 0);
+  cr_expect(blockingDrift(webWith(R"("Image":"a:1@sha256:0")", 5), {first}, second) == 0);
+  cr_expect(blockingDrift(first, {}, second) == 0);
+  cr_expect(blockingDrift(first, {}, {}) == 1);
+}
+
+Test(plan, counts_are_kept_unless_the_file_changes_them) {
+  const StackSpecs before = webWith("", 2);
+  StackSpecs live = webWith("", 5);
+  live.services["web"] = stoppedSpec(live.services["web"]);
+  for (const auto& [inFile, expected] : {std::pair(2, "5"), {3, "3"}}) {
+    const StackSpecs file = webWith("", inFile);
+    const StackSpecs wanted = withKeptValues(file, live, changedReplicas(file, &before));
+    cr_expect(plainText(JsonEdit(wanted.services.at("web"))["Mode.Replicated.Replicas"]) ==
+              expected);
+  }
+}
+
+Test(plan, a_secret_of_no_revision_is_not_removed) {
+  StackSpecs live, earlier;
+  live.secrets = {{"ours", {}}, {"manual", {}}};
+  earlier.secrets = {{"ours", {}}};
+  cr_expect(managedPart(live, {}, std::vector{earlier}) == earlier);
+}
+
+Test(stack, the_last_good_revision_outlasts_ten_failures) {
+  Stack stack;
+  for (int i = 0; i < 15; i++) {
+    stack.add({});
+    stack.revisions.back().state = i == 1 ? Revision::State::deployed : Revision::State::failed;
+  }
+  cr_expect(stack.revisions.size() == maxRevisions && stack.lastGood()->number == 2);
+}
+
+// Later releases must read these.
+Test(stack, the_stored_forms_stay_readable) {
+  const std::string stack =
+      R"({"Name":"shop","RegistryAuth":{"docker.io":"e30="},"Git":{"URL":"https://h/r","Ref":"main",)"
+      R"("Dir":"d","Secret":"s","CA":"","HostKey":"","Files":["f.yml"],"Poll":60,"Author":"uid:0",)"
+      R"("Commit":"c","Error":""},"Revisions":[{"Number":4,"Content":"id","CreatedAt":"t",)"
+      R"("Author":"uid:0","Message":"m","Commit":"","Template":{"Catalog":"drover","Name":"gitea",)"
+      R"("Version":"1","Format":"drover","Digest":"d"},"RollbackTo":2,"RollsBack":true,)"
+      R"("Replicas":{"web":3},"Changed":["web"],"State":"converging","AppliedAt":7,"Error":""}]})";
+  const std::string content =
+      R"({"Files":{"pw":"x"},"BinaryFiles":{"logo":"/w=="},"ComposeFiles":[],"Profiles":["p"],)"
+      R"("Variables":{"A":"1"},"Environment":{},"networks":{"n":{"Name":"n"}},"services":)"
+      R"({"web":{"Name":"web"}},"secrets":{"s":{"Spec":{"Name":"s"},"File":"pw"}},"configs":)"
+      R"({"c":{"Spec":{"Name":"c"},"Data":"eQ=="}}})";
+  cr_expect(encode(decodeStack("id", stack).value()) == stack);
+  cr_expect(encode(decodeContent(content).value()) == content);
+  cr_expect(decodeContent(content)->specs.secrets.at("s").content == "x");
+}
