@@ -10,7 +10,7 @@ const Commands& allCommands() {
     for (auto provide :
          {diagnosisCommands, logCommands, nodeCommands, passthroughCommands, placementCommands,
           routingCommands, cloneCommands, webhookCommands, volumeCommands, backupCommands,
-          jobCommands, topCommands, alertCommands, uiCommands})
+          jobCommands, topCommands, alertCommands, uiCommands, stackCommands, catalogCommands})
       std::ranges::move(provide(), std::back_inserter(commands));
     std::ranges::sort(commands, {}, &Command::path);
     return commands;
@@ -22,8 +22,10 @@ const std::vector<Group>& allGroups() {
   static const std::vector<Group> all = {
       {"alert", "List and silence alerts"},
       {"alert rule", "Manage the rules that raise alerts"},
+      {"app", "Install and upgrade applications from a catalog"},
       {"backup", "Manage backups of volumes and of the cluster"},
       {"backup target", "Manage the places where backups are stored"},
+      {"catalog", "Manage catalogs, and search their templates"},
       {"cert", "Manage HTTPS certificates"},
       {"container", "Clone containers"},
       {"dns", "Inspect service discovery", "names"},
@@ -34,8 +36,9 @@ const std::vector<Group>& allGroups() {
       {"node token", "Manage limited join tokens"},
       {"notify", "Manage and test notification targets"},
       {"service", "Clone services and shift their traffic"},
+      {"stack", "Deploy Compose files as stacks with revisions"},
       {"volume", "Snapshot, restore and move volumes"},
-      {"webhook", "Manage webhooks that scale or update services", "hooks"}};
+      {"webhook", "Manage webhooks that scale or update services and sync stacks", "hooks"}};
   return all;
 }
 

@@ -72,6 +72,9 @@ Commands jobCommands();
 Commands topCommands();
 Commands alertCommands();
 Commands uiCommands();
+Commands stackCommands();
+Commands catalogCommands();  // includes appCommands()
+Commands appCommands();
 
 const Commands& allCommands();
 const std::vector<Group>& allGroups();

@@ -26,7 +26,8 @@ std::string webhookPath(Client& client, const std::string& prefix) {
 int createWebhook(Context& context) {
   base::JsonWriter json;
   json.object().member("Action", context.operands[0]);
-  if (context.operands.size() > 1) json.member("Service", context.operands[1]);
+  if (context.operands.size() > 1)
+    json.member(context.operands[0] == "sync" ? "Stack" : "Service", context.operands[1]);
   for (const auto& [option, member] : {std::pair{"by", "By"}, {"min", "Min"}, {"max", "Max"}}) {
     if (context.has(option)) json.member(member, numberOption(context, option, 0));
   }
@@ -44,6 +45,7 @@ int listWebhooks(Context& context) {
             {{"ID", field("ID")},
              {"ACTION", field("Action")},
              {"SERVICE", field("Service")},
+             {"STACK", field("Stack")},
              {"BY", field("By")},
              {"MIN", field("Min")},
              {"MAX", field("Max")}});
@@ -63,7 +65,11 @@ int runWebhook(Context& context) {
                 << (base::member(done, "Replicas") ? " scaled to " + textOf(done, "Replicas")
                                                    : " updated")
                 << "\n";
-  if (base::elements(done, "Services").empty()) context.err << "No service changed.\n";
+  if (base::member(done, "Stack")) {
+    context.out << printable(textOf(done, "Stack")) << " is being synced\n";
+  } else if (base::elements(done, "Services").empty()) {
+    context.err << "No service changed.\n";
+  }
   return exitSuccess;
 }
 
@@ -81,7 +87,7 @@ int removeWebhooks(Context& context) {
 
 Commands webhookCommands() {
   return {{"webhook create",
-           "scale|update [SERVICE]",
+           "scale|update|sync [SERVICE|STACK]",
            "Create a webhook, and print its token",
            {{"--by", "NUMBER",
              "Tasks to add, or to remove if negative; without it, the caller sends the number"},

@@ -1,0 +1,237 @@
+// stack.
+
+#include <ctime>
+#include <ostream>
+
+#include "cli/deployment.h"
+#include "cli/process.h"
+#include "cli/project_files.h"
+
+namespace cli {
+namespace {
+
+void writeGitSource(Context& context, base::JsonWriter& json) {
+  constexpr size_t maxCertificates = size_t{64} * 1024;
+  json.object("Git").member("URL", context.value("git")).member("Secret", context.value("secret"));
+  json.member("Poll", context.value("poll")).members("Files", context.values("compose-file"));
+  if (context.has("ca")) json.member("CA", readInput(context.value("ca"), maxCertificates));
+  json.endObject();
+}
+
+int deployStack(Context& context) {
+  const std::string& name = context.operands[0];
+  base::JsonWriter json;
+  json.object();
+  for (const char* option : {"ca", "poll", "secret"}) {
+    if (context.has(option) && !context.has("git"))
+      throw UsageError(std::string("--") + option + " needs --git");
+  }
+  if (context.has("git")) {
+    writeGitSource(context, json);
+  } else {
+    // The files of this directory replace a repository or a template only if they are named.
+    const Response known = context.client.send({"GET", stackPath(name)});
+    const rapidjson::Document stack = base::parseJson(known.body);
+    const bool hasOwnSource = base::member(stack, "Git") || base::member(stack, "Template");
+    const bool hasFiles =
+        (context.has("compose-file") || !hasOwnSource) && writeLocalProject(context, json);
+    if (!hasFiles && base::number(stack, "Revision") == 0)
+      throw UsageError(
+          "this directory has no compose.yaml or docker-compose.yml; name a file with -c");
+    if (!hasFiles)
+      context.err << "Using the files of revision " << textOf(stack, "Revision") << ".\n";
+  }
+  json.object("Variables");
+  for (const std::string& each : context.values("set")) {
+    const auto [variable, value] = splitPair(each);
+    json.member(variable, value);
+  }
+  for (const std::string& each : context.values("unset")) json.raw(each, "null");
+  json.endObject();
+  if (context.has("profile")) json.members("Profiles", context.values("profile"));
+  return deploy(context, name, json.endObject().text());
+}
+
+std::string stackSource(const Json& stack) {
+  if (const Json* app = base::member(stack, "Template")) {
+    const std::string upgrade = textOf(*app, "Upgrade");
+    return textOf(*app, "Catalog") + "/" + textOf(*app, "Name") + "@" + textOf(*app, "Version") +
+           (upgrade.empty() ? "" : " (" + upgrade + " is available)");
+  }
+  if (const Json* git = base::member(stack, "Git")) return textOf(*git, "URL");
+  return base::number(stack, "Revision") ? "files" : "docker stack deploy";
+}
+
+std::string readyServices(const Json& stack) {
+  const auto services = base::elements(stack, "Services");
+  const auto ready = std::ranges::count_if(
+      services, [](const Json& each) { return base::text(each, "State") == "ready"; });
+  return std::to_string(ready) + "/" + std::to_string(services.size());
+}
+
+std::string stackError(const Json& stack) {
+  const std::string ofSync = textOf(base::child(stack, "Git"), "Error");
+  return ofSync.empty() ? textOf(stack, "Error") : ofSync;
+}
+
+int listStacks(Context& context) {
+  const rapidjson::Document all = context.client.get("/drover/stacks");
+  printList(context, base::elements(all),
+            {{"NAME", field("Name")},
+             {"REVISION", field("Revision")},
+             {"STATE", field("State")},
+             {"READY", readyServices},
+             {"SOURCE", stackSource},
+             {"ERROR", stackError}});
+  return exitSuccess;
+}
+
+std::string revisionAge(const Json& revision) {
+  return ageOf(std::time(nullptr) - parseTimestamp(textOf(revision, "CreatedAt")).value_or(0));
+}
+
+std::string revisionSource(const Json& revision) {
+  if (base::number(revision, "RollbackTo")) return "rollback to " + textOf(revision, "RollbackTo");
+  const std::string origin = textOf(revision, "Origin"), kind = textOf(revision, "Source");
+  return kind == "git" ? "commit " + origin.substr(origin.rfind('@') + 1, 12)
+                       : (origin.empty() ? kind : origin);
+}
+
+int showHistory(Context& context) {
+  const rapidjson::Document all = context.client.get(stackPath(context.operands[0]) + "/revisions");
+  printList(context, base::elements(all),
+            {{"REVISION", field("Number")},
+             {"AGE", revisionAge},
+             {"AUTHOR", field("Author")},
+             {"STATE", field("State")},
+             {"SOURCE", revisionSource},
+             {"MESSAGE", field("Message")},
+             {"ERROR", field("Error")}});
+  return exitSuccess;
+}
+
+int showDiff(Context& context) {
+  const bool isManual = !context.has("from") && !context.has("to");
+  std::string target = stackPath(context.operands[0]);
+  if (!isManual)
+    target +=
+        "/diff?from=" + escaped(context.value("from")) + "&to=" + escaped(context.value("to"));
+  const rapidjson::Document response = context.client.get(target);
+  const Json& changes = base::child(response, isManual ? "Drift" : "Changes");
+  if (printedAsJson(context, changes)) return exitSuccess;
+  printChanges(context, base::elements(changes));
+  if (isManual && base::elements(changes).empty())
+    context.err << "The stack has no manual changes.\n";
+  return exitSuccess;
+}
+
+int rollBackStack(Context& context) {
+  return requestPlan(
+      context, stackPath(context.operands[0]) + "/rollback?to=" + escaped(context.value("to")),
+      "{}");
+}
+
+int syncStack(Context& context) {
+  return requestPlan(context, stackPath(context.operands[0]) + "/sync", "{}");
+}
+
+int exportStack(Context& context) {
+  context.out << textOf(context.client.get(stackPath(context.operands[0]) + "/export"), "File");
+  return exitSuccess;
+}
+
+int changeStacks(Context& context, const char* verb) {
+  for (const std::string& each : context.operands) {
+    context.client.call({"POST", stackPath(each) + verb});
+    context.out << each << "\n";
+  }
+  return exitSuccess;
+}
+
+void removeStackVolumes(Context& context, const std::string& stack) {
+  constexpr std::chrono::seconds tasksEndWithin(120);
+  base::JsonWriter filter;
+  filter.object().members("label", Words{"com.docker.stack.namespace=" + stack}).endObject();
+  const std::string query = "filters=" + escaped(filter.text());
+  waitUntil(context, tasksEndWithin, [&] {
+    const bool hasTasks =
+        !base::elements(context.client.get("/containers/json?all=1&" + query)).empty();
+    return std::string(hasTasks ? "Waiting for the tasks to end" : "");
+  });
+  const rapidjson::Document listed = context.client.get("/volumes?" + query);
+  printWarnings(context, base::texts(listed, "Warnings"));
+  for (const Json& each : base::elements(listed, "Volumes")) {
+    const std::string name = textOf(each, "Name");
+    try {
+      context.client.call({"DELETE", "/volumes/" + escaped(name)});
+      context.err << "Removed volume " << printable(name) << ".\n";
+    } catch (const ApiError& error) {
+      if (error.status != 404) throw;  // a volume of each node is listed several times
+    }
+  }
+}
+
+int removeStacks(Context& context) {
+  confirm(context,
+          "Remove " + joined(context.operands) +
+              (context.has("volumes") ? " with all revisions, and delete the data in its volumes?"
+                                      : " with all revisions and generated passwords?"));
+  for (const std::string& each : context.operands) {
+    context.client.call({"DELETE", stackPath(each)});
+    if (context.has("volumes")) removeStackVolumes(context, each);
+    context.out << each << "\n";
+  }
+  return exitSuccess;
+}
+
+}  // namespace
+
+Commands stackCommands() {
+  return {
+      {"stack deploy", "STACK", "Deploy a Compose project as a new revision of a stack",
+       deployOptions(
+           {{"--ca", "FILE", "Certificates to trust for the Git server"},
+            {"-c,--compose-file", "FILE", "Compose file, or - for stdin (default compose.yaml)",
+             true},
+            {"--git", "URL[#REF[:DIR]]", "Deploy from a Git repository, and follow its commits"},
+            {"--include", "PATH", "Also send this file or directory", true},
+            {"--poll", "DURATION", "How often to look for commits, or off (default 1m)"},
+            {"--profile", "NAME", "Enable a Compose profile; later deploys keep it", true},
+            {"--secret", "NAME", "Secret with TOKEN, USER:TOKEN or an SSH key for the repository"},
+            {"--set", "KEY=VALUE", "Set a variable; later deploys keep it", true},
+            {"--unset", "KEY", "Remove a variable", true}}),
+       deployStack},
+      {"stack diff",
+       "STACK",
+       "Show manual changes, or the changes between revisions",
+       {formatOption,
+        {"--from", "REVISION", "The earlier revision (default: the one before --to)"},
+        {"--to", "REVISION", "The later revision (default: the current one)"}},
+       showDiff},
+      {"stack export", "STACK", "Print a Compose file for the running services", {}, exportStack},
+      {"stack history", "STACK", "List the revisions of a stack", listOptions(), showHistory},
+      {"stack ls", "", "List stacks", listOptions(), listStacks},
+      {"stack rm",
+       "STACK...",
+       "Remove stacks and their revisions",
+       {forceOption, {"-v,--volumes", "", "Also remove the stacks' volumes"}},
+       removeStacks},
+      {"stack rollback", "STACK", "Deploy an earlier revision again, and keep the replica counts",
+       planOptions(
+           {{"--to", "REVISION", "The revision (default: the last one that was deployed)"}}),
+       rollBackStack},
+      {"stack start",
+       "STACK...",
+       "Start stopped stacks",
+       {},
+       [](Context& context) { return changeStacks(context, "/start"); }},
+      {"stack stop",
+       "STACK...",
+       "Remove all tasks of stacks, and keep their replica counts",
+       {},
+       [](Context& context) { return changeStacks(context, "/stop"); }},
+      {"stack sync", "STACK", "Deploy the latest commit of a stack from Git", deployOptions(),
+       syncStack}};
+}
+
+}  // namespace cli
