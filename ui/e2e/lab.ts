@@ -1,6 +1,6 @@
 // A cluster of three hosts of contrib/lab, with real engines. test/ui sets the environment.
 
-import { execFile } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
 
@@ -12,7 +12,7 @@ function required(name: string): string {
 
 export const labName = process.env.DROVER_UI_LAB ?? "itestui";
 export const droverd = required("DROVERD");
-const labScript = required("DROVER_LAB_SCRIPT");
+export const labScript = required("DROVER_LAB_SCRIPT");
 const tools = required("DROVER_TEST_TOOLS");
 
 async function run(program: string, args: string[]): Promise<string> {
@@ -36,6 +36,13 @@ export function docker(...args: string[]): Promise<string> {
   return dockerAt(1, ...args);
 }
 
+/** Runs `docker drover` against host 1. */
+export function drover(...args: string[]): void {
+  const env = { ...process.env, DOCKER_HOST: socketOf(1) };
+  const { status, stderr } = spawnSync(droverd, args, { argv0: "drover", env, encoding: "utf8" });
+  if (status !== 0) throw new Error(stderr);
+}
+
 export function lab(command: string, ...args: string[]): Promise<string> {
   return run(labScript, [command, "--name", labName, ...args]);
 }
@@ -49,6 +56,8 @@ export function labUp(hosts = 3): Promise<string> {
     `${tools}/engine/dockerd`,
     "--drover-arg",
     "--storage-min-free=0",
+    "--drover-arg",
+    `--compose-program=${tools}/cli-plugins/docker-compose`,
   );
 }
 

@@ -2,7 +2,7 @@
 
 import type { Page } from "@playwright/test";
 import { button, expect, fromMenu, submit, test, violationsOf } from "./fixtures";
-import { docker, nodeName } from "./lab";
+import { docker, drover, nodeName } from "./lab";
 
 type Prepare = (page: Page) => Promise<unknown>;
 
@@ -17,6 +17,25 @@ const screens: [string, string, Prepare?][] = [
   ["stack", "stacks/shop"],
   ["topology", "stacks/shop?tab=topology"],
   ["stack-logs", "stacks/shop?tab=logs"],
+  ["stack-export", "stacks/shop?tab=files"],
+  ["stack-files", "stacks/wiki?tab=files"],
+  [
+    "stack-review",
+    "stacks/wiki?tab=files",
+    async (page) => {
+      await page.getByLabel(/^Content of/).press("Control+End");
+      await page.keyboard.insertText("      LANGUAGE: en\n");
+      await press("Review")(page);
+      await page.getByRole("group", { name: "Plan" }).waitFor();
+    },
+  ],
+  ["revisions", "stacks/wiki?tab=revisions"],
+  ["rollback", "stacks/wiki?tab=revisions", press("Roll back")],
+  ["new-stack", "stacks?new=Editor"],
+  ["new-stack-git", "stacks?new=Git"],
+  ["catalog", "catalog"],
+  ["catalog-sources", "catalog?view=sources"],
+  ["template", "catalog/drover%2Fpostgres", (page) => page.getByRole("group", { name: "Plan" }).waitFor()],
   ["services", "services"],
   ["service-panel", "services?open=render"],
   ["service-metrics", "services/shop_web?tab=metrics&span=10m"],
@@ -106,6 +125,18 @@ test.beforeAll(async () => {
     "1d",
   );
   await docker("secret", "create", "db-password", "package.json");
+  for (const title of ["Notes", "Handbook"])
+    drover(
+      "stack",
+      "deploy",
+      "wiki",
+      "-c",
+      "e2e/wiki.yml",
+      "--set",
+      `TITLE=${title}`,
+      "-m",
+      `Call it ${title}`,
+    );
   const load =
     "while sleep 1; do wget -qO- --header 'Host: shop.example' http://127.0.0.1/hostname; done >/dev/null";
   await docker("run", "-d", "--init", "--name=load-test", "--network=host", "busybox", "sh", "-c", load);

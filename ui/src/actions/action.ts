@@ -10,7 +10,8 @@ import { spareNodes } from "../model/states";
 
 export interface Field {
   label: string;
-  kind?: "number" | "lines" | "check" | "percent" | "password" | "file" | "diff";
+  /** A hidden field is set by the preview. */
+  kind?: "hidden" | "number" | "lines" | "check" | "percent" | "password" | "file" | "diff";
   /** Makes it a list to choose from. */
   options?: string[];
   initial?: string | number;
@@ -20,6 +21,9 @@ export interface Field {
   /** It shares its line with another field. */
   isHalf?: boolean;
   min?: number;
+  max?: number;
+  /** A word beside the label. */
+  badge?: string;
 }
 
 export interface Context {
@@ -39,8 +43,9 @@ export interface Action<Name extends string = string> {
   /** Set if data is lost. The user has to type this text. */
   confirmation?: string;
   isDangerous?: boolean;
+  isWide?: boolean;
   needsQuorum?: boolean;
-  preview?(values: Record<Name, string>): ReactNode;
+  preview?(values: Record<Name, string>, set: (name: Name, value: string) => void): ReactNode;
   /** The equivalent command line. */
   command(values: Record<Name, string>): string;
   /** A result keeps the dialog open. Without this function, the dialog only informs. */
@@ -55,7 +60,7 @@ export function action<Name extends string = never>(described: Action<Name>): Ac
 export const currentAction = createStore<Action | undefined>(undefined);
 
 /** Returns a function that says why an action is not possible now, if it is not. */
-export function useObstacle(): (action: Action) => string | undefined {
+export function useObstacle(): (action: Pick<Action, "needsQuorum">) => string | undefined {
   const isDisconnected = useStore(connection).state === "disconnected";
   const nodes = useNodes().data;
   return ({ needsQuorum }) => {

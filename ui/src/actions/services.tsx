@@ -1,3 +1,4 @@
+import type { ReactElement } from "react";
 import { ApiError, path, post, remove } from "../api/client";
 import { updateSpec } from "../api/operations";
 import type { Service, ServiceSpec } from "../api/types";
@@ -203,6 +204,16 @@ export function autoscaleService(service: Service): Action | undefined {
   });
 }
 
+export async function addWebhook(body: object): Promise<ReactElement> {
+  const { Token } = await post<{ Token: string }>("/drover/webhooks", { body });
+  return (
+    <>
+      <p>Call this path with POST. It is shown only once.</p>
+      <Command text={`/drover/webhooks/${Token}`} label="path" />
+    </>
+  );
+}
+
 export function createWebhook(services: string[]): Action {
   return action({
     label: "Create webhook",
@@ -218,13 +229,7 @@ export function createWebhook(services: string[]): Action {
       docker("drover webhook create", kind === "scale" && option("--max", max), kind, service),
     async run({ service, kind, max }) {
       const body = { Action: kind, Service: service, Max: kind === "scale" && max ? Number(max) : undefined };
-      const { Token } = await post<{ Token: string }>("/drover/webhooks", { body });
-      return (
-        <>
-          <p>Call this path with POST. It is shown only once.</p>
-          <Command text={`/drover/webhooks/${Token}`} label="path" />
-        </>
-      );
+      return addWebhook(body);
     },
   });
 }

@@ -1,7 +1,21 @@
 import { post } from "../api/client";
 import { Command } from "../components/values";
 import { docker, option } from "../model/commands";
-import { action } from "./action";
+import { action, type Action } from "./action";
+import { addWebhook } from "./services";
+
+export function createSyncWebhook(stacks: string[]): Action {
+  return action({
+    label: "Create sync webhook",
+    title: "Create a sync webhook",
+    description:
+      "Its token deploys the newest commit of one stack, on the address of the setting webhook_listen.",
+    needsQuorum: true,
+    fields: { stack: { label: "Stack", options: stacks, isRequired: true } },
+    command: ({ stack }) => docker("drover webhook create sync", stack),
+    run: ({ stack }) => addWebhook({ Action: "sync", Stack: stack }),
+  });
+}
 
 export const addNotification = action({
   label: "Add target",

@@ -1,5 +1,7 @@
-import { get, path, remove } from "../api/client";
+import { ApiError, get, path, post, remove } from "../api/client";
+import type { Network, Volume } from "../api/types";
 import { docker } from "../model/commands";
+import { sentence } from "../model/format";
 import { isProject, type Stack } from "../model/stacks";
 import { containerName, projectLabel, stackLabel } from "../model/states";
 import { action, forEach, type Action } from "./action";
@@ -15,41 +17,79 @@ export function changeProject(verb: "start" | "stop" | "restart", stack: Stack):
   };
 }
 
-async function removeLabeled(kind: string, label: string): Promise<undefined> {
-  const found = await get<{ ID?: string; Id?: string }[]>(`/${kind}`, {
-    query: { filters: { label: [label] } },
+export function changeStack(verb: "start" | "stop", { name, services }: Stack): Action {
+  return action({
+    label: sentence(verb),
+    title: `${sentence(verb)} ${name}`,
+    description:
+      verb === "stop"
+        ? "The tasks of these services stop. Their replica counts and data are kept."
+        : "These services get back the replica counts that they had.",
+    affected: services.map((each) => each.Spec.Name),
+    needsQuorum: true,
+    command: () => docker(`drover stack ${verb}`, name),
+    run: () => post(path`/drover/stacks/${name}/${verb}`),
   });
-  const ids = found.map((each) => each.ID ?? each.Id ?? "");
-  return forEach(
-    ids,
-    () => kind,
-    (id) => remove(path`/${kind}/${id}`),
-  );
 }
 
-export function removeStack(stack: Stack): Action {
-  const { name, services, containers } = stack;
-  const ofCompose = isProject(stack);
+function removeProject({ name, containers }: Stack): Action {
   return action({
     label: "Remove",
     title: `Remove ${name}`,
-    description: ofCompose
-      ? "These containers and the project's networks are removed. Volumes stay."
-      : "These services and the stack's networks, secrets and configs are removed. Volumes stay.",
-    affected: ofCompose ? containers.map(containerName) : services.map((each) => each.Spec.Name),
+    description: "These containers and the project's networks are removed. Volumes stay.",
+    affected: containers.map(containerName),
     confirmation: name,
     isDangerous: true,
-    needsQuorum: !ofCompose,
-    command: () => (ofCompose ? docker("compose -p", name, "down") : docker("stack rm", name)),
+    command: () => docker("compose -p", name, "down"),
     async run() {
-      if (!ofCompose) {
-        for (const kind of ["services", "secrets", "configs", "networks"])
-          await removeLabeled(kind, `${stackLabel}=${name}`);
-        return undefined;
-      }
       await changeContainers("stop", containers).run?.({}, { progress: () => undefined });
       await forEach(containers, containerName, ({ Id }) => remove(path`/containers/${Id}`));
-      return removeLabeled("networks", `${projectLabel}=${name}`);
+      const networks = await get<Network[]>("/networks", {
+        query: { filters: { label: [`${projectLabel}=${name}`] } },
+      });
+      return forEach(
+        networks,
+        (each) => each.Name,
+        ({ Id }) => remove(path`/networks/${Id}`),
+      );
+    },
+  });
+}
+
+/** A volume is in use until the stack's tasks have ended. */
+async function removeWhenUnused({ Name, Node }: Volume): Promise<undefined> {
+  const route = Node ? path`/volumes/${Node.Name}/${Name}` : path`/volumes/${Name}`;
+  for (let secondsLeft = 60; ; secondsLeft--) {
+    try {
+      return await remove(route);
+    } catch (error) {
+      if (!(error instanceof ApiError) || error.status !== 409 || secondsLeft === 0) throw error;
+    }
+    await new Promise((resolve) => setTimeout(resolve, 1000));
+  }
+}
+
+export function removeStack(stack: Stack): Action {
+  if (isProject(stack)) return removeProject(stack);
+  const { name, services } = stack;
+  return action({
+    label: "Remove",
+    title: `Remove ${name}`,
+    description: "The stack's services, networks, secrets, configs and revisions are removed.",
+    affected: services.length > 0 ? services.map((each) => each.Spec.Name) : undefined,
+    fields: { volumes: { label: "Also remove its volumes, with their data", kind: "check" } },
+    confirmation: name,
+    isDangerous: true,
+    needsQuorum: true,
+    command: ({ volumes }) => docker("drover stack rm", name, volumes && "--volumes"),
+    async run({ volumes }, { progress }) {
+      await remove(path`/drover/stacks/${name}`);
+      if (!volumes) return undefined;
+      progress("Removing the volumes");
+      const { Volumes } = await get<{ Volumes: Volume[] | null }>("/volumes", {
+        query: { filters: { label: [`${stackLabel}=${name}`] } },
+      });
+      return forEach(Volumes ?? [], (each) => each.Name, removeWhenUnused);
     },
   });
 }

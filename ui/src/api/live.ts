@@ -33,11 +33,11 @@ function refresh(queryKey?: string[]): Promise<void> {
   return queryClient.invalidateQueries({ queryKey });
 }
 
-/** Reloads everything on the screen except the list of containers, which events keep current. */
+/** Reloads everything on the screen except a dialog's plan, and the list of containers, which events keep current. */
 export function refreshAfterAction(): Promise<void> {
   const isLive = connection.get().state === "live";
   return queryClient.invalidateQueries({
-    predicate: ({ queryKey }) => !isLive || queryKey[0] !== containersKey[0],
+    predicate: ({ queryKey }) => queryKey[0] !== "plan" && (!isLive || queryKey[0] !== containersKey[0]),
   });
 }
 

@@ -10,6 +10,7 @@ import {
   KeyRound,
   Layers,
   LayoutDashboard,
+  LayoutGrid,
   Network,
   ScrollText,
   Server,
@@ -30,17 +31,19 @@ import { RoutePage } from "../pages/routes/RoutePage";
 import { Routes } from "../pages/routes/Routes";
 import { ServicePage } from "../pages/services/ServicePage";
 import { Services } from "../pages/services/Services";
-import { StackPage } from "../pages/stacks/StackPage";
-import { Stacks } from "../pages/stacks/Stacks";
 import { VolumePage } from "../pages/volumes/VolumePage";
 import { Volumes } from "../pages/volumes/Volumes";
 
-// No other page shares code with these, so they load on demand.
+// The entry script needs nothing of these, so they load on demand.
 const Alerts = lazy(() => import("../pages/Alerts"));
+const Catalog = lazy(() => import("../pages/catalog/Catalog"));
 const Events = lazy(() => import("../pages/Events"));
 const Images = lazy(() => import("../pages/Images"));
 const Secrets = lazy(() => import("../pages/Secrets"));
 const Settings = lazy(() => import("../pages/Settings"));
+const StackPage = lazy(() => import("../pages/stacks/StackPage"));
+const Stacks = lazy(() => import("../pages/stacks/Stacks"));
+const TemplatePage = lazy(() => import("../pages/catalog/TemplatePage"));
 
 export interface PageRow {
   path: string;
@@ -65,6 +68,14 @@ export const pageGroups: PageRow[][] = [
       needsCluster: true,
     },
     { path: "containers", title: "Containers", icon: Box, List: Containers, Detail: ContainerPage },
+    {
+      path: "catalog",
+      title: "Catalog",
+      icon: LayoutGrid,
+      List: Catalog,
+      Detail: TemplatePage,
+      needsCluster: true,
+    },
   ],
   [
     { path: "nodes", title: "Nodes", icon: Server, List: Nodes, Detail: NodePage, needsCluster: true },

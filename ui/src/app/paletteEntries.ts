@@ -8,7 +8,7 @@ import { changeImage, newService, restartService, rollBackService, scaleService 
 import { newVolume, takeSnapshot } from "../actions/volumes";
 import { useContainers, useIsClustered, useNetworks, useNodes, useRoutes, useServices } from "../api/queries";
 import { displayName, isEndedTask } from "../model/states";
-import { useStacks } from "../pages/stacks/Stacks";
+import { useStacks } from "../pages/stacks/useStacks";
 import { useVolumeRows } from "../pages/volumes/Volumes";
 import { goTo, linkTo } from "./location";
 import { pages } from "./pages";

@@ -13,7 +13,7 @@ const Editor = lazy(() => import("./Editor"));
 interface FieldProps {
   field: Field;
   value: string;
-  isFirst: boolean;
+  isFirst?: boolean;
   onChange: (value: string, file?: File) => void;
 }
 
@@ -52,25 +52,29 @@ function Control({ id, field, value, isFirst, onChange }: FieldProps & { id: str
     case "diff":
       return (
         <Boundary>
-          <Editor label={field.label} text={String(field.initial)} onChange={onChange} />
+          <Editor label={field.label} original={String(field.initial)} text={value} onChange={onChange} />
         </Boundary>
       );
     default:
-      return <input {...typed} type={field.kind ?? "text"} min={field.min} />;
+      return <input {...typed} type={field.kind ?? "text"} min={field.min} max={field.max} />;
   }
 }
 
-function FormField(props: FieldProps): ReactElement {
+export function FormField(props: FieldProps): ReactElement {
   const id = useId();
   const { field, value, onChange } = props;
-  if (field.kind === "check")
-    return (
-      <Check label={field.label} isOn={value !== ""} onChange={(isOn) => onChange(isOn ? "true" : "")} />
-    );
+  const isCheck = field.kind === "check";
   return (
     <div className={field.isHalf ? "field half" : "field"}>
-      <label htmlFor={id}>{field.kind === "percent" ? `${field.label}: ${value}%` : field.label}</label>
-      <Control {...props} id={id} />
+      <div className="field-head">
+        {isCheck ? (
+          <Check label={field.label} isOn={value !== ""} onChange={(isOn) => onChange(isOn ? "true" : "")} />
+        ) : (
+          <label htmlFor={id}>{field.kind === "percent" ? `${field.label}: ${value}%` : field.label}</label>
+        )}
+        {field.badge && <span className="tag">{field.badge}</span>}
+      </div>
+      {!isCheck && <Control {...props} id={id} />}
       {field.hint && <small id={`${id}-hint`}>{field.hint}</small>}
     </div>
   );
@@ -88,12 +92,16 @@ function commandOf(action: Action, values: Record<string, string>): string {
 type Phase = { progress?: string; error?: unknown; result?: ReactNode };
 
 function ActionForm({ action, close }: { action: Action; close: () => void }): ReactElement {
-  const fields = Object.entries(action.fields ?? {});
+  const fields = Object.entries(action.fields ?? {}).filter(([, field]) => field.kind !== "hidden");
   const [values, setValues] = useState(() =>
     Object.fromEntries(
-      fields.map(([name, field]) => [name, String(field.initial ?? field.options?.[0] ?? "")]),
+      Object.entries(action.fields ?? {}).map(([name, field]) => [
+        name,
+        String(field.initial ?? field.options?.[0] ?? ""),
+      ]),
     ),
   );
+  const setValue = (name: string, value: string) => setValues((old) => ({ ...old, [name]: value }));
   const [file, setFile] = useState<File>();
   const [typedName, setTypedName] = useState("");
   const [{ progress, error, result }, setPhase] = useState<Phase>({});
@@ -146,12 +154,12 @@ function ActionForm({ action, close }: { action: Action; close: () => void }): R
                 isFirst={index === 0}
                 value={values[name] ?? ""}
                 onChange={(value, chosen) => {
-                  setValues((old) => ({ ...old, [name]: value }));
+                  setValue(name, value);
                   if (chosen) setFile(chosen);
                 }}
               />
             ))}
-            {action.preview?.(values)}
+            {action.preview?.(values, setValue)}
             {action.confirmation && (
               <FormField
                 field={{ label: `Type “${action.confirmation}” to confirm` }}
@@ -193,7 +201,7 @@ export function ActionDialog(): ReactElement | null {
   const action = useStore(currentAction);
   if (!action) return null;
   const close = () => currentAction.get() === action && currentAction.set(undefined);
-  const isWide = Object.values(action.fields ?? {}).some((field) => field.kind === "diff");
+  const isWide = action.isWide || Object.values(action.fields ?? {}).some((field) => field.kind === "diff");
   return (
     <ModalOverlay isOpen onOpenChange={close} className="backdrop">
       <Modal className={isWide ? "overlay dialog wide" : "overlay dialog"}>

@@ -46,7 +46,8 @@ export interface PageProps {
   /** The placeholder of the filter. The page has none without it. */
   filter?: string;
   controls?: ReactNode;
-  primary?: Action | false;
+  /** An element stands for a link to another page. */
+  primary?: Action | ReactElement | false;
   actions?: Actions;
   children: ReactNode;
 }
@@ -80,7 +81,7 @@ export function Page({
         <span className="spacer" />
         {controls}
         {filter && <FilterBox hint={filter} />}
-        {primary && <ActionButton action={primary} isPrimary={!panel} />}
+        {primary && ("command" in primary ? <ActionButton action={primary} isPrimary={!panel} /> : primary)}
         <ActionMenu actions={actions} />
         {panel && (
           <>

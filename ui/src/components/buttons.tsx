@@ -85,12 +85,14 @@ export function Choice({ label, options, value, onChange }: ChoiceProps): ReactE
 export function Check(props: {
   label: string;
   isOn: boolean;
+  isRequired?: boolean;
   onChange: (isOn: boolean) => void;
 }): ReactElement {
   return (
     <label className="check">
       <input
         type="checkbox"
+        required={props.isRequired}
         checked={props.isOn}
         onChange={(event) => props.onChange(event.target.checked)}
       />

@@ -43,3 +43,8 @@ export function splitWords(text: string): string[] {
   }
   return word === undefined ? words : [...words, word];
 }
+
+/** Drops a password or token that was typed into an HTTP URL. */
+export function withoutCredentials(url: string): string {
+  return url.trim().replace(/^(https?:\/\/)[^/]*@/i, "$1");
+}

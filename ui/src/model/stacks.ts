@@ -1,5 +1,6 @@
-// Stacks and Compose projects exist only as labels of their services and containers.
+// Stacks and Compose projects are found by the labels of their services and containers, or by their revisions.
 
+import type { StackRecord } from "../api/apps";
 import type { Container, Service } from "../api/types";
 import {
   containerState,
@@ -16,6 +17,8 @@ export interface Stack {
   name: string;
   services: Service[];
   containers: Container[];
+  /** Absent for a Compose project. */
+  record?: StackRecord;
 }
 
 /** A service of a stack, or the containers of one service of a Compose project. */
@@ -35,18 +38,24 @@ export function groupBy<T>(items: T[], keyOf: (item: T) => string | undefined): 
   return groups;
 }
 
-export function stacksOf(services: Service[], containers: Container[]): Stack[] {
+export function stacksOf(services: Service[], containers: Container[], records: StackRecord[]): Stack[] {
+  const byName = new Map(records.map((each) => [each.Name, each]));
   const byService = groupBy(services, (each) => each.Spec.Labels?.[stackLabel]);
   const byContainer = groupBy(containers, stackOf);
-  return [...new Set([...byService.keys(), ...byContainer.keys()])].map((name) => ({
+  return [...new Set([...byService.keys(), ...byContainer.keys(), ...byName.keys()])].map((name) => ({
     name,
     services: byService.get(name) ?? [],
     containers: byContainer.get(name) ?? [],
+    record: byName.get(name),
   }));
 }
 
 export function isProject(stack: Stack): boolean {
-  return stack.services.length === 0 && stack.containers.some((each) => projectLabel in each.Labels);
+  return (
+    !stack.record &&
+    stack.services.length === 0 &&
+    stack.containers.some((each) => projectLabel in each.Labels)
+  );
 }
 
 function worstOf(states: State[]): State {
@@ -72,9 +81,26 @@ export function membersOf(stack: Stack): Member[] {
   ];
 }
 
+export function sourceOf(stack: Stack): string {
+  const { Template, Git, Revision } = stack.record ?? {};
+  if (Template) return `${Template.Catalog}/${Template.Name} ${Template.Version}`;
+  if (Git) return Git.URL.replace(/^\w+:\/\//, "");
+  return Revision ? "Files" : isProject(stack) ? "docker compose" : "docker stack";
+}
+
+const recordStates: Partial<Record<StackRecord["State"], State>> = {
+  deploying: { tone: "warn", text: "Deploying" },
+  failed: { tone: "bad", text: "Deployment failed" },
+  stopped: { tone: "off", text: "Stopped" },
+  removed: { tone: "off", text: "Removed" },
+};
+
 export function stackState(stack: Stack): State {
+  const recorded = stack.record && recordStates[stack.record.State];
+  if (recorded) return recorded;
   const members = membersOf(stack);
   const worst = worstOf(members.map((each) => each.state));
+  if (!isProblem(worst) && stack.record?.Git?.Error) return { tone: "warn", text: "Sync failed" };
   if (!isProblem(worst)) return { tone: worst.tone, text: worst.tone === "ok" ? "Running" : "Stopped" };
   return { tone: worst.tone, text: `${members.find((each) => each.state === worst)?.name}: ${worst.text}` };
 }

@@ -2,7 +2,7 @@ import type { ReactElement, ReactNode } from "react";
 import type { Action } from "../actions/action";
 import { removal } from "../actions/removal";
 import { createWebhook } from "../actions/services";
-import { addBackupTarget, addNotification, testNotifications } from "../actions/settings";
+import { addBackupTarget, addNotification, createSyncWebhook, testNotifications } from "../actions/settings";
 import { useIsClustered, useRead, useServices } from "../api/queries";
 import { useStore } from "../api/store";
 import { singleKeys, theme } from "../app/preferences";
@@ -14,6 +14,7 @@ import { Loaded } from "../components/states";
 import { Facts, None, Time } from "../components/values";
 import { docker } from "../model/commands";
 import { sentence, shortId } from "../model/format";
+import { useStackRecords } from "./stacks/useStacks";
 
 interface ObjectsProps<Row> {
   title: string;
@@ -71,6 +72,7 @@ function Objects<Row>({
 
 function ClusterSettings(): ReactElement {
   const services = (useServices().data ?? []).map((each) => each.Spec.Name).sort();
+  const gitStacks = (useStackRecords().data ?? []).flatMap((each) => (each.Git ? each.Name : []));
   return (
     <>
       <Objects<{ Name: string; URL: string; Format: string; Events: string[] }>
@@ -100,15 +102,18 @@ function ClusterSettings(): ReactElement {
           { title: "Access", width: 110, value: (row) => (row.ReadOnly ? "Read-only" : "Read and write") },
         ]}
       />
-      <Objects<{ ID: string; Action: string; Service: string }>
+      <Objects<{ ID: string; Action: string; Service?: string; Stack?: string }>
         title="Webhooks"
         route="/drover/webhooks"
         removeCommand="drover webhook rm"
         idOf={(row) => row.ID}
-        actions={services.length > 0 ? [createWebhook(services)] : []}
+        actions={[
+          ...(gitStacks.length > 0 ? [createSyncWebhook(gitStacks)] : []),
+          ...(services.length > 0 ? [createWebhook(services)] : []),
+        ]}
         empty="There are no webhooks."
         columns={[
-          { title: "Service", width: 140, grow: 1, value: (row) => row.Service },
+          { title: "Target", width: 140, grow: 1, value: (row) => row.Stack || row.Service },
           { title: "Action", width: 110, grow: 1, value: (row) => sentence(row.Action) },
           { title: "ID", width: 130, render: (row) => <code>{shortId(row.ID)}</code> },
         ]}

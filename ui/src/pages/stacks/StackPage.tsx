@@ -1,16 +1,22 @@
 import { lazy, type ReactElement } from "react";
-import { changeProject, removeStack } from "../../actions/stacks";
+import { Link } from "wouter";
+import { sync, updateImages } from "../../actions/deploy";
+import { changeProject, changeStack, removeStack } from "../../actions/stacks";
 import { useContainers, useIsClustered } from "../../api/queries";
 import { goTo, linkTo } from "../../app/location";
 import { DataTable } from "../../components/DataTable";
 import { Logs } from "../../components/Logs";
 import { Metrics } from "../../components/Metrics";
 import { Body, Missing, Page, PageTabs, Section } from "../../components/Page";
-import { Loaded } from "../../components/states";
+import { Loaded, Skeleton } from "../../components/states";
+import { None } from "../../components/values";
 import { isProject, stackState, type Stack } from "../../model/stacks";
 import { ContainerTable } from "../containers/columns";
 import { serviceColumns, serviceName } from "../services/columns";
-import { useStacks } from "./Stacks";
+import { Files } from "./Files";
+import { Progress } from "./Progress";
+import { Revisions } from "./Revisions";
+import { useStackRecords, useStacks } from "./useStacks";
 
 const Topology = lazy(() => import("./Topology"));
 
@@ -26,7 +32,7 @@ function Members({ stack }: { stack: Stack }): ReactElement {
             columns={serviceColumns}
             idOf={serviceName}
             open={(row) => goTo(linkTo("services", serviceName(row)))}
-            empty={null}
+            empty={<None>The stack has no services.</None>}
           />
         </Section>
       )}
@@ -42,15 +48,30 @@ function Members({ stack }: { stack: Stack }): ReactElement {
 
 function Details({ stack }: { stack: Stack }): ReactElement {
   const isClustered = useIsClustered();
+  const { record } = stack;
+  const upgrade = record?.Template?.Upgrade;
   return (
     <Page
       title={stack.name}
       state={stackState(stack)}
+      controls={
+        upgrade && (
+          <Link href={linkTo("stacks", stack.name, "files")} className="tag">
+            Upgrade to {upgrade}
+          </Link>
+        )
+      }
       actions={[
+        record?.Git && sync(record),
+        !!record?.Revision && updateImages(record),
+        record &&
+          record.State !== "removed" &&
+          changeStack(record.State === "stopped" ? "start" : "stop", stack),
         ...(["start", "stop", "restart"] as const).map((verb) => changeProject(verb, stack)),
         removeStack(stack),
       ]}
     >
+      {record && <Progress record={record} />}
       <PageTabs
         tabs={{
           Services: <Members stack={stack} />,
@@ -64,17 +85,20 @@ function Details({ stack }: { stack: Stack }): ReactElement {
               />
             </Body>
           ),
+          Files: record && <Files record={record} />,
+          Revisions: record && <Revisions record={record} />,
         }}
       />
     </Page>
   );
 }
 
-export function StackPage({ id }: { id: string }): ReactElement {
+export default function StackPage({ id }: { id: string }): ReactElement {
   const stack = useStacks().find((each) => each.name === id);
+  const { isLoading } = useStackRecords();
   return (
     <Loaded query={useContainers()}>
-      {() => (stack ? <Details stack={stack} /> : <Missing kind="stack" />)}
+      {() => (stack ? <Details stack={stack} /> : isLoading ? <Skeleton /> : <Missing kind="stack" />)}
     </Loaded>
   );
 }

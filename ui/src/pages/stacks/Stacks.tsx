@@ -1,16 +1,16 @@
-import { useMemo, type ReactElement } from "react";
-import { useContainers, useServices } from "../../api/queries";
-import { setParameters } from "../../app/location";
+import { lazy, type ReactElement } from "react";
+import { Link } from "wouter";
+import { createCluster } from "../../actions/nodes";
+import { useContainers, useIsClustered } from "../../api/queries";
+import { setParameters, useParameter } from "../../app/location";
 import type { Column } from "../../components/columns";
 import { List, stateColumn } from "../../components/List";
 import { Page } from "../../components/Page";
 import { Empty, Loaded } from "../../components/states";
-import { isProject, membersOf, stacksOf, stackState, type Stack } from "../../model/stacks";
+import { membersOf, sourceOf, stackState, type Stack } from "../../model/stacks";
+import { useStacks } from "./useStacks";
 
-export function useStacks(): Stack[] {
-  const [services, containers] = [useServices().data, useContainers().data];
-  return useMemo(() => stacksOf(services ?? [], containers ?? []), [services, containers]);
-}
+const NewStack = lazy(() => import("./NewStack"));
 
 function nodesOf(stack: Stack): string {
   return [...new Set(stack.containers.flatMap((each) => (each.State === "running" && each.Node?.Name) || []))]
@@ -23,10 +23,21 @@ const columns: Column<Stack>[] = [
   stateColumn(stackState, 2),
   {
     title: "Source",
-    width: 130,
-    grow: 1,
-    value: (row) => (isProject(row) ? "docker compose" : "docker stack"),
+    width: 240,
+    grow: 3,
+    value: sourceOf,
+    render: (row) => (
+      <>
+        {row.record?.Template?.Upgrade && (
+          <>
+            <span className="tag">Upgrade available</span>{" "}
+          </>
+        )}
+        {sourceOf(row)}
+      </>
+    ),
   },
+  { title: "Revision", width: 90, isNumeric: true, value: (row) => row.record?.Revision || undefined },
   { title: "Services", width: 90, isNumeric: true, value: (row) => membersOf(row).length },
   {
     title: "Running",
@@ -37,23 +48,45 @@ const columns: Column<Stack>[] = [
   { title: "Nodes", width: 140, grow: 2, value: nodesOf },
 ];
 
-export function Stacks(): ReactElement {
+export default function Stacks(): ReactElement {
   const stacks = useStacks();
+  const containers = useContainers();
+  const [source] = useParameter("new");
+  const isClustered = useIsClustered();
+  if (source && isClustered === false)
+    return (
+      <Page title="New stack">
+        <Empty
+          text="Stacks need a cluster, which can be this host alone."
+          action={createCluster}
+          command="docker swarm init"
+        />
+      </Page>
+    );
+  if (source) return <NewStack />;
   return (
-    <Page title="Stacks" filter="Filter">
-      <Loaded query={useContainers()}>
+    <Page
+      title="Stacks"
+      filter="Filter"
+      primary={
+        <Link href="/stacks?new=Editor" className="button primary">
+          New stack
+        </Link>
+      }
+    >
+      <Loaded query={containers}>
         {() => (
           <List
             label="Stacks"
             rows={stacks}
             columns={columns}
             idOf={(row) => row.name}
-            searchable={(row) => ({ text: row.name })}
+            searchable={(row) => ({ text: `${row.name} ${sourceOf(row)}` })}
             keys={{ l: (row) => setParameters({ open: row.name, tab: "logs" }) }}
             empty={
               <Empty
                 text="There are no stacks or Compose projects yet."
-                command="docker stack deploy -c compose.yaml shop"
+                command="docker drover stack deploy shop -c compose.yaml"
               />
             }
           />

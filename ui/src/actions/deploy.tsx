@@ -1,0 +1,85 @@
+// Dialogs that show a plan before they change a stack.
+
+import type { ReactElement, ReactNode } from "react";
+import type { StackRecord } from "../api/apps";
+import { deploy, usePlan, type Deployment } from "../api/deploy";
+import { PlanView } from "../components/PlanView";
+import { docker } from "../model/commands";
+import { action, type Action } from "./action";
+
+function Preview({
+  deployment,
+  ...choice
+}: {
+  deployment: Deployment;
+  isForced: boolean;
+  setForced: (isForced: boolean) => void;
+}): ReactElement {
+  return <PlanView query={usePlan(deployment)} {...choice} />;
+}
+
+interface Planned extends Pick<Action, "label" | "submitLabel" | "title" | "description" | "fields"> {
+  deployment: Deployment;
+  /** What the fields add to the body. They do not change the plan. */
+  bodyOf?: (values: Record<string, string>) => object;
+  command: Action["command"];
+  /** Shown above the plan. */
+  diff?: ReactNode;
+  onDone?: () => void;
+}
+
+export function planned({ deployment, bodyOf, command, diff, onDone, fields, ...rest }: Planned): Action {
+  return action<string>({
+    ...rest,
+    needsQuorum: true,
+    isWide: diff !== undefined,
+    fields: { ...fields, force: { label: "", kind: "hidden" } },
+    preview: ({ force }, set) => (
+      <>
+        {diff}
+        <Preview
+          deployment={deployment}
+          isForced={!!force}
+          setForced={(isOn) => set("force", isOn ? "true" : "")}
+        />
+      </>
+    ),
+    command: (values) => command(values) + (values.force ? " --force" : ""),
+    async run(values) {
+      await deploy({ ...deployment, body: { ...deployment.body, ...bodyOf?.(values) } }, !!values.force);
+      onDone?.();
+      return undefined;
+    },
+  });
+}
+
+export function rollBack({ Name, Revision }: StackRecord, to: number): Action {
+  return planned({
+    label: "Roll back",
+    title: `Roll back ${Name} to revision ${to}`,
+    description:
+      "Its services are deployed as a new revision, with today's replica counts. Data in volumes is not restored.",
+    deployment: { stack: Name, verb: "rollback", version: Revision, query: { to } },
+    command: () => docker("drover stack rollback", Name, "--to", to),
+  });
+}
+
+export function updateImages({ Name, Revision }: StackRecord): Action {
+  return planned({
+    label: "Update images",
+    title: `Update the images of ${Name}`,
+    description: "Each tag is looked up in its registry. Services whose image has changed are updated.",
+    deployment: { stack: Name, verb: "deploy", version: Revision, query: { "resolve-image": "always" } },
+    command: () => docker("drover stack deploy", Name, "--resolve-image", "always"),
+  });
+}
+
+export function sync({ Name }: StackRecord): Action {
+  return planned({
+    label: "Sync",
+    title: `Sync ${Name}`,
+    description: "The newest commit is fetched and deployed.",
+    deployment: { stack: Name, verb: "sync" },
+    command: () => docker("drover stack sync", Name),
+  });
+}

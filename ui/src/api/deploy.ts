@@ -1,0 +1,63 @@
+// Requests that create a revision of a stack, and their dry runs.
+
+import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import type { Plan, StackFiles, StackRecord } from "./apps";
+import { ApiError, get, path, post, type Query } from "./client";
+import { queryClient } from "./queries";
+
+export interface Deployment {
+  stack: string;
+  verb: "deploy" | "rollback" | "sync";
+  /** The request fails if the stack has another revision by now. */
+  version?: number;
+  query?: Query;
+  body?: object;
+}
+
+async function request(
+  { stack, verb, version, query, body }: Deployment,
+  mode: Query,
+  signal?: AbortSignal,
+): Promise<Plan> {
+  const route = path`/drover/stacks/${stack}`;
+  try {
+    return await post<Plan>(`${route}/${verb}`, { query: { version, ...query, ...mode }, body, signal });
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.status !== 409 || version === undefined) throw error;
+    const Revision = (await get<StackRecord>(route).catch(() => undefined))?.Revision ?? version;
+    if (Revision === version) throw error;
+    throw new Error(
+      `Someone else has deployed revision ${Revision} of ${stack} in the meantime, so nothing was changed. Your input is kept.`,
+    );
+  }
+}
+
+export async function deploy(deployment: Deployment, isForced: boolean): Promise<void> {
+  await request(deployment, { force: isForced ? 1 : undefined });
+  await queryClient.invalidateQueries({ queryKey: ["stack"] });
+}
+
+export function usePlan(deployment: Deployment, enabled = true): UseQueryResult<Plan> {
+  return useQuery({
+    queryKey: ["plan", deployment],
+    queryFn: ({ signal }) => request(deployment, { "dry-run": 1 }, signal),
+    placeholderData: keepPreviousData,
+    refetchOnWindowFocus: false,
+    gcTime: 0,
+    enabled,
+  });
+}
+
+/** A stack without revisions gets a file that is generated from its services. */
+export function useStackFiles({ Name, Revision }: StackRecord): UseQueryResult<StackFiles> {
+  return useQuery({
+    queryKey: ["stack", Name, Revision],
+    async queryFn(): Promise<StackFiles> {
+      const route = path`/drover/stacks/${Name}`;
+      if (Revision > 0) return get(`${route}/files`, { query: { revision: Revision } });
+      const { File } = await get<{ File: string }>(`${route}/export`);
+      return { Revision, Files: { "compose.yaml": File }, Variables: {} };
+    },
+    placeholderData: keepPreviousData,
+  });
+}

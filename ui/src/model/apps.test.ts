@@ -1,0 +1,81 @@
+import { expect, test } from "vitest";
+import type { Change, Question, StackRecord, TemplateSummary } from "../api/apps";
+import { categoriesOf, isInlineImage, isWebLink, searchTemplates } from "./catalog";
+import { answerChanges, fieldText, planSummary, unanswered, variableChanges, withVariables } from "./deploy";
+import { sourceOf, stacksOf, stackState } from "./stacks";
+
+const questions: Question[] = [
+  { Variable: "HOST", Type: "hostname", Required: true },
+  { Variable: "TITLE", Type: "string", Default: "Blog" },
+  { Variable: "KEY", Type: "password", Required: true, Generated: true },
+];
+
+test("only changed variables are sent", () => {
+  expect(variableChanges({ A: "1", B: "2", C: "3" }, { A: "1", B: "", D: "4" })).toEqual({
+    B: "",
+    C: null,
+    D: "4",
+  });
+});
+
+test("only changed answers to the questions of this version are sent", () => {
+  expect(answerChanges(questions, {}, { HOST: "a", TITLE: "Blog", OLD: "x" })).toEqual({ HOST: "a" });
+  expect(answerChanges(questions, { HOST: "a", KEY: "k" }, { TITLE: "", KEY: "" })).toEqual({ TITLE: "" });
+});
+
+test("a generated answer is never missing", () => {
+  expect(unanswered(questions, {}, {}).map((each) => each.Variable)).toEqual(["HOST"]);
+  expect(unanswered(questions, { HOST: "a" }, {})).toEqual([]);
+  expect(unanswered(questions, { HOST: "a" }, { HOST: "" })).toHaveLength(1);
+});
+
+test("a command has no password", () => {
+  expect(withVariables("x", { A: "a b", KEY: "hunter2" }, (name) => name === "KEY")).toBe(
+    `x --set 'A=a b' --set KEY="$KEY"`,
+  );
+  expect(withVariables("x", { "$(id)": "hunter2" })).toBe(`x --set '$(id)'="$__id_"`);
+});
+
+test("a plan is summarized", () => {
+  const change = (Action: Change["Action"], Restarts = false) => ({ Action, Restarts }) as Change;
+  expect(planSummary([change("none")])).toMatch(/^No service/);
+  expect(planSummary([change("update", true), change("create"), change("create")])).toBe(
+    "2 to create, 1 to update. The tasks of 1 service are replaced.",
+  );
+  expect(fieldText({ Name: "Env.KEY", Action: "change" })).toBe("changed");
+  expect(fieldText({ Name: "Replicas", Action: "change", Old: "1", New: "2" })).toBe("1 → 2");
+});
+
+test("a search ranks names above descriptions", () => {
+  const templates = [
+    { Catalog: "c", Name: "gitea", Title: "", Description: "Uses PostgreSQL", Category: "Tools" },
+    { Catalog: "c", Name: "postgres", Title: "PostgreSQL", Description: "", Category: "Data" },
+  ] as TemplateSummary[];
+  const names = (search: string, category = "") =>
+    searchTemplates(templates, search, category).map((each) => each.Name);
+  expect(names("")).toEqual(["gitea", "postgres"]);
+  expect(names(" POSTGRES ")).toEqual(["postgres", "gitea"]);
+  expect(names("postgres", "Tools")).toEqual(["gitea"]);
+  expect(categoriesOf(templates)).toEqual(["Data", "Tools"]);
+});
+
+test("a catalog cannot run scripts or load remote images", () => {
+  expect(["https://a.example", "javascript:x", "//a.example", "/drover/ui"].filter(isWebLink)).toEqual([
+    "https://a.example",
+  ]);
+  expect(
+    ["data:image/png;base64,", "data:text/html,", "https://a.example"].filter(isInlineImage),
+  ).toHaveLength(1);
+});
+
+test("a stack with revisions is listed without services", () => {
+  const record = {
+    Name: "blog",
+    Revision: 2,
+    State: "removed",
+    Template: { Catalog: "c", Name: "n", Version: "1" },
+  } as StackRecord;
+  expect(stacksOf([], [], [record]).map((each) => [sourceOf(each), stackState(each).text])).toEqual([
+    ["c/n 1", "Removed"],
+  ]);
+});

@@ -1,0 +1,76 @@
+// Edits of a stack's files, variables and answers, and what they send.
+
+import type { Change, Question, Texts } from "../api/apps";
+import { quoted } from "./commands";
+import { compareText, count } from "./format";
+
+/** A null removes the variable. Those that are absent keep their value. */
+export type VariableChanges = Record<string, string | null>;
+
+export function changedNames(before: Texts, after: Texts): string[] {
+  return Object.keys({ ...before, ...after })
+    .filter((name) => before[name] !== after[name])
+    .sort(compareText);
+}
+
+export function variableChanges(before: Texts, after: Texts): VariableChanges {
+  return Object.fromEntries(changedNames(before, after).map((name) => [name, after[name] ?? null]));
+}
+
+export function without(texts: Texts, name: string): Texts {
+  return Object.fromEntries(Object.entries(texts).filter(([key]) => key !== name));
+}
+
+/** Adds `--set` options to a command. A secret value is taken from the shell's variable of the same name. */
+export function withVariables(
+  command: string,
+  changes: VariableChanges,
+  isSecret: (name: string) => boolean = () => true,
+): string {
+  const options = Object.entries(changes).map(([name, value]) => {
+    if (value === null) return `--unset ${quoted(name)}`;
+    return isSecret(name)
+      ? `--set ${quoted(name)}="$${name.replace(/\W/g, "_")}"`
+      : `--set ${quoted(`${name}=${value}`)}`;
+  });
+  return [command, ...options].join(" ");
+}
+
+export function isPassword({ Type, Generated }: Question): boolean {
+  return Type === "password" || Generated === true;
+}
+
+export function answerOf({ Variable, Default }: Question, kept: Texts, typed: Texts): string {
+  return typed[Variable] ?? kept[Variable] ?? Default ?? "";
+}
+
+/** The server keeps, defaults or generates the other answers. */
+export function answerChanges(questions: Question[], kept: Texts, typed: Texts): Texts {
+  return Object.fromEntries(
+    questions.flatMap((question) => {
+      const answer = answerOf(question, kept, typed);
+      const isUnchanged = answer === answerOf(question, kept, {}) || (answer === "" && question.Generated);
+      return isUnchanged ? [] : [[question.Variable, answer]];
+    }),
+  );
+}
+
+export function unanswered(questions: Question[], kept: Texts, typed: Texts): Question[] {
+  return questions.filter((each) => each.Required && !each.Generated && !answerOf(each, kept, typed));
+}
+
+export function planSummary(changes: Change[]): string {
+  const parts = (["create", "update", "recreate", "remove"] as const).flatMap((action) => {
+    const number = changes.filter((each) => each.Action === action).length;
+    return number > 0 ? `${number} to ${action}` : [];
+  });
+  if (parts.length === 0) return "No service, network, secret or config changes.";
+  const restarts = changes.filter((each) => each.Restarts && each.Action !== "create").length;
+  return `${parts.join(", ")}.${restarts > 0 ? ` The tasks of ${count(restarts, "service")} are replaced.` : ""}`;
+}
+
+export function fieldText({ Action, Old, New }: Change["Fields"][number]): string {
+  if (Action === "add") return New ?? "added";
+  if (Action === "remove") return Old === undefined ? "removed" : `${Old} → removed`;
+  return Old === undefined && New === undefined ? "changed" : `${Old || '""'} → ${New || '""'}`;
+}

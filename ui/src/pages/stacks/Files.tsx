@@ -1,0 +1,145 @@
+import type { ReactElement } from "react";
+import type { Action } from "../../actions/action";
+import { planned, sync } from "../../actions/deploy";
+import type { StackFiles, StackRecord } from "../../api/apps";
+import { useStackFiles } from "../../api/deploy";
+import { ActionButton } from "../../components/buttons";
+import { FileChanges } from "../../components/PlanView";
+import { Failure, Loaded, Warning } from "../../components/states";
+import { docker, option } from "../../model/commands";
+import { changedNames, variableChanges, withVariables } from "../../model/deploy";
+import { AppSettings } from "../catalog/AppForm";
+import { FileSet } from "./FileSet";
+import { useDraft, type Draft } from "./useDraft";
+
+const keptChoice = "as in the last deployment";
+
+function chosen(onFailure?: string): string | undefined {
+  return onFailure === keptChoice ? undefined : onFailure;
+}
+
+/** A stack from Git sends only its variables, because files would unlink it. */
+export function review(
+  name: string,
+  saved: StackFiles,
+  draft: Draft,
+  isFromGit: boolean,
+  onDone: () => void,
+): Action {
+  const { BinaryFiles, ComposeFiles, Profiles } = saved;
+  const Variables = variableChanges(saved.Variables, draft.variables);
+  const source = isFromGit ? {} : { Files: draft.files, BinaryFiles, ComposeFiles, Profiles };
+  const variables = Object.keys(Variables).join(", ");
+  return planned({
+    label: "Review",
+    submitLabel: "Deploy",
+    title: `Deploy ${name}`,
+    fields: {
+      message: { label: "Message", placeholder: "What changes, and why", isHalf: true },
+      onFailure: {
+        label: "If a service fails",
+        options: [...(saved.Revision > 0 ? [keptChoice] : []), "pause", "rollback"],
+        isHalf: true,
+      },
+    },
+    deployment: { stack: name, verb: "deploy", version: draft.base, body: { ...source, Variables } },
+    bodyOf: ({ message, onFailure }) => ({ Message: message, OnFailure: chosen(onFailure) }),
+    diff: (
+      <>
+        <FileChanges before={saved.Files} after={draft.files} />
+        {variables && <p>Changed variables: {variables}</p>}
+      </>
+    ),
+    command: ({ message, onFailure }) =>
+      withVariables(
+        docker(
+          "drover stack deploy",
+          name,
+          !isFromGit && option("-c", ComposeFiles ?? "compose.yaml"),
+          option("-m", message),
+          option("--on-failure", chosen(onFailure)),
+        ),
+        Variables,
+      ),
+    onDone,
+  });
+}
+
+function originOf({ Git, Revision }: StackRecord): string {
+  if (Git) return `Read-only, from ${Git.URL}${Git.Ref && `#${Git.Ref}`} at ${Git.Commit.slice(0, 7)}`;
+  return Revision > 0
+    ? `Revision ${Revision}`
+    : "Generated from the services. Deploy it to create the first revision.";
+}
+
+function Editing({ record, saved }: { record: StackRecord; saved: StackFiles }): ReactElement {
+  const { Name, Git } = record;
+  const [stored, save] = useDraft(Name);
+  const draft = {
+    base: saved.Revision,
+    files: saved.Files,
+    variables: saved.Variables,
+    ...stored,
+    ...(Git && { files: saved.Files }),
+  };
+  const edit = (next: Draft) => {
+    const changed = [
+      ...changedNames(saved.Files, next.files),
+      ...changedNames(saved.Variables, next.variables),
+    ];
+    save(changed.length > 0 ? next : undefined);
+  };
+  const isOutdated = draft.base !== saved.Revision;
+  return (
+    <>
+      <div className="toolbar">
+        <span className="muted origin">{stored ? "Your edit is not deployed yet." : originOf(record)}</span>
+        {stored && (
+          <button type="button" className="button" onClick={() => save()}>
+            Discard
+          </button>
+        )}
+        {Git && <ActionButton action={sync(record)} isPrimary={!stored} />}
+        {isOutdated ? (
+          <button type="button" className="button" onClick={() => edit({ ...draft, base: saved.Revision })}>
+            Keep my edit
+          </button>
+        ) : (
+          (stored || !Git) && (
+            <ActionButton action={review(Name, saved, draft, !!Git, () => save())} isPrimary />
+          )
+        )}
+      </div>
+      {isOutdated && (
+        <Warning>
+          Revision {saved.Revision} was deployed while you were editing. The editor now marks how your text
+          differs from it. Copy what should stay, and choose “Keep my edit”.
+        </Warning>
+      )}
+      {Git?.Error && <Failure error={`The last sync failed: ${Git.Error}`} />}
+      <FileSet
+        files={draft.files}
+        variables={draft.variables}
+        original={Git ? undefined : saved.Files}
+        composeFiles={saved.ComposeFiles}
+        secrets={saved.Secrets}
+        setFiles={Git ? undefined : (files) => edit({ ...draft, files })}
+        setVariables={(variables) => edit({ ...draft, variables })}
+      />
+    </>
+  );
+}
+
+export function Files({ record }: { record: StackRecord }): ReactElement {
+  return (
+    <Loaded query={useStackFiles(record)}>
+      {(saved) =>
+        record.Template ? (
+          <AppSettings stack={record.Name} installed={record.Template} saved={saved} />
+        ) : (
+          <Editing record={record} saved={saved} />
+        )
+      }
+    </Loaded>
+  );
+}

@@ -1,0 +1,130 @@
+import { useState, type ReactElement } from "react";
+import { currentAction, type Action, type Field } from "../../actions/action";
+import { gitFields } from "../../actions/catalogs";
+import { planned } from "../../actions/deploy";
+import type { Texts } from "../../api/apps";
+import { goTo, linkTo, useParameter } from "../../app/location";
+import { FormField } from "../../components/ActionDialog";
+import { Choice } from "../../components/buttons";
+import { Body, Page } from "../../components/Page";
+import { Failure } from "../../components/states";
+import { Command } from "../../components/values";
+import { docker, option, withoutCredentials } from "../../model/commands";
+import { withVariables } from "../../model/deploy";
+import { parseLabels } from "../../model/input";
+import { review } from "./Files";
+import { FileSet } from "./FileSet";
+import { useDraft } from "./useDraft";
+import { useStacks } from "./useStacks";
+
+const example = `services:
+  web:
+    image: nginx:alpine
+    ports:
+      - 8080:80
+`;
+
+const fields: Record<string, Field> = {
+  ...gitFields,
+  file: { label: "Compose file", placeholder: "compose.yaml" },
+  poll: { label: "Poll", placeholder: "1m", hint: "How often new commits are deployed, or “off”." },
+  variables: { label: "Variables", kind: "lines", placeholder: "NAME=VALUE", hint: "They stay outside Git." },
+};
+
+function gitCommand(name: string, { url = "", secret, ca, file, poll }: Texts): string {
+  return docker(
+    "drover stack deploy",
+    name || "NAME",
+    "--git",
+    withoutCredentials(url) || "URL",
+    option("-c", file),
+    option("--secret", secret),
+    ca && ["--ca", "ca.pem"],
+    option("--poll", poll),
+  );
+}
+
+function reviewGit(name: string, values: Texts): Action {
+  const { url, secret, ca, file, poll, variables = "" } = values;
+  const Git = {
+    URL: url?.trim(),
+    Secret: secret,
+    CA: ca,
+    Files: file ? [file] : undefined,
+    Poll: poll || undefined,
+  };
+  const Variables = parseLabels(variables);
+  return planned({
+    label: "Deploy",
+    title: `Deploy ${name}`,
+    deployment: { stack: name, verb: "deploy", version: 0, body: { Git, Variables } },
+    command: () => withVariables(gitCommand(name, values), Variables),
+    onDone: () => goTo(linkTo("stacks", name)),
+  });
+}
+
+export default function NewStack(): ReactElement {
+  const [source, setSource] = useParameter("new");
+  const [name, setName] = useState("");
+  const [git, setGit] = useState<Texts>({});
+  const [error, setError] = useState<unknown>();
+  const [draft = { base: 0, files: { "compose.yaml": example }, variables: {} }, save] = useDraft("");
+  const isTaken = useStacks().some((each) => each.name === name);
+  const onDone = () => {
+    save();
+    goTo(linkTo("stacks", name));
+  };
+  const open = () => {
+    setError(undefined);
+    try {
+      if (isTaken) throw new Error(`The stack ${name} exists already. Edit it on its own page.`);
+      currentAction.set(
+        source === "Git"
+          ? reviewGit(name, git)
+          : review(name, { Revision: 0, Files: {}, Variables: {} }, draft, false, onDone),
+      );
+    } catch (failure) {
+      setError(failure);
+    }
+  };
+  return (
+    <Page title="New stack">
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          open();
+        }}
+      >
+        <div className="toolbar new-stack">
+          <FormField field={{ label: "Name", isRequired: true }} isFirst value={name} onChange={setName} />
+          <Choice label="Source" options={["Editor", "Git"]} value={source} onChange={setSource} />
+          <button className="button primary">Review</button>
+        </div>
+        {error !== undefined && <Failure error={error} />}
+        {source === "Git" && (
+          <Body>
+            <div className="fields">
+              {Object.entries(fields).map(([key, field]) => (
+                <FormField
+                  key={key}
+                  field={field}
+                  value={git[key] ?? ""}
+                  onChange={(value) => setGit({ ...git, [key]: value })}
+                />
+              ))}
+              <Command text={gitCommand(name, git)} />
+            </div>
+          </Body>
+        )}
+      </form>
+      {source !== "Git" && (
+        <FileSet
+          files={draft.files}
+          variables={draft.variables}
+          setFiles={(files) => save({ ...draft, files })}
+          setVariables={(variables) => save({ ...draft, variables })}
+        />
+      )}
+    </Page>
+  );
+}

@@ -1,0 +1,23 @@
+import { useState } from "react";
+import type { Texts } from "../../api/apps";
+
+export interface Draft {
+  /** The revision from which the edit started. */
+  base: number;
+  files: Texts;
+  variables: Texts;
+}
+
+/** Keeps an edit until it is deployed or discarded, or until the browser's tab is closed. */
+export function useDraft(stack: string): [Draft | undefined, (draft?: Draft) => void] {
+  const key = `drover-draft:${stack}`;
+  const [draft, setDraft] = useState(
+    () => (JSON.parse(sessionStorage.getItem(key) ?? "null") as Draft | null) ?? undefined,
+  );
+  const save = (next?: Draft) => {
+    setDraft(next);
+    if (next) sessionStorage.setItem(key, JSON.stringify(next));
+    else sessionStorage.removeItem(key);
+  };
+  return [draft, save];
+}
