@@ -110,8 +110,9 @@ Test(templates, are_a_part_of_gos) {
   cr_expect_eq(expand("x{{ .Task.Slot }}y{{index .Service.Labels \"a\"}}{{env `P`}}", values).text,
                "x1yb<P>");
   cr_expect_eq(expand("{{index .Service.Labels \"none\"}}", values).text, "");
+  cr_expect_eq(expand("{{\"{{\"}}a}}", values).text, "{{a}}");
   for (const char* wrong : {"{{", "{{.Task}}", "{{if .Task.Slot}}", "{{env}}",
-                            "{{env \"a\" \"b\"}}", "{{secret \"a\"}}", "{{\"a\"}}"})
+                            "{{env \"a\" \"b\"}}", "{{secret \"a\"}}", "{{\"a\\n\"}}"})
     cr_expect_neq(expand(wrong, values).fault, "", "%s", wrong);
 }
 
