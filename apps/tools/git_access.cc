@@ -1,34 +1,13 @@
 #include "apps/tools/git_access.h"
 
-#include <netdb.h>
-
 #include <algorithm>
 
 #include "allowlist/exceptions.h"
 #include "apps/model/git_host.h"
 #include "base/api_error.h"
-#include "base/offload.h"
+#include "base/host_addresses.h"
 
 namespace apps {
-namespace {
-
-// Blocks.
-std::vector<std::string> addressesOfGitHost(const std::string& host) {
-  addrinfo hints{}, *found = nullptr;
-  hints.ai_socktype = SOCK_STREAM;
-  std::vector<std::string> addresses;
-  if (::getaddrinfo(host.c_str(), nullptr, &hints, &found) != 0) return addresses;
-  for (const addrinfo* each = found; each; each = each->ai_next) {
-    char text[NI_MAXHOST];
-    if (::getnameinfo(each->ai_addr, each->ai_addrlen, text, sizeof text, nullptr, 0,
-                      NI_NUMERICHOST) == 0)
-      addresses.emplace_back(text);
-  }
-  ::freeaddrinfo(found);
-  return addresses;
-}
-
-}  // namespace
 
 base::Task<std::string> admitRemote(base::Loop& loop, const services::ServiceAccess& access,
                                     GitRemote remote) {
@@ -39,8 +18,7 @@ base::Task<std::string> admitRemote(base::Loop& loop, const services::ServiceAcc
   if (!remote.secret.empty())
     co_await access.requireUnprotected(services::DataKind::secret, remote.secret);
   const std::string host = gitHostOf(remote.url).name;
-  auto lookUp = [host] { return addressesOfGitHost(host); };
-  const std::vector<std::string> addresses = co_await base::offload(loop, std::move(lookUp));
+  const std::vector<std::string> addresses = co_await base::addressesOfHost(loop, host);
   if (addresses.empty())
     throw base::ApiError(502, "cannot read " + remote.url + ": its host name does not resolve");
   if (std::ranges::any_of(addresses, isHostOnlyAddress))

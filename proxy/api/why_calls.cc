@@ -1,11 +1,9 @@
 #include "proxy/api/why_calls.h"
 
-#include <netdb.h>
-
 #include <algorithm>
 
 #include "base/api_error.h"
-#include "base/offload.h"
+#include "base/host_addresses.h"
 #include "catalog/container_spec.h"
 #include "catalog/leadership.h"
 #include "catalog/unprotected.h"
@@ -21,22 +19,6 @@ namespace {
 
 constexpr size_t maxProbedBackends = 5;
 constexpr base::milliseconds backendTimeout(1'000);
-
-// Blocks. The host's resolver is used, because a client on this network would use the same one.
-std::vector<std::string> addressesOfHost(const std::string& host) {
-  addrinfo hints{}, *found = nullptr;
-  hints.ai_socktype = SOCK_STREAM;
-  std::vector<std::string> addresses;
-  if (::getaddrinfo(host.c_str(), nullptr, &hints, &found) != 0) return addresses;
-  for (const addrinfo* each = found; each; each = each->ai_next) {
-    char text[NI_MAXHOST];
-    if (::getnameinfo(each->ai_addr, each->ai_addrlen, text, sizeof text, nullptr, 0,
-                      NI_NUMERICHOST) == 0)
-      addresses.emplace_back(text);
-  }
-  ::freeaddrinfo(found);
-  return addresses;
-}
 
 }  // namespace
 
@@ -155,8 +137,8 @@ base::Task<diagnosis::Explanation> WhyCalls::explainService(std::string id) {
 }
 
 base::Task<diagnosis::Explanation> WhyCalls::explainUrl(diagnosis::Url url) {
-  auto lookUp = [host = url.host] { return addressesOfHost(host); };
-  const std::vector<std::string> resolved = co_await base::offload(parts_.loop, std::move(lookUp));
+  // The host's resolver is used, because a client on this network would use the same one.
+  const std::vector<std::string> resolved = co_await base::addressesOfHost(parts_.loop, url.host);
   std::vector<std::string> addresses;
   for (const cluster::Node& each : parts_.nodes.nodes()) addresses.push_back(each.address);
   std::ranges::sort(addresses);
