@@ -13,6 +13,7 @@
 #include "auth/model/roles.h"
 #include "catalog/object_kind.h"
 #include "catalog/restrictions.h"
+#include "cluster/environment_keys.h"
 
 namespace auth {
 
@@ -126,8 +127,9 @@ extern const catalog::ObjectKind<Revocation> revocationKind, signOutKind;
 inline constexpr std::string_view invitationObjects = "access/invitation/";
 
 // Returns the prefix of the keys of the objects of an environment other than the default one.
+// Unlike cluster::keyPrefixOf, it is never empty, so erasing by it cannot erase all objects.
 inline std::string objectPrefix(const std::string& environment) {
-  return "env/" + environment + "/";
+  return std::string(cluster::environmentKeys) + environment + "/";
 }
 
 // Returns whether the text can name a local user, an environment or a provider.
