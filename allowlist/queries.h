@@ -10,7 +10,7 @@
 namespace allowlist {
 
 // `listed` has the names of the route's parameters, separated by spaces. Any other parameter is
-// dropped if it is empty, and is otherwise refused. The verdict's body is the query, written anew.
+// dropped if it is empty, and is otherwise refused. The verdict's body is the re-encoded query.
 Verdict checkQuery(std::string_view listed, std::string_view query, const Rules& rules);
 
 // For a route that takes no body. dockerode repeats the parameters in one, which is dropped.

@@ -71,7 +71,7 @@ class Check {
   explicit Check(const Rules& rules, const EngineDefaults* engine = nullptr)
       : rules_(rules), engine_(engine) {}
 
-  // Reads the JSON as Go does, checks it, and returns it written anew. Rules call it for requests
+  // Reads the JSON as Go does, checks it, and returns it re-encoded. Rules call it for requests
   // that are nested in a label.
   std::string read(std::string_view json, const Shape& shape);
   Verdict finish(std::string body = {});

@@ -21,7 +21,7 @@ struct Verdict {
   std::string refusal;
   // The paths of all refused fields, for the audit entry of an admin's request.
   std::vector<std::string> refusedFields;
-  // The body, written anew from the checked values. Only this is passed on.
+  // The body, re-encoded from the checked values. Only this is passed on.
   std::string body;
   // The caller has to refuse the request if one of these is protected.
   std::vector<Reference> references;

@@ -1,6 +1,6 @@
 #pragma once
 
-// How the records, objects and claims of environments are told apart. Pure.
+// The keys that separate the records, objects and claims of environments. Pure.
 
 #include <cstddef>
 #include <string>

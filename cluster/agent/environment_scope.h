@@ -20,7 +20,7 @@ struct EnvironmentView::Scope {
       : log(log), agent(agent), whole(whole), scoped(scoped), settled(loop), retry(loop) {}
 
   bool contains(const NodeId& node) const { return !isDivided || members.contains(node); }
-  // Returns whether the scoped listener is told of the node's records.
+  // Returns whether the scoped listener receives the node's records.
   bool feeds(const NodeId& node) const { return isInside && contains(node); }
   bool isOutside() const { return agent.clustered() && !isInside; }
   bool hides(std::string_view key) const {

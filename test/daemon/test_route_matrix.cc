@@ -29,8 +29,8 @@ struct MatrixRow {
   std::string method, path, permission;
 };
 
-// Each path has the word "probe" in it or in its query, by which the engine's requests are told
-// from droverd's own.
+// Each path has the word "probe" in it or in its query, which distinguishes its requests to the
+// engine from droverd's own.
 std::vector<MatrixRow> goldenRows() {
   std::vector<MatrixRow> rows;
   std::istringstream lines(golden("route_permissions"));

@@ -1,4 +1,4 @@
-// The allow-list: any bytes are refused or written anew, and what was written passes again
+// The allow-list: any bytes are refused or re-encoded, and the re-encoded text passes again
 // unchanged.
 
 #include <string>

@@ -40,7 +40,7 @@ export function addException(environment: Environment): Action {
     label: "Add exception",
     permission: "admin",
     title: `Add an exception to ${environment.Name}`,
-    description: "It applies to every member. Whoever gains root on a node controls the whole cluster.",
+    description: "It applies to every member. Anyone with root on a node controls the whole cluster.",
     needsQuorum: true,
     fields: {
       kind: { label: "Allow", options: Object.keys(exceptions), isHalf: true },

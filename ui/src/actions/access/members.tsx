@@ -75,7 +75,7 @@ export const invite = action({
   submitLabel: "Create link",
   permission: "manage",
   title: "Invite someone",
-  description: "Whoever opens the link first gets the role, with a new password or through a provider.",
+  description: "The first person to use the link gets the role, with a new password or through a provider.",
   needsQuorum: true,
   fields: { role: roleField, life: { label: "Valid for", initial: "72h", isRequired: true } },
   command: ({ role, life }) =>

@@ -17,7 +17,7 @@ function HowToStart({ hasListener }: { hasListener: boolean }): ReactElement {
   return (
     <Section title="Access control" controls={hasListener && <ActionButton action={newUser(true)} />}>
       <p className="muted">
-        Whoever can reach this cluster's API is an admin. To sign in with users and roles,{" "}
+        Anyone who can reach this cluster's API is an admin. To sign in with users and roles,{" "}
         {!hasListener && "set web_listen on a node and "}create the first user. Afterwards, older releases of
         drover cannot join the cluster.
       </p>
