@@ -3,6 +3,7 @@
 import json
 
 import pytest
+import yaml
 from harness import plugin
 from harness.cluster import await_agreement, await_voters, clustered
 from harness.engine import REPOSITORY, wait_until
@@ -126,8 +127,9 @@ def test_specs_equal_those_of_docker_stack_deploy(cluster, registry, file):  # n
                 and "Job" not in json.dumps(ours[name]["Mode"])}
 
     plugin.run(one, "stack", "deploy", "--detach", "same", *source, **options)
-    wait_until(lambda: not any(each["Message"] == "waiting for the leader" for each in stack(two, "same")["Services"])
-               and stack(two, "same")["Services"], 60)
+    names = yaml.safe_load(STACK if file == "-" else (HERE / file).read_text())["services"]
+    wait_until(lambda: set(specs()) == {f"same_{each}" for each in names}, 60)
+    wait_until(lambda: all(each["Message"] != "waiting for the leader" for each in stack(two, "same")["Services"]), 60)
     if "stacks/" in file:
         await_revision(two, "same", 1)
     ours = specs()
