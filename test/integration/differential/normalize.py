@@ -25,6 +25,9 @@ PLACEHOLDERS = [
         (r"\b(10|172)(\.\d+){3}\b", "IP"),
         (r"\b([0-9a-f]{2}:){5}[0-9a-f]{2}\b", "MAC"),
         (r"\x1b\[\d*[A-Z]", ""),
+        # A recording must hold on every machine.
+        (r"(CPUs|Memory):\s+[1-9][\d.]*(\wiB)?\n(?=\s+Memory:|Plugins:)", r"\1: ANY\n"),
+        (r"\b(x86_64|aarch64)\b", "ARCHITECTURE"),
     )
 ]
 
@@ -34,8 +37,8 @@ PROGRESS = re.compile(
     r"|desired root digest:|rotated (TLS|CA) certificates:"
 )
 
-# Fields whose values are drawn at random or count changes.
-ARBITRARY = re.compile(r"\.Index$|\.CertIssuer(Subject|PublicKey)$|vxlanid_list$")
+# Fields whose values are drawn at random, count changes, or depend on the machine.
+ARBITRARY = re.compile(r"\.Index$|\.CertIssuer(Subject|PublicKey)$|vxlanid_list$|\.Description\.Resources\.")
 
 
 class Normalizer:
