@@ -77,7 +77,7 @@ def fail_on(differences, heading):
     for command, group in itertools.groupby(differences, lambda each: each.command):
         lines += [f"docker {command}", *(f"    {each.text}" for each in group)]
     if differences:
-        pytest.fail("\n".join(lines), pytrace=False)
+        pytest.fail("\n".join(lines))
 
 
 @pytest.mark.parametrize("name", SCENARIOS)
