@@ -108,8 +108,11 @@ struct ChildSetup {
             ::setrlimit(RLIMIT_CORE, &noCore) == 0 && ::setrlimit(RLIMIT_FSIZE, &files) == 0 &&
             ::setrlimit(RLIMIT_DATA, &memory) == 0;
   // By descriptor, because the user may be unable to enter the program's directory.
-  if (isReady)
+  if (isReady) {
     ::syscall(SYS_execveat, setup.program, "", setup.arguments, setup.environment, AT_EMPTY_PATH);
+    // The interpreter of a script needs its path.
+    if (errno == ENOENT) ::execve(setup.arguments[0], setup.arguments, setup.environment);
+  }
   constexpr std::string_view message = "cannot start the program as an unprivileged user\n";
   [[maybe_unused]] const ssize_t written = ::write(STDERR_FILENO, message.data(), message.size());
   ::_exit(cannotStartStatus);
