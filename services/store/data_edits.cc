@@ -161,6 +161,9 @@ base::Task<> DataEdits::remove(DataKind kind, std::string reference) {
     refuse(400, "InvalidArgument",
            std::string(nameOf(kind)) + " '" + known.name + "' is in use by the following service" +
                (count > 1 ? "s" : "") + ": " + users);
+  if (const std::string user = directory_.otherUserOf(known);
+      !user.empty() && known.successor.empty())
+    refuse(400, "InvalidArgument", "secret '" + known.name + "' is in use by " + user);
   co_await store_.erase(objectKindOf(kind), id);
   co_await eraseUnused(kind);
 }

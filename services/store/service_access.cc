@@ -115,6 +115,8 @@ std::string ServiceAccess::whyDataProtected(const DataObject& object) const {
   if (why.empty() && object.labels.contains(stackNamespaceLabel))
     why = whyStackProtected(object.labels.at(stackNamespaceLabel));
   if (!why.empty()) return why;
+  if (const std::string user = parts_.directory.otherUserOf(object); !user.empty())
+    return user + " uses it";
   for (const auto& [id, each] : parts_.directory.services()) {
     if (mentions(each, object.id) && !whyProtected(each).empty())
       return "the protected service " + each.asked.name + " uses it";

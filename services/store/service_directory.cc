@@ -128,4 +128,12 @@ void ServiceDirectory::tell(const Change& change) const {
   for (const Listener& each : listeners_) each(change);
 }
 
+std::string ServiceDirectory::otherUserOf(const DataObject& object) const {
+  if (!secrets_.contains(object.id)) return {};
+  for (const SecretUser& each : secretUsers_) {
+    if (std::string user = each(object.name); !user.empty()) return user;
+  }
+  return {};
+}
+
 }  // namespace services

@@ -69,6 +69,13 @@ class ServiceDirectory {
   using Data = std::map<std::string, DataObject, std::less<>>;
   const Data& all(DataKind kind) const { return kind == DataKind::secret ? secrets_ : configs_; }
 
+  // Other users of secrets than services. Each function takes the name of a secret, and returns
+  // what uses it, such as "pool web", or an empty string. Such a secret is protected and cannot be
+  // removed.
+  using SecretUser = std::function<std::string(const std::string& secret)>;
+  void addSecretUser(SecretUser user) { secretUsers_.push_back(std::move(user)); }
+  std::string otherUserOf(const DataObject& object) const;
+
   using Tasks = std::map<std::string, Task, std::less<>>;  // by id
   const Tasks& tasksOf(std::string_view service) const;
   template <class Visit>
@@ -107,6 +114,7 @@ class ServiceDirectory {
   cluster::NodeId driver_, former_;
   uint64_t term_ = 0;
   std::vector<Listener> listeners_;
+  std::vector<SecretUser> secretUsers_;
 };
 
 }  // namespace services
