@@ -138,8 +138,8 @@ endfunction()
 
 # These rooms wait for engines and people, not for the CPU. Optimized for size, their code is a third
 # smaller and compiles in three quarters of the time.
-set(DROVER_SMALL_ROOMS alerts apps cli diagnosis hooks orchestrator signin storage templates verifier
-                       volumes)
+set(DROVER_SMALL_ROOMS alerts apps cli diagnosis hooks orchestrator pools providers signin storage
+                       templates verifier volumes zones)
 
 # A library for each room, of all sources in its folder and below, which links the rooms that it may
 # use, and an executable of its tests. contrib/check-layers reads these lines, and LAYERS, the folders
@@ -203,7 +203,10 @@ drover_room(services USES orchestrator LAYERS spec plan store "node webhooks" le
 drover_room(storage USES services hooks cli replication WITH OpenSSL::SSL drover-volume-program
             LAYERS model worker jobs .)
 drover_room(monitoring USES services WITH PkgConfig::SQLITE)
-drover_room(alerts USES monitoring storage)
+drover_room(providers USES services hooks)
+drover_room(pools USES providers monitoring storage)
+drover_room(zones USES providers WITH PkgConfig::LDNS)
+drover_room(alerts USES monitoring storage providers)
 include(shipped_files)
 drover_room(apps USES services hooks templates WITH PkgConfig::RE2 drover-shipped-files
             LAYERS model tools .)
@@ -222,6 +225,7 @@ add_custom_command(TARGET droverd POST_BUILD COMMAND ln -sf droverd docker-drove
                                              COMMAND ln -sf droverd drover)
 include(ui)
 include(signin_program)
+include(providers)
 install(TARGETS droverd DESTINATION ${CMAKE_INSTALL_SBINDIR})
 
 if(DROVER_TESTS)

@@ -38,7 +38,7 @@ class RuleCheck {
     if (name_ == "service-degraded") checkTasks();
     if (name_ == "deploy-failed") checkUpdates();
     if (name_ == "crash-loop") checkCrashes();
-    if (name_ == "sync-failed") checkBackups();
+    if (name_ == "sync-failed") checkSyncs();
   }
 
  private:
@@ -166,12 +166,14 @@ class RuleCheck {
   }
 
   // A restart clears the error, so a backup that is still due keeps the alert firing.
-  void checkBackups() {
+  void checkSyncs() {
     for (const BackupFacts& each : facts_.backups) {
       if (!each.error.empty() || each.isDue)
         add(!each.error.empty(), each.volume, "",
             "The backups of volume " + each.volume + " keep failing: " + each.error);
     }
+    for (const auto& [object, error] : facts_.providerErrors)
+      add(true, object, "", std::string("The ").append(object).append(" keeps failing: ") + error);
   }
 
   const std::string& name_;

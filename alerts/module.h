@@ -11,7 +11,7 @@ namespace alerts {
 struct Module {
   Module(catalog::Context& c, overlay::Module& overlay, ingress::Module& ingress,
          services::Module& services, hooks::Module& hooks, storage::Module& storage,
-         const monitoring::Module& monitoring);
+         const monitoring::Module& monitoring, const providers::Module& providers);
 
   Observer observer;
   Monitor monitor;

@@ -89,6 +89,8 @@ Facts Observer::observe(const Rules& rules) {
   addServices(facts);
   addCrashes(facts);
   addBackups(facts);
+  for (const providers::Failure& each : sources_.providers.failures())
+    facts.providerErrors.emplace(each.kind + " " + each.name, each.error);
   return facts;
 }
 

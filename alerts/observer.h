@@ -10,6 +10,7 @@
 #include "alerts/rule.h"
 #include "alerts/windows.h"
 #include "monitoring/module.h"
+#include "providers/module.h"
 #include "storage/module.h"
 
 namespace alerts {
@@ -24,6 +25,7 @@ class Observer {
     const services::ServiceDirectory& services;
     const storage::Site& storage;
     const monitoring::Module& monitoring;
+    const providers::Module& providers;
   };
   explicit Observer(Sources sources);
   Observer(const Observer&) = delete;

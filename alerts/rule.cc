@@ -35,7 +35,8 @@ constexpr BuiltIn builtIns[] = {
     {"cpu", 15min, {}},
     {"route-errors", 0s, "Over 5% of at least 100 requests to a route failed in 5 minutes."},
     {"certificate", 0s, "An HTTPS certificate expires within 14 days.", true},
-    {"sync-failed", 10min, "The backups of a volume keep failing.", true}};
+    {"sync-failed", 10min, "The backups of a volume, a node pool or a DNS zone keep failing.",
+     true}};
 
 const BuiltIn* findBuiltIn(std::string_view name) {
   const auto* found = std::ranges::find(builtIns, name, &BuiltIn::name);

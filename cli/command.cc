@@ -7,10 +7,11 @@ namespace cli {
 const Commands& allCommands() {
   static const Commands all = [] {
     Commands commands = accessCommands();
-    for (auto provide : {auditCommands, diagnosisCommands, logCommands, nodeCommands,
-                         passthroughCommands, placementCommands, routingCommands, cloneCommands,
-                         webhookCommands, volumeCommands, backupCommands, jobCommands, topCommands,
-                         alertCommands, uiCommands, stackCommands, catalogCommands})
+    for (auto provide :
+         {auditCommands, diagnosisCommands, logCommands, nodeCommands, passthroughCommands,
+          placementCommands, routingCommands, cloneCommands, webhookCommands, volumeCommands,
+          backupCommands, jobCommands, topCommands, alertCommands, poolCommands, zoneCommands,
+          uiCommands, stackCommands, catalogCommands})
       std::ranges::move(provide(), std::back_inserter(commands));
     std::ranges::sort(commands, {}, &Command::path);
     return commands;
@@ -40,13 +41,15 @@ const std::vector<Group>& allGroups() {
       {"node", "Install, add, remove and upgrade nodes"},
       {"node token", "Manage limited join tokens"},
       {"notify", "Manage and test notification targets"},
+      {"pool", "Manage node pools, which add and remove hosts"},
       {"provider", "Manage sign-in providers"},
       {"registry", "Manage the registry credentials of an environment"},
       {"service", "Clone services and shift their traffic"},
       {"stack", "Deploy Compose files as stacks with revisions"},
       {"user", "Manage users"},
       {"volume", "Snapshot, restore and move volumes"},
-      {"webhook", "Manage webhooks that scale or update services and sync stacks", "hooks"}};
+      {"webhook", "Manage webhooks that scale or update services and sync stacks", "hooks"},
+      {"zone", "Publish host names in external DNS"}};
   return all;
 }
 

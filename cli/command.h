@@ -72,6 +72,8 @@ Commands jobCommands();
 Commands topCommands();
 Commands alertCommands();
 Commands auditCommands();
+Commands poolCommands();
+Commands zoneCommands();
 Commands uiCommands();
 Commands stackCommands();
 Commands catalogCommands();  // includes appCommands()

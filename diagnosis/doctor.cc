@@ -67,8 +67,7 @@ base::Task<std::string> Doctor::report(std::string only) {
     if (std::ranges::count(nodes, node.id, &cluster::Node::id) == 0) othersUp.push_back(node.up);
   }
   append(all, checkCluster(members, pinnedServices(), othersUp));
-  for (const std::string& each : parts_.storageWarnings())
-    all.push_back(warning("storage", each, "see \"docker drover volume ls\""));
+  append(all, parts_.moduleFindings());
   co_return encodeReport(all, members, leader);
 }
 

@@ -31,7 +31,7 @@ class Doctor {
     cluster::AgentOptions node;
     overlay::Kernel kernel;
     Settings settings;
-    std::function<std::vector<std::string>()> storageWarnings;
+    std::function<Findings()> moduleFindings;  // of storage, pools and zones
   };
   explicit Doctor(Parts parts) : parts_(std::move(parts)) {}
 

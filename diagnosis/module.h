@@ -11,10 +11,10 @@ struct Module {
   Module(catalog::Context& c, const overlay::Module& overlay, const ingress::Module& ingress,
          const services::Module& services, const cluster::AgentOptions& node,
          const overlay::Kernel& kernel, const Settings& settings,
-         std::function<std::vector<std::string>()> storageWarnings)
+         std::function<Findings()> moduleFindings)
       : doctor({c.loop, c.engine, c.agent, c.nodes, overlay.networks, overlay.dataPath,
                 ingress.balancer, services.directory, services.volumeHomes, node, kernel, settings,
-                std::move(storageWarnings)}) {
+                std::move(moduleFindings)}) {
     c.routes.add(
         {.method = "GET",
          .pattern = "/drover/doctor",

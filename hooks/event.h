@@ -30,6 +30,7 @@ inline constexpr EventKind eventKinds[] = {
     {"volume-diverged",
      "A node returned after a failover, and its copy of the volume was saved as a snapshot."},
     {"deploy-failed", "A revision of a stack failed, or a commit could not be deployed."},
+    {"provider-failed", "The provider of a node pool or of a DNS zone keeps failing."},
     {"alert-firing", "An alert has started to fire, or its silence has ended."},
     {"alert-resolved", "An alert that was sent as `alert-firing` no longer fires."},
     {"heartbeat", "The cluster has a quorum. Sent each minute, only to hooks that list it."}};

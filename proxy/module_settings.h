@@ -13,6 +13,7 @@
 #include "orchestrator/model/healing_settings.h"
 #include "orchestrator/move/rebalance_settings.h"
 #include "overlay/model/settings.h"
+#include "providers/settings.h"
 #include "scheduler/placement_settings.h"
 #include "storage/model/settings.h"
 
@@ -23,6 +24,6 @@ using ModuleSettings =
                         orchestrator::HealingSettings, hooks::HookSettings,
                         overlay::NetworkSettings, dns::NameSettings, ingress::BalanceSettings,
                         storage::StorageSettings, monitoring::HistorySettings, apps::StackSettings,
-                        auth::AccessSettings, audit::AuditSettings>;
+                        auth::AccessSettings, audit::AuditSettings, providers::ProviderSettings>;
 
 }  // namespace proxy

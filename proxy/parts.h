@@ -16,9 +16,11 @@
 #include "hooks/module.h"
 #include "metadata/module.h"
 #include "overlay/cloud_metadata.h"
+#include "pools/module.h"
 #include "proxy/api/module.h"
 #include "proxy/module_settings.h"
 #include "signin/module.h"
+#include "zones/module.h"
 
 namespace proxy {
 
@@ -55,6 +57,20 @@ struct Parts : Foundation {
     return state.run();
   }
 
+  // What doctor shows of the modules that diagnosis/ does not use.
+  diagnosis::Findings moduleFindings() const {
+    diagnosis::Findings all;
+    const auto warn = [&all](const std::string& check, const std::string& noun, std::string text) {
+      all.push_back(
+          diagnosis::warning(check, std::move(text), "see \"docker drover " + noun + " ls\""));
+    };
+    for (const std::string& each : storageWarnings(storage.site)) warn("storage", "volume", each);
+    for (const std::string& each : pools.warnings()) warn("pools", "pool", each);
+    for (const providers::Failure& each : providers.failures())
+      warn(each.kind + "s", each.kind, each.text());
+    return all;
+  }
+
   const Options options;
   catalog::Context context;
   audit::Module audit{context, options.settings, options.agent.stateDir};
@@ -80,7 +96,10 @@ struct Parts : Foundation {
                           options.settings, options.settings, options.agent.stateDir};
   monitoring::Module monitoring{context, ingress, services, options.settings,
                                 options.agent.stateDir};
-  alerts::Module alerts{context, overlay, ingress, services, hooks, storage, monitoring};
+  providers::Module providers{context, services, hooks, options.settings};
+  pools::Module pools{context, scheduler, orchestrator, services, storage, monitoring, providers};
+  zones::Module zones{context, ingress, services, providers};
+  alerts::Module alerts{context, overlay, ingress, services, hooks, storage, monitoring, providers};
   apps::Module apps{context,  scheduler, overlay,          ingress,
                     services, hooks,     options.settings, options.agent.stateDir};
   diagnosis::Module diagnosis{context,
@@ -90,7 +109,7 @@ struct Parts : Foundation {
                               options.agent,
                               options.kernel,
                               options.shownSettings,
-                              [this] { return storageWarnings(storage.site); }};
+                              [this] { return moduleFindings(); }};
   ApiModule handlers{*this,   context, auth,         audit.log, scheduler, volumes,         overlay,
                      ingress, health,  orchestrator, services,  storage,   options.swarmApi};
 };

@@ -25,7 +25,8 @@ constexpr ActionGroup actionGroups[] = {
     {Permission::view,
      "system.read system.events container.read image.read network.read volume.read service.read "
      "secret.read config.read node.read cluster.read cluster.diagnose job.read catalog.read "
-     "stack.read alert.read certificate.read balancer.read stats.read history.read",
+     "stack.read alert.read certificate.read balancer.read stats.read history.read "
+     "pool.read zone.read",
      ""},
     {Permission::operate, "container.top webhook.read",
      "container.logs service.logs container.start container.stop container.restart container.kill "
@@ -48,13 +49,14 @@ constexpr ActionGroup actionGroups[] = {
      "node.update catalog.create catalog.update catalog.remove alert.update"},
     {Permission::admin,
      "user.read provider.read plugin.read checkpoint.read notification.read backup.read "
-     "cluster.doctor",
+     "cluster.doctor pool.providers zone.providers",
      "user.create user.update user.remove provider.create provider.update provider.remove "
      "provider.test environment.create environment.update environment.remove audit.verify "
      "cluster.secrets cluster.init cluster.join cluster.leave cluster.update cluster.unlock "
      "node.remove join-token.read join-token.create join-token.remove client-certificate.create "
      "plugin.install plugin.update plugin.push plugin.remove container.checkpoint "
      "container.copy volume.configure notification.create notification.remove notification.test "
+     "pool.create pool.update pool.scale pool.remove zone.create zone.update zone.sync zone.remove "
      "backup.update backup.key backup.restore peer.call peer.join engine.uninspected"},
 };
 

@@ -156,6 +156,7 @@ audit_syslog_ca: /logs-ca
 history: off
 history_max_bytes: 64MiB
 compose_program: /opt/compose
+provider_dir: /opt/providers
 )");
   Config want;
   want.engine = {"/e.sock"};
@@ -220,6 +221,7 @@ compose_program: /opt/compose
   want.connectTimeout = 1min;
   want.graceTime = 0ms;
   want.composeProgram = "/opt/compose";
+  want.providerDir = "/opt/providers";
   want.auditMode = audit::Mode::on;
   want.auditKeep = 720h;
   want.auditMaxBytes = size_t{2} << 20;

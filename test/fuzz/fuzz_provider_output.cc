@@ -1,0 +1,22 @@
+// Whatever a provider prints gives a description or none, and an error of one line without secrets.
+
+#include <string>
+
+#include "base/utf8.h"
+#include "labels/text.h"
+#include "providers/protocol.h"
+#include "test/fuzz/feed.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  const std::string text(reinterpret_cast<const char*>(data), size);
+  if (const auto description = providers::decodeDescription("p", base::parseJson(text))) {
+    base::JsonWriter json;
+    providers::writeDescription(json, *description);
+    fuzz::require(providers::decodeDescription("p", base::parseJson(json.text())).has_value());
+  }
+  const std::string error = providers::errorOf({1, "", text}, {"TOKEN=hunter2hunter2\n", text});
+  fuzz::require(!error.empty() && error.size() <= 500 && base::isText(error));
+  fuzz::require(error.find('\n') == std::string::npos);
+  fuzz::require(error.find("hunter2hunter2") == std::string::npos);
+  return 0;
+}
