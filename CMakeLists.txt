@@ -80,6 +80,10 @@ if(DROVER_SANITIZE)
     target_compile_options(drover-flags INTERFACE -fno-sanitize=function)
     # RapidJSON adds an offset to a null pointer when its stack is empty.
     target_compile_options(drover-flags INTERFACE -fno-sanitize=pointer-overflow)
+    # A trap compiles faster than a report. The preset asan reports the same errors in words.
+    if(NOT DROVER_FUZZ)
+      target_compile_options(drover-flags INTERFACE -fsanitize-trap=undefined)
+    endif()
   endif()
 endif()
 if(DROVER_COVERAGE)
