@@ -75,6 +75,7 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "nftables, wireguard-tools")
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "docker.io | docker-ce, wireguard-go, haproxy, dehydrated, curl, python3-yaml")
 string(APPEND CPACK_DEBIAN_PACKAGE_RECOMMENDS ", openssh-client, ca-certificates, git")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "python3-boto3, lexicon, python3-dnspython")
 # contrib/install-deps provides this file where the distribution's restic is too old.
 set(restic /usr/local/libexec/drover/restic)
 if(EXISTS ${restic})
