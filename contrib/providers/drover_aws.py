@@ -1,6 +1,7 @@
 """What the providers aws and route53 share: credentials, the client and its errors."""
 
 import csv
+import re
 from typing import Any
 
 from drover_provider import Failure, Json, Option, Throttled, load, parse_secret, secret_lines
@@ -19,14 +20,14 @@ def credentials(secret: str) -> dict[str, str]:
     lines = [line for line in secret_lines(secret) if line]
     if len(lines) == 2 and "secret access key" in lines[0].lower():
         # The file that the AWS console offers for download.
-        header, row = csv.reader(lines, delimiter=";" if ";" in lines[0] else ",")
+        header, row = csv.reader(lines, delimiter=max(",;\t", key=lines[0].count))
         values = {"AWS_" + "_".join(name.upper().split()): value.strip() for name, value in zip(header, row)}
     else:
         values = parse_secret(secret)
     for key in KEYS:
         if not values.get(key):
             raise Failure(f"the secret has no line {key}=VALUE")
-        if not values[key].isascii() or len(values[key].split()) > 1:
+        if not re.fullmatch(r"[!-~]+", values[key]):
             raise Failure(f"the value of {key} in the secret contains spaces or special characters")
     return {key.lower(): values[key] for key in (*KEYS, "AWS_SESSION_TOKEN") if values.get(key)}
 

@@ -122,7 +122,7 @@ def parse_secret(secret: str) -> dict[str, str]:
             raise Failure(f"line {number} of the secret repeats a key with another value; remove one of the lines")
     if len(sections) > 1 and "default" not in sections:
         raise Failure("the secret has several [sections]; keep only the one to use")
-    return sections.get("default") or next(iter(sections.values()), {})
+    return next(iter(sections.values())) if len(sections) == 1 else sections.get("default", {})
 
 
 def plain_name(name: str) -> str:
