@@ -10,15 +10,17 @@ extern "C" const char droverInstaller[];
 namespace cli {
 namespace {
 
-// Providers limit user data, some to 16 KiB, so comments, indentation and the help are dropped.
-std::string compactInstaller(const std::string& margin) {
+// Providers limit user data, some to 16 KiB, so comments, indentation and the help are dropped,
+// and so are the lines between "# BEGIN `unused`" and "# END".
+std::string compactInstaller(const std::string& margin, const std::string& unused) {
   std::istringstream lines(droverInstaller);
   std::string text;
-  bool isHelp = false;
+  bool isHelp = false, isUnused = false;
   for (std::string line; std::getline(lines, line);) {
     line.erase(0, line.find_first_not_of(' '));
     isHelp = isHelp && line != "END";
-    if (!isHelp && !line.empty() && !line.starts_with('#'))
+    isUnused = isUnused ? line != "# END" : line == "# BEGIN " + unused;
+    if (!isHelp && !isUnused && !line.empty() && !line.starts_with('#'))
       text.append(margin).append(line).append("\n");
     isHelp = isHelp || line == "cat <<'END'";
   }
@@ -63,7 +65,7 @@ std::string joinScript(const Words& arguments, const std::string& token) {
          shellQuoted(token) +
          " >\"$directory/token\"\n"
          "cat >\"$directory/install.sh\" <<'END_OF_INSTALLER'\n" +
-         compactInstaller("") +
+         compactInstaller("", "") +
          "END_OF_INSTALLER\nsh \"$directory/install.sh\" --token-file \"$directory/token\" " +
          shellCommand(arguments) + " </dev/null\n";
 }
@@ -72,6 +74,7 @@ std::string joinScript(const Words& arguments, const std::string& token) {
 std::string joinUserData(Words arguments, const std::string& token) {
   arguments.insert(arguments.begin(),
                    {"sh", "/run/drover-install.sh", "--token-file", "/run/drover-token"});
+  const bool isContainer = std::ranges::count(arguments, "--container") > 0;
   base::JsonWriter command;
   command.list();
   for (const std::string& each : arguments) command.value(std::string_view(each));
@@ -79,7 +82,8 @@ std::string joinUserData(Words arguments, const std::string& token) {
          "\n- [rm, /run/drover-token]\n"
          "write_files:\n- path: /run/drover-token\n  permissions: '0600'\n  content: " +
          base::JsonWriter().value(std::string_view(token)).text() +
-         "\n- path: /run/drover-install.sh\n  content: |\n" + compactInstaller("   ");
+         "\n- path: /run/drover-install.sh\n  content: |\n" +
+         compactInstaller("   ", isContainer ? "package" : "image");
 }
 
 }  // namespace cli

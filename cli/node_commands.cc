@@ -209,7 +209,7 @@ Commands nodeCommands() {
           {"node upgrade",
            "[NODE...]",
            "Upgrade drover over ssh, one node at a time, while containers keep running",
-           {packageOption, checksumOption, sshUserOption, versionOption},
+           {containerOption, packageOption, checksumOption, sshUserOption, versionOption},
            upgradeNodes},
           {"node token ls", "", "List limited join tokens", listOptions(), listTokens},
           {"node token rm", "ID...", "Revoke limited join tokens", {}, revokeTokens}};

@@ -44,6 +44,7 @@ NodeEntry nodeNamed(const std::vector<NodeEntry>& nodes, const std::string& name
 std::vector<Option> installOptions(std::initializer_list<Option> more) {
   std::vector<Option> options{
       {"--advertise", "ADDRESS", "IP address or interface on which the other nodes reach the host"},
+      containerOption,
       {"--label", "KEY=VALUE", "Add a label to the node", true},
       {"--no-docker", "", "Install neither Docker Engine nor Compose"},
       packageOption,
@@ -79,6 +80,7 @@ Words installerArguments(const Context& context) {
   if (context.has("advertise")) arguments = {"--advertise", context.value("advertise")};
   for (const std::string& each : context.values("set"))
     arguments.insert(arguments.end(), {"--set", each});
+  if (context.has("container")) arguments.emplace_back("--container");
   if (context.has("no-docker")) arguments.emplace_back("--no-docker");
   return arguments;
 }

@@ -24,7 +24,10 @@ std::vector<NodeEntry> listNodes(Client& client, const std::string& user = {});
 // By name or ID. Throws if there is none.
 NodeEntry nodeNamed(const std::vector<NodeEntry>& nodes, const std::string& name);
 
-inline constexpr Option packageOption{"--package", "FILE|URL", "The Debian package of drover"};
+inline constexpr Option packageOption{"--package", "FILE|URL",
+                                      "The Debian package of drover, or its image"};
+inline constexpr Option containerOption{"--container", "",
+                                        "Run droverd as a container; --package names its image"};
 inline constexpr Option checksumOption{
     "--sha256", "HEX", "Its checksum (default: the one in FILE.sha256 or URL.sha256)"};
 inline constexpr Option versionOption{
@@ -36,7 +39,7 @@ inline constexpr Option sshUserOption{
 std::vector<Option> installOptions(std::initializer_list<Option> more = {});
 
 Package packageOf(const Context& context);
-// Returns --advertise, --set and --no-docker for the installer.
+// Returns --advertise, --set, --container and --no-docker for the installer.
 Words installerArguments(const Context& context);
 
 // Creates a limited join token.

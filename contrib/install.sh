@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs drover on this Debian host, and creates or joins a cluster. It can be run again, and then
+# Installs drover on this host, and creates or joins a cluster. It can be run again, and then
 # changes only what differs. All code is in functions, so that a truncated download does nothing.
 set -eu
 
@@ -8,6 +8,7 @@ usage() {
 usage: sudo sh install.sh [OPTION]...
 
 --package FILE|URL      the package to install; required unless drover is installed
+--container             run droverd as a container; --package names its image
 --sha256 HEX            its checksum (default: the one in FILE.sha256 or URL.sha256)
 --version VERSION       download this version from $DROVER_RELEASE_URL instead
 --init                  create a cluster
@@ -28,8 +29,7 @@ fail() { say "error: $*" && exit 1; }
 changed() { say "$*" && has_changed=1; }
 has() { command -v "$1" >/dev/null; }
 cluster() { docker -H "$socket" "$@"; }
-apt_get() { DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o DPkg::Lock::Timeout=300 "$@"; }
-version_of() { dpkg-query -Wf '${db:Status-Status} ${Version}' "$1" 2>/dev/null | sed -n 's/^installed //p'; }
+engine() { docker -H unix:///var/run/docker.sock "$@"; }
 swarm_state() { cluster info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null || true; }
 
 # quietly ERROR COMMAND...: shows the command's output only if it fails.
@@ -51,7 +51,7 @@ parse() {
   while [ $# -gt 0 ]; do
     option=${1%%=*} value=
     case $option in
-      --init | --no-docker | --dry-run | --uninstall | --help | -h) ;;
+      --init | --container | --no-docker | --dry-run | --uninstall | --help | -h) ;;
       "$1") [ $# -gt 1 ] && value=$2 && shift ;;
       *) value=${1#*=} ;;
     esac
@@ -59,6 +59,7 @@ parse() {
     case $value in *"$nl"*) fail "the value of $option contains a line break" ;; esac
     case $option in
       --init) init=1 && continue ;;
+      --container) kind=image && continue ;;
       --no-docker) no_docker=1 && continue ;;
       --dry-run) dry_run=1 && continue ;;
       --uninstall) uninstall=1 && continue ;;
@@ -87,10 +88,10 @@ parse() {
 
 check_host() {
   [ "$(id -u)" = 0 ] || fail "this script must run as root; use sudo"
-  has apt-get || fail "this host has no apt-get; drover has packages for Debian 12 and 13"
   [ -d /run/systemd/system ] || fail "this host does not run systemd"
-  [ -z "$no_docker" ] || has docker || fail "Docker is not installed; install it, or omit --no-docker"
-  case $(docker -H unix:///var/run/docker.sock info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null) in
+  [ ! -e "$home/release" ] || kind=image
+  "find_$kind"
+  case $(engine info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null) in
     '' | inactive) ;;
     *) fail "Docker Engine is in swarm mode, which drover replaces; run \"docker swarm leave\" first" ;;
   esac
@@ -99,37 +100,29 @@ check_host() {
 fetch_package() {
   if [ -n "$version" ]; then
     [ -n "$release_url" ] || fail "--version needs a download location in DROVER_RELEASE_URL; use --package"
-    package=$release_url/$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
-    package=$package/drover_$version-1_$(dpkg --print-architecture).deb
+    package=$release_url/$("url_of_$kind")
   fi
   case $package in
     '') [ -n "$installed" ] || fail "drover is not installed; name its package with --package" ;;
     http://* | https://*)
       has curl || fail "curl is not installed; install it, or pass the package as a file"
-      quietly "cannot download the package" curl -fsSL -o "$deb" "$package"
+      quietly "cannot download the package" curl -fsSL -o "$file" "$package"
       [ -n "$sha256" ] || sha256=$(curl -fsSL "$package.sha256" | cut -d' ' -f1)
       [ -n "$sha256" ] || fail "the package has no checksum; pass it with --sha256" ;;
     *)
-      quietly "cannot read the package" cp -- "$package" "$deb"
+      quietly "cannot read the package" cp -- "$package" "$file"
       [ -n "$sha256" ] || [ ! -e "$package.sha256" ] || sha256=$(cut -d' ' -f1 <"$package.sha256") ;;
   esac
 }
 
 check_package() {
-  [ -z "$sha256" ] || [ "$(sha256sum <"$deb" | cut -d' ' -f1)" = "$sha256" ] ||
+  [ -z "$sha256" ] || [ "$(sha256sum <"$file" | cut -d' ' -f1)" = "$sha256" ] ||
     fail "the package does not match its SHA-256 checksum; download it again"
-  [ "$(dpkg-deb --contents "$deb" >/dev/null 2>&1 && dpkg-deb -f "$deb" Package)" = drover ] ||
-    fail "the package is damaged or is not drover's; build or download it again"
-  [ "$(dpkg-deb -f "$deb" Architecture)" = "$(dpkg --print-architecture)" ] ||
-    fail "the package is for $(dpkg-deb -f "$deb" Architecture), but this host is $(dpkg --print-architecture)"
-  wanted=$(dpkg-deb -f "$deb" Version)
-  if [ -n "$installed" ] && cmp -s "$deb" "$kept"; then return; fi
-  is_new=1
+  [ -n "$installed" ] && cmp -s "$file" "$kept" || is_new=1
+  "read_$kind"
   # Nodes work together only if they are at most one minor release apart.
   echo "${installed:-$wanted} $wanted" | awk -F'[ .-]' '{ exit !($1 == $5 ? ($6 - $2) ^ 2 <= 1 : $5 == $1 + 1 && $6 == 0) }' ||
     fail "version $wanted is more than one release away from $installed; install the releases between them first"
-  update_lists
-  quietly "the package does not fit this release of the distribution" apt_get --simulate --allow-downgrades install "$deb"
 }
 
 # shellcheck disable=SC2016  # for bash
@@ -159,6 +152,49 @@ check_cluster() {
   id=$(printf %s "${token##*-}" | sha256sum | cut -d' ' -f1)
   ! has curl || [ "$(curl -gks -m 10 -o "$work/log" -w '%{http_code}' "https://$seed/drover/v1/join-tokens/$id")" != 410 ] ||
     fail "$(sed 's/^{"message":"//; s/"}$//; s/\\"/"/g' "$work/log")"
+}
+
+# drover is installed as one of two kinds, the Debian package or the container image. Each has:
+#   find_KIND           checks the host, and sets $installed and $kept
+#   url_of_KIND         prints the path of $version below the download location
+#   read_KIND           checks $file, and sets $wanted
+#   prepare_KIND        installs what droverd needs
+#   install_KIND FILE, remove_KIND, pid_of_KIND
+# User data has a size limit, so it contains only the code of one kind.
+
+# BEGIN package
+apt_get() { DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o DPkg::Lock::Timeout=300 "$@"; }
+version_of() { dpkg-query -Wf '${db:Status-Status} ${Version}' "$1" 2>/dev/null | sed -n 's/^installed //p'; }
+url_of_package() { echo "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)/drover_$version-1_$(dpkg --print-architecture).deb"; }
+install_package() { apt_get install --reinstall --allow-downgrades --no-install-recommends -o Dpkg::Options::=--force-confold "$1"; }
+remove_package() { apt_get remove drover; }
+pid_of_package() { systemctl show -p MainPID --value droverd; }
+
+find_package() {
+  has apt-get || fail "this host has no apt-get; use --container"
+  [ -z "$no_docker" ] || has docker || fail "Docker is not installed; install it, or omit --no-docker"
+  installed=$(version_of drover) kept=$cache/installed.deb
+}
+
+read_package() {
+  [ "$(dpkg-deb --contents "$file" >/dev/null 2>&1 && dpkg-deb -f "$file" Package)" = drover ] ||
+    fail "the package is damaged or is not drover's; build or download it again, or use --container for an image"
+  [ "$(dpkg-deb -f "$file" Architecture)" = "$(dpkg --print-architecture)" ] ||
+    fail "the package is for $(dpkg-deb -f "$file" Architecture), but this host is $(dpkg --print-architecture)"
+  wanted=$(dpkg-deb -f "$file" Version)
+  [ -n "$is_new" ] || return 0
+  update_lists
+  quietly "the package does not fit this release of the distribution" apt_get --simulate --allow-downgrades install "$file"
+}
+
+prepare_package() {
+  [ -n "$no_docker" ] || install_docker
+  [ -n "$is_new" ] || return 0
+  set --
+  for each in haproxy dehydrated curl wireguard-go python3-yaml git openssh-client; do [ -n "$(version_of $each)" ] || set -- "$@" $each; done
+  [ $# = 0 ] || quietly "cannot install $*" apt_get install --no-install-recommends "$@"
+  # droverd runs its own HAProxy.
+  case " $* " in *" haproxy "*) systemctl -q disable --now haproxy 2>/dev/null ;; esac
 }
 
 update_lists() {
@@ -197,31 +233,57 @@ install_compose() {
   (cd "$work/apt" && apt_get "$@" update && apt_get "$@" download docker-compose && dpkg -x ./*.deb .) &&
     install -D "$work/apt/usr/libexec/docker/cli-plugins/docker-compose" /usr/local/lib/docker/cli-plugins/docker-compose
 }
+# END
+
+# BEGIN image
+# The image brings its own files for the host; see contrib/container.
+url_of_image() { echo "image/drover_$version-1_$(uname -m).tar"; }
+release_of() { tar -xOf "$1" ./release; } # VERSION MACHINE IMAGE
+prepare_image() { systemctl -q is-active docker || quietly "cannot start Docker Engine" systemctl enable --now docker; }
+remove_image() { "$home/container" remove; }
+pid_of_image() { "$home/container" pid; }
+
+find_image() {
+  has docker || fail "Docker is not installed; --container needs Docker Engine 20.10 or later"
+  [ ! -e /usr/sbin/droverd ] || [ -e "$home" ] ||
+    fail "drover is installed as a package on this host; omit --container, or run --uninstall first"
+  installed=$(cut -d' ' -f1 "$home/release" 2>/dev/null || true) kept=$cache/installed.tar
+}
+
+read_image() {
+  { tar -tf "$file" >/dev/null && release_of "$file" >"$work/release"; } 2>/dev/null ||
+    fail "droverd runs as a container on this host, and --package is damaged or is not its image; build one with contrib/image"
+  read -r wanted machine _ <"$work/release"
+  [ "$machine" = "$(uname -m)" ] || fail "the image is for $machine, but this host is $(uname -m)"
+}
+
+install_image() {
+  rm -rf "$home.new" && install -d -m 755 "$home.new" && release_of "$1" >"$home.new/release" &&
+    engine load --input "$1" &&
+    engine run --rm --pull never --network none --log-driver none --name "drover.storage.setup-$$" --entrypoint tar \
+      "$(cut -d' ' -f3 "$home.new/release")" -chC /usr/share/drover/host . >"$work/host.tar" &&
+    tar -xf "$work/host.tar" -C "$home.new" && "$home.new/container" install
+}
+# END
 
 # droverd is suspended meanwhile, so that the database and its log are copied at one point in time.
 copy_state() {
   rm -rf "$backup" && mkdir -m 700 "$backup"
-  pid=$(systemctl show -p MainPID --value droverd)
+  pid=$("pid_of_$kind")
   [ "$pid" = 0 ] || kill -STOP "$pid"
   cp -p "$state"/drover.db* "$backup" && copied=1 || copied=
   [ "$pid" = 0 ] || kill -CONT "$pid"
   [ -n "$copied" ] || fail "cannot copy the state to $backup; free some space"
 }
 
-apt_install() { apt_get install --reinstall --allow-downgrades --no-install-recommends -o Dpkg::Options::=--force-confold "$@"; }
 state_format() { od -An -j60 -N4 -tx1 "$1/drover.db"; } # SQLite's user_version
 responds() { DOCKER_HOST=$socket drover api /drover/doctor?node=- 2>&1 | grep -q 'not found'; }
 
-install_package() {
+install_drover() {
   changed "installing drover $wanted"
   [ ! -e "$state/drover.db" ] || copy_state
-  set --
-  for each in haproxy dehydrated curl wireguard-go python3-yaml git openssh-client; do [ -n "$(version_of $each)" ] || set -- "$@" $each; done
-  [ $# = 0 ] || quietly "cannot install $*" apt_get install --no-install-recommends "$@"
-  # droverd runs its own HAProxy.
-  case " $* " in *" haproxy "*) systemctl -q disable --now haproxy 2>/dev/null ;; esac
-  if apt_install "$deb" >"$work/log" 2>&1 </dev/null && systemctl start droverd 2>/dev/null && retry 15 responds; then
-    install -D -m 644 "$deb" "$kept"
+  if "install_$kind" "$file" >"$work/log" 2>&1 </dev/null && systemctl start droverd 2>/dev/null && retry 15 responds; then
+    install -D -m 644 "$file" "$kept"
     return
   fi
   { tail -n 5 "$work/log" && journalctl -q -u droverd -n 10 -o cat; } >&2
@@ -229,7 +291,7 @@ install_package() {
   [ "$(state_format "$state")" = "$(state_format "$backup")" ] ||
     fail "droverd $wanted does not start, and has changed the state format; the earlier state is in $backup"
   systemctl reset-failed droverd
-  quietly "droverd $wanted does not start, and $installed cannot be reinstalled" apt_install "$kept"
+  quietly "droverd $wanted does not start, and $installed cannot be reinstalled" "install_$kind" "$kept"
   start_droverd
   fail "droverd $wanted does not start; $installed was reinstalled"
 }
@@ -312,7 +374,7 @@ remove() {
     fail "this node is in a cluster; run \"docker drover node remove\" or \"docker swarm leave\" first"
   [ -z "$dry_run" ] || return 0
   changed "removing drover"
-  quietly "cannot remove the package" apt_get remove drover
+  quietly "cannot remove the $kind" "remove_$kind"
   rm -f "$kept"
   for each in root ${SUDO_USER:-}; do runuser -u "$each" -- docker context rm -f drover >/dev/null 2>&1 || true; done
 }
@@ -320,18 +382,17 @@ remove() {
 main() {
   release_url=${DROVER_RELEASE_URL:-}
   socket=unix:///run/drover/docker.sock config=/etc/drover/droverd.yml state=/var/lib/drover
-  backup=$state/before-upgrade kept=/var/cache/drover/installed.deb host=$(uname -n) nl='
+  backup=$state/before-upgrade cache=/var/cache/drover home=/usr/local/lib/drover kind=package host=$(uname -n) nl='
 '
   package='' sha256='' version='' init='' joins='' seed='' token_file='' unlock_file='' advertise='' labels=''
   settings='' no_docker='' dry_run='' uninstall='' has_changed='' has_lists='' is_new=''
-  PATH=$PATH:/usr/sbin:/sbin
+  PATH=$PATH:/usr/sbin:/sbin:/usr/local/bin
   unset DOCKER_HOST DOCKER_CONTEXT DOCKER_CONFIG
   parse "$@"
-  work=$(mktemp -d) && deb=$work/drover.deb
+  work=$(mktemp -d) && file=$work/drover.deb
   trap 'rm -rf "$work"' EXIT
   trap 'exit 1' HUP INT TERM
   check_host
-  installed=$(version_of drover)
   if [ -n "$uninstall" ]; then
     remove
     return
@@ -341,8 +402,8 @@ main() {
   [ -z "$package" ] || check_package
   if [ -n "$dry_run" ]; then say "the preliminary checks pass" && return; fi
 
-  [ -n "$no_docker" ] || install_docker
-  [ -z "$is_new" ] || install_package
+  "prepare_$kind"
+  [ -z "$is_new" ] || install_drover
   write_settings
   start_droverd
   enter_cluster

@@ -1,7 +1,9 @@
 ---
 # The package: a file on the control machine, or a URL. Empty keeps the installed version.
 drover_package: ""
-# Its SHA-256. A URL needs this, or a file URL.sha256.
+# Run droverd as a container. drover_package then names its image.
+drover_container: false
+# The SHA-256 of the package. A URL needs this, or a file URL.sha256.
 drover_sha256: ""
 # The host that creates the cluster, and through which the others join.
 drover_first_host: "{{ ansible_play_hosts_all[0] }}"

@@ -23,6 +23,7 @@
       {%- for key, value in drover_settings.items() -%}
       {{- words.extend(['--set', key ~ '=' ~ (value | to_json)]) or '' -}}
       {%- endfor -%}
+      {{- words.extend(['--container'] if drover_container | bool else []) or '' -}}
       {{ words + drover_cluster_arguments + ([] if drover_install_docker else ['--no-docker']) }}
   register: drover_installation
   changed_when: "'ready (changed)' in drover_installation.stderr"
