@@ -6,6 +6,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import yaml
+
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "test/integration"))
 
@@ -90,6 +92,15 @@ class Servers:
         image = subprocess.run([ROOT / "contrib/busybox-image"], capture_output=True, check=True).stdout
         (self.root(number) / "root/busybox.tar").write_bytes(image)
         self.shell(number, "docker load --input /root/busybox.tar")
+
+    def join(self, number, user_data):
+        """Does what cloud-init would do with this user data."""
+        assert len(user_data.encode()) <= 16 * 1024  # EC2's limit
+        data = yaml.safe_load(user_data)
+        for file in data["write_files"]:
+            self.shell(number, f"cat >{file['path']}", input=file["content"])
+        for command in data["runcmd"]:
+            self.control("exec", str(number), *command)
 
     def states(self, *flags):
         lines = self.attempt("docker", *flags, "node", "ls", "--format", "{{.Hostname}} {{.Status}}").stdout

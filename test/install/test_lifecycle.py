@@ -202,18 +202,13 @@ def test_user_data_joins_a_host(servers, package, tmp_path):
     try:
         url = f"http://10.98.0.254:8000/{package.name}"
         text = succeeds(node(servers, "join-command", "--format", "cloud-init", "--package", url)).stdout
-        assert len(text.encode()) <= 16 * 1024  # EC2's limit
         (tmp_path / "user-data").write_text(text)
         # cloud-init is only unpacked, and has no network, so that it cannot look for a cloud.
         unpacked = toolchain.CACHE / "cloud-init"
         output_of([ROOT / "contrib/fetch-debian", "bookworm", "cloud-init", unpacked])
         output_of(["unshare", "--net", "/usr/bin/python3", "-m", "cloudinit.cmd.main", "schema", "--config-file",
                    tmp_path / "user-data"], env={"PYTHONPATH": unpacked / "usr/lib/python3/dist-packages"})
-        data = yaml.safe_load(text)
-        for file in data["write_files"]:
-            servers.shell(3, f"cat >{file['path']}", input=file["content"])
-        for command in data["runcmd"]:
-            servers.control("exec", "3", *command)
+        servers.join(3, text)
     finally:
         os.kill(pid, 15)
         web.wait()
