@@ -2,6 +2,7 @@
 
 #include "base/spelling.h"
 #include "labels/drover_labels.h"
+#include "labels/external_dns.h"
 #include "labels/health_labels.h"
 #include "labels/metrics_endpoint.h"
 #include "labels/node_labels.h"
@@ -38,6 +39,7 @@ constexpr std::string_view hookAction = "`none`, or a hook's name";
 
 // Of those who read all labels of their kind together, or as they are.
 void readElsewhere(Reading&) {}
+void readNodeElsewhere(std::string_view, std::string_view, NodeRules&) {}
 
 constexpr Key keyTable[] = {
     {drover, containerLabel, "io.drover.constraint", expression,
@@ -125,6 +127,10 @@ constexpr Key keyTable[] = {
      "Lists the container as a Prometheus target, which is scraped through its node; see "
      "[monitoring](../guides/monitoring.md). The default path is `/metrics`.",
      checkMetricsEndpoint},
+    {drover, containerLabel, externalDnsLabel, "comma-separated host names, `false`",
+     "Publishes these names in [external DNS](../guides/external-dns.md). With `false`, the host "
+     "names of its routes are not published either.",
+     checkExternalDns},
     {drover, containerLabel, "io.drover.node", "name or ID", "The node to run the container on.",
      drover::readNode},
     {drover, containerLabel, "io.drover.whitelist", "comma-separated names or IDs",
@@ -342,6 +348,13 @@ constexpr Key keyTable[] = {
      "Links the services with matching labels to this service.", rancher::readLinkSelector},
     {rancher, containerLabel, "io.rancher.service.selector.container", selector,
      "Adds the containers with matching labels to this service.", rancher::readContainerSelector},
+    {rancher, containerLabel, rancherDnsLabel, "`always`, `auto`, `never`",
+     "Publishes SERVICE.STACK.ENVIRONMENT in each DNS zone; with `auto`, only if the service "
+     "publishes a port.",
+     readElsewhere},
+    {rancher, containerLabel, rancherDnsTemplateLabel,
+     "text with `%{{service_name}}`, `%{{stack_name}}`, `%{{environment_name}}`",
+     "The name to publish in each DNS zone, without the zone.", readElsewhere},
     {rancher, containerLabel, "io.rancher.health_check.port", "port",
      "Same as io.drover.health.tcp; with `request_line`, same as io.drover.health.http.",
      rancher::readHealthPort},
@@ -432,6 +445,13 @@ constexpr Key keyTable[] = {
      "Ports are published on one of these addresses. All ports of a container use the same "
      "address.",
      nullptr, node::readIps},
+    {drover, nodeLabel, publicIpLabel, "comma-separated addresses, `none`",
+     "The node's addresses in external DNS. The default is its advertised address.", nullptr,
+     readNodeElsewhere},
+    {rancher, nodeLabel, rancherPublicIpLabel, "address", "Same as io.drover.public-ip.", nullptr,
+     readNodeElsewhere},
+    {rancher, nodeLabel, rancherHostDnsLabel, yesNo,
+     "`false` is the same as io.drover.public-ip=none.", nullptr, readNodeElsewhere},
     {rancher, nodeLabel, "io.rancher.host.zone", "text", "Same as io.drover.zone.", nullptr,
      node::readZone},
     {rancher, nodeLabel, "io.rancher.scheduler.require_any", "comma-separated `key` or `key=value`",
