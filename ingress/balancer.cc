@@ -85,14 +85,18 @@ base::Task<> Balancer::leavePorts(std::string container, std::vector<catalog::Ho
   if (done_.isRunning || !plan_.routes.empty()) co_await settled();
 }
 
-bool Balancer::opensEntries() const {
+bool Balancer::opensEntriesWith(const std::map<std::string, std::string>& nodeLabels) const {
   const std::string& wanted = parts_.settings.balanceNodes;
-  if (wanted.empty()) return true;
+  return wanted.empty() || std::ranges::any_of(nodeLabels, [&wanted](const auto& each) {
+           return each.first == wanted || each.first + "=" + each.second == wanted;
+         });
+}
+
+bool Balancer::opensEntries() const {
+  if (parts_.settings.balanceNodes.empty()) return true;
   if (!parts_.nodes.clustered()) return false;
   for (const cluster::NodeView& node : parts_.nodes.nodeViews()) {
-    for (const auto& [key, value] : node.record.labels) {
-      if (node.self && (key == wanted || key + "=" + value == wanted)) return true;
-    }
+    if (node.self) return opensEntriesWith(node.record.labels);
   }
   return false;
 }

@@ -81,6 +81,8 @@ class Balancer {
   // Requests by route and the ends of certificates, for Prometheus; see route_statistics.h.
   base::Task<std::string> statistics() const;
   bool hasEntries() const { return parts_.isOn && !entries_.empty(); }
+  // Returns whether a node with these labels opens the entrypoints.
+  bool opensEntriesWith(const std::map<std::string, std::string>& nodeLabels) const;
   size_t routes() const { return plan_.routes.size(); }
   const BalancePlan& currentPlan() const { return plan_; }
   const AllServed& containers() const { return containers_.known(); }

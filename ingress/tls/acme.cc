@@ -26,12 +26,18 @@ constexpr const char* orderWithin = "180";  // seconds
 constexpr size_t maxWords = 500;            // bytes of what dehydrated says
 constexpr int maxNonceRetries = 20;
 
-// A hook of dehydrated's: hands the certificate over in a file, and waits until that is removed.
+// A hook of dehydrated's: hands the challenge over in a file, and waits until that is removed.
 constexpr std::string_view handOver = R"(#!/bin/sh
 [ "$1" = deploy_challenge ] || exit 0
 cd "$BASEDIR" || exit 1
-cat "$ALPNCERTDIR/$2.crt.pem" "$ALPNCERTDIR/$2.key.pem" >challenge.new && mv challenge.new challenge
+rm -f abandoned
+if [ "$HANDS_OVER" = dns-01 ]; then
+  printf %s "$4"
+else
+  cat "$ALPNCERTDIR/$2.crt.pem" "$ALPNCERTDIR/$2.key.pem"
+fi >challenge.new && mv challenge.new challenge
 while [ -e challenge ]; do sleep 0.1; done
+[ ! -e abandoned ]
 )";
 
 std::string base64Url(const std::vector<unsigned char>& bytes) {
@@ -108,8 +114,10 @@ OrderOutcome orderCertificate(const AcmeServer& server, const std::string& accou
   const std::string account = directory + "/servers/" + base::sha256(server.url);
   const std::string key = account + "/account.pem", config = directory + "/config";
   const bool isWildcard = host.starts_with("*.");
-  if (isWildcard && server.dnsHook.empty())
-    return {"", "a wildcard certificate requires the DNS-01 challenge; set acme_dns_hook"};
+  if (isWildcard && server.dnsHook.empty() && !server.usesZone)
+    return {"",
+            "a wildcard certificate requires the DNS-01 challenge; add its zone with \"docker "
+            "drover zone add\", or set acme_dns_hook"};
   const std::string name = isWildcard ? "any" + host.substr(1) : host;  // of the files
   const std::string certificate = directory + "/certs/" + name;
   // What the server asks for is answered without the files that are written there.
@@ -118,11 +126,12 @@ OrderOutcome orderCertificate(const AcmeServer& server, const std::string& accou
   base::writePrivateFile(key, accountKey);
   base::writePrivateFile(
       config, "CA=" + bashWord(server.url) + "\nCONTACT_EMAIL=" + bashWord(server.email) +
-                  "\nWELLKNOWN=" + bashWord(directory + "/asked") + "\nKEY_ALGO=prime256v1\n");
+                  "\nWELLKNOWN=" + bashWord(directory + "/asked") +
+                  "\nKEY_ALGO=prime256v1\nexport HANDS_OVER=" + server.challenge() + "\n");
   std::vector<std::string> order{"--cron",  "--force", "--domain",    host,
                                  "--alias", name,      "--challenge", server.challenge()};
   std::string hook = server.dnsHook;
-  if (hook.empty() && server.asksByTls) {
+  if (server.usesZone || (hook.empty() && server.asksByTls)) {
     hook = directory + "/hand-over";
     base::writePrivateFile(hook, handOver);
     std::filesystem::permissions(hook, std::filesystem::perms::owner_all);
@@ -152,6 +161,11 @@ std::string pendingChallenge(const std::string& directory) {
 void challengeIsShown(const std::string& directory) {
   std::error_code isGone;
   std::filesystem::remove(directory + "/challenge", isGone);
+}
+
+void abandonChallenge(const std::string& directory) {
+  std::error_code isGone;
+  std::filesystem::rename(directory + "/challenge", directory + "/abandoned", isGone);
 }
 
 }  // namespace ingress

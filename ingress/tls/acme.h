@@ -17,9 +17,10 @@ struct AcmeServer {
   std::string email;         // to whom it writes; may be empty
   std::string dnsHook = {};  // that program, a hook of dehydrated's; empty: it asks the nodes
   bool asksByTls = false;    // and not by HTTP
+  bool usesZone = false;     // DNS-01 through a zone of the cluster, instead of all these
   // "http-01", "tls-alpn-01" or "dns-01".
   const char* challenge() const {
-    return !dnsHook.empty() ? "dns-01" : (asksByTls ? "tls-alpn-01" : "http-01");
+    return usesZone || !dnsHook.empty() ? "dns-01" : (asksByTls ? "tls-alpn-01" : "http-01");
   }
 };
 
@@ -40,7 +41,10 @@ OrderOutcome orderCertificate(const AcmeServer& server, const std::string& accou
 
 // While that runs with TLS-ALPN-01: the certificate and key that the server is going to ask for,
 // PEM; empty as long as there is none. The order goes on when it is told that the nodes show it.
+// With `usesZone`, it is the value of the TXT record.
 std::string pendingChallenge(const std::string& directory);
 void challengeIsShown(const std::string& directory);
+// Makes the order fail before the server validates the challenge.
+void abandonChallenge(const std::string& directory);
 
 }  // namespace ingress

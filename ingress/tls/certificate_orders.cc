@@ -151,9 +151,11 @@ void CertificateOrders::reconcile() {
   if (controller_.hasTasks()) return controller_.wake();
   for (const std::string& host : parts_.wanted(issuedByOtherServers())) {
     auto last = orders_.find(host);
-    // A pause applies only to the server that caused it.
+    // A pause applies only to the server and the challenge that caused it.
     bool isPaused = last != orders_.end() && std::time(nullptr) < last->second.notBefore &&
-                    (last->second.server.empty() || last->second.server == parts_.server.url);
+                    (last->second.server.empty() || last->second.server == parts_.server.url) &&
+                    (last->second.state != "invalid" || !serverFor(host).usesZone ||
+                     last->second.challenge == "dns-01");
     if (isPaused) {
       controller_.wakeAfter(std::chrono::seconds(last->second.notBefore - std::time(nullptr)));
       continue;
@@ -167,7 +169,7 @@ base::Task<> CertificateOrders::order(std::string host) {
   Order order = orders_.contains(host) ? orders_.at(host) : Order();
   if (std::exchange(order.server, parts_.server.url) != parts_.server.url) order.failures = 0;
   order.state = "pending";
-  order.challenge = parts_.server.challenge();
+  order.challenge = serverFor(host).challenge();
   order.shown.clear();
   order.notBefore = std::time(nullptr) + againAfter;
   bool isOurs = co_await write(host, order);
@@ -200,13 +202,28 @@ base::Task<OrderOutcome> CertificateOrders::obtain(std::string host, Order& orde
   if (!done.ok()) co_return OrderOutcome{"", done.why()};
   // Whichever node is asked has to know the account.
   co_await parts_.settled();
+  std::set<std::string> published;
+  std::string zoneError;
   base::Scope beside(base::tellFaults(parts_.log, "certificates"));
   challengeIsShown(parts_.directory);  // what an order that was broken off has left
-  if (parts_.server.asksByTls) beside.spawn(showChallenge(host, order));
-  auto work = [server = parts_.server, account = account_, host, directory = parts_.directory] {
+  const AcmeServer server = serverFor(host);
+  if (server.usesZone) {
+    beside.spawn(publishChallenges(host, published, zoneError));
+  } else if (server.asksByTls) {
+    beside.spawn(showChallenge(host, order));
+  }
+  auto work = [server, account = account_, host, directory = parts_.directory] {
     return orderCertificate(server, account, host, directory);
   };
   OrderOutcome outcome = co_await base::offload(parts_.loop, std::move(work));
+  beside.cancelAll();
+  for (const std::string& value : published) {
+    done = co_await base::statusOf(zones_->withdraw(host, value));
+    if (!done.ok())
+      parts_.log.warn("failed to remove an ACME challenge",
+                      {{"host", host}, {"reason", done.why()}});
+  }
+  if (outcome.pem.empty() && !zoneError.empty()) outcome.fault = zoneError;
   if (outcome.pem.empty()) co_return outcome;
   SharedCertificate issued{host, outcome.pem};
   done = co_await base::statusOf(putCertificate(parts_.store, std::move(issued)));
@@ -224,6 +241,30 @@ base::Task<> CertificateOrders::showChallenge(std::string host, Order& order) {
     co_await write(host, order);
     co_await parts_.settled();
     challengeIsShown(parts_.directory);
+  }
+}
+
+AcmeServer CertificateOrders::serverFor(const std::string& host) const {
+  AcmeServer server = parts_.server;
+  server.usesZone = server.dnsHook.empty() && zones_ && zones_->answers(host);
+  return server;
+}
+
+// Like showChallenge(), it runs until it is cancelled.
+base::Task<> CertificateOrders::publishChallenges(std::string host, std::set<std::string>& values,
+                                                  std::string& error) {
+  for (;;) {
+    co_await base::sleepFor(parts_.loop, lookForChallenge);
+    const std::string value = pendingChallenge(parts_.directory);
+    if (value.empty()) continue;
+    values.insert(value);
+    const base::Status published = co_await base::statusOf(zones_->publish(host, value));
+    error = published.why();
+    if (published.ok()) {
+      challengeIsShown(parts_.directory);
+    } else {
+      abandonChallenge(parts_.directory);
+    }
   }
 }
 

@@ -15,6 +15,7 @@
 #include "catalog/object_store.h"
 #include "ingress/tls/acme.h"
 #include "ingress/tls/cluster_certificates.h"
+#include "ingress/tls/dns_challenges.h"
 
 namespace ingress {
 
@@ -40,6 +41,9 @@ class CertificateOrders {
   std::string challenge() const;
   // Called when one of both has changed.
   void onChange(std::function<void()> listener) { changed_ = std::move(listener); }
+
+  // `zones` must stay until the feed is closed. The setting acme_dns_hook takes precedence.
+  void setZones(DnsChallenges& zones) { zones_ = &zones; }
 
   // Reports that Parts::wanted may return something else.
   void wantedChanged() {
@@ -72,8 +76,12 @@ class CertificateOrders {
   base::Task<bool> write(std::string host, Order& order);
   base::Task<OrderOutcome> obtain(std::string host, Order& order);
   base::Task<> showChallenge(std::string host, Order& order);
+  AcmeServer serverFor(const std::string& host) const;
+  base::Task<> publishChallenges(std::string host, std::set<std::string>& values,
+                                 std::string& error);
 
   Parts parts_;
+  DnsChallenges* zones_ = nullptr;
   std::string account_, thumbprint_;
   std::function<void()> changed_;
   std::map<std::string, Order> orders_;
