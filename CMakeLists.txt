@@ -209,7 +209,7 @@ drover_room(storage USES services hooks cli replication WITH OpenSSL::SSL drover
 drover_room(monitoring USES services WITH PkgConfig::SQLITE)
 drover_room(providers USES services hooks)
 drover_room(pools USES providers monitoring storage)
-drover_room(zones USES providers WITH PkgConfig::LDNS)
+drover_room(zones USES providers dns WITH PkgConfig::LDNS)
 drover_room(alerts USES monitoring storage providers)
 include(shipped_files)
 drover_room(apps USES services hooks templates WITH PkgConfig::RE2 drover-shipped-files

@@ -1,7 +1,41 @@
 #include "zones/module.h"
 
+#include "zones/challenges.h"
+#include "zones/zone_reports.h"
+#include "zones/zone_routes.h"
+
 namespace zones {
 
-Module::Module(catalog::Context&, ingress::Module&, services::Module&, providers::Module&) {}
+struct Module::Parts {
+  Parts(catalog::Context& c, ingress::Module& ingress, services::Module& services,
+        providers::Module& providers)
+      : client(c.loop, providers.programs),
+        challenges(c.loop, c.store, client),
+        reports(c, services.events, providers),
+        controller(c, ingress.balancer, services.directory, providers, client),
+        routes(c, providers.programs, controller) {}
+
+  ZoneClient client;
+  Challenges challenges;
+  ZoneReports reports;
+  ZoneController controller;
+  ZoneRoutes routes;
+};
+
+Module::Module(catalog::Context& c, ingress::Module& ingress, services::Module& services,
+               providers::Module& providers)
+    : parts_(std::make_unique<Parts>(c, ingress, services, providers)) {
+  providers.programs.addBuiltIn(rfc2136Description());
+  ingress.orders.setZones(parts_->challenges);
+  c.store.watch(zoneKind, [&ingress](const auto&...) { ingress.orders.wantedChanged(); });
+  services.directory.addSecretUser([&c](const std::string& secret) {
+    for (const auto& [id, zone] : c.store.list(zoneKind)) {
+      if (zone.account.secret == secret) return "zone " + zone.name;
+    }
+    return std::string();
+  });
+}
+
+Module::~Module() = default;
 
 }  // namespace zones

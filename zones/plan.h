@@ -1,0 +1,35 @@
+#pragma once
+
+// Compares the wanted names of a zone with its records, and returns the changes. Pure.
+// docs/design/external_dns.md has the rules.
+
+#include <functional>
+
+#include "overlay/model/address.h"
+#include "zones/zone.h"
+
+namespace zones {
+
+inline constexpr size_t maxNames = 1'000;  // in one zone
+
+struct WantedName {
+  std::set<std::string> sources;         // such as "service web"
+  std::set<overlay::Address> addresses;  // of the live, active nodes that serve it
+};
+using WantedNames = std::map<std::string, WantedName>;
+
+// Returns the name of the TXT record that says which cluster owns the name.
+std::string ownershipName(const std::string& name);
+bool isPrivate(const overlay::Address& address);
+
+struct Plan {
+  std::vector<NameEntry> names;
+  std::vector<Change> changes;
+};
+
+// `owner` is the value of this environment's ownership records. `hasExpired` is called for each
+// owned name that is not wanted.
+Plan planZone(const Zone& zone, const std::string& owner, const WantedNames& wanted,
+              const Listing& listing, const std::function<bool(const std::string&)>& hasExpired);
+
+}  // namespace zones
