@@ -2,10 +2,9 @@
 
 #include "base/json.h"
 #include "base/wall_clock.h"
+#include "catalog/join_tokens.h"
 #include "catalog/leadership.h"
 #include "cluster/agent/environments.h"
-#include "cluster/agent/limited_token.h"
-#include "cluster/ca/join_token.h"
 #include "labels/node_rules.h"
 #include "labels/quantity.h"
 
@@ -15,8 +14,6 @@ namespace {
 constexpr size_t maxTokenRequest = 64 * 1024;  // bytes
 constexpr uint64_t maxTokenUses = 1000;
 constexpr std::chrono::hours longestTokenLife(365 * 24);
-// An expired token stays for this many seconds, so that a late join learns why it fails.
-constexpr int64_t expiredTokensKept = 7 * 24 * 3600;
 
 cluster::LimitedToken requestedToken(std::string_view body, int64_t now) {
   const rapidjson::Document json = base::parseJson(body.empty() ? "{}" : body);
@@ -50,11 +47,6 @@ void writeToken(base::JsonWriter& json, std::string_view id, const cluster::Limi
   json.members("Labels", token.labels);
 }
 
-constexpr catalog::ObjectKind<cluster::LimitedToken> joinTokenKind{
-    cluster::joinTokenObjects,
-    [](std::string_view, const auto& stored) { return cluster::decodeLimitedToken(stored.value); },
-    cluster::encode, true};
-
 base::Task<std::string> createToken(catalog::Context& c, std::string_view request) {
   const int64_t now = base::unixTime();
   const cluster::LimitedToken token = requestedToken(request, now);
@@ -66,30 +58,17 @@ base::Task<std::string> createToken(catalog::Context& c, std::string_view reques
     throw base::ApiError(503,
                          "cannot create the join token: the cluster has no quorum; restore or "
                          "remove the nodes that \"docker node ls\" shows as down");
-  const std::map<std::string, cluster::LimitedToken> earlier = c.whole.store.list(joinTokenKind);
-  for (const auto& each : earlier) {
-    if (each.second.expires + expiredTokensKept < now)
-      co_await c.whole.store.erase(joinTokenKind, each.first);
-  }
-  const cluster::Secret secret = cluster::makeTokenSecret();
-  const std::string id = cluster::joinTokenId(secret.reveal());
-  co_await c.whole.store.create(joinTokenKind, id, token);
-
-  std::vector<std::string> addresses;
-  for (const cluster::NodeView& node : c.agent.nodeViews()) {
-    if (node.status == cluster::Status::alive)
-      addresses.insert(node.self ? addresses.begin() : addresses.end(), node.api.text());
-  }
+  const catalog::IssuedToken issued = co_await catalog::issueJoinToken(c, token);
   base::JsonWriter json;
-  writeToken(json.object(), id, token);
-  json.member("Token", c.agent.joinTokenWith(secret)).members("Addresses", addresses);
+  writeToken(json.object(), issued.id, token);
+  json.member("Token", issued.text).members("Addresses", catalog::joinAddresses(c.agent));
   co_return json.endObject().text() + "\n";
 }
 
 std::string listTokens(const catalog::ObjectStore& store) {
   base::JsonWriter json;
   json.list();
-  for (const auto& [id, token] : store.list(joinTokenKind)) {
+  for (const auto& [id, token] : store.list(catalog::joinTokenKind)) {
     writeToken(json.object(), id, token);
     json.endObject();
   }
@@ -97,11 +76,12 @@ std::string listTokens(const catalog::ObjectStore& store) {
 }
 
 base::Task<std::string> removeToken(catalog::ObjectStore& store, std::string prefix) {
-  const std::map<std::string, cluster::LimitedToken> matches = store.list(joinTokenKind, prefix);
+  const std::map<std::string, cluster::LimitedToken> matches =
+      store.list(catalog::joinTokenKind, prefix);
   if (matches.empty()) throw base::ApiError(404, "No such join token: " + prefix);
   if (matches.size() > 1)
     throw base::ApiError(400, "join token " + prefix + " is ambiguous; use more of its ID");
-  co_await store.erase(joinTokenKind, matches.begin()->first);
+  co_await store.erase(catalog::joinTokenKind, matches.begin()->first);
   co_return "";
 }
 
