@@ -50,6 +50,8 @@ class Draining {
   std::vector<Remaining> remaining(const cluster::NodeId& node) const;
   // The same in words; empty if there are none.
   std::string report(const cluster::NodeId& node) const;
+  // Returns why a container that is no task would stay on a drained node, or an empty string.
+  std::string whyItStays(const catalog::ContainerIndex::Entry& container) const;
 
  private:
   using Entry = catalog::ContainerIndex::Entry;
@@ -59,8 +61,6 @@ class Draining {
   bool isDrained(const cluster::NodeId& node) const;
   void forgetFailures();
   bool mayLeave(const Entry& container) const;
-  // Why it does not leave, whatever the rest of its unit does; empty if it could.
-  std::string whyItStays(const Entry& container) const;
   // Why the others of a unit do not leave if one stays; empty if none does.
   std::string whyAllStay(const Unit& unit) const;
   // Why its last move failed, by the word of whoever drives; empty if none did.
