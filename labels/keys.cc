@@ -425,6 +425,12 @@ constexpr Key keyTable[] = {
 
     {drover, nodeLabel, "io.drover.zone", "text", "The node's failure domain, `node.zone`.",
      nullptr, node::readZone},
+    {drover, nodeLabel, "io.drover.pool", "name",
+     "The pool that created the node. droverd sets it.", nullptr,
+     [](std::string_view, std::string_view, NodeRules&) {}},
+    {drover, nodeLabel, "io.drover.pool.instance", "name",
+     "The node's instance in its pool. droverd sets it.", nullptr,
+     [](std::string_view, std::string_view, NodeRules&) {}},
     {drover, nodeLabel, "io.drover.environment", "name",
      "The environment that the node belongs to; `default` without the label. Only admins can "
      "change it, and only while the node is empty.",
