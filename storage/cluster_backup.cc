@@ -128,7 +128,10 @@ std::string ClusterBackup::describe(const Target& target) const {
   }
   json.endObject().member("environment", cluster::ownEnvironmentName(site_.context.agent));
   json.members("access", site_.context.whole.store.list(catalog::textKind(cluster::accessObjects)));
-  json.object("nodes");
+  json.list("pools");
+  for (const auto& [id, pool] : site_.context.store.list(catalog::textKind("pool/")))
+    json.value(base::text(base::child(base::parseJson(pool), "spec"), "Name"));
+  json.endList().object("nodes");
   const std::vector<cluster::Node> nodes = site_.context.nodes.nodes();
   for (const cluster::Node& node : nodes) json.member(node.id.text(), node.name);
   json.endObject().list("containers");

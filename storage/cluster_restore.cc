@@ -31,6 +31,11 @@ class ClusterRestore {
         co_await attempt(each.first, restoreService(idIn(each.first), each.second));
     }
     co_await restoreContainers();
+    // Their hosts are members of the old cluster, and may have data that no backup has.
+    for (const std::string& each : base::texts(state_, "pools"))
+      job_.warnings.push_back(
+          "pool " + each +
+          " was not restored; create it again, and delete its old hosts at the provider");
     if (takesOver_) co_await takeOver();
     job_.result = "Restored " + counted(volumes_.size(), "volume") + ", " +
                   counted(services_, "service") + " and " +
