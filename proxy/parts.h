@@ -97,7 +97,8 @@ struct Parts : Foundation {
   monitoring::Module monitoring{context, ingress, services, options.settings,
                                 options.agent.stateDir};
   providers::Module providers{context, services, hooks, options.settings};
-  pools::Module pools{context, scheduler, orchestrator, services, storage, monitoring, providers};
+  pools::Module pools{context, scheduler,  orchestrator, services,
+                      storage, monitoring, providers,    options.settings};
   zones::Module zones{context, ingress, services, providers};
   alerts::Module alerts{context, overlay, ingress, services, hooks, storage, monitoring, providers};
   apps::Module apps{context,  scheduler, overlay,          ingress,

@@ -54,7 +54,7 @@ bool passes(const docker::FilteredQuery& query, const ServiceEvent& event) {
   for (const char* other : {"container", "image", "network", "daemon", "plugin"}) {
     if (!query.values(other).empty()) return false;
   }
-  for (const char* kind : {"service", "secret", "config", "node", "volume"}) {
+  for (const char* kind : {"service", "secret", "config", "node", "volume", "pool"}) {
     bool isIt = is(kind, [&](const std::string& wanted) {
       return event.type == kind && (event.id.starts_with(wanted) ||
                                     (name != event.attributes.end() && name->second == wanted));

@@ -1,0 +1,12 @@
+#pragma once
+
+// The planner: decides how many instances each pool has, and which one leaves. Pure. It only
+// changes the pools; the calls to providers and nodes follow from what is stored.
+
+#include "pools/lifecycle.h"
+
+namespace pools {
+
+void plan(Pools& pools, const Facts& facts, Timers& timers);
+
+}  // namespace pools

@@ -1,0 +1,50 @@
+#pragma once
+
+// What an administrator specifies for a pool, and its JSON. Pure.
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "providers/protocol.h"
+
+namespace pools {
+
+inline constexpr uint64_t maxPoolSize = 1000;
+// The labels that a node receives from the join token of its instance.
+inline constexpr const char* poolLabel = "io.drover.pool";
+inline constexpr const char* instanceLabel = "io.drover.pool.instance";
+
+// The options of contrib/install.sh.
+struct Install {
+  std::string package, sha256, version, advertise;
+  std::vector<std::string> settings;
+  bool noDocker = false, container = false;
+  bool operator==(const Install&) const = default;
+};
+
+struct Spec {
+  std::string name;
+  providers::Account account;
+  std::map<std::string, std::string> labels;
+  uint64_t min = 0, max = 10;
+  uint64_t cpu = 0;  // percent; 0 turns scaling by CPU use off
+  std::string cooldown = "10m";
+  uint64_t nodeNanoCpus = 0, nodeMemory = 0;  // 0 if unknown
+  bool isPaused = false;
+  Install install;
+  bool operator==(const Spec&) const = default;
+
+  int64_t cooldownSeconds() const;
+};
+
+// Replaces the fields for which the request has a member, and checks the result. Options and labels
+// are merged, and null removes one. Throws base::ApiError with status 400.
+void readSpec(const rapidjson::Value& request, Spec& spec);
+// Writes the members into an open object.
+void writeSpec(base::JsonWriter& json, const Spec& spec);
+
+std::vector<std::string> installerArguments(const Install& install);
+
+}  // namespace pools
