@@ -48,7 +48,8 @@ const std::vector<Group>& allGroups() {
       {"stack", "Deploy Compose files as stacks with revisions"},
       {"user", "Manage users"},
       {"volume", "Snapshot, restore and move volumes"},
-      {"webhook", "Manage webhooks that scale or update services and sync stacks", "hooks"},
+      {"webhook", "Manage webhooks that scale or update services, scale pools and sync stacks",
+       "hooks"},
       {"zone", "Publish host names in external DNS"}};
   return all;
 }

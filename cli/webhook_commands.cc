@@ -25,9 +25,13 @@ std::string webhookPath(Client& client, const std::string& prefix) {
 
 int createWebhook(Context& context) {
   base::JsonWriter json;
-  json.object().member("Action", context.operands[0]);
+  const std::string& action = context.operands[0];
+  json.object().member("Action", action);
   if (context.operands.size() > 1)
-    json.member(context.operands[0] == "sync" ? "Stack" : "Service", context.operands[1]);
+    json.member(action == "sync"         ? "Stack"
+                : action == "scale-pool" ? "Pool"
+                                         : "Service",
+                context.operands[1]);
   for (const auto& [option, member] : {std::pair{"by", "By"}, {"min", "Min"}, {"max", "Max"}}) {
     if (context.has(option)) json.member(member, numberOption(context, option, 0));
   }
@@ -46,6 +50,7 @@ int listWebhooks(Context& context) {
              {"ACTION", field("Action")},
              {"SERVICE", field("Service")},
              {"STACK", field("Stack")},
+             {"POOL", field("Pool")},
              {"BY", field("By")},
              {"MIN", field("Min")},
              {"MAX", field("Max")}});
@@ -53,12 +58,13 @@ int listWebhooks(Context& context) {
 }
 
 int runWebhook(Context& context) {
-  const std::string body =
-      context.has("replicas")
-          ? R"({"Replicas":)" + std::to_string(numberOption(context, "replicas", 0)) + "}"
-          : "";
-  const rapidjson::Document done =
-      context.client.post(webhookPath(context.client, context.operands[0]), body);
+  base::JsonWriter json;
+  json.object();
+  for (const auto& [option, member] : {std::pair{"replicas", "Replicas"}, {"size", "Size"}}) {
+    if (context.has(option)) json.member(member, numberOption(context, option, 0));
+  }
+  const rapidjson::Document done = context.client.post(
+      webhookPath(context.client, context.operands[0]), json.endObject().text());
   if (printedAsJson(context, done)) return exitSuccess;
   for (const std::string& each : base::texts(done, "Services"))
     context.out << printable(each)
@@ -67,6 +73,8 @@ int runWebhook(Context& context) {
                 << "\n";
   if (base::member(done, "Stack")) {
     context.out << printable(textOf(done, "Stack")) << " is being synced\n";
+  } else if (base::member(done, "Pool")) {
+    context.out << printable(textOf(done, "Pool")) << " scaled to " << textOf(done, "Size") << "\n";
   } else if (base::elements(done, "Services").empty()) {
     context.err << "No service changed.\n";
   }
@@ -87,20 +95,22 @@ int removeWebhooks(Context& context) {
 
 Commands webhookCommands() {
   return {{"webhook create",
-           "scale|update|sync [SERVICE|STACK]",
+           "scale|scale-pool|update|sync [SERVICE|POOL|STACK]",
            "Create a webhook, and print its token",
            {{"--by", "NUMBER",
-             "Tasks to add, or to remove if negative; without it, the caller sends the number"},
+             "Tasks or hosts to add, or to remove if negative; without it, the caller sends the "
+             "number"},
             formatOption,
-            {"--max", "NUMBER", "Maximum number of tasks"},
-            {"--min", "NUMBER", "Minimum number of tasks (default 1)"}},
+            {"--max", "NUMBER", "Maximum number of tasks or hosts"},
+            {"--min", "NUMBER", "Minimum number of tasks (default 1) or hosts (default 0)"}},
            createWebhook},
           {"webhook ls", "", "List webhooks", listOptions(), listWebhooks},
           {"webhook run",
            "WEBHOOK",
            "Run a webhook",
            {formatOption,
-            {"--replicas", "NUMBER", "Number of tasks, for a scale webhook without --by"}},
+            {"--replicas", "NUMBER", "Number of tasks, for a scale webhook without --by"},
+            {"--size", "NUMBER", "Number of hosts, for a scale-pool webhook without --by"}},
            runWebhook},
           {"webhook rm", "WEBHOOK...", "Remove webhooks", {forceOption}, removeWebhooks}};
 }

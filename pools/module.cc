@@ -34,6 +34,8 @@ Module::Module(catalog::Context& c, scheduler::Module& placement,
   addRoutes(site_);
   addMetrics();
   c.warnings.emplace_back([this] { return warnings(); });
+  services.webhooks.setPoolScaler(
+      {std::bind_front(&Module::exists, this), std::bind_front(&Module::scale, this)});
   services.directory.addSecretUser([this](const std::string& secret) -> std::string {
     for (const auto& [id, pool] : site_.pools) {
       if (pool.spec.account.secret == secret) return "pool " + pool.spec.name;

@@ -16,6 +16,26 @@ int64_t signedNumber(const rapidjson::Value& json, const char* name, int64_t oth
   return found && found->IsInt64() ? found->GetInt64() : otherwise;
 }
 
+// A pool may be empty, and has a maximum of its own.
+std::string scaleFault(const rapidjson::Value& json, bool isPool) {
+  const std::string unit = isPool ? "hosts" : "tasks";
+  for (const char* name : {"Min", "Max"}) {
+    const rapidjson::Value* bound = base::member(json, name);
+    if (isPool && bound && !bound->IsInt64())
+      return std::string(name) + " must be a number of hosts";
+  }
+  int64_t by = signedNumber(json, "By", 0), least = signedNumber(json, "Min", isPool ? 0 : 1),
+          most = signedNumber(json, "Max", mostTasks);
+  bool isNumber = by != 0 || !base::member(json, "By");
+  if (!isNumber || by > mostAtOnce || by < -mostAtOnce)
+    return "By must be a number of " + unit + ", such as 1 or -1, and at most " +
+           std::to_string(mostAtOnce);
+  if (!isPool && by >= 0 && !base::member(json, "Max")) return "scaling up requires a Max";
+  if (least < 0 || most < least || most > mostTasks)
+    return "Min and Max must be numbers of " + unit + ", and Max must not be less than Min";
+  return {};
+}
+
 }  // namespace
 
 uint64_t Webhook::scaled(uint64_t present, uint64_t asked) const {
@@ -35,25 +55,19 @@ std::string webhookFault(std::string_view text) {
   std::string_view action = base::text(json, "Action");
   if (action == "sync")
     return base::text(json, "Stack").empty() ? "the sync action requires a Stack" : "";
+  if (action == "scale-pool")
+    return base::text(json, "Pool").empty() ? "the scale-pool action requires a Pool"
+                                            : scaleFault(json, true);
   if (action != "scale" && action != "update")
-    return "Action must be scale, update or sync, not \"" + std::string(action) + "\"";
+    return "Action must be scale, scale-pool, update or sync, not \"" + std::string(action) + "\"";
   if (action == "update") return {};
   if (base::text(json, "Service").empty()) return "the scale action requires a Service";
-  int64_t by = signedNumber(json, "By", 0), least = signedNumber(json, "Min", 1),
-          most = signedNumber(json, "Max", mostTasks);
-  bool isNumber = by != 0 || !base::member(json, "By");
-  if (!isNumber || by > mostAtOnce || by < -mostAtOnce)
-    return "By must be a number of tasks, such as 1 or -1, and at most " +
-           std::to_string(mostAtOnce);
-  if (by >= 0 && !base::member(json, "Max")) return "scaling up requires a Max";
-  if (least < 0 || most < least || most > mostTasks)
-    return "Min and Max must be numbers of tasks, and Max must not be less than Min";
-  return {};
+  return scaleFault(json, false);
 }
 
-std::optional<uint64_t> replicasIn(std::string_view message) {
+std::optional<uint64_t> replicasIn(std::string_view message, const char* member) {
   const rapidjson::Document json = base::parseJson(message);
-  const rapidjson::Value* asked = base::member(json, "Replicas");
+  const rapidjson::Value* asked = base::member(json, member);
   return asked && asked->IsUint64() ? std::optional(asked->GetUint64()) : std::nullopt;
 }
 
@@ -69,24 +83,33 @@ std::optional<Webhook> decodeWebhook(std::string_view id, std::string_view text)
     hook.stack = base::text(json, "Stack");
     return hook;
   }
-  hook.action =
-      base::text(json, "Action") == "scale" ? Webhook::Action::scale : Webhook::Action::update;
-  hook.service = base::text(json, "Service");
-  if (hook.action == Webhook::Action::update) return hook;
+  if (base::text(json, "Action") == "scale-pool") {
+    hook.action = Webhook::Action::scalePool;
+    hook.pool = base::text(json, "Pool");
+  } else {
+    hook.service = base::text(json, "Service");
+    if (base::text(json, "Action") == "update") return hook;
+    hook.action = Webhook::Action::scale;
+  }
   hook.by = signedNumber(json, "By", 0);
-  hook.least = static_cast<uint64_t>(signedNumber(json, "Min", 1));
+  hook.least = static_cast<uint64_t>(signedNumber(json, "Min", hook.pool.empty() ? 1 : 0));
   hook.most = static_cast<uint64_t>(signedNumber(json, "Max", mostTasks));
   return hook;
 }
 
 std::string encode(const Webhook& hook) {
-  bool scales = hook.action == Webhook::Action::scale;
+  bool scales = hook.action != Webhook::Action::update;
   base::JsonWriter json;
   json.object().member("ID", hook.id).member("CreatedAt", hook.created);
   if (hook.isRestricted) json.member("Restricted", true);
   if (hook.action == Webhook::Action::sync)
     return json.member("Action", "sync").member("Stack", hook.stack).endObject().text();
-  json.member("Action", scales ? "scale" : "update").member("Service", hook.service);
+  // An older node skips an action that it does not know.
+  if (hook.action == Webhook::Action::scalePool) {
+    json.member("Action", "scale-pool").member("Pool", hook.pool);
+  } else {
+    json.member("Action", scales ? "scale" : "update").member("Service", hook.service);
+  }
   if (scales && hook.by != 0) json.member("By", hook.by);
   if (scales) json.member("Min", hook.least).member("Max", hook.most);
   return json.endObject().text();

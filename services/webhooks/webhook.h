@@ -15,15 +15,17 @@ namespace services {
 
 struct Webhook {
   enum class Action {
-    scale,   // as many tasks more, or fewer, as `by` says, or as many as who calls it asks for
-    update,  // to the image that its registry has by now
-    sync,    // deploys a stack from its Git repository
+    scale,      // as many tasks more, or fewer, as `by` says, or as many as who calls it asks for
+    update,     // to the image that its registry has by now
+    sync,       // deploys a stack from its Git repository
+    scalePool,  // like scale, for the instances of a node pool
   };
   std::string id;
   std::string created;  // RFC 3339
   Action action = Action::update;
   std::string service;           // its id; empty: of an update all whose image was pushed
   std::string stack;             // its name, for a sync
+  std::string pool;              // its name, for scalePool
   int64_t by = 0;                // 0: the caller says how many there are to be
   uint64_t least = 1, most = 0;  // tasks, between which it scales
   bool isRestricted = false;     // a non-admin made it, so it leaves protected objects alone
@@ -40,9 +42,10 @@ std::string webhookId(std::string_view token);
 //   {"Action": "scale", "Service": "web", "By": 1, "Min": 1, "Max": 10}, or without By
 //   {"Action": "update", "Service": "web"}
 //   {"Action": "sync", "Stack": "shop"}
+//   {"Action": "scale-pool", "Pool": "workers", "By": 1, "Min": 0, "Max": 10}
 std::string webhookFault(std::string_view json);
-// The number of tasks that a caller asks for, {"Replicas": 3}; nothing if it is none.
-std::optional<uint64_t> replicasIn(std::string_view message);
+// Returns the number that a caller asks for, as in {"Replicas": 3}, or nothing if there is none.
+std::optional<uint64_t> replicasIn(std::string_view message, const char* member = "Replicas");
 // Of such a request, or of what encode() made. Nothing for anything else.
 std::optional<Webhook> decodeWebhook(std::string_view id, std::string_view json);
 // As it is kept, and shown: with its ID and CreatedAt.

@@ -24,6 +24,8 @@ constexpr base::milliseconds tagMovesWithin(2'000);
 Webhooks::Webhooks(Parts parts) : parts_(parts), tasks_(base::tellFaults(parts.log, "webhooks")) {}
 
 base::Task<> Webhooks::requireUnprotectedTarget(const Webhook& hook) const {
+  if (hook.action == Webhook::Action::scalePool)
+    throw ApiError(403, "a webhook that scales pool " + hook.pool + " requires an admin");
   if (hook.action == Webhook::Action::sync) co_await stacks_->requireUnprotected(hook.stack);
   if (!hook.service.empty()) co_await parts_.edits.access().requireUnprotected(hook.service);
 }
@@ -43,6 +45,8 @@ base::Task<std::string> Webhooks::create(std::string request, Rights rights) {
   }
   hook.isRestricted = rights == Rights::member;
   if (hook.isRestricted) co_await requireUnprotectedTarget(hook);
+  if (hook.action == Webhook::Action::scalePool && !pools_.exists(hook.pool))
+    throw ApiError(404, "no such pool: " + hook.pool);
   co_await parts_.store.create(webhookKind, hook.id, hook);
   base::JsonWriter json;
   co_return json.object().member("ID", hook.id).member("Token", token).endObject().text() + "\n";
@@ -74,13 +78,14 @@ void Webhooks::addRoutes(catalog::ApiRoutes& routes) {
       [this](const auto&) { return list(); });
   routes.add(
       {"POST", "/drover/webhooks", "webhook.create",
-       "Creates a webhook and returns its token once. Body: `Action` (`scale`, `update` or "
-       "`sync`), `Service`, `Stack`, `By`, `Min`, `Max`.",
+       "Creates a webhook and returns its token once. Body: `Action` (`scale`, `scale-pool`, "
+       "`update` or `sync`), `Service`, `Pool`, `Stack`, `By`, `Min`, `Max`.",
        maxWebhook, 201, "/drover/hooks"},
       [this](const auto& request) { return create(request.body, rightsOf(request.principal)); });
   routes.add({"POST", "/drover/webhooks/{id}", "webhook.run",
-              "Runs a webhook. Body: `Replicas`, for a scale webhook without `By`.", maxWebhookBody,
-              200, "/drover/hooks/{id}"},
+              "Runs a webhook. Body: `Replicas` for a scale webhook without `By`, or `Size` for a "
+              "scale-pool webhook without `By`.",
+              maxWebhookBody, 200, "/drover/hooks/{id}"},
              [this](const auto& request) {
                return run(request.object, request.body, rightsOf(request.principal));
              });
@@ -100,6 +105,8 @@ base::Task<std::string> Webhooks::run(std::string id, std::string body, Rights r
   if (!hook) throw ApiError(404, "no such webhook");
   if (rights == Rights::member) hook->isRestricted = true;
   if (hook->isRestricted) co_await requireUnprotectedTarget(*hook);
+  if (hook->action == Webhook::Action::scalePool)
+    co_return co_await scalePool(std::move(*hook), std::move(body));
   Done done;
   if (hook->action == Webhook::Action::sync) {
     stacks_->requireLink(hook->stack);
@@ -138,6 +145,20 @@ base::Task<Webhooks::Done> Webhooks::scale(Webhook hook, uint64_t asked) {
       "service scaled by a webhook",
       {{"service", name}, {"webhook", hook.id}, {"from", before}, {"to", done.replicas}});
   co_return done;
+}
+
+base::Task<std::string> Webhooks::scalePool(Webhook hook, std::string body) {
+  const std::optional<uint64_t> asked = replicasIn(body, "Size");
+  if (hook.by == 0 && !asked)
+    throw ApiError(400, "the number of hosts is required, such as {\"Size\": 3}");
+  PoolScaler::Size next = [&](uint64_t present) { return hook.scaled(present, asked.value_or(0)); };
+  const std::string pool = co_await pools_.scale(hook.pool, std::move(next));
+  // The caller has only a token, so it learns nothing else about the pool.
+  const uint64_t size = replicasIn(pool, "Size").value_or(0);
+  parts_.log.info("pool scaled by a webhook",
+                  {{"pool", hook.pool}, {"webhook", hook.id}, {"to", size}});
+  base::JsonWriter json;
+  co_return json.object().member("Pool", hook.pool).member("Size", size).endObject().text() + "\n";
 }
 
 base::Task<Webhooks::Done> Webhooks::beginUpdates(Webhook hook, std::string notice) {

@@ -3,6 +3,7 @@
 // Makes webhooks (webhook.h), and does what they are for when they are called, on whichever node.
 // All throw base::ApiError.
 
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -29,6 +30,14 @@ class GitStacks {
   virtual void startSync(const std::string& stack) = 0;
 };
 
+// What the scale-pool action needs from the node pools, which are built on services.
+struct PoolScaler {
+  using Size = std::function<uint64_t(uint64_t present)>;
+  std::function<bool(const std::string& pool)> exists;
+  // Sets the size, within the pool's own bounds, and returns the pool as JSON.
+  std::function<base::Task<std::string>(std::string pool, Size size)> scale;
+};
+
 class Webhooks {
  public:
   struct Parts : catalog::Runtime {
@@ -48,6 +57,8 @@ class Webhooks {
 
   // `stacks` must outlive every call.
   void setGitStacks(GitStacks& stacks) { stacks_ = &stacks; }
+  // Must precede every call.
+  void setPoolScaler(PoolScaler pools) { pools_ = std::move(pools); }
 
   // `body`: what the caller sent. Services are updated afterwards, which the log tells of:
   // registries wait for a fraction of a second. Returns the JSON of the response.
@@ -65,11 +76,13 @@ class Webhooks {
   base::Task<> requireUnprotectedTarget(const Webhook& hook) const;
   std::string list() const;
   base::Task<Done> scale(Webhook hook, uint64_t asked);
+  base::Task<std::string> scalePool(Webhook hook, std::string body);
   base::Task<Done> beginUpdates(Webhook hook, std::string notice);
   base::Task<> update(std::string service);
 
   Parts parts_;
   GitStacks* stacks_ = nullptr;
+  PoolScaler pools_;
   std::map<std::string, bool> updating_;  // services, and whether there was another call since
   base::Scope tasks_;
 };

@@ -22,9 +22,9 @@ std::string told(std::string_view message) {
 }  // namespace
 
 Test(webhooks, are_read_as_they_were_written) {
-  for (const char* each :
-       {R"({"Action":"scale","Service":"s","By":-2,"Min":2})",
-        R"({"Action":"scale","Service":"s","Max":9})", R"({"Action":"update"})"}) {
+  for (const char* each : {R"({"Action":"scale","Service":"s","By":-2,"Min":2})",
+                           R"({"Action":"scale","Service":"s","Max":9})", R"({"Action":"update"})",
+                           R"({"Action":"scale-pool","Pool":"p","By":1})"}) {
     std::optional<Webhook> hook = decodeWebhook("id", each);
     cr_assert(hook, "%s", each);
     hook->created = "2026-12-23T00:00:00Z";
@@ -38,6 +38,9 @@ Test(webhooks, that_make_no_sense_are_refused) {
   const std::pair<const char*, const char*> wrong[] = {
       {"", "Action must be"},
       {R"({"Action":"remove","Service":"s"})", "Action must be"},
+      {R"({"Action":"scale-pool","Service":"s"})", "requires a Pool"},
+      {R"({"Action":"scale-pool","Pool":"p","Max":"3"})", "Max must be a number of hosts"},
+      {R"({"Action":"scale-pool","Pool":"p","Min":4,"Max":3})", "Max must not be less"},
       {R"({"Action":"scale"})", "requires a Service"},
       {R"({"Action":"scale","Service":"s"})", "requires a Max"},
       {R"({"Action":"scale","Service":"s","By":0,"Max":3})", "By must be"},
@@ -65,6 +68,8 @@ Test(webhooks, scale_within_their_bounds) {
   cr_expect(fewer.scaled(UINT64_MAX, 0) < 10'000);
   Webhook any = *decodeWebhook("id", R"({"Action":"scale","Service":"s","Min":2,"Max":5})");
   cr_expect(any.scaled(3, 4) == 4 && any.scaled(3, 0) == 2 && any.scaled(3, UINT64_MAX) == 5);
+  Webhook pool = *decodeWebhook("id", R"({"Action":"scale-pool","Pool":"p","By":-1})");
+  cr_expect_eq(pool.scaled(1, 0), 0, "a pool may be empty");
   cr_expect(replicasIn(R"({"Replicas":7})") == 7);
   for (const char* none : {"", "7", "{}", R"({"Replicas":-1})", R"({"Replicas":"7"})"})
     cr_expect_not(replicasIn(none), "%s", none);

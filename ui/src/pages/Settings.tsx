@@ -113,7 +113,7 @@ function ClusterSettings(): ReactElement {
           { title: "Access", width: 110, value: (row) => (row.ReadOnly ? "Read-only" : "Read and write") },
         ]}
       />
-      <Objects<{ ID: string; Action: string; Service?: string; Stack?: string }>
+      <Objects<{ ID: string; Action: string; Service?: string; Stack?: string; Pool?: string }>
         title="Webhooks"
         route="/drover/webhooks"
         permissions={["operate", "manage"]}
@@ -125,7 +125,7 @@ function ClusterSettings(): ReactElement {
         ]}
         empty="There are no webhooks."
         columns={[
-          { title: "Target", width: 140, grow: 1, value: (row) => row.Stack || row.Service },
+          { title: "Target", width: 140, grow: 1, value: (row) => row.Pool || row.Stack || row.Service },
           { title: "Action", width: 110, grow: 1, value: (row) => sentence(row.Action) },
           { title: "ID", width: 130, render: (row) => <code>{shortId(row.ID)}</code> },
         ]}
