@@ -80,9 +80,11 @@ if(DROVER_SANITIZE)
     target_compile_options(drover-flags INTERFACE -fno-sanitize=function)
     # RapidJSON adds an offset to a null pointer when its stack is empty.
     target_compile_options(drover-flags INTERFACE -fno-sanitize=pointer-overflow)
-    # A trap compiles faster than a report. The preset asan reports the same errors in words.
+    # A trap compiles faster than a report. The checks of each pointer are two fifths of the code,
+    # and the address sanitizer catches a null pointer anyway. The preset asan has all reports.
     if(NOT DROVER_FUZZ)
-      target_compile_options(drover-flags INTERFACE -fsanitize-trap=undefined)
+      target_compile_options(drover-flags INTERFACE -fsanitize-trap=undefined
+                                                    -fno-sanitize=null,alignment)
     endif()
   endif()
 endif()
