@@ -45,7 +45,9 @@ struct Parts : Foundation {
       : Foundation(loop, log, given.enginePath, given.connectTimeout, given.maxBodyBytes,
                    given.agent),
         options(std::move(given)),
-        context(loop, log, metrics, state, lists, local, agent, daemon) {}
+        context(loop, log, metrics, state, lists, local, agent, daemon) {
+    pools.setDnsWithdrawal([this] { return zones.longestTtl(); });
+  }
   ~Parts() {
     context.feed.close();
     context.whole.feed.close();

@@ -1,5 +1,7 @@
 #include "zones/module.h"
 
+#include <algorithm>
+
 #include "zones/challenges.h"
 #include "zones/zone_reports.h"
 #include "zones/zone_routes.h"
@@ -9,12 +11,14 @@ namespace zones {
 struct Module::Parts {
   Parts(catalog::Context& c, ingress::Module& ingress, services::Module& services,
         providers::Module& providers)
-      : client(c.loop, providers.programs),
+      : store(c.store),
+        client(c.loop, providers.programs),
         challenges(c.loop, c.store, client),
         reports(c, services.events, providers),
         controller(c, ingress.balancer, services.directory, providers, client),
         routes(c, providers.programs, controller) {}
 
+  catalog::ObjectStore& store;
   ZoneClient client;
   Challenges challenges;
   ZoneReports reports;
@@ -37,5 +41,13 @@ Module::Module(catalog::Context& c, ingress::Module& ingress, services::Module& 
 }
 
 Module::~Module() = default;
+
+int64_t Module::longestTtl() const {
+  int64_t longest = 0;
+  for (const auto& [id, zone] : parts_->store.list(zoneKind)) {
+    if (zone.target.empty()) longest = std::max<int64_t>(longest, zone.ttl);
+  }
+  return longest;
+}
 
 }  // namespace zones

@@ -14,6 +14,9 @@ class Module {
          providers::Module& providers);
   ~Module();
 
+  // Returns the seconds for which a resolver may keep the address of a node that was withdrawn.
+  int64_t longestTtl() const;
+
  private:
   struct Parts;
   std::unique_ptr<Parts> parts_;
