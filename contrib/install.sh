@@ -90,6 +90,7 @@ check_host() {
   [ "$(id -u)" = 0 ] || fail "this script must run as root; use sudo"
   [ -d /run/systemd/system ] || fail "this host does not run systemd"
   [ ! -e "$home/release" ] || kind=image
+  has "find_$kind" || fail "droverd runs as a container on this host; use --container"
   "find_$kind"
   case $(engine info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null) in
     '' | inactive) ;;
@@ -241,12 +242,13 @@ url_of_image() { echo "image/drover_$version-1_$(uname -m).tar"; }
 release_of() { tar -xOf "$1" ./release; } # VERSION MACHINE IMAGE
 prepare_image() { systemctl -q is-active docker || quietly "cannot start Docker Engine" systemctl enable --now docker; }
 remove_image() { "$home/container" remove; }
-pid_of_image() { "$home/container" pid; }
+pid_of_image() { if [ -n "$installed" ]; then "$home/container" pid; else echo 0; fi; }
 
 find_image() {
   has docker || fail "Docker is not installed; --container needs Docker Engine 20.10 or later"
-  [ ! -e /usr/sbin/droverd ] || [ -e "$home" ] ||
-    fail "drover is installed as a package on this host; omit --container, or run --uninstall first"
+  # A removed package counts too: purging it later would delete the container's state and settings.
+  [ ! -e /var/lib/dpkg/info/drover.list ] || [ -e "$home" ] ||
+    fail "drover is installed as a package on this host; omit --container, or run --uninstall and \"apt-get purge drover\" first"
   installed=$(cut -d' ' -f1 "$home/release" 2>/dev/null || true) kept=$cache/installed.tar
 }
 
