@@ -80,6 +80,28 @@ def test_a_user_of_the_host_has_the_plugin(servers):
     servers.shell(1, "docker drover stack rm --force mine")
 
 
+def test_the_providers_run_in_the_container(servers):
+    listed = servers.shell(1, "docker drover api /drover/pool-providers; docker drover api /drover/zone-providers")
+    assert all(f'"{name}"' in listed for name in ("aws", "machine", "route53", "lexicon")) and '"Error"' not in listed
+    servers.shell(1, f"{ENGINE} exec --user 65531 {NAME} python3 -c 'import boto3, dns.update, lexicon.client'")
+
+
+def test_a_drain_leaves_the_container_alone(servers):
+    before = container_id(servers)
+    servers.shell(1, "/usr/local/lib/drover/drain")
+    assert servers.docker("node", "inspect", "--format", "{{.Spec.Availability}}", "lab-1") == "drain"
+    assert "to be moved" not in servers.docker("node", "inspect", "--format", "{{.Status.Message}}", "lab-1")
+    servers.shell(1, "/usr/local/lib/drover/drain --end")
+    assert container_id(servers) == before
+
+
+def test_a_volume_is_restored_from_a_snapshot(servers):
+    run = "docker run --rm --label io.drover.node=lab-1 --volume"
+    servers.shell(1, f"{run} data:/data busybox cp /etc/group /data; docker drover volume snapshot data --name one")
+    servers.shell(1, "docker drover volume restore data@one --to copy")
+    servers.shell(1, f"{run} copy:/data busybox cmp /etc/group /data/group")
+
+
 def test_the_tutorial(servers, tmp_path):
     """The tutorial's lab is replaced by the servers, which are a cluster already."""
     tour = runpy.run_path(str(ROOT / "test/tour"))
@@ -104,9 +126,10 @@ def test_the_tutorial(servers, tmp_path):
 
 @pytest.mark.parametrize("command", [
     f"{ENGINE} rm --force {NAME}",
+    f"docker rm --force {NAME} || true",  # droverd ends before it can respond
     f"systemctl stop droverd; {ENGINE} rm {NAME}; {ENGINE} rmi $({ENGINE} images -q {NAME}); systemctl start droverd",
     "systemctl restart docker",
-], ids=["container removed", "image removed", "engine restarted"])
+], ids=["container removed", "removed through drover", "image removed", "engine restarted"])
 def test_droverd_returns(servers, command):
     before = container_id(servers)
     servers.shell(1, command)
@@ -141,3 +164,20 @@ def test_uninstall_and_join_with_user_data(servers, image):
     servers.join(1, servers.docker(*cluster, "drover", "node", "join-command", "--format", "cloud-init", "--container",
                                    "--package", "/root/drover.tar"))
     assert servers.states() == READY
+
+
+def test_a_host_changes_its_kind(servers, package, image):
+    def uninstall(installer):
+        servers.shell(3, f"docker swarm leave --force; {installer} --uninstall")
+        servers.docker("node", "rm", "--force", "lab-3")
+
+    def add(*words):
+        node(servers, "add", "root@server-3", "--set", "name=lab-3", *words)
+        assert servers.states() == READY and servers.shell(3, "systemctl is-enabled droverd") == "enabled"
+
+    uninstall("sh /usr/share/drover/install.sh")
+    node(servers, "add", "root@server-3", "--container", "--package", image, error="apt-get purge drover")
+    servers.shell(3, "apt-get -qq -y purge drover")
+    add("--container", "--package", image)
+    uninstall(INSTALLER)
+    add("--package", package)
