@@ -70,7 +70,7 @@ base::Task<DnsResponse> DnsServer::call(DnsExchange& exchange, bool sendsRequest
         size_t{static_cast<uint8_t>(length[0])} << 8 | static_cast<uint8_t>(length[1]);
     const std::string message = co_await receive(size);
     co_return exchange.read(message);
-  } catch (const std::runtime_error& error) {
+  } catch (const std::exception& error) {
     stream_.reset();
     fail(error.what());
   }
