@@ -122,13 +122,17 @@ std::pair<std::string, std::string> signedMessage(ldns_pkt* packet,
 }
 
 std::vector<std::string> keyWords(std::string_view text) {
+  constexpr std::string_view byteOrderMark = "\xEF\xBB\xBF";
+  if (text.starts_with(byteOrderMark)) text.remove_prefix(byteOrderMark.size());
   std::vector<std::string> words;
   for (const labels::Part& line : labels::parts(text, '\n')) {
-    if (line.text.starts_with('#')) continue;
+    if (line.text.starts_with('#') || line.text.starts_with("// ")) continue;
     std::string rest(line.text);
     std::ranges::replace_if(
         rest,
-        [](char each) { return std::string_view("\t\";:{}").find(each) != std::string_view::npos; },
+        [](char each) {
+          return std::string_view("\t\"';:{}").find(each) != std::string_view::npos;
+        },
         ' ');
     for (const labels::Part& word : labels::parts(rest, ' ')) {
       if (!word.text.empty()) words.emplace_back(word.text);
@@ -144,10 +148,13 @@ TsigKey parseTsigKey(std::string_view text) {
   TsigKey key;
   if (words.size() == 2) key = {words[0], "hmac-sha256", words[1]};
   if (words.size() == 3) key = {words[1], words[0], words[2]};
-  if (words.size() == 6 && words[0] == "key" && words[2] == "algorithm")
-    key = {words[1], words[3], words[5]};
-  if (words.size() == 8 && words[0] == "key" && words[4] == "algorithm")
-    key = {words[3], words[5], words[7]};
+  // BIND has "key NAME", and Knot "key - id NAME". Two fields follow, in any order.
+  if ((words.size() == 6 || words.size() == 8) && words[0] == "key") {
+    const size_t first = words.size() - 4;
+    std::map<std::string, std::string> fields{{words[first], words[first + 1]},
+                                              {words[first + 2], words[first + 3]}};
+    key = {words[first - 1], fields["algorithm"], fields["secret"]};
+  }
   if (!Rdf(ldns_dname_new_frm_str(key.name.c_str())) ||
       base::fromBase64(key.secret).value_or("").empty())
     throw base::ApiError(400,
