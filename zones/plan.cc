@@ -50,6 +50,17 @@ std::set<std::string> ownedNames(const Zone& zone, const Listing& listing,
   return names;
 }
 
+// Each name gets its own selection, which changes little when a node comes or goes.
+void limitAddresses(RecordSet& set) {
+  if (set.values.size() <= maxAddresses) return;
+  std::multimap<size_t, std::string> byHash;
+  for (const std::string& each : set.values)
+    byHash.emplace(std::hash<std::string>()(each + set.name), each);
+  set.values.clear();
+  for (auto each = byHash.begin(); set.values.size() < maxAddresses; ++each)
+    set.values.insert(each->second);
+}
+
 RecordSets recordsFor(const Zone& zone, const std::string& name, const WantedName& wanted) {
   if (!zone.target.empty() && name != zone.name && name != zone.target)
     return {{name, "CNAME", zone.ttl, {zone.target}}};
@@ -59,6 +70,7 @@ RecordSets recordsFor(const Zone& zone, const std::string& name, const WantedNam
     if (zone.isPrivate || !isPrivate(each))
       add(records, {name, each.bits == 32 ? "A" : "AAAA", zone.ttl, {each.text()}});
   }
+  for (RecordSet& each : records[name]) limitAddresses(each);
   return records[name];
 }
 
@@ -66,10 +78,20 @@ std::string whyNoRecords(const Zone& zone, const std::string& name, const Wanted
   if (!zone.target.empty() && name == zone.name)
     return "the apex of a zone cannot be a CNAME; create an alias record at your DNS service";
   if (wanted.addresses.empty())
-    return "no live, active node with an address serves it; see \"docker node ls\"";
+    return "no live, active node with an address serves it; check \"docker node ls\" and the node "
+           "label io.drover.public-ip";
   return "its nodes have only private addresses; set the node label io.drover.public-ip, or run "
          "\"docker drover zone update " +
          zone.name + " --private\"";
+}
+
+bool isDelegated(const Zone& zone, const Listing& listing, std::string name) {
+  for (; name.size() > zone.name.size(); name.erase(0, name.find('.') + 1)) {
+    const auto found = listing.find(name);
+    if (found != listing.end() && std::ranges::count(found->second, "NS", &RecordSet::type) > 0)
+      return true;
+  }
+  return false;
 }
 
 std::string conflictOf(const NameEntry& entry, const Existing& existing) {
@@ -88,6 +110,16 @@ std::string conflictOf(const NameEntry& entry, const Existing& existing) {
 RecordSets concatenated(RecordSets first, const RecordSets& second) {
   first.insert(first.end(), second.begin(), second.end());
   return first;
+}
+
+// The status is one cluster object of at most 1 MiB. Names and states need up to 650 KB of it.
+void limitDetails(std::vector<NameEntry>& names) {
+  constexpr size_t maxDetailBytes = 350'000;
+  size_t bytes = 0;
+  for (NameEntry& each : names) {
+    if (bytes <= maxDetailBytes) bytes += namesJson({each}).size();
+    if (bytes > maxDetailBytes) each = {each.name, each.state, "too many names for details"};
+  }
 }
 
 }  // namespace
@@ -116,7 +148,10 @@ Plan planZone(const Zone& zone, const std::string& owner, const WantedNames& wan
   for (const auto& [name, each] : wanted) {
     const Existing existing = existingOf(listing, name, owner);
     NameEntry entry{name, "published", "", each.sources, recordsFor(zone, name, each)};
-    if (std::string conflict = conflictOf(entry, existing); !conflict.empty()) {
+    std::string conflict = isDelegated(zone, listing, name)
+                               ? "it is delegated to other name servers; add that zone too"
+                               : conflictOf(entry, existing);
+    if (!conflict.empty()) {
       entry = {name, "conflict", std::move(conflict), each.sources};
     } else if (entry.records.empty()) {
       entry = {name, existing.addresses.empty() ? "withheld" : "published",
@@ -133,7 +168,6 @@ Plan planZone(const Zone& zone, const std::string& owner, const WantedNames& wan
       plan.changes.push_back({concatenated(existing.ownership, existing.addresses),
                               concatenated(ownership, entry.records)});
     }
-    // The status is one cluster object, so its size is bounded.
     if (existing.isOwned || entry.state == "pending" || plan.names.size() < maxNames)
       plan.names.push_back(std::move(entry));
   }
@@ -148,6 +182,7 @@ Plan planZone(const Zone& zone, const std::string& owner, const WantedNames& wan
     if (hasExpired(name))
       plan.changes.push_back({concatenated(existing.ownership, existing.addresses), {}});
   }
+  limitDetails(plan.names);
   return plan;
 }
 

@@ -11,10 +11,13 @@
 namespace zones {
 
 inline constexpr size_t maxNames = 1'000;  // in one zone
+// Of each type in one name. So many fit into a UDP response of 1,232 bytes.
+inline constexpr size_t maxAddresses = 32;
 
 struct WantedName {
   std::set<std::string> sources;         // such as "service web"
   std::set<overlay::Address> addresses;  // of the live, active nodes that serve it
+  bool operator==(const WantedName&) const = default;
 };
 using WantedNames = std::map<std::string, WantedName>;
 

@@ -15,7 +15,6 @@ constexpr base::milliseconds batchDelay = 1s, listEvery = 10min, keepUnused = 5m
 constexpr base::milliseconds recordsWithin = 1min;
 constexpr base::Backoff retryBackoff(2s, 5min);
 constexpr uint64_t failuresToNotify = 5;
-constexpr std::ptrdiff_t batchSize = 20;  // names
 
 std::set<std::string> namesToList(const WantedNames& wanted, const ZoneStatus& status) {
   std::set<std::string> names;
@@ -76,13 +75,15 @@ void ZoneController::reconcile() {
   for (const auto& [id, zone] : zones) {
     std::shared_ptr<Progress>& progress = progress_[id];
     if (!progress) progress = std::make_shared<Progress>();
+    if (zone.isPurging) wanted[id].clear();
+    const bool hasNewWork = progress->serial != zone.serial ||
+                            (progress->refusedFor && *progress->refusedFor != wanted[id]);
     if (progress->isBusy) {
       controller_.wakeAfter(batchDelay);
-    } else if (progress->serial == zone.serial && c_.loop.now() < progress->retryAt) {
+    } else if (!hasNewWork && c_.loop.now() < progress->retryAt) {
       controller_.wakeAt(progress->retryAt);
     } else {
-      controller_.spawn(
-          run(zone, zone.isPurging ? WantedNames() : std::move(wanted[id]), progress));
+      controller_.spawn(run(zone, std::move(wanted[id]), progress));
     }
   }
 }
@@ -90,11 +91,18 @@ void ZoneController::reconcile() {
 base::Task<> ZoneController::run(Zone zone, WantedNames wanted,
                                  std::shared_ptr<Progress> progress) {
   progress->isBusy = true;
+  progress->refusedFor.reset();
   ZoneStatus status = c_.store.get(statusKind, zone.id).value_or(ZoneStatus());
-  const base::Status synced = co_await base::statusOf(sync(zone, wanted, *progress, status));
+  base::Status synced;
+  try {
+    co_await sync(zone, wanted, *progress, status);
+  } catch (const std::exception& error) {  // of any kind, or the zone would stay busy
+    synced = base::Status::failed(error.what());
+  }
   const bool wasFailing = status.keepsFailing;
   if (synced.ok()) {
     progress->failures = 0;
+    progress->refusals.clear();
   } else {
     if (synced.why() != status.error)
       c_.log.warn("failed to sync a zone", {{"zone", zone.name}, {"reason", synced.why()}});
@@ -137,28 +145,47 @@ base::Task<> ZoneController::sync(const Zone& zone, const WantedNames& wanted, P
   if (next.changes.empty()) co_return;
   // The next leader must know the new names, because some providers cannot list a whole zone.
   co_await report(zone, status);
-  for (auto first = next.changes.begin(); first != next.changes.end();) {
-    if (!mayAct() || !c_.store.get(zoneKind, zone.id))
-      throw base::ApiError(
-          503, "the sync was interrupted, because the leader or the quorum has changed");
-    const std::vector<Change> batch(first, first + std::min(batchSize, next.changes.end() - first));
-    first += std::ssize(batch);
-    co_await client_.apply(zone, batch);
-    for (const Change& each : batch) applyTo(progress.listing, each);
-    c_.log.info("zone changed", {{"zone", zone.name}, {"names", batch.size()}});
-  }
+  const std::vector<Batch> batches = batchesOf(next.changes, progress.refusals);
+  base::Status applied;
+  for (auto each = batches.begin(); each != batches.end() && applied.ok(); ++each)
+    applied = co_await base::statusOf(apply(zone, *each, wanted, progress));
   status.names = plan(zone, wanted, progress).names;
+  applied.throwIfFailed();
   status.syncedAt = base::unixTime();
+}
+
+base::Task<> ZoneController::apply(const Zone& zone, const Batch& batch, const WantedNames& wanted,
+                                   Progress& progress) {
+  if (!mayAct() || !c_.store.get(zoneKind, zone.id))
+    throw base::ApiError(503,
+                         "the sync was interrupted, because the leader or the quorum has changed");
+  try {
+    co_await client_.apply(zone, batch);
+  } catch (const base::ApiError& error) {
+    const auto* ofProvider = dynamic_cast<const providers::ProviderError*>(&error);
+    if (ofProvider && ofProvider->isThrottled) throw;
+    for (const Change& each : batch) progress.refusals[changedName(each)]++;
+    progress.refusedFor = wanted;
+    if (batch.size() > 1) throw;
+    throw base::ApiError(502, "cannot change " + changedName(batch[0]) + ": " + error.what());
+  }
+  for (const Change& each : batch) {
+    applyTo(progress.listing, each);
+    progress.refusals.erase(changedName(each));
+  }
+  c_.log.info("zone changed", {{"zone", zone.name}, {"names", batch.size()}});
 }
 
 Plan ZoneController::plan(const Zone& zone, const WantedNames& wanted, Progress& progress) {
   const base::Time now = c_.loop.now();
+  // A node whose containers are unknown may still use a name.
+  const bool knowsAllUses = std::ranges::all_of(c_.nodes.nodes(), &cluster::Node::complete);
   const std::map<std::string, base::Time> known = std::exchange(progress.expiresAt, {});
   return planZone(zone, owner(), wanted, progress.listing, [&](const std::string& name) {
     const base::Time expiresAt = known.contains(name) ? known.at(name) : now + keepUnused;
     progress.expiresAt[name] = expiresAt;
     if (now < expiresAt) controller_.wakeAt(expiresAt);
-    return zone.isPurging || now >= expiresAt;
+    return zone.isPurging || (now >= expiresAt && knowsAllUses);
   });
 }
 

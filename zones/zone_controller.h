@@ -5,6 +5,7 @@
 
 #include "base/backoff.h"
 #include "providers/module.h"
+#include "zones/batches.h"
 #include "zones/wanted_names.h"
 #include "zones/zone_client.h"
 
@@ -29,6 +30,9 @@ class ZoneController {
     std::set<std::string> listed;  // the wanted names that the listing is current for
     base::Time listAt, retryAt;
     std::map<std::string, base::Time> expiresAt;
+    Refusals refusals;
+    // Set if the last pass ended with a refused change. Other wanted names then end the backoff.
+    std::optional<WantedNames> refusedFor;
   };
 
   bool mayAct() const;
@@ -37,6 +41,8 @@ class ZoneController {
   base::Task<> run(Zone zone, WantedNames wanted, std::shared_ptr<Progress> progress);
   base::Task<> sync(const Zone& zone, const WantedNames& wanted, Progress& progress,
                     ZoneStatus& status);
+  base::Task<> apply(const Zone& zone, const Batch& batch, const WantedNames& wanted,
+                     Progress& progress);
   Plan plan(const Zone& zone, const WantedNames& wanted, Progress& progress);
   base::Task<> report(const Zone& zone, const ZoneStatus& status);
 
