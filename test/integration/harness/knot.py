@@ -29,6 +29,7 @@ acl:
   - id: signed
     key: {key_name}
     action: [{actions}]
+{restriction}
 template:
   - id: default
     storage: {directory}
@@ -36,6 +37,8 @@ template:
     zonefile-sync: -1
 zone:
 """
+RESTRICTION = """    update-owner: name
+    update-owner-name: {}."""
 ZONE = """$TTL 60
 @ SOA ns hostmaster 1 3600 600 86400 1
 @ NS ns
@@ -47,9 +50,11 @@ class Knot:
     """Serves `zones` at the address of a lab host. Use it as a context manager, or call start() and stop().
 
     `host` needs only `address` and `inside("net")`. The records survive a restart. With `transfers=False`, Knot refuses AXFR.
+    With `only`, it refuses updates outside that subdomain.
     """
 
-    def __init__(self, host, workdir: Path, zones=("example.test",), port: int = 5353, transfers: bool = True) -> None:
+    def __init__(self, host, workdir: Path, zones=("example.test",), port: int = 5353, transfers: bool = True,
+                 only: str = "") -> None:
         if not Path("/usr/sbin/knotd").exists():
             subprocess.run([REPOSITORY / "contrib/install-deps", "cloud"], check=True)
         self.host, self.zones, self.port = host, zones, port
@@ -59,7 +64,8 @@ class Knot:
         self.server = f"{host.address}:{port}"  # for --opt server=
         self.process = None
         config = CONFIG.format(address=host.address, port=port, directory=self.directory, key_name=KEY_NAME, algorithm=ALGORITHM,
-                               secret=self.secret, actions="update, transfer" if transfers else "update")
+                               secret=self.secret, actions="update, transfer" if transfers else "update",
+                               restriction=only and RESTRICTION.format(only))
         (self.directory / "knot.conf").write_text(config + "".join(f"  - domain: {each}\n" for each in zones))
         for each in zones:
             (self.directory / f"{each}.zone").write_text(ZONE.format(address=host.address))
