@@ -383,9 +383,9 @@ def worst_lag(drover, direct, path, seconds, value=undated):
     worst, unknown = 0.0, 0
     for asked, answered, answer in ours.samples:
         times = [
-            (engines.samples[i - 1][1], engines.samples[min(i + 1, len(engines.samples) - 1)][0])
+            (engines.samples[i - 1][1] if i else 0, engines.samples[min(i + 1, len(engines.samples) - 1)][0])
             for i, (_, _, wanted) in enumerate(engines.samples)
-            if i and wanted == answer
+            if wanted == answer
         ]
         ages = [max(0.0, asked - until) for since, until in times if since <= answered]
         if ages:
