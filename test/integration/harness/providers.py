@@ -70,7 +70,7 @@ class Moto:
     Give a provider `--opt endpoint={moto.endpoint}` and a secret with AWS_SECRET.
     """
 
-    def __init__(self, inside, address, folder, port=5000):
+    def __init__(self, inside, address, folder, port=5055):  # a lab host's registry has moto's usual port
         self._inside, self._address, self._port = inside, address, port
         self._folder = folder
         self._env = {"PATH": toolchain.SYSTEM_PATH, "HOME": str(folder), "AWS_EC2_METADATA_DISABLED": "true"}
@@ -86,7 +86,7 @@ class Moto:
 
         def listens():
             assert self._process.poll() is None, log.read_text()
-            return f":{self._port} " in subprocess.check_output([*self._inside, "ss", "-ltn"], text=True)
+            return f"pid={self._process.pid}," in subprocess.check_output([*self._inside, "ss", "-ltnp"], text=True)
 
         try:
             wait_until(listens, 180, every=0.2, what="moto listens")
