@@ -6,6 +6,14 @@
 #include "labels/storage_policy.h"
 
 namespace catalog {
+namespace {
+
+bool isOffDiskType(std::string_view type) {
+  return type == "nfs" || type == "nfs4" || type == "cifs" || type == "smb3" || type == "ceph" ||
+         type == "tmpfs";
+}
+
+}  // namespace
 
 std::optional<Records> volumeRecords(std::string_view list) {
   std::optional<docker::JsonObject> answer = docker::JsonObject::parse(list);
@@ -21,13 +29,15 @@ std::optional<Records> volumeRecords(std::string_view list) {
     if (!name) return std::nullopt;
     if (name->empty() || name->size() > maxRecordName || docker::isInternalName(*name)) continue;
     if (records.size() == maxObjectRecords) break;
-    // The options may contain a password, so the record only says that there is a device.
+    // The options may contain a password, so the record only says that there is a device, and
+    // whether its data is off the host's disks.
     std::optional<docker::JsonObject> options = docker::JsonObject::parse(volume->find("Options"));
     std::string record = leanRecord(*volume, {"CreatedAt", "Driver", "Scope", "Labels"},
                                     {"CreatedAt", "Driver", "Scope"});
     std::optional<docker::JsonObject> lean = docker::JsonObject::parse(record);
     if (options && !options->find("device").empty() && lean) {
-      lean->set("Options", R"({"device":""})");
+      const bool isOffDisk = isOffDiskType(plainString(options->find("type")).value_or(""));
+      lean->set("Options", isOffDisk ? R"({"device":"","offDisk":true})" : R"({"device":""})");
       if (lean->text().size() <= maxObjectRecord) record = lean->text();
     }
     records[*name] = std::move(record);
