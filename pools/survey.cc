@@ -92,12 +92,24 @@ void surveyTasks(const Site& site, Facts& facts) {
   }
 }
 
+// A device or a plugin can keep its data on the host, so being external is not enough.
+bool outlivesHost(std::string_view volumeRecord) {
+  return catalog::volumeFacts(volumeRecord).value_or(catalog::VolumeFacts()).isShared ||
+         base::isTrue(base::child(base::parseJson(volumeRecord), "Options"), "offDisk");
+}
+
 std::string dataOn(const Site& site, const cluster::NodeId& node) {
+  // While an engine is unreachable, the records of its node may be outdated.
+  const auto isCurrent = [&node](const cluster::NodeView& each) {
+    return each.id == node && each.record.engineError.empty();
+  };
+  if (!site.c.records.find(node, std::string(cluster::completeKey)) ||
+      std::ranges::none_of(site.c.nodes.nodeViews(), isCurrent))
+    return "has not reported its containers and volumes";
   const std::string_view prefix = catalog::volumeKind.prefix;
   std::string pin;
   site.c.records.eachOf(node, prefix, [&](const std::string& key, const cluster::Record& record) {
-    const auto volume = catalog::volumeFacts(record.value).value_or(catalog::VolumeFacts());
-    if (pin.empty() && !volume.isShared && !volume.isExternal)
+    if (pin.empty() && !outlivesHost(record.value))
       pin = "has the volume " + key.substr(prefix.size());
   });
   for (const auto& [id, volume] : site.storage.volumes.all()) {
@@ -105,6 +117,18 @@ std::string dataOn(const Site& site, const cluster::NodeId& node) {
       pin = "has a replica or snapshots of the volume " + volume.name;
   }
   return pin;
+}
+
+// A global container survives its original's node only through a copy on another node.
+bool isReplaceableGlobal(const Site& site, std::string_view id, const cluster::NodeId& node) {
+  const catalog::ContainerIndex::Globals& globals = site.c.index.globals();
+  const auto found = globals.find(id);
+  if (found == globals.end()) return false;
+  const catalog::GlobalMark& mark = found->second.second;
+  const std::string_view group = mark.group.empty() ? id : std::string_view(mark.group);
+  return mark.isCopy() || std::ranges::any_of(globals, [&](const auto& each) {
+           return each.second.second.group == group && !site.c.index.of(node).contains(each.first);
+         });
 }
 
 void addContainer(const Site& site, const catalog::ContainerIndex::Entry& container,
@@ -125,6 +149,18 @@ void addContainer(const Site& site, const catalog::ContainerIndex::Entry& contai
         "has the container " + orchestrator::calledName(container) + ", which cannot move: " + why;
 }
 
+// Returns a path of the host to which the task can write, or an empty string.
+std::string writableBindOf(const services::Service& service, const services::Task& task) {
+  const rapidjson::Document json = base::parseJson(service.templateOf(task.revision));
+  for (const auto& mount : base::elements(base::child(json, "ContainerSpec"), "Mounts")) {
+    const std::string_view type = base::text(mount, "Type"), source = base::text(mount, "Source");
+    if ((type == "bind" || type.empty()) && !base::isTrue(mount, "ReadOnly") &&
+        !source.ends_with(".sock"))
+      return std::string(source);
+  }
+  return {};
+}
+
 void addTasks(const Site& site, const services::Service& service, const std::string& node,
               int64_t drainedSince, Contents& contents) {
   std::set<uint64_t> vacated, waiting;  // slots
@@ -136,6 +172,9 @@ void addTasks(const Site& site, const services::Service& service, const std::str
     } else if (services::isJob(service.asked.mode)) {
       if (!isOver && contents.pin.empty()) contents.pin = "runs the job " + service.asked.name;
     } else if (!services::isGlobal(service.asked.mode)) {
+      if (const std::string path = writableBindOf(service, task);
+          contents.pin.empty() && !path.empty())
+        contents.pin = "may have data of service " + service.asked.name + " in " + path;
       if (!isOver) contents.movers.push_back(policyOfTask(site, service, task));
       if (drainedSince > 0 && secondsOf(task.changed) >= drainedSince) vacated.insert(task.slot);
     }
@@ -149,13 +188,11 @@ void addTasks(const Site& site, const services::Service& service, const std::str
 Contents contentsOf(const Site& site, const std::string& node, int64_t drainedSince) {
   const cluster::NodeId id = cluster::NodeId::parse(node).value_or(cluster::NodeId());
   Contents contents;
-  contents.pin = site.c.records.find(id, std::string(cluster::completeKey))
-                     ? dataOn(site, id)
-                     : "has not reported its containers and volumes";
+  contents.pin = dataOn(site, id);
   for (const auto& [containerId, container] : site.c.index.of(id)) {
     const catalog::LabelList& labels = container->second.labels;
     if (!orchestrator::isTask(labels) && !catalog::findLabel(labels, services::sidekickOfLabel) &&
-        !site.c.index.globals().contains(containerId))
+        !isReplaceableGlobal(site, containerId, id))
       addContainer(site, *container, contents);
   }
   for (const auto& [serviceId, service] : site.services.directory.services())
