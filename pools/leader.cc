@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/status.h"
-#include "base/wall_clock.h"
 #include "catalog/join_tokens.h"
 #include "pools/listing.h"
 #include "pools/survey.h"
@@ -16,8 +15,6 @@ constexpr std::chrono::seconds planEvery(2);
 constexpr std::chrono::seconds listEvery(60);
 // While an instance has no live node, it grows from the first to the second after errors.
 constexpr base::Backoff urgentListDelay(std::chrono::seconds(10), std::chrono::minutes(5));
-// Secrets are stored before their instance refers to them, so young ones are not garbage.
-constexpr int64_t youngSecretsSeconds = 60;
 
 }  // namespace
 
@@ -34,6 +31,7 @@ Leader::Leader(Site& site)
             timers_ = {};
             inventories_.clear();
             updating_.clear();
+            unowned_.clear();
           }) {}
 
 base::Task<> Leader::reconcile() {
@@ -92,9 +90,14 @@ base::Task<> Leader::setAvailability(cluster::NodeView node, std::string availab
                      {{"node", node.name}, {"reason", status.why()}});
 }
 
-// Erases the secrets of instances that are gone, and the tokens that are no longer needed.
+// Erases the secrets of instances that are gone, and the tokens that are no longer needed. Secrets
+// can arrive before their instance, so they must be unowned in two collections in a row.
 base::Task<> Leader::collectSecrets() {
   collectAt_ = site_.c.loop.now() + listEvery;
+  const std::set<std::string> earlier = std::exchange(unowned_, {});
+  // A pool that this release cannot read may own some.
+  if (site_.c.store.list(catalog::textKind(poolKind.prefix)).size() != site_.pools.size())
+    co_return;
   const std::map<std::string, Secrets> all = site_.c.store.list(secretsKind);
   for (const auto& each : all) {
     const Instance* owner = nullptr;
@@ -102,7 +105,8 @@ base::Task<> Leader::collectSecrets() {
       const auto found = std::ranges::find(pool.instances, each.first, &Instance::token);
       if (found != pool.instances.end()) owner = &*found;
     }
-    const bool isGarbage = !owner && base::unixTime() - each.second.created > youngSecretsSeconds;
+    if (!owner) unowned_.insert(each.first);
+    const bool isGarbage = !owner && earlier.contains(each.first);
     const bool hasJoined = owner && owner->phase == Phase::ready;
     if ((isGarbage || hasJoined) && site_.c.whole.store.get(catalog::joinTokenKind, each.first))
       co_await site_.c.whole.store.erase(catalog::joinTokenKind, each.first);

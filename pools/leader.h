@@ -34,6 +34,7 @@ class Leader {
   Timers timers_;
   std::map<std::string, Inventory> inventories_;  // by pool
   std::set<std::string> updating_;                // nodes whose availability is being set
+  std::set<std::string> unowned_;                 // secrets, in the last collection
   base::Time collectAt_;
   catalog::Controller controller_;
 };

@@ -150,16 +150,14 @@ std::optional<Pool> decodePool(std::string_view id, std::string_view json) {
 // JSON could make the state six times as long, and exceed the limit of an object.
 std::string encodeSecrets(const Secrets& secrets) {
   base::JsonWriter json;
-  json.object().member("created", secrets.created).member("token", secrets.token);
-  return json.endObject().text() + "\n" + secrets.state;
+  return json.object().member("token", secrets.token).endObject().text() + "\n" + secrets.state;
 }
 
 std::optional<Secrets> decodeSecrets(std::string_view text) {
   const size_t end = text.find('\n');
   if (end == text.npos) return std::nullopt;
   const rapidjson::Document head = base::parseJson(text.substr(0, end));
-  return Secrets{static_cast<int64_t>(base::number(head, "created")),
-                 std::string(base::text(head, "token")), std::string(text.substr(end + 1))};
+  return Secrets{std::string(base::text(head, "token")), std::string(text.substr(end + 1))};
 }
 
 }  // namespace pools

@@ -89,7 +89,6 @@ inline constexpr catalog::ObjectKind<Pool> poolKind{
 
 // The confidential part of an instance, which no response has.
 struct Secrets {
-  int64_t created = 0;
   std::string token;
   std::string state;  // the provider's
 };

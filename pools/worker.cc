@@ -101,7 +101,7 @@ base::Task<std::string> Worker::prepareToken(Pool pool, Instance instance) {
       name != cluster::defaultEnvironment)
     token.labels[std::string(cluster::environmentLabel)] = name;
   const catalog::IssuedToken issued = co_await catalog::issueJoinToken(c, token);
-  const Secrets secrets{base::unixTime(), issued.text, ""};
+  const Secrets secrets{issued.text, ""};
   co_await c.store.create(secretsKind, issued.id, secrets);
   std::function<void(Pool&)> attach = [&](Pool& stored) {
     Instance* current = stored.find(instance.name);
