@@ -181,6 +181,8 @@ void applyOutcome(Pool& pool, const std::string& name, Phase phase, const Outcom
     instance->retryAt = retryTime(now, instance->attempts++);
     if (hasFailed) countFailure(pool, now, outcome.error);
   } else if (phase == Phase::deleting) {
+    // The cleanup after a failed create does not show that the provider works again.
+    if (!instance->node.empty() && !pool.spec.isPaused) pool.failures = 0;
     pool.decide(now, "destroy", name, "the provider has deleted it");
     std::erase_if(pool.instances, [&name](const Instance& each) { return each.name == name; });
   } else if (hasFailed && instance->node.empty()) {
