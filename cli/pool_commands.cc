@@ -191,6 +191,11 @@ int scalePool(Context& context) {
                 << ". To keep them: docker drover pool update " << name << " --min " << wanted
                 << "\n";
   awaitPool(context, name);
+  // A cancelled drain or pending tasks can have changed the size again.
+  const std::string reached = textOf(context.client.get(poolPath(name)), "Size");
+  if (reached != wanted)
+    printWarnings(context, {"the pool's size is now " + reached +
+                            "; for the reason, run: docker drover pool inspect " + name});
   return exitSuccess;
 }
 
