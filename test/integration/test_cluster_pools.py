@@ -1,0 +1,140 @@
+"""Node pools on real engines. The provider "lab" adds and deletes hosts of contrib/lab."""
+
+import json
+
+import pytest
+
+from conftest import LAB_NAME
+from harness import access
+from harness.engine import wait_until
+from harness.knot import Knot
+from harness.plugin import drover, error, rows
+from harness.pools import DnsClient, PoolLab, add_zone, pool
+from harness.services import ask, await_running, service
+
+pytestmark = pytest.mark.slow
+
+WEBHOOKS = 8098
+SHOP = "shop.example.test"
+DEFAULT_TTL = 60
+
+# /node is the name of the task's node, and /cgi-bin/work uses some CPU time.
+SERVER = """
+mkdir -p /www/cgi-bin && cd /www && hostname >node
+printf '#!/bin/sh\\ni=0; while [ $i -lt 10000 ]; do i=$((i+1)); done; echo; echo done\\n' >cgi-bin/work
+chmod +x cgi-bin/work && exec httpd -f
+"""
+
+
+@pytest.fixture(autouse=True)
+def _clean_engine():
+    """Replaces the fixture of conftest.py, because each test has a lab of its own."""
+
+
+@pytest.fixture
+def hosts(request, workdir, config_dir):
+    """A cluster of one host, or of as many as the test's parameter says."""
+    flags = (f"--webhook-listen=127.0.0.1:{WEBHOOKS}", *access.ACCESS_ARGS)
+    with PoolLab(f"{LAB_NAME}p", getattr(request, "param", 1), workdir, config_dir, *flags) as lab:
+        yield lab
+
+
+def create(node, *flags):
+    drover(node, "pool", "create", "workers", "--provider", "lab", *flags)
+
+
+def shop(node, *flags):
+    service(node, "shop", "--hostname", "{{.Node.Hostname}}", "--container-label", f"io.drover.lb.shop.host={SHOP}",
+            *flags, command=("sh", "-c", SERVER))
+
+
+def await_route(via, server):
+    wait_until(lambda: ask(via.host, f"-H Host:{SHOP} http://127.0.0.1/node") == [server.name], 60, what="the route")
+
+
+def test_scale_by_hand(hosts):
+    one = hosts.nodes[0]
+    create(one, "--label", "tier=batch")
+    drover(one, "pool", "scale", "workers=2", timeout=180)
+    added = hosts.await_size(one, "workers", 2)
+    assert {each["NodeID"] for each in pool(one, "workers")["Instances"]} == {each.id() for each in added}
+    service(one, "batch", "--constraint", "node.labels.tier==batch", "--mode", "global")
+    assert set(await_running(one, "batch", 2, 60)) == {each.id() for each in added}
+
+    drover(one, "pool", "scale", "workers=1", timeout=240)
+    hosts.await_size(one, "workers", 1)
+    drover(one, "pool", "rm", "--force", "workers", timeout=240)
+    wait_until(lambda: not one.api.get("/drover/pools").json(), 240, every=0.5, what="the pool is removed")
+    assert not hosts.added()
+    assert one.states() == {one.name: "ready"}
+
+
+def test_scale_by_webhook(hosts):
+    one = hosts.nodes[0]
+    assert "no such pool" in error(one, "webhook", "create", "scale-pool", "workers", "--by", "1")
+    create(one, "--max", "1")
+
+    def call(token, body=""):
+        url = f"http://127.0.0.1:{WEBHOOKS}/drover/webhooks/{token}"
+        return json.loads(one.host.run("curl", "--silent", "--data", body, url))
+
+    more = drover(one, "webhook", "create", "scale-pool", "workers", "--by", "1")
+    assert call(more) == {"Pool": "workers", "Size": 1}
+    assert call(more) == {"Pool": "workers", "Size": 1}, "the pool's maximum applies"
+    hosts.await_size(one, "workers", 1)
+
+    exact = drover(one, "webhook", "create", "scale-pool", "workers")
+    assert "number of hosts is required" in call(exact)["message"]
+    [listed] = [each for each in rows(one, "webhook", "ls") if "By" not in each]
+    owner, path = access.user(one, "olga", "owner"), f"/drover/webhooks/{listed['ID']}"
+    for response in (owner.post("/drover/webhooks", {"Action": "scale-pool", "Pool": "workers"}),
+                     owner.post(path, {"Size": 0}), owner.call("DELETE", path)):
+        assert response.status == 403 and "requires an admin" in response.message
+    assert drover(one, "webhook", "run", listed["ID"], "--size", "0") == "workers scaled to 0"
+    assert call(exact, '{"Size": 0}') == {"Pool": "workers", "Size": 0}
+
+
+def test_a_node_with_a_volume_stays(hosts):
+    one = hosts.nodes[0]
+    create(one, "--cooldown", "10s", "--min", "2")
+    keeper, _ = hosts.await_size(one, "workers", 2)
+    keeper.docker("run", "--rm", "--label", f"io.drover.node={keeper.name}", "--volume", "data:/data",
+                  "busybox", "touch", "/data/only-copy")
+    drover(one, "pool", "update", "workers", "--min", "0")
+    drover(one, "pool", "scale", "--detach", "workers=0")
+
+    # The deletion of the other host shows that the pool has been scaling in.
+    assert [each.name for each in hosts.await_size(one, "workers", 1, 240)] == [keeper.name]
+    wait_until(lambda: "volume" in json.dumps(pool(one, "workers")), 60, every=0.5, what="the pool names the cause")
+    assert "volume" in error(one, "pool", "rm", "workers", input=b"y\n")
+    assert one.docker("run", "--rm", "--volume", "data:/data", "busybox", "ls", "/data") == "only-copy"
+
+    one.docker("volume", "rm", "data")
+    hosts.await_size(one, "workers", 0, 240)
+
+
+def test_load_adds_a_host_that_serves_and_leaves_without_a_failed_request(hosts, workdir, note):
+    one = hosts.nodes[0]
+    create(one, "--max", "1", "--cooldown", "15s")
+    # Two tasks fit on a host, so the third is pending.
+    reserved = one.api.get(f"/nodes/{one.id()}").json()["Description"]["Resources"]["NanoCPUs"] * 0.4 / 1e9
+    shop(one, "--reserve-cpu", f"{reserved:.1f}",
+         "--container-label", "io.drover.autoscale=min=1,max=3,cpu=4,interval=5s,cooldown=10s")
+    await_route(one, one)
+
+    with Knot(one.host, workdir) as knot:
+        add_zone(one, knot)
+        wait_until(lambda: knot.values(SHOP) == [one.host.address], 60, every=0.2, what="the first record")
+        with DnsClient(one.host, knot, SHOP, "/node", DEFAULT_TTL) as client:
+            with DnsClient(one.host, knot, SHOP, "/cgi-bin/work", DEFAULT_TTL) as load:
+                [added] = hosts.await_size(one, "workers", 1, 180)
+                assert any("pending" in each["Reason"] for each in pool(one, "workers")["Decisions"])
+                wait_until(lambda: client.served[added.host.address, added.name], 60, what="the new host serves")
+                assert knot.values(SHOP) == sorted([one.host.address, added.host.address])
+                await_running(one, "shop", 3, 60)
+            hosts.await_size(one, "workers", 0, 300)
+            assert knot.values(SHOP) == [one.host.address]
+            await_running(one, "shop", 1, 60)
+            client.await_more()
+    assert (client.failed, load.failed) == ([], [])
+    note(f"pools: {client.served.total() + load.served.total()} requests, none failed")
