@@ -125,6 +125,11 @@ def parse_secret(secret: str) -> dict[str, str]:
     return next(iter(sections.values())) if len(sections) == 1 else sections.get("default", {})
 
 
+def is_listed(name: str, kind: str, zone: str) -> bool:
+    """Other types below the apex tell droverd of delegations, and of names that cannot become a CNAME."""
+    return kind in RECORD_TYPES or (name != zone and kind not in ("RRSIG", "NSEC"))
+
+
 def plain_name(name: str) -> str:
     return name.lower().rstrip(".")
 

@@ -172,12 +172,13 @@ def test_route53_reads_wildcards_aliases_and_routing_policies(route53, moto):
     alias = {"HostedZoneId": "Z1", "DNSName": "lb.test.", "EvaluateTargetHealth": False}
     sets = [{**plain, "Name": f"\\052.{route53.zone}"},  # Route 53 lists "*" like this
             {**plain, "Name": f"weighted.{route53.zone}", "SetIdentifier": "a", "Weight": 1},
+            {"Name": f"sub.{route53.zone}", "Type": "NS", "TTL": 60, "ResourceRecords": [{"Value": "ns.test."}]},
             {"Name": f"alias.{route53.zone}", "Type": "A", "AliasTarget": alias}]
     moto.call("route53", "change_resource_record_sets", HostedZoneId=route53.zone_id,
               ChangeBatch={"Changes": [{"Action": "CREATE", "ResourceRecordSet": each} for each in sets]})
     listed = {each["Name"].partition(".")[0]: each for each in route53("list")["Records"]}
     assert {name: each["Values"] for name, each in listed.items()} == {
-        "*": ["192.0.2.1"], "weighted": ["(foreign)"], "alias": ["(foreign)"]}
+        "*": ["192.0.2.1"], "weighted": ["(foreign)"], "sub": ["(foreign)"], "alias": ["(foreign)"]}
     assert "routing policy" in route53.error("apply", Changes=[{"Before": [listed["weighted"]], "After": []}])
 
 

@@ -57,7 +57,10 @@ def test_lexicon_changes_a_name_step_by_step(ddns, knot):
 
 def test_lexicon_lists_a_long_transfer_and_keeps_a_taken_name(ddns, knot):
     knot.update(f"add {NAME}. 60 A 192.0.2.9", *(f"add t{n}.example.test. 60 TXT {'x' * 200}" for n in range(200)))
-    assert len(ddns("list")["Records"]) == 202
+    knot.update("add sub.example.test. 60 NS ns.test.")
+    records = ddns("list")["Records"]
+    assert len(records) == 203
+    assert {"Name": "sub.example.test", "Type": "NS", "TTL": 60, "Values": ["(foreign)"]} in records
     change = {"Before": [], "After": sets("A", "192.0.2.1")}
     assert "changed after the zone was listed" in ddns.error("apply", Changes=[change])
     assert (knot.values(NAME), knot.values(OWNER, "TXT")) == (["192.0.2.9"], [])
