@@ -64,8 +64,11 @@ def creates_and_deletes(node, flags, running):
     def pool():
         return plugin.drover(node, "pool", "inspect", "web")
 
+    def states():
+        return [each["State"] for each in node.api.get("/drover/pools/web").json()["Instances"]]
+
     plugin.drover(node, "pool", "create", "web", *flags, "--min", "1", "--package", "http://packages.test/drover.deb")
-    eventually(lambda: [each["State"] for each in node.api.get("/drover/pools/web").json()["Instances"]] == ["joining"], pool)
+    eventually(lambda: states() == ["joining"], pool)
     assert running() == 1
     assert AWS_SECRET_KEY not in pool() and MACHINE_TOKEN not in pool()
     plugin.drover(node, "pool", "rm", "web")

@@ -99,7 +99,8 @@ def addresses(nodes):
 def test_names_are_published_and_purged_and_foreign_records_stay(cluster, knot):
     one, two, three = cluster
     # The transfer of this zone takes several messages.
-    knot.update(f"add mail.{ZONE}. 60 A 192.0.2.25", *(f"add t{each}.{ZONE}. 60 TXT {'x' * 200}" for each in range(200)))
+    knot.update(f"add mail.{ZONE}. 60 A 192.0.2.25",
+                *(f"add t{each}.{ZONE}. 60 TXT {'x' * 200}" for each in range(200)))
     labeled(one, two, "db", f"DB.{ZONE}., mail.{ZONE}")
     serve(one, three, "shop", {"io.drover.lb.shop.host": f"shop.{ZONE},*.apps.{ZONE}"})
     wait_until(lambda: len(rows(one, *adding(knot), "--dry-run")) == 4, 30, every=0.5)

@@ -49,8 +49,8 @@ ns A {address}
 class Knot:
     """Serves `zones` at the address of a lab host. Use it as a context manager, or call start() and stop().
 
-    `host` needs only `address` and `inside("net")`. The records survive a restart. With `transfers=False`, Knot refuses AXFR.
-    With `only`, it refuses updates outside that subdomain.
+    `host` needs only `address` and `inside("net")`. The records survive a restart.
+    With `transfers=False`, Knot refuses AXFR. With `only`, it refuses updates outside that subdomain.
     """
 
     def __init__(self, host, workdir: Path, zones=("example.test",), port: int = 5353, transfers: bool = True,
@@ -63,8 +63,9 @@ class Knot:
         self.key = f"{ALGORITHM}:{KEY_NAME}:{self.secret}"  # the content of a Docker secret for the provider rfc2136
         self.server = f"{host.address}:{port}"  # for --opt server=
         self.process = None
-        config = CONFIG.format(address=host.address, port=port, directory=self.directory, key_name=KEY_NAME, algorithm=ALGORITHM,
-                               secret=self.secret, actions="update, transfer" if transfers else "update",
+        config = CONFIG.format(address=host.address, port=port, directory=self.directory, key_name=KEY_NAME,
+                               algorithm=ALGORITHM, secret=self.secret,
+                               actions="update, transfer" if transfers else "update",
                                restriction=only and RESTRICTION.format(only))
         (self.directory / "knot.conf").write_text(config + "".join(f"  - domain: {each}\n" for each in zones))
         for each in zones:
@@ -93,7 +94,8 @@ class Knot:
         return (self.directory / "log").read_text()
 
     def _ask(self, name: str, kind: str) -> subprocess.CompletedProcess:
-        command = ["kdig", f"@{self.host.address}", "-p", str(self.port), "+tcp", "+noall", "+answer", "+noidn", "-q", name, "-t", kind]
+        command = ["kdig", f"@{self.host.address}", "-p", str(self.port), "+tcp", "+noall", "+answer", "+noidn",
+                   "-q", name, "-t", kind]
         return subprocess.run([*self.host.inside("net"), *command], capture_output=True, text=True, timeout=60)
 
     def values(self, name: str, kind: str = "A") -> list[str]:
@@ -104,8 +106,9 @@ class Knot:
         return sorted(row[4].strip('"').rstrip(".") for row in rows if row[3] == kind)
 
     def update(self, *commands: str, zone: str | None = None) -> None:
-        """Changes the zone as its owner would. Each command is one of nsupdate's, such as "add www.example.test. 60 A 192.0.2.1"."""
-        lines = [f"server {self.host.address} {self.port}", f"zone {zone or self.zones[0]}.", f"key {ALGORITHM}:{KEY_NAME} {self.secret}",
-                 *commands, "send", ""]
-        done = subprocess.run([*self.host.inside("net"), "knsupdate", "-v"], input="\n".join(lines), capture_output=True, text=True, timeout=60)
+        """Changes the zone with commands of nsupdate, such as "add www.example.test. 60 A 192.0.2.1"."""
+        lines = [f"server {self.host.address} {self.port}", f"zone {zone or self.zones[0]}.",
+                 f"key {ALGORITHM}:{KEY_NAME} {self.secret}", *commands, "send", ""]
+        done = subprocess.run([*self.host.inside("net"), "knsupdate", "-v"], input="\n".join(lines),
+                              capture_output=True, text=True, timeout=60)
         assert done.returncode == 0, done.stdout + done.stderr
