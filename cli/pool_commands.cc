@@ -178,14 +178,14 @@ void awaitPool(Context& context, const std::string& name) {
 int scalePool(Context& context) {
   const std::string& operand = context.operands[0];
   const size_t equals = operand.find('=');
-  const std::optional<int64_t> size =
-      equals == operand.npos ? std::nullopt : parseInteger(operand.substr(equals + 1));
-  if (!size || *size < 0) throw UsageError("name a pool and its size, such as workers=3");
-  const std::string name = operand.substr(0, equals), wanted = std::to_string(*size);
+  const int64_t size =
+      equals == operand.npos ? -1 : parseInteger(operand.substr(equals + 1)).value_or(-1);
+  if (size < 0) throw UsageError("name a pool and its size, such as workers=3");
+  const std::string name = operand.substr(0, equals), wanted = std::to_string(size);
   const rapidjson::Document pool =
       context.client.post(poolPath(name) + "/scale", R"({"Size":)" + wanted + "}");
   context.out << name << " scaled to " << wanted << "\n";
-  if (static_cast<uint64_t>(*size) > base::number(pool, "Min"))
+  if (static_cast<uint64_t>(size) > base::number(pool, "Min"))
     context.err << "Hosts above the minimum of " << textOf(pool, "Min")
                 << " are deleted once idle for " << printable(textOf(pool, "Cooldown"))
                 << ". To keep them: docker drover pool update " << name << " --min " << wanted
