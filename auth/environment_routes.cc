@@ -13,11 +13,9 @@ namespace {
 constexpr size_t maxEnvironments = 200, maxExceptions = 500;
 
 // The objects that keep an environment from being removed.
-constexpr std::pair<std::string_view, std::string_view> ownedKinds[] = {{"stack/", "stacks"},
-                                                                        {"service/", "services"},
-                                                                        {"secret/", "secrets"},
-                                                                        {"config/", "configs"},
-                                                                        {"pool/", "pools"}};
+constexpr std::pair<std::string_view, std::string_view> ownedKinds[] = {
+    {"stack/", "stacks"},   {"service/", "services"}, {"secret/", "secrets"},
+    {"config/", "configs"}, {"pool/", "pools"},       {"zone/", "zones"}};
 
 void applyLimits(const rapidjson::Value& given, catalog::Limits& limits) {
   if (given.IsNull()) return;
