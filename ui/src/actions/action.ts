@@ -29,6 +29,8 @@ export interface Field {
   max?: number;
   /** A word beside the label. */
   badge?: string;
+  /** The field is shown only while this is true. It keeps its value meanwhile. */
+  when?: (values: Record<string, string>) => boolean;
 }
 
 export interface Context {

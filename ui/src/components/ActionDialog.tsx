@@ -37,7 +37,9 @@ function Control({ id, field, value, isFirst, onChange }: FieldProps & { id: str
     return (
       <select {...common}>
         {field.options.map((option) => (
-          <option key={option}>{option}</option>
+          <option key={option} value={option}>
+            {option || "None"}
+          </option>
         ))}
       </select>
     );
@@ -99,7 +101,6 @@ function commandOf(action: Action, values: Record<string, string>): string {
 type Phase = { progress?: string; error?: unknown; result?: ReactNode };
 
 function ActionForm({ action, close }: { action: Action; close: () => void }): ReactElement {
-  const fields = Object.entries(action.fields ?? {}).filter(([, field]) => field.kind !== "hidden");
   const [values, setValues] = useState(() =>
     Object.fromEntries(
       Object.entries(action.fields ?? {}).map(([name, field]) => [
@@ -107,6 +108,9 @@ function ActionForm({ action, close }: { action: Action; close: () => void }): R
         String(field.initial ?? field.options?.[0] ?? ""),
       ]),
     ),
+  );
+  const fields = Object.entries(action.fields ?? {}).filter(
+    ([, field]) => field.kind !== "hidden" && field.when?.(values) !== false,
   );
   const setValue = (name: string, value: string) => setValues((old) => ({ ...old, [name]: value }));
   const [file, setFile] = useState<File>();
