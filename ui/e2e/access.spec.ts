@@ -66,6 +66,8 @@ test.beforeAll(async ({ browser }, { workerIndex }) => {
   const near = [`--label=io.drover.node=${nodeName(1)}`, "--env=KEY=marker-value", "--volume=crate:/crate"];
   await docker("run", "--detach", "--init", "--name=crate", ...near, "busybox", "sleep", "1d");
   await docker("config", "create", "motd", "e2e/wiki.yml");
+  drover("pool", "create", "workers", "--provider=mock-hosts", "--opt=region=north", "--max=0");
+  drover("zone", "add", "shop.example", "--provider=mock-dns", "--opt=account=main");
   anna = await newVisitor(browser, `${origin}/drover/ui/`);
   vera = await newVisitor(browser, `${origin}/drover/ui/`);
 });
@@ -150,6 +152,8 @@ async function tour(page: Page, inspect: () => Promise<void>): Promise<string[]>
   objects.push(
     "networks/shop_front",
     "routes/shop%2Fshop",
+    "pools/workers",
+    "zones/shop.example",
     "catalog/drover%2Fpostgres",
     "environments/default",
   );
@@ -194,7 +198,7 @@ test("a viewer is offered nothing that would be refused", async () => {
     }
   });
   expect(titles.join()).toBe(
-    "Overview,Stacks,Services,Containers,Catalog,Nodes,Networks,Routes,Volumes,Images,Secrets,Alerts,Events,Environments,Settings",
+    "Overview,Stacks,Services,Containers,Catalog,Nodes,Pools,Networks,Routes,DNS zones,Volumes,Images,Secrets,Alerts,Events,Environments,Settings",
   );
   expect([...offered].sort().join()).toBe(
     "Alerts,Certificates,Change password,Configs,Inspect,Look up a name,Mesh,Metrics,Networks,Revisions,Routes,Rules," +

@@ -53,6 +53,7 @@ export function labUp(hosts = 3, ...droverArguments: string[]): Promise<string> 
   return lab(
     "up",
     String(hosts),
+    "--provider",
     "--dockerd",
     `${tools}/engine/dockerd`,
     "--drover-arg",

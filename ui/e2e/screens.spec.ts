@@ -10,6 +10,10 @@ const press =
   (name: string): Prepare =>
   (page) =>
     button(page, name).first().click();
+const withProvider =
+  (name: string, provider: string): Prepare =>
+  (page) =>
+    press(name)(page).then(() => page.getByLabel("Provider", { exact: true }).selectOption(provider));
 const node = `nodes/${nodeName(2)}`;
 const screens: [string, string, Prepare?][] = [
   ["overview", "?span=10m"],
@@ -59,6 +63,9 @@ const screens: [string, string, Prepare?][] = [
   ["doctor", `${node}?tab=doctor`],
   ["what-if", node, press("What if it fails?")],
   ["drain", node, (page) => fromMenu(page, "Drain")],
+  ["pools", "pools"],
+  ["pool", "pools/workers", (page) => page.getByText("Joining", { exact: true }).waitFor()],
+  ["pool-create", "pools", withProvider("Create pool", "mock-hosts")],
   ["networks", "networks?open=shop_front"],
   ["mesh", "networks?view=mesh"],
   ["routes", "routes"],
@@ -69,6 +76,17 @@ const screens: [string, string, Prepare?][] = [
     (page) => press("Trace URL")(page).then(() => submit(page, "Trace URL", { URL: "shop.example/api" })),
   ],
   ["certificates", "routes?view=certificates"],
+  ["zones", "zones"],
+  ["zone", "zones/shop.example", (page) => page.getByText("Published", { exact: true }).first().waitFor()],
+  [
+    "zone-add",
+    "zones",
+    async (page) => {
+      await withProvider("Add zone", "mock-dns")(page);
+      await submit(page, "Preview records", { Zone: "cache.example", account: "main" });
+      await page.getByText("taken.cache.example", { exact: false }).first().waitFor();
+    },
+  ],
   ["volumes", "volumes"],
   ["volume", "volumes/shop_data"],
   ["snapshots", "volumes?open=shop_data&tab=snapshots"],
@@ -95,6 +113,7 @@ test.beforeAll(async () => {
     "--init",
     "--name=cache",
     "--label=io.drover.health.tcp=80",
+    "--label=io.drover.external-dns=taken.shop.example,cache.example,taken.cache.example",
     "-p",
     "6379:80",
     "-m",
@@ -137,6 +156,8 @@ test.beforeAll(async () => {
       "-m",
       `Call it ${title}`,
     );
+  drover("pool", "create", "workers", "--provider=mock-hosts", "--opt=region=north", "--min=1", "--cpu=70");
+  drover("zone", "add", "shop.example", "--provider=mock-dns", "--opt=account=main", "--private");
   const load =
     "while sleep 1; do wget -qO- --header 'Host: shop.example' http://127.0.0.1/hostname; done >/dev/null";
   await docker("run", "-d", "--init", "--name=load-test", "--network=host", "busybox", "sh", "-c", load);

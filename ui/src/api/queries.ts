@@ -6,6 +6,7 @@ import { useMemo } from "react";
 import { environmentOf } from "../model/access";
 import { get, type Query } from "./client";
 import { hasNodes, may } from "./identity";
+import type { Pool, Zone } from "./providers";
 import { environment } from "./session";
 import type * as api from "./types";
 
@@ -119,6 +120,14 @@ export function useRoutes(): UseQueryResult<{ Routes: api.Route[]; Errors: strin
 
 export function useAlerts(): UseQueryResult<{ Alerts: api.Alert[] }> {
   return useClusterRead("alert", "/drover/alerts", { every: 10 });
+}
+
+export function usePools(every = 10): UseQueryResult<Pool[]> {
+  return useClusterRead("pool", "/drover/pools", { every });
+}
+
+export function useZones(every = 10): UseQueryResult<Zone[]> {
+  return useClusterRead("zone", "/drover/zones", { every });
 }
 
 export interface Usage {

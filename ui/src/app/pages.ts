@@ -5,9 +5,11 @@ import {
   Bell,
   Box,
   Boxes,
+  Cloud,
   Database,
   Disc3,
   Fingerprint,
+  Globe,
   KeyRound,
   Layers,
   LayoutDashboard,
@@ -51,6 +53,8 @@ const Environments = lazy(() => import("../pages/access/Environments"));
 const Events = lazy(() => import("../pages/Events"));
 const Images = lazy(() => import("../pages/Images"));
 const Members = lazy(() => import("../pages/access/Members"));
+const PoolPage = lazy(() => import("../pages/pools/PoolPage"));
+const Pools = lazy(() => import("../pages/pools/Pools"));
 const ProviderPage = lazy(() => import("../pages/access/ProviderPage"));
 const Providers = lazy(() => import("../pages/access/Providers"));
 const Registries = lazy(() => import("../pages/access/Registries"));
@@ -60,6 +64,8 @@ const StackPage = lazy(() => import("../pages/stacks/StackPage"));
 const Stacks = lazy(() => import("../pages/stacks/Stacks"));
 const TemplatePage = lazy(() => import("../pages/catalog/TemplatePage"));
 const Users = lazy(() => import("../pages/access/Users"));
+const ZonePage = lazy(() => import("../pages/zones/ZonePage"));
+const Zones = lazy(() => import("../pages/zones/Zones"));
 
 export interface PageRow {
   path: string;
@@ -138,6 +144,15 @@ export const pageGroups: PageRow[][] = [
       needsCluster: true,
     },
     {
+      path: "pools",
+      title: "Pools",
+      permission: "view",
+      icon: Cloud,
+      List: Pools,
+      Detail: PoolPage,
+      needsCluster: true,
+    },
+    {
       path: "networks",
       title: "Networks",
       permission: "view",
@@ -152,6 +167,15 @@ export const pageGroups: PageRow[][] = [
       icon: Signpost,
       List: Routes,
       Detail: RoutePage,
+      needsCluster: true,
+    },
+    {
+      path: "zones",
+      title: "DNS zones",
+      permission: "view",
+      icon: Globe,
+      List: Zones,
+      Detail: ZonePage,
       needsCluster: true,
     },
     {

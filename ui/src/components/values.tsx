@@ -127,7 +127,7 @@ export function Meter({ label, used, reserved = 0, total, format }: MeterProps):
 }
 
 /** Rows whose value is false or undefined are left out. */
-export function Facts({ rows }: { rows: [string, ReactNode][] }): ReactElement {
+export function Facts({ rows }: { rows: [ReactNode, ReactNode][] }): ReactElement {
   return (
     <dl className="facts">
       {rows

@@ -1,6 +1,9 @@
 // Command lines, as a POSIX shell reads them.
 
-export type Word = string | number | false | undefined | Word[];
+/** An empty argument. An empty string is left out instead. */
+export const emptyWord = Symbol();
+
+export type Word = string | number | false | undefined | typeof emptyWord | Word[];
 
 export function quoted(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
@@ -12,7 +15,7 @@ function flattened(words: Word[]): string[] {
       ? flattened(word)
       : word === false || word === undefined || word === ""
         ? []
-        : [String(word)],
+        : [word === emptyWord ? "" : String(word)],
   );
 }
 

@@ -1,6 +1,8 @@
 // What the overview lists as needing attention.
 
+import type { Pool, Zone } from "../api/providers";
 import type { Alert, ClusterNode, Container, Route, Service, VolumeStatus } from "../api/types";
+import { sentence } from "./format";
 import * as states from "./states";
 
 export interface Problem {
@@ -18,10 +20,13 @@ export interface Inventory {
   containers: Container[];
   routes: Route[];
   volumes: VolumeStatus[];
+  pools: Pool[];
+  zones: Zone[];
   alerts: Alert[];
 }
 
-export function problemsOf({ nodes, services, containers, routes, volumes, alerts }: Inventory): Problem[] {
+export function problemsOf(inventory: Inventory): Problem[] {
+  const { nodes, services, containers, routes, volumes, pools, zones, alerts } = inventory;
   const problem = (kind: string, name: string, state: states.State, id = name, target?: string) => ({
     kind,
     name,
@@ -29,7 +34,14 @@ export function problemsOf({ nodes, services, containers, routes, volumes, alert
     link: `/${kind.toLowerCase()}s/${encodeURIComponent(id)}`,
     target,
   });
+  // Their alert fires only after some minutes.
+  const failing = (kind: string, all: (Pool | Zone)[]) =>
+    all
+      .filter((each) => each.State === "failing")
+      .map((each) => problem(kind, each.Name, { tone: "bad", text: sentence(each.Message) }));
+  const providers = [...failing("Pool", pools), ...failing("Zone", zones)];
   const found: Problem[] = [
+    ...providers,
     ...nodes.map((each) => problem("Node", each.Description.Hostname, states.nodeState(each), each.ID)),
     ...services.map((each) =>
       problem("Service", each.Spec.Name, states.serviceState(each), each.Spec.Name, each.ID),
@@ -46,7 +58,9 @@ export function problemsOf({ nodes, services, containers, routes, volumes, alert
   // One incident is one problem.
   const listed = new Set(found.map((each) => each.name));
   const isRepeated = ({ Rule, Object }: Alert) =>
-    ["node-down", "service-degraded", "crash-loop", "deploy-failed"].includes(Rule) && listed.has(Object);
+    ["node-down", "service-degraded", "crash-loop", "deploy-failed"].includes(Rule)
+      ? listed.has(Object)
+      : providers.some(({ kind, name }) => Object === `${kind.toLowerCase()} ${name}`);
   for (const alert of alerts) {
     if (alert.State === "firing" && !alert.Silenced && !isRepeated(alert))
       found.push({

@@ -17,7 +17,7 @@ function objectOf({ Type, Actor }: EngineEvent): string {
 }
 
 function detailsOf({ Actor }: EngineEvent): string {
-  const shown = /^(exitCode|signal|reason|snapshot|target|from|to|drain|.*\.new)$/;
+  const shown = /^(exitCode|signal|reason|instance|record|snapshot|target|from|to|drain|.*\.new)$/;
   return Object.entries(Actor.Attributes ?? {})
     .filter(([key]) => shown.test(key))
     .map(([key, value]) => `${key.replace(".new", "")}=${value}`)

@@ -114,6 +114,8 @@ function Cluster({ nodes, services }: { nodes: ClusterNode[]; services: Service[
     containers: queries.useContainers().data ?? [],
     routes: queries.useRoutes().data?.Routes ?? [],
     volumes: queries.useVolumeStatuses().data ?? [],
+    pools: queries.usePools().data ?? [],
+    zones: queries.useZones().data ?? [],
     alerts: queries.useAlerts().data?.Alerts ?? [],
   });
   const all = queries.useClusterNodes();

@@ -1,11 +1,12 @@
 import type { ReactElement, ReactNode } from "react";
 import type { Action } from "../actions/action";
+import { createPoolWebhook } from "../actions/pools";
 import { removal } from "../actions/removal";
 import { createWebhook } from "../actions/services";
 import { addBackupTarget, addNotification, createSyncWebhook, testNotifications } from "../actions/settings";
 import type { Permission } from "../api/access";
 import { hasNodes, may } from "../api/identity";
-import { useIsClustered, useRead, useServices } from "../api/queries";
+import { useIsClustered, usePools, useRead, useServices } from "../api/queries";
 import { useStore } from "../api/store";
 import { singleKeys, theme } from "../app/preferences";
 import { ActionButton, ActionMenu, Check, Choice } from "../components/buttons";
@@ -24,6 +25,8 @@ interface ObjectsProps<Row> {
   route: string;
   /** For the list, and for a removal. */
   permissions: [Permission, Permission];
+  /** Selects the rows that only admins can remove. */
+  isProtected?: (row: Row) => boolean;
   /** Removes one, after "docker". */
   removeCommand: string;
   idOf: (row: Row) => string;
@@ -36,6 +39,7 @@ function Objects<Row>({
   title,
   route,
   permissions: [toRead, toRemove],
+  isProtected,
   removeCommand,
   idOf,
   columns,
@@ -44,13 +48,13 @@ function Objects<Row>({
 }: ObjectsProps<Row>): ReactNode {
   const query = useRead<Row[]>("settings", route, { enabled: may(toRead) });
   if (!may(toRead)) return null;
-  const menu = (id: string): ReactNode => (
+  const menu = (row: Row, id: string): ReactNode => (
     <ActionMenu
       label={`Actions for ${id}`}
       actions={[
         removal({
           name: id,
-          permission: toRemove,
+          permission: isProtected?.(row) ? "admin" : toRemove,
           route: `${route}/${encodeURIComponent(id)}`,
           command: docker(removeCommand, id),
         }),
@@ -71,7 +75,7 @@ function Objects<Row>({
             rows={rows}
             idOf={idOf}
             empty={<None>{empty}</None>}
-            columns={[...columns, { title: "", width: 40, render: (row) => menu(idOf(row)) }]}
+            columns={[...columns, { title: "", width: 40, render: (row) => menu(row, idOf(row)) }]}
           />
         )}
       </Loaded>
@@ -81,6 +85,7 @@ function Objects<Row>({
 
 function ClusterSettings(): ReactElement {
   const services = (useServices().data ?? []).map((each) => each.Spec.Name).sort();
+  const pools = (usePools().data ?? []).map((each) => each.Name).sort();
   const gitStacks = (useStackRecords().data ?? []).flatMap((each) => (each.Git ? each.Name : []));
   return (
     <>
@@ -117,9 +122,11 @@ function ClusterSettings(): ReactElement {
         title="Webhooks"
         route="/drover/webhooks"
         permissions={["operate", "manage"]}
+        isProtected={(row) => !!row.Pool}
         removeCommand="drover webhook rm"
         idOf={(row) => row.ID}
         actions={[
+          ...(pools.length > 0 ? [createPoolWebhook(pools)] : []),
           ...(gitStacks.length > 0 ? [createSyncWebhook(gitStacks)] : []),
           ...(services.length > 0 ? [createWebhook(services)] : []),
         ]}

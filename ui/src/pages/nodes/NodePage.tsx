@@ -1,8 +1,10 @@
 import type { ReactElement } from "react";
+import { Link } from "wouter";
 import * as actions from "../../actions/nodes";
 import { may } from "../../api/identity";
 import { useContainers, useNodes, useRead } from "../../api/queries";
 import type { ClusterNode, Finding, Mesh } from "../../api/types";
+import { linkTo } from "../../app/location";
 import { Inspect } from "../../components/Inspect";
 import { Logs } from "../../components/Logs";
 import { Metrics } from "../../components/Metrics";
@@ -14,6 +16,7 @@ import { bytes, count, latency, sentence } from "../../model/format";
 import { labelLines } from "../../model/input";
 import { isUp, nodeState } from "../../model/states";
 import { ContainerTable } from "../containers/columns";
+import { usePoolOf } from "./usePoolOf";
 
 function Doctor({ name }: { name: string }): ReactElement {
   const doctor = useRead<{ Checks: Finding[] }>("doctor", "/drover/doctor", { query: { node: name } });
@@ -30,6 +33,7 @@ function Summary({ node }: { node: ClusterNode }): ReactElement {
     (each) => each.ID === node.ID,
   );
   const containers = useContainers().data?.filter((each) => each.Node?.ID === node.ID) ?? [];
+  const pool = usePoolOf(node);
   const cores = Resources.NanoCPUs / 1e9;
   return (
     <Body>
@@ -48,6 +52,7 @@ function Summary({ node }: { node: ClusterNode }): ReactElement {
         <Facts
           rows={[
             ["Address", <Copyable text={node.Status.Addr} />],
+            ["Pool", pool && <Link href={linkTo("pools", pool)}>{pool}</Link>],
             [
               "Latency",
               peer?.RoundTripMicroseconds

@@ -1,4 +1,4 @@
-import type { ReactElement } from "react";
+import type { ReactElement, ReactNode } from "react";
 import { addNode, rebalance } from "../../actions/nodes";
 import { useContainers, useInfo, useNodes, useUsage } from "../../api/queries";
 import type { ClusterNode, Container } from "../../api/types";
@@ -16,6 +16,7 @@ import { bytes, compareText, cores } from "../../model/format";
 import { labelLines } from "../../model/input";
 import { groupBy } from "../../model/stacks";
 import { containerState, displayName, isUp, nodeState, isEndedTask, stackOf } from "../../model/states";
+import { usePoolOf } from "./usePoolOf";
 
 const resources = ["CPU", "Memory", "Disk"] as const;
 
@@ -47,7 +48,12 @@ function NodeMeter({
   return <Meter label={`${resource} of ${hostname(node)}`} used={sample[resource]} {...meters[resource]} />;
 }
 
+function NodePool({ node }: { node: ClusterNode }): ReactNode {
+  return usePoolOf(node) ?? <None />;
+}
+
 function Card({ node, containers }: { node: ClusterNode; containers: Container[] }): ReactElement {
+  const pool = usePoolOf(node);
   const shown = containers.filter((each) => !isEndedTask(each));
   const groups = [...groupBy(shown, (each) => stackOf(each) ?? "")].sort(
     ([a], [b]) => Number(!a) - Number(!b) || compareText(a, b),
@@ -65,6 +71,7 @@ function Card({ node, containers }: { node: ClusterNode; containers: Container[]
       <p className="muted">
         {node.Status.Addr} · Engine {node.Description.Engine.EngineVersion.split("+")[0]}
         {node.ManagerStatus?.Leader && " · Leader"}
+        {pool && ` · Pool ${pool}`}
       </p>
       <dl>
         {resources.map((resource) => (
@@ -128,6 +135,7 @@ const columns: Column<ClusterNode>[] = [
     render: (node) => <NodeMeter node={node} resource={resource} />,
   })),
   { title: "Address", width: 120, grow: 1, value: (node) => node.Status.Addr },
+  { title: "Pool", width: 90, render: (node) => <NodePool node={node} /> },
   { title: "Engine", width: 90, value: (node) => node.Description.Engine.EngineVersion.split("+")[0] },
   { title: "drover", width: 80, value: (node) => node.Drover?.DroverVersion },
 ];
