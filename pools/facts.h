@@ -38,6 +38,12 @@ struct Contents {
   std::string awaited;                 // a service whose replacement task does not run yet
 };
 
+// The external DNS zones that publish the addresses of nodes.
+struct Dns {
+  int64_t ttl = 0;               // seconds for which clients may still use a drained node
+  std::string failingZone = {};  // a zone from which a drained node cannot be withdrawn now
+};
+
 struct Facts {
   int64_t now = 0;
   std::string self;
@@ -48,7 +54,7 @@ struct Facts {
   std::vector<labels::Policy> globals;  // what each new node will run, if it fits there
   double overcommit = 0;
   std::set<std::string> terminated;  // instances, as their provider has confirmed
-  int64_t withdrawal = 0;            // seconds for which clients may still use a drained node
+  Dns dns;
   // It is costly, so only nodes that might be removed are examined. `drainedSince` is 0 for a node
   // that is not draining.
   std::function<Contents(const std::string& node, int64_t drainedSince)> contentsOf;

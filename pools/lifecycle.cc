@@ -77,10 +77,11 @@ void advanceDrain(Pool& pool, Instance& instance, const Facts& facts, Timers& ti
     waitsFor = "still has containers to move";
   if (waitsFor.empty() && !contents.awaited.empty() && !isImpatient)
     waitsFor = "waits for the new tasks of service " + contents.awaited;
+  if (waitsFor.empty() && !isImpatient) waitsFor = whyStillInDns(facts);
 
   instance.message = waitsFor.empty() ? "waiting for clients to leave" : "its node " + waitsFor;
   if (timers.hasHeld("empty " + instance.name, waitsFor.empty(), facts.now,
-                     settleSeconds + facts.withdrawal)) {
+                     settleSeconds + facts.dns.ttl)) {
     enter(pool, instance, Phase::deleting, facts.now, "its node is drained");
   } else if (!waitsFor.empty() && elapsed >= drainSeconds) {
     cancelDrain(pool, instance, facts.now, "after 15 minutes, its node " + waitsFor);
@@ -142,6 +143,11 @@ std::string whyIndispensable(const Facts& facts, const std::string& node) {
   const auto isOtherLive = [&](const auto& each) { return each.second.isUp && each.first != node; };
   if (std::ranges::none_of(facts.nodes, isOtherLive)) return "is the last one of its environment";
   return facts.canSpareNode() ? "" : "is needed for the quorum while other nodes are down";
+}
+
+std::string whyStillInDns(const Facts& facts) {
+  if (facts.dns.failingZone.empty()) return {};
+  return "cannot be withdrawn from zone " + facts.dns.failingZone + ", which is not in sync";
 }
 
 void advance(Pool& pool, Instance& instance, const Facts& facts, Timers& timers) {

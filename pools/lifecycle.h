@@ -30,6 +30,8 @@ void advance(Pool& pool, Instance& instance, const Facts& facts, Timers& timers)
 
 // Returns why the cluster cannot do without this live node, whatever it holds, or an empty string.
 std::string whyIndispensable(const Facts& facts, const std::string& node);
+// Returns why clients would keep sending requests to a drained node, or an empty string.
+std::string whyStillInDns(const Facts& facts);
 
 // The result of a call of `create` or `delete`.
 struct Outcome {

@@ -22,10 +22,7 @@ class Module {
   base::Task<std::string> scale(std::string pool, std::function<uint64_t(uint64_t present)> size);
   bool exists(const std::string& pool) const { return site_.named(pool) != nullptr; }
 
-  // See Site::dnsWithdrawal.
-  void setDnsWithdrawal(std::function<int64_t()> seconds) {
-    site_.dnsWithdrawal = std::move(seconds);
-  }
+  void setDns(std::function<Dns()> dns) { site_.dns = std::move(dns); }
 
  private:
   void poolChanged(const std::string& id, std::optional<Pool> pool);

@@ -175,6 +175,7 @@ class Planner {
     if (instance.isReturning) return "is returning to service";
     if (std::string why = whyIndispensable(facts_, instance.node); !why.empty()) return why;
     if (pool_.isForced) return {};
+    if (std::string why = whyStillInDns(facts_); !why.empty() && !pool_.isRemoving) return why;
     Contents contents = facts_.contentsOf(instance.node, 0);
     if (!contents.pin.empty()) return contents.pin;
     if (pool_.isRemoving && !contents.hasContainers) return {};

@@ -2,7 +2,7 @@
 
 // What the classes of this folder share: the other modules, and the stored pools.
 
-#include "pools/pool.h"
+#include "pools/facts.h"
 #include "providers/module.h"
 #include "storage/module.h"
 
@@ -29,8 +29,7 @@ struct Site {
   double overcommit;  // as the scheduler has it
 
   Pools pools = {};
-  // Returns the seconds for which DNS clients may still use the address of a drained node.
-  std::function<int64_t()> dnsWithdrawal = nullptr;
+  std::function<Dns()> dns = [] { return Dns(); };
 };
 
 inline bool isLive(const cluster::NodeView& node) {

@@ -205,7 +205,7 @@ Facts survey(Site& site) {
   facts.now = base::unixTime();
   facts.self = site.c.nodes.self().text();
   facts.overcommit = site.overcommit;
-  facts.withdrawal = site.dnsWithdrawal ? site.dnsWithdrawal() : 0;
+  facts.dns = site.dns();
   surveyNodes(site, facts);
   surveyTasks(site, facts);
   site.scheduler.eachContainer(

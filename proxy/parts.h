@@ -46,7 +46,7 @@ struct Parts : Foundation {
                    given.agent),
         options(std::move(given)),
         context(loop, log, metrics, state, lists, local, agent, daemon) {
-    pools.setDnsWithdrawal([this] { return zones.longestTtl(); });
+    pools.setDns([this] { return pools::Dns{zones.longestTtl(), zones.failingZone()}; });
   }
   ~Parts() {
     context.feed.close();

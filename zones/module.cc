@@ -50,4 +50,12 @@ int64_t Module::longestTtl() const {
   return longest;
 }
 
+std::string Module::failingZone() const {
+  for (const auto& [id, zone] : parts_->store.list(zoneKind)) {
+    const std::optional<ZoneStatus> status = parts_->store.get(statusKind, id);
+    if (zone.target.empty() && status && !status->error.empty()) return zone.name;
+  }
+  return {};
+}
+
 }  // namespace zones

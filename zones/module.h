@@ -16,6 +16,8 @@ class Module {
 
   // Returns the seconds for which a resolver may keep the address of a node that was withdrawn.
   int64_t longestTtl() const;
+  // Returns the name of a zone that publishes the addresses of nodes and failed to sync, if any.
+  std::string failingZone() const;
 
  private:
   struct Parts;

@@ -61,6 +61,21 @@ Test(plan, a_node_that_the_quorum_needs_stays) {
   cr_expect(s.hosts.empty());
 }
 
+Test(plan, a_node_stays_while_a_zone_cannot_withdraw_it) {
+  for (const bool isDraining : {false, true}) {
+    Simulation s(0, 1);
+    s.pool.size = 1;
+    for (int i = 0; isDraining && i < 50 && s.pool.count(Phase::draining) == 0; i++) s.run(10);
+    s.facts.dns.failingZone = "example.com";
+    s.run(3600);
+    cr_assert_eq(s.pool.count(Phase::ready), 1);
+    cr_expect(s.pool.instances[0].message.ends_with("zone example.com, which is not in sync"));
+    s.facts.dns.failingZone.clear();
+    s.run(100);
+    cr_expect(s.hosts.empty());
+  }
+}
+
 Test(plan, only_a_confirmed_termination_replaces_a_node_that_is_down) {
   Simulation s(1, 1);
   s.run(60);
