@@ -131,6 +131,9 @@ std::string ClusterBackup::describe(const Target& target) const {
   json.list("pools");
   for (const auto& [id, pool] : site_.context.store.list(catalog::textKind("pool/")))
     json.value(base::text(base::child(base::parseJson(pool), "spec"), "Name"));
+  json.endList().list("zones");
+  for (const auto& [id, zone] : site_.context.store.list(catalog::textKind("zone/")))
+    json.value(base::text(base::parseJson(zone), "Name"));
   json.endList().object("nodes");
   const std::vector<cluster::Node> nodes = site_.context.nodes.nodes();
   for (const cluster::Node& node : nodes) json.member(node.id.text(), node.name);

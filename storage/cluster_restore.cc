@@ -36,6 +36,10 @@ class ClusterRestore {
       job_.warnings.push_back(
           "pool " + each +
           " was not restored; create it again, and delete its old hosts at the provider");
+    // The ownership records of their names have the old cluster's ID.
+    for (const std::string& each : base::texts(state_, "zones"))
+      job_.warnings.push_back(
+          "zone " + each + " was not restored; delete the old cluster's records, and add it again");
     if (takesOver_) co_await takeOver();
     job_.result = "Restored " + counted(volumes_.size(), "volume") + ", " +
                   counted(services_, "service") + " and " +
