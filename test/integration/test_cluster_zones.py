@@ -55,7 +55,7 @@ def cluster(lab, workdir, config_dir, knot, authority):
     with provider_dir(scripted=SCRIPTED) as providers:
         flags = ENTRIES, f"--acme-server={authority}", f"--provider-dir={providers}"
         with clustered(lab, workdir, config_dir, *flags) as nodes:
-            await_voters(nodes)  # it cannot copy the state once the balancer has sockets there
+            await_voters(nodes)
             create_secret(nodes[0], "tsig", knot.key)
             yield nodes
             assert not any(knot.secret in each.log() for each in nodes)

@@ -147,6 +147,7 @@ class Node(Droverd):
             inside=self.front,
         )
         self.host = host
+        self.state = self.directory / "state"
         self.name = name or host.name
         self.api = self.endpoint(config_dir)
         self.direct = Endpoint(f"unix://{host.socket}", config_dir)
@@ -305,8 +306,10 @@ def await_voters(nodes):
     def counts_all(node):
         with tempfile.TemporaryDirectory() as directory:
             try:
-                voters = saved(shutil.copytree(node.directory / "state", Path(directory) / "state"), "voters")
-            except (KeyError, shutil.Error, sqlite3.DatabaseError):  # not stored yet, or written during the copy
+                for file in node.state.glob("drover.db*"):
+                    shutil.copy(file, directory)
+                voters = saved(Path(directory), "voters")
+            except (KeyError, OSError, sqlite3.DatabaseError):  # not stored yet, or written during the copy
                 return False
         return all(each in voters for each in ids)
 
