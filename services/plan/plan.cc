@@ -221,10 +221,12 @@ class Planner {
   // There is the one that should be there: the others go, as soon as it takes over.
   void keep(const Task& task, const Place& place, const std::vector<const Task*>& here) {
     bool runs = task.state == State::running, othersEnd = true;
-    bool takesOver = runs && now_ >= task.ran + trial_;
-    bool goesFirst = policy_.startsFirst || std::any_of(here.begin(), here.end(), [&](auto* each) {
-                       return each != &task && isLeaving(*each);
-                     });
+    const bool relieves =
+        std::ranges::any_of(here, [&](auto* each) { return each != &task && isLeaving(*each); });
+    // The load balancers learn of a new task a moment after it has started.
+    const Instant takesOverAt = task.ran + (relieves ? firstRun : trial_);
+    bool takesOver = runs && now_ >= takesOverAt;
+    bool goesFirst = policy_.startsFirst || relieves;
     // Every node is at its limit, so the old task has to make room.
     if (task.state == State::pending && task.error.find(perNodeLimitReached) != std::string::npos)
       goesFirst = false;
@@ -249,7 +251,7 @@ class Planner {
         plan_.orders.push_back({.what = What::start, .task = task.id});
       lookAt(isDue ? task.notBefore : waitsSince(task) + stopWait);
     }
-    lookAt(runs ? task.ran + trial_ : task.notBefore);
+    lookAt(runs ? takesOverAt : task.notBefore);
     bool isOfUpdate = task.created >= service_.status.started;
     (isOfUpdate ? updated_ : updatedBefore_)++;
     if (!isOfUpdate || isSpare(task, place)) return;

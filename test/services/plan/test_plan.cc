@@ -114,6 +114,18 @@ Test(plan, tasks_leave_a_drained_node_when_others_have_their_place) {
     cr_expect(!isLive(task) || task.node != drained, "%s", id.c_str());
 }
 
+Test(plan, a_task_on_a_drained_node_overlaps_with_its_replacement_for_a_second) {
+  ServiceWorld world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
+  world.run(seconds(2));
+  const Task& old = world.tasks.begin()->second;
+  world.nodes[old.node] = {.isLost = false, .keeps = false, .takes = false};
+  for (int i = 0; i < 50 && world.count(State::running) < 2; i++) world.tick();
+  for (int i = 0; i < 8; i++) world.tick();
+  cr_expect(isWanted(old));
+  world.run(seconds(1));
+  cr_expect_not(isWanted(old));
+}
+
 Test(plan, tasks_move_to_nodes_that_join_if_that_is_asked_for) {
   for (bool asks : {false, true}) {
     const char* labels = asks ? R"(,"Labels":{"io.drover.rebalance.after":"2s"})" : "";
