@@ -300,4 +300,8 @@
 # Default: the system's CAs.
 #audit_syslog_ca: ""
 
+# The directory of your own providers for node pools and DNS zones. They take precedence over those
+# of the package. Takes a path. Default: /etc/drover/providers.
+#provider_dir: /etc/drover/providers
+
 # reference:end
