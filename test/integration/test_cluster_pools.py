@@ -1,6 +1,8 @@
 """Node pools on real engines. The provider "lab" adds and deletes hosts of contrib/lab."""
 
 import json
+import os
+import signal
 
 import pytest
 
@@ -9,7 +11,7 @@ from harness import access
 from harness.engine import wait_until
 from harness.knot import Knot
 from harness.plugin import drover, error, rows
-from harness.pools import DnsClient, PoolLab, add_zone, pool
+from harness.pools import DnsClient, PoolLab, add_zone, leader, pool
 from harness.services import ask, await_running, service
 
 pytestmark = pytest.mark.slow
@@ -111,6 +113,76 @@ def test_a_node_with_a_volume_stays(hosts):
 
     one.docker("volume", "rm", "data")
     hosts.await_size(one, "workers", 0, 240)
+
+
+@pytest.mark.parametrize("hosts", [3], indirect=True)
+def test_the_leader_dies_during_a_create(hosts):
+    first = wait_until(lambda: leader(hosts.nodes), 60, what="a leader")
+    other = next(each for each in hosts.nodes if each is not first)
+    hosts.await_voters()
+    create(other, "--opt", "delay=10")
+    drover(other, "pool", "scale", "--detach", "workers=1")
+    wait_until(hosts.created, 60, what="the provider is creating a host")
+    os.kill(first.pid, signal.SIGKILL)
+
+    [added] = hosts.await_size(other, "workers", 1, 180)
+    [instance] = pool(other, "workers")["Instances"]
+    assert (instance["ProviderID"], instance["NodeID"]) == (added.name, added.id())
+    hosts.up()
+    wait_until(lambda: set(first.states().values()) == {"ready"}, 60, what="the former leader is back")
+    hosts.await_size(first, "workers", 1)
+    assert hosts.created() == [instance["Name"]]
+
+
+def test_a_terminated_instance_leaves_without_a_quorum(hosts):
+    one = hosts.nodes[0]
+    create(one, "--min", "2")
+    lost = hosts.await_size(one, "workers", 2)
+    hosts.await_voters()
+    for each in lost:
+        hosts.call("cut", str(each.host.number))
+    wait_until(lambda: all(one.states()[each.name] == "down" for each in lost), 60, what="both nodes are down")
+    assert b"quorum" in one.cli("config", "create", "refused", "-", input=b"x").stderr
+    for each in lost:
+        hosts.call("remove", str(each.host.number))
+
+    wait_until(lambda: not {each.name for each in lost} & set(one.states()), 180, every=0.5, what="their removal")
+    hosts.await_size(one, "workers", 2, 180)
+    # For a few seconds, a name claim also needs a majority of the earlier members.
+    wait_until(lambda: one.cli("config", "create", "accepted", "-", input=b"x").returncode == 0, 60, what="a quorum")
+    assert len(hosts.created()) == 4
+
+
+def test_scale_on_cpu(hosts):
+    """Takes over five minutes, which is how long the use must stay above the threshold."""
+    one = hosts.nodes[0]
+    create(one, "--min", "1", "--max", "2", "--cpu", "2")
+    [first] = hosts.await_size(one, "workers", 1)
+    cpus = one.api.get(f"/nodes/{first.id()}").json()["Description"]["Resources"]["NanoCPUs"] / 1e9
+    service(one, "busy", "--constraint", f"node.id=={first.id()}", "--limit-cpu", f"{cpus * 0.05:.2f}",
+            replicas=1, command=("sh", "-c", f"for i in $(seq {int(cpus * 0.05) + 1}); do yes >/dev/null & done; wait"))
+    hosts.await_size(one, "workers", 2, 480)
+    assert any("CPU" in each["Reason"] for each in pool(one, "workers")["Decisions"])
+
+
+def test_the_only_task_leaves_an_idle_host_without_a_failed_request(hosts, workdir):
+    one = hosts.nodes[0]
+    create(one, "--min", "1", "--cooldown", "10s")
+    [added] = hosts.await_size(one, "workers", 1)
+    one.docker("node", "update", "--availability", "pause", one.name)
+    shop(one)
+    await_route(one, added)
+    one.docker("node", "update", "--availability", "active", one.name)
+
+    with Knot(one.host, workdir) as knot:
+        add_zone(one, knot, "--ttl", "20")
+        wait_until(lambda: len(knot.values(SHOP)) == 2, 60, every=0.2, what="both addresses")
+        with DnsClient(one.host, knot, SHOP, "/node", 20) as client:
+            drover(one, "pool", "update", "workers", "--min", "0")
+            hosts.await_size(one, "workers", 0, 240)
+            client.await_more()
+    assert client.failed == []
+    assert {body for _, body in client.served} == {added.name, one.name}
 
 
 def test_load_adds_a_host_that_serves_and_leaves_without_a_failed_request(hosts, workdir, note):

@@ -8,10 +8,11 @@ import os
 import subprocess
 import threading
 import time
+from pathlib import Path
 
 from harness import plugin, toolchain
 from harness.access import network_of
-from harness.cluster import Host, Lab, Node, form
+from harness.cluster import Host, Lab, Node, await_voters, form
 from harness.droverd import BINARY
 from harness.endpoint import Endpoint
 from harness.engine import LAB, wait_until
@@ -26,7 +27,12 @@ class LabNode:
     def __init__(self, host, config_dir):
         self.host, self.name, self.directory = host, host.name, host.directory
         self.api = Endpoint(f"unix://{host.directory}/drover.sock", config_dir)
+        self.state = Path(f"/var/lib/drover-lab/{host.lab.name}/{host.number}/drover")
         self.docker, self.cli = self.api.docker, self.api.cli
+
+    @property
+    def pid(self):
+        return int((self.host.directory / "drover.pid").read_text())
 
     def log(self):
         """Returns the lines of its log, without those of API requests."""
@@ -83,6 +89,14 @@ class PoolLab(Lab):
         """Returns the hosts that the provider has added."""
         return [each for each in self.all_nodes().values() if each.host.number > self.count]
 
+    def created(self):
+        """Returns the names of all instances that the provider was ever asked to create."""
+        file = Path(f"/var/lib/drover-lab/{self.name}/instances.json")
+        return [name for (_, _, name), _ in json.loads(file.read_text())] if file.exists() else []
+
+    def await_voters(self):
+        await_voters(list(self.all_nodes().values()))
+
     def await_size(self, via, name, size, timeout=120):
         """Waits until the pool, the cluster and the lab agree on `size` ready hosts, and returns these."""
         def is_settled():
@@ -99,6 +113,13 @@ def pool(node, name):
     response = node.api.get(f"/drover/pools/{name}")
     assert response.status == 200, response.body
     return response.json()
+
+
+def leader(nodes):
+    """Returns the one of `nodes` that the first of them considers the leader, if any."""
+    names = [each["Description"]["Hostname"] for each in nodes[0].api.get("/nodes").json()
+             if each.get("ManagerStatus", {}).get("Leader")]
+    return next((each for each in nodes if each.name in names), None)
 
 
 def add_zone(node, knot, *flags):
