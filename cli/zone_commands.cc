@@ -56,9 +56,15 @@ int addZone(Context& context) {
   if (context.has("dry-run")) {
     printZoneNames(context, context.client.post(zoneRoute + std::string("?dry-run=1"),
                                                 zoneSpec(context, true)));
-  } else {
-    context.out << textOf(context.client.post(zoneRoute, zoneSpec(context, true)), "Name") << "\n";
+    return exitSuccess;
   }
+  const std::string name = textOf(context.client.post(zoneRoute, zoneSpec(context, true)), "Name");
+  context.out << name << "\n";
+  waitUntil(context, std::chrono::minutes(5), [&] {
+    const rapidjson::Document zone = context.client.get(zonePath(name));
+    if (base::text(zone, "State") == "failing") printWarnings(context, {textOf(zone, "Message")});
+    return std::string(base::text(zone, "State") == "pending" ? "the zone's first sync" : "");
+  });
   return exitSuccess;
 }
 
