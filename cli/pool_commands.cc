@@ -158,7 +158,9 @@ std::string poolProgress(Client& client, const std::string& name) {
     if (state == "ready") return {};
     if (state == "failing" || state == "paused" || message.starts_with("cannot remove"))
       throw std::runtime_error("pool " + name + (message.empty() ? " is paused" : ": " + message));
-    Words steps{textOf(pool, "Ready") + " of " + textOf(pool, "Size") + " ready"};
+    const bool shrinks = base::elements(pool, "Instances").size() > base::number(pool, "Size");
+    Words steps{shrinks ? "scaling in to " + textOf(pool, "Size")
+                        : textOf(pool, "Ready") + " of " + textOf(pool, "Size") + " ready"};
     for (const Json& each : base::elements(pool, "Instances")) {
       if (base::text(each, "State") == "ready") continue;
       std::string& step = steps.emplace_back(textOf(each, "Name") + " " + textOf(each, "State"));
