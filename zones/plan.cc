@@ -80,9 +80,8 @@ std::string whyNoRecords(const Zone& zone, const std::string& name, const Wanted
   if (wanted.addresses.empty())
     return "no live, active node with an address serves it; check \"docker node ls\" and the node "
            "label io.drover.public-ip";
-  return "its nodes have only private addresses; set the node label io.drover.public-ip, or run "
-         "\"docker drover zone update " +
-         zone.name + " --private\"";
+  return "its nodes have only private addresses; set the node label io.drover.public-ip, or add or "
+         "update the zone with --private";
 }
 
 bool isDelegated(const Zone& zone, const Listing& listing, std::string name) {
