@@ -185,6 +185,23 @@ def test_the_only_task_leaves_an_idle_host_without_a_failed_request(hosts, workd
     assert {body for _, body in client.served} == {added.name, one.name}
 
 
+def test_a_host_stays_while_its_zone_fails(hosts, workdir):
+    one = hosts.nodes[0]
+    create(one, "--min", "1", "--cooldown", "10s")
+    [added] = hosts.await_size(one, "workers", 1)
+    shop(one, "--constraint", f"node.id=={one.id()}")
+    await_route(one, one)
+    with Knot(one.host, workdir) as knot:
+        add_zone(one, knot, "--ttl", "1")
+        assert added.host.address in knot.values(SHOP)
+    drover(one, "pool", "update", "workers", "--min", "0")
+    wait_until(lambda: "which is not in sync" in json.dumps(pool(one, "workers")), 120, every=0.5, what="the cause")
+    assert [each.name for each in hosts.added()] == [added.name]
+
+    drover(one, "zone", "rm", "--force", knot.zones[0])
+    hosts.await_size(one, "workers", 0, 240)
+
+
 def test_load_adds_a_host_that_serves_and_leaves_without_a_failed_request(hosts, workdir, note):
     one = hosts.nodes[0]
     create(one, "--max", "1", "--cooldown", "15s")
