@@ -99,8 +99,11 @@ std::vector<std::string> Module::warnings() const {
                     " nodes, so an outage of its provider would cost the quorum; add nodes "
                     "elsewhere");
     for (const std::string& each : pool.strays)
-      all.push_back(subject + ": the provider has an instance " + each +
-                    " that the pool does not know; delete it there if it is not needed");
+      all.push_back(
+          std::string(subject)
+              .append(": the provider has an instance ")
+              .append(each)
+              .append(" that the pool does not know; delete it there if it is not needed"));
   }
   return all;
 }

@@ -92,8 +92,8 @@ Test(tsig, keys_are_accepted_as_their_tools_print_them) {
   for (const char* each : {"k:c2VjcmV0\n", "\xEF\xBB\xBFHMAC-SHA256:k:c2VjcmV0\r\n",
                            "key k { secret \"c2VjcmV0\"; algorithm hmac-sha256; };",
                            "key \"k\" {\n\talgorithm hmac-sha256;\n\tsecret \"c2VjcmV0\";\n};\n",
-                           "# hmac-sha256:k:c2VjcmV0\nkey:\n  - id: k\n    algorithm: "
-                           "hmac-sha256\n    secret: c2VjcmV0\n"})
+                           ("# hmac-sha256:k:c2VjcmV0\nkey:\n  - id: k\n    algorithm: "
+                            "hmac-sha256\n    secret: c2VjcmV0\n")})
     cr_expect(zones::parseTsigKey(each) == expected, "%s", each);
   for (const char* each : {"", "c2VjcmV0", "k:!"})
     cr_expect_throw(zones::parseTsigKey(each), base::ApiError);
