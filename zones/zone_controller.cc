@@ -40,6 +40,7 @@ ZoneController::ZoneController(catalog::Context& c, const ingress::Balancer& bal
     if (!progress_.empty()) controller_.wake();
   };
   c.store.watch(zoneKind, [this](const auto&...) { controller_.wake(); });
+  c.store.watch(statusKind, wakeIfUsed);
   c.feed.on(catalog::containerKind, {wakeIfUsed, wakeIfUsed});
   c.feed.on(ingress::exposureKind, {wakeIfUsed, wakeIfUsed});
   directory.onChange(wakeIfUsed);
@@ -93,6 +94,8 @@ base::Task<> ZoneController::run(Zone zone, WantedNames wanted,
   progress->isBusy = true;
   progress->refusedFor.reset();
   ZoneStatus status = c_.store.get(statusKind, zone.id).value_or(ZoneStatus());
+  // Another node was the leader meanwhile, as during a partition, and may have changed records.
+  if (status != progress->reported) progress->listAt = {};
   base::Status synced;
   try {
     co_await sync(zone, wanted, *progress, status);
@@ -119,6 +122,7 @@ base::Task<> ZoneController::run(Zone zone, WantedNames wanted,
     if (stored.ok()) stored = co_await base::statusOf(c_.store.erase(statusKind, zone.id));
   } else {
     stored = co_await base::statusOf(report(zone, status));
+    progress->reported = status;
   }
   if (!stored.ok())
     c_.log.warn("failed to store a zone's status", {{"zone", zone.name}, {"reason", stored.why()}});

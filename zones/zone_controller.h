@@ -24,6 +24,7 @@ class ZoneController {
  private:
   // What the leader remembers of a zone. A new leader starts over, which only delays deletions.
   struct Progress {
+    ZoneStatus reported;  // by this node, in its last pass
     bool isBusy = false;
     uint64_t serial = 0, failures = 0;
     Listing listing;

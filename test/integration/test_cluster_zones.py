@@ -2,6 +2,7 @@
 
 import json
 import os
+import signal
 import subprocess
 
 import pytest
@@ -204,6 +205,22 @@ def test_a_wildcard_certificate_needs_no_hook(one, two, knot):
     assert knot.values("_acme-challenge.acme.test", "TXT") == []
     one.docker("rm", "--force", "tenants")
     drover(one, "zone", "rm", "acme.test", "--force")
+
+
+def test_a_leader_that_returns_is_published_again(cluster, knot, zone):
+    absent = min(cluster, key=lambda each: each.id())
+    name = f"back.{ZONE}"
+    absent.docker("service", "create", "--detach", "--no-resolve-image", "--name", "back", "--replicas", "0",
+                  "--publish", "8098:80", "--label", f"io.drover.external-dns={name}", "busybox")
+    await_values(knot, name, addresses(cluster))
+    absent.process.send_signal(signal.SIGSTOP)
+    try:
+        await_values(knot, name, addresses([each for each in cluster if each is not absent]))
+    finally:
+        absent.process.send_signal(signal.SIGCONT)
+    await_values(knot, name, addresses(cluster))
+    await_agreement(cluster, 60)
+    absent.docker("service", "rm", "back")
 
 
 def test_drained_and_dead_nodes_are_withdrawn(cluster, knot, zone):
