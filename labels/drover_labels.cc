@@ -215,9 +215,9 @@ void readPublishPrefer(Reading& reading) {
       chosen<bool>(reading.value, "preference", {{"local", true}, {"any", false}});
 }
 
-// The address of who asks is lost where one host asks another.
+// The routing mesh reads `nat` from the label itself.
 void readPublishSource(Reading& reading) {
-  if (chosen<bool>(reading.value, "source mode", {{"keep", true}, {"any", false}}))
+  if (chosen<bool>(reading.value, "source mode", {{"keep", true}, {"any", false}, {"nat", false}}))
     reading.policy.publishesOnHost = true;
 }
 

@@ -75,9 +75,10 @@ constexpr Key keyTable[] = {
      "Whether a node that runs a container of the service uses only local containers, or balances "
      "across all of them (the default).",
      drover::readPublishPrefer},
-    {drover, containerLabel, "io.drover.publish.source", "`keep`, `any`",
-     "With `keep`, the container sees its clients' addresses, and only nodes that run a container "
-     "of the service accept connections.",
+    {drover, containerLabel, "io.drover.publish.source", "`any`, `nat`, `keep`",
+     "With `any` (the default), the container sees its clients' addresses through every node. With "
+     "`nat`, forwarded connections come from the forwarding node. With `keep`, only nodes that run "
+     "a container of the service accept connections.",
      drover::readPublishSource},
     {drover, containerLabel, "io.drover.publish.balance", "`random`, `source`",
      "How a container of the service is chosen for a new connection. With `source`, a client "

@@ -59,7 +59,8 @@ void admitTasks(const SharedPorts& ports) {
   std::set<overlay::Address> here;
   for (const auto& [port, targets] : ports) {
     for (const auto& [each, weight] : targets.tasks) {
-      if (!overlay::meshSubnetV4.contains(each.address)) here.insert(each.address);
+      if (port.bits == 32 && !overlay::meshSubnetV4.contains(each.address))
+        here.insert(each.address);
     }
   }
   if (here.empty()) return;
@@ -79,7 +80,7 @@ PortsDone carryOut(const PortPlan& plan, PortsDone before) {
   bool hasNone = ports.empty() && plan.own.empty() && plan.virtualIps.empty();
   done.rules = hasNone ? noPortRules()
                        : portRules(ports, plan.hosts, plan.own, rulesOf(plan.virtualIps),
-                                   rulesOf(plan.virtualIps, 128));
+                                   rulesOf(plan.virtualIps, 128), plan.sources);
   bool isNew = done.rules != before.rules || (plan.isDoubtful && !hasNone && !hasTable());
   try {
     if (isNew) base::runOrThrow({"nft", "-f", "-"}, done.rules);
@@ -90,7 +91,8 @@ PortsDone carryOut(const PortPlan& plan, PortsDone before) {
     bool hasStale = mayHaveStaleFlows(before, done.holders, ports) ||
                     hasLostTasks(before.virtualIps, plan.virtualIps);
     if ((isOther && hasStale) || !plan.ended.empty()) {
-      dropFlows([&](const Flow& flow) {
+      dropFlows([&](Flow flow) {
+        flow.answers = overlay::meshAddressBehind(flow.answers, plan.own.addressV6);
         // Whoever comes next by the same port of his own would be sent there, too.
         if (plan.ended.contains({flow.answers, flow.answersAt})) return true;
         const VirtualService* service = find(plan.virtualIps, flow.asked);

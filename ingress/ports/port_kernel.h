@@ -21,6 +21,7 @@ struct PortPlan {
   PortHolders holders;
   MeshHosts hosts;
   OwnMeshPorts own;
+  ClientSources sources;
   VirtualNetworks virtualIps;
   std::set<MeshTarget> ended;  // tasks, since the last one
   cluster::NodeId self;

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "ingress/ports/loopback_relay.h"
+#include "overlay/kernel/client_tunnel.h"
 #include "overlay/kernel/firewall.h"
 #include "overlay/kernel/mesh.h"
 
@@ -12,8 +13,12 @@ namespace {
 
 constexpr std::string_view userChain = "DOCKER-USER";
 
+std::string familyOf(int bits) {
+  return bits == 32 ? "ip" : "ip6";
+}
+
 std::string tableOf(int bits) {
-  return std::string("table ") + (bits == 32 ? "ip " : "ip6 ") + overlay::firewallTable;
+  return "table " + familyOf(bits) + " " + overlay::firewallTable;
 }
 
 std::optional<overlay::Address> addressOf(const cluster::NodeId& host, const MeshHosts& hosts,
@@ -33,9 +38,8 @@ std::string chainOf(const overlay::Address& host) {
 // A number for each new connection: below `count`, any as often as any other, or by its client's
 // address.
 std::string choice(const Targets& targets, int bits, uint64_t count) {
-  const char* client = bits == 32 ? "ip" : "ip6";
   return targets.isChosenBySource
-             ? std::string("jhash ") + client + " saddr mod " + std::to_string(count) + " seed 0x1"
+             ? "jhash " + familyOf(bits) + " saddr mod " + std::to_string(count) + " seed 0x1"
              : "numgen random mod " + std::to_string(count);
 }
 
@@ -48,47 +52,57 @@ std::string spread(const Targets& targets, int bits, const std::vector<overlay::
 }
 
 // The same for tasks of a service, each of which may have another port.
-std::string spreadTasks(const Targets& targets, const std::string& protocol) {
+std::string spreadTasks(const Targets& targets, const Port& port, const ClientSources& sources) {
   Spread all;
   for (const auto& [each, weight] : targets.tasks)
-    all.add(each.address.text() + " . " + std::to_string(each.port), weight);
-  return "ct mark set " + std::string(taskMark) + "\nmeta l4proto " + protocol + " dnat ip to " +
-         choice(targets, 32, all.sum) + " map { " + all.map + " }\n";
+    all.add(
+        destinationOf(sources, targets, each.address).text() + " . " + std::to_string(each.port),
+        weight);
+  return "ct mark set " + std::string(taskMark) + "\nmeta l4proto " + port.protocol + " dnat " +
+         familyOf(port.bits) + " to " + choice(targets, port.bits, all.sum) + " map { " + all.map +
+         " }\n";
 }
 
-// Also for processes of this host. A container sees an address of the mesh as the source, because
-// servers trust their own subnet. Only a container without a default route sees its gateway.
+// Also for processes of this host. A container without a default route cannot reply to any other
+// source than its gateway.
 struct MeshPortRules {
   std::string chain, jump, masquerade;
 };
-MeshPortRules rulesOf(const OwnMeshPorts& own) {
-  if (own.empty()) return {};
-  const std::string asked = own.address->text();
-  std::string elements;
-  for (const auto& [number, target] : own.ports)
-    elements.append(elements.empty() ? "" : ", ")
-        .append(std::to_string(number) + " : " + target.address.text() + " . " +
-                std::to_string(target.port));
-  std::string unrouted, masquerade;
-  for (const overlay::Address& each : own.unrouted)
-    unrouted.append(unrouted.empty() ? "" : ", ").append(each.text());
-  for (const std::string& ours :
-       {"ct original ip daddr " + asked, "ct mark " + std::string(taskMark)}) {
-    if (!unrouted.empty())
-      masquerade.append("ct status dnat ")
-          .append(ours)
-          .append(" ip daddr { ")
-          .append(unrouted)
-          .append(" } masquerade\n");
+MeshPortRules rulesOf(const OwnMeshPorts& own, int bits) {
+  const auto ofFamily = [&own, bits](const overlay::Address& v4) -> std::string {
+    if (bits == 32) return v4.text();
+    const auto v6 = own.targetsV6.find(v4);
+    return v6 == own.targetsV6.end() ? "" : v6->second.text();
+  };
+  std::string elements, unrouted, masquerade;
+  for (const auto& [number, target] : own.ports) {
+    if (const std::string address = ofFamily(target.address); !address.empty())
+      elements.append(elements.empty() ? "" : ", ")
+          .append(std::to_string(number) + " : " + address + " . " + std::to_string(target.port));
   }
-  masquerade += "ct mark " + std::string(taskMark) + " snat ip to " + asked + "\n";
-  return {"chain mesh_ports {\nip daddr " + asked + " dnat ip to tcp dport map { " + elements +
-              " }\nip daddr " + asked + " dnat ip to udp dport map { " + elements + " }\n}\n",
-          "jump mesh_ports\n", masquerade};
+  if (!own.address || elements.empty()) return {};
+  for (const overlay::Address& each : own.unrouted) {
+    if (const std::string address = ofFamily(each); !address.empty())
+      unrouted.append(unrouted.empty() ? "" : ", ").append(address);
+  }
+  const std::string ip = familyOf(bits);
+  const overlay::Address mesh = bits == 32 ? *own.address : own.addressV6;
+  const std::string asked =
+      ip + " daddr { " + mesh.text() + ", " + overlay::clientTunnelAddress(mesh).text() + " }";
+  for (const std::string& ours : {"ct original " + asked, "ct mark " + std::string(taskMark)}) {
+    if (!unrouted.empty())
+      masquerade +=
+          "ct status dnat " + ours + " " + ip + " daddr { " + unrouted + " } masquerade\n";
+  }
+  std::string chain = "chain mesh_ports {\n";
+  for (const char* protocol : {"tcp", "udp"})
+    chain += asked + " dnat " + ip + " to " + protocol + " dport map { " + elements + " }\n";
+  return {chain + "}\n", "jump mesh_ports\n", masquerade};
 }
 
 std::string rulesOf(int bits, const SharedPorts& ports, const MeshHosts& hosts,
-                    const OwnMeshPorts& own, const VirtualRules& virtualIps) {
+                    const OwnMeshPorts& own, const VirtualRules& virtualIps,
+                    const ClientSources& sources) {
   std::string chains;
   std::map<std::string, std::string> byProtocol;  // elements of a map from port to chain
   std::set<overlay::Address> used;
@@ -98,7 +112,7 @@ std::string rulesOf(int bits, const SharedPorts& ports, const MeshHosts& hosts,
     std::vector<overlay::Address> others;
     for (const cluster::NodeId& each : targets.others) {
       if (std::optional<overlay::Address> address = addressOf(each, hosts, bits))
-        others.push_back(*address);
+        others.push_back(destinationOf(sources, targets, *address));
     }
     if (others.empty() && targets.tasks.empty()) continue;
     hasTasks = hasTasks || !targets.tasks.empty();
@@ -106,32 +120,36 @@ std::string rulesOf(int bits, const SharedPorts& ports, const MeshHosts& hosts,
     std::string number = std::to_string(port.number), name = port.protocol + "_" + number;
     chains += "chain " + name + " {\n" +
               (targets.tasks.empty() ? spread(targets, bits, others)
-                                     : spreadTasks(targets, port.protocol)) +
+                                     : spreadTasks(targets, port, sources)) +
               "}\n";
     std::string& elements = byProtocol[port.protocol];
     elements.append(elements.empty() ? "" : ", ").append(number).append(" : goto ").append(name);
   }
-  const MeshPortRules mesh = rulesOf(own);
-  if (used.empty() && own.empty() && !hasTasks && virtualIps.chains.empty()) return {};
+  const MeshPortRules mesh = rulesOf(own, bits);
+  if (used.empty() && mesh.chain.empty() && !hasTasks && virtualIps.chains.empty()) return {};
   std::string rules = tableOf(bits) + " {\n" + mesh.chain + virtualIps.chains;
   for (const overlay::Address& each : used)
     rules += "chain " + chainOf(each) + " {\ndnat to " + each.text() + "\n}\n";
+  rules += "chain source_nat {\n" + sourceNatRules(sources, ports, bits) + "}\n";
   rules += chains + "chain ports {\n";
   for (const auto& [protocol, elements] : byProtocol)
     rules += protocol + " dport vmap { " + elements + " }\n";
   // Before Docker's. What comes from another host is for a container of this one.
   const std::string device = std::string("\"") + overlay::meshDevice + "\"";
+  const std::string tunnel = std::string("\"") + overlay::clientDevice + "\"";
+  const std::string fromHosts = "iifname { " + device + ", " + tunnel + " } ";
   const std::string local = "fib daddr type local jump ports\n}\n";
   rules += "}\nchain prerouting {\ntype nat hook prerouting priority -110;\n" + virtualIps.jump;
-  if (!own.empty()) rules += "iifname " + device + " " + mesh.jump;
-  rules += "iifname " + device + " accept\n" + local;
+  if (!mesh.jump.empty()) rules += fromHosts + mesh.jump;
+  rules += fromHosts + "accept\n" + local;
   rules += "chain output {\ntype nat hook output priority -110;\n" + virtualIps.jump + mesh.jump;
   rules += local + "chain postrouting {\ntype nat hook postrouting priority 90;\n";
   rules += virtualIps.source + mesh.masquerade;
-  if (hasTasks) rules += "ct mark " + std::string(taskMark) + " masquerade\n";
-  rules += "oifname " + device + " ct status dnat masquerade\n}\n";
+  rules += "oifname " + device + " ct status dnat masquerade\n";
+  rules += "oifname " + tunnel + " ct status dnat goto source_nat\n";
+  rules += "ct mark " + std::string(taskMark) + " goto source_nat\n}\n";
   // Processes of this host ask 127.0.0.1 for tasks, too, and nobody else asks it for anything.
-  if (hasTasks)
+  if (hasTasks && bits == 32)
     rules +=
         "chain input {\ntype filter hook input priority -10;\n"
         "iifname != \"lo\" ip daddr 127.0.0.0/8 ct state new counter drop\n}\n";
@@ -158,8 +176,12 @@ std::string loopbackRules(const SharedPorts& ports, const MeshHosts& hosts) {
 
 using Rule = std::vector<std::string>;
 
-Rule accept(const char* direction) {
-  return {direction, overlay::meshDevice, "-j", "ACCEPT"};
+std::vector<Rule> acceptHosts() {
+  std::vector<Rule> rules;
+  for (const char* device : {overlay::meshDevice, overlay::clientDevice}) {
+    for (const char* direction : {"-i", "-o"}) rules.push_back({direction, device, "-j", "ACCEPT"});
+  }
+  return rules;
 }
 
 Rule acceptTasks() {
@@ -220,13 +242,14 @@ std::string noPortRules() {
 }
 
 std::string portRules(const SharedPorts& ports, const MeshHosts& hosts, const OwnMeshPorts& own,
-                      const VirtualRules& virtualIps, const VirtualRules& virtualV6) {
-  return noPortRules() + rulesOf(32, ports, hosts, own, virtualIps) +
-         rulesOf(128, ports, hosts, {}, virtualV6) + loopbackRules(ports, hosts);
+                      const VirtualRules& virtualIps, const VirtualRules& virtualV6,
+                      const ClientSources& sources) {
+  return noPortRules() + rulesOf(32, ports, hosts, own, virtualIps, sources) +
+         rulesOf(128, ports, hosts, own, virtualV6, sources) + loopbackRules(ports, hosts);
 }
 
 std::vector<std::vector<std::string>> missingAccepts(std::string_view listed) {
-  return missing(listed, {accept("-i"), accept("-o")});
+  return missing(listed, acceptHosts());
 }
 
 std::vector<std::vector<std::string>> missingTaskAccepts(std::string_view listed) {
@@ -235,8 +258,10 @@ std::vector<std::vector<std::string>> missingTaskAccepts(std::string_view listed
 
 std::vector<std::vector<std::string>> ownAccepts(std::string_view listed) {
   std::vector<std::vector<std::string>> calls;
+  std::vector<Rule> own = acceptHosts();
+  own.push_back(acceptTasks());
   for (std::string_view line : linesOf(listed)) {
-    for (const Rule& rule : {accept("-i"), accept("-o"), acceptTasks()}) {
+    for (const Rule& rule : own) {
       if (line != textOf(rule)) continue;
       calls.push_back({"-D", std::string(userChain)});
       calls.back().insert(calls.back().end(), rule.begin(), rule.end());

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "ingress/ports/client_sources.h"
 #include "ingress/ports/mesh_ports.h"
 #include "ingress/ports/published_ports.h"
 #include "overlay/model/address.h"
@@ -20,6 +21,7 @@ namespace ingress {
 struct MeshHost {
   std::optional<overlay::Address> v4;
   overlay::Address v6;
+  bool hasMeshPortsV6 = false;  // earlier releases have only those of IPv4
   bool operator==(const MeshHost&) const = default;
 };
 using MeshHosts = std::map<cluster::NodeId, MeshHost>;
@@ -30,6 +32,9 @@ struct OwnMeshPorts {
   MeshPorts ports;
   // The targets without a default route, as on an internal network.
   std::set<overlay::Address> unrouted = {};
+  overlay::Address addressV6 = {};
+  // The IPv6 addresses of the targets that have one, by their IPv4 address.
+  std::map<overlay::Address, overlay::Address> targetsV6 = {};
   bool empty() const { return !address || ports.empty(); }
   bool operator==(const OwnMeshPorts&) const = default;
 };
@@ -54,7 +59,8 @@ struct VirtualRules {
 // For `nft -f`: both tables in the place of those that there are. Hosts that are not in `hosts` are
 // left out; where nobody is left there is no port.
 std::string portRules(const SharedPorts& ports, const MeshHosts& hosts, const OwnMeshPorts& own,
-                      const VirtualRules& virtualIps = {}, const VirtualRules& virtualV6 = {});
+                      const VirtualRules& virtualIps = {}, const VirtualRules& virtualV6 = {},
+                      const ClientSources& sources = {});
 // The same, to remove them.
 std::string noPortRules();
 

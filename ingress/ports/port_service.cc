@@ -5,6 +5,7 @@
 
 #include "base/offload.h"
 #include "overlay/kernel/mesh.h"
+#include "overlay/kernel/sources.h"
 
 namespace ingress {
 namespace {
@@ -54,7 +55,8 @@ void PortService::follow(catalog::RecordFeed& feed) {
                        services_ = {};
                      }});
   parts_.networks.onChange([this](const overlay::Network& network, bool) {
-    if (!network.virtualIps.empty() || !done_.virtualIps.empty()) controller_.wake();
+    if (!network.virtualIps.empty() || !done_.virtualIps.empty() || !done_.ports.empty())
+      controller_.wake();
   });
   parts_.dataPath.onFlush([this] {
     rulesSeenAt_ = {};
@@ -92,6 +94,7 @@ void PortService::learnTask(const catalog::FedRecord<catalog::ContainerFacts>& r
   ServiceTask task{record.owner, *service, facts.health.empty() || facts.health == "healthy"};
   const std::string* balance = catalog::findLabel(facts.labels, "io.drover.publish.balance");
   task.isChosenBySource = balance && *balance == "source";
+  task.keepsSource = keepsClientAddresses(facts);
   for (const catalog::Endpoint& each : facts.endpoints) {
     for (const std::string* text : {&each.address, &each.addressV6}) {
       if (std::optional<overlay::Address> address = overlay::Address::parse(*text))
@@ -162,7 +165,8 @@ std::set<cluster::NodeId> PortService::nodesUp() const {
 MeshHosts PortService::meshHosts() const {
   MeshHosts hosts;
   for (const auto& [id, facts] : parts_.dataPath.hosts())
-    hosts[id] = {facts.addressV4, overlay::meshAddress(parts_.nodes.clusterId(), id)};
+    hosts[id] = {facts.addressV4, overlay::meshAddress(parts_.nodes.clusterId(), id),
+                 facts.clients.hasTunnel};
   return hosts;
 }
 
@@ -183,8 +187,14 @@ base::Task<> PortService::reconcile() {
     addServicePorts(services_, parts_.nodes.self(), up, plan.hosts, meshPorts_, plan.ports,
                     plan.holders);
     auto own = plan.hosts.find(parts_.nodes.self());
-    if (own != plan.hosts.end()) plan.own = {own->second.v4, meshPorts_, unrouted_};
+    if (own != plan.hosts.end())
+      plan.own = {own->second.v4, meshPorts_, unrouted_, own->second.v6,
+                  ipv6Addresses(services_.tasks, own->first)};
     addRoutedPorts(routedPorts_, plan.own, plan.ports);
+    if (!plan.ports.empty())
+      plan.sources =
+          clientSources(parts_.dataPath.hosts(), parts_.nodes.self(), parts_.nodes.clusterId(),
+                        overlay::subnetsOf(parts_.networks.all()));
     plan.virtualIps = virtualNetworks(parts_.networks.all(), services_.tasks, parts_.nodes.self(),
                                       up, services_.answerers);
     plan.ended = std::exchange(ended_, {});

@@ -8,6 +8,7 @@
 #include "catalog/moving_name.h"
 #include "docker/short_id.h"
 #include "labels/decode.h"
+#include "labels/words.h"
 
 namespace ingress {
 namespace {
@@ -54,6 +55,7 @@ Targets targetsOf(std::vector<Holder> holders, const cluster::NodeId& self) {
   keepBest(holders);
   Targets targets;
   targets.isChosenBySource = first.isChosenBySource;
+  targets.keepsSource = first.keepsSource;
   for (const Holder& each : holders) {
     if (*each.host == self) {
       targets.here = true;
@@ -66,6 +68,11 @@ Targets targetsOf(std::vector<Holder> holders, const cluster::NodeId& self) {
 }
 
 }  // namespace
+
+bool keepsClientAddresses(const catalog::ContainerFacts& facts) {
+  const std::string* source = catalog::findLabel(facts.labels, "io.drover.publish.source");
+  return !source || !labels::equalIgnoringCase(labels::trimmed(*source), "nat");
+}
 
 Publication publicationOf(std::string_view id, const catalog::ContainerFacts& facts) {
   Publication publication;
@@ -96,6 +103,7 @@ Publication publicationOf(std::string_view id, const catalog::ContainerFacts& fa
   publication.onHost =
       policy.publishesOnHost || (policy.isTask && !policy.labels.contains("io.drover.publish"));
   publication.isChosenBySource = policy.isChosenBySource;
+  publication.keepsSource = keepsClientAddresses(facts);
   publication.prefersLocal = policy.prefersLocal || global.has_value();
   return publication;
 }

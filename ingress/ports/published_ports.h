@@ -39,8 +39,11 @@ struct Publication {
   bool onHost = false;        // no other host is to answer
   bool prefersLocal = false;  // a host that has one itself is to ask no other
   bool isChosenBySource = false;
+  bool keepsSource = false;
   bool operator==(const Publication&) const = default;
 };
+// Returns false if the container asks for source NAT.
+bool keepsClientAddresses(const catalog::ContainerFacts& facts);
 // Without ports if there are none.
 Publication publicationOf(std::string_view id, const catalog::ContainerFacts& facts);
 
@@ -55,6 +58,7 @@ struct Targets {
   // it; and how often each is chosen, beside the others.
   std::map<MeshTarget, uint32_t> tasks = {};
   bool isChosenBySource = false;  // each client always meets the same one
+  bool keepsSource = false;       // see client_sources.h
   bool operator==(const Targets&) const = default;
 };
 using SharedPorts = std::map<Port, Targets>;

@@ -6,17 +6,34 @@
 namespace ingress {
 namespace {
 
+std::map<overlay::Address, overlay::Address> ipv6AddressesOf(const ServiceTask& task) {
+  std::map<overlay::Address, overlay::Address> byV4;
+  for (const auto& [network, v4] : task.addresses) {
+    for (const auto& [same, v6] : task.addresses) {
+      if (same == network && v4.bits == 32 && v6.bits == 128) byV4.emplace(v4, v6);
+    }
+  }
+  return byV4;
+}
+
 // Where a task's port is asked for on the host `self`; nothing as long as there is no way.
-std::optional<MeshTarget> targetOf(const ServiceTask& task, uint16_t number,
+std::optional<MeshTarget> targetOf(const ServiceTask& task, uint16_t number, int bits,
                                    const cluster::NodeId& self, const MeshHosts& hosts,
                                    const MeshPorts& own) {
   if (task.host == self) {
     auto here = own.find(number);
-    return here == own.end() ? std::nullopt : std::optional(here->second);
+    if (here == own.end()) return std::nullopt;
+    if (bits == 32) return here->second;
+    const auto byV4 = ipv6AddressesOf(task);
+    const auto v6 = byV4.find(here->second.address);
+    if (v6 == byV4.end()) return std::nullopt;
+    return MeshTarget{v6->second, here->second.port};
   }
   auto host = hosts.find(task.host);
   if (host == hosts.end() || !host->second.v4) return std::nullopt;
-  return MeshTarget{*host->second.v4, number};
+  if (bits == 32) return MeshTarget{*host->second.v4, number};
+  if (!host->second.hasMeshPortsV6 || ipv6AddressesOf(task).empty()) return std::nullopt;
+  return MeshTarget{host->second.v6, number};
 }
 
 }  // namespace
@@ -31,8 +48,10 @@ std::set<MeshTarget> targetsOf(const ServiceTask& task, const Reach& reach,
                                const MeshPorts& own) {
   std::set<MeshTarget> targets;
   for (const auto& [port, number] : reach) {
-    if (std::optional<MeshTarget> target = targetOf(task, number, self, hosts, own))
-      targets.insert(*target);
+    for (int bits : {32, 128}) {
+      if (std::optional<MeshTarget> target = targetOf(task, number, bits, self, hosts, own))
+        targets.insert(*target);
+    }
   }
   return targets;
 }
@@ -61,13 +80,16 @@ void addServicePorts(const ServiceWorld& world, const cluster::NodeId& self,
     for (const ServicePort& each : published) {
       Targets targets;
       targets.isChosenBySource = each.isChosenBySource;
+      targets.keepsSource =
+          std::ranges::all_of(tasks, [](const auto& one) { return one.second->keepsSource; });
       std::map<MeshTarget, std::string> answering;  // and whose they are
       for (const auto& [id, task] : tasks) {
         auto reach = world.reach.find(*id);
         if (reach == world.reach.end()) continue;
         auto number = reach->second.find(each.target);
         if (number == reach->second.end()) continue;
-        std::optional<MeshTarget> target = targetOf(*task, number->second, self, hosts, own);
+        std::optional<MeshTarget> target =
+            targetOf(*task, number->second, each.port.bits, self, hosts, own);
         if (!target) continue;
         answering.emplace(*target, task->service);
         targets.here = targets.here || task->host == self;
@@ -82,6 +104,15 @@ void addServicePorts(const ServiceWorld& world, const cluster::NodeId& self,
       if (!targets.tasks.empty()) ports.try_emplace(each.port, std::move(targets));
     }
   }
+}
+
+std::map<overlay::Address, overlay::Address> ipv6Addresses(const ServiceTasks& tasks,
+                                                           const cluster::NodeId& self) {
+  std::map<overlay::Address, overlay::Address> byV4;
+  for (const auto& [id, task] : tasks) {
+    if (task.host == self) byV4.merge(ipv6AddressesOf(task));
+  }
+  return byV4;
 }
 
 void addRoutedPorts(const RoutedPorts& routed, const OwnMeshPorts& own, SharedPorts& ports) {

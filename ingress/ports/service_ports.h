@@ -34,6 +34,7 @@ struct ServiceTask {
   bool isWell = false;  // its healthcheck has passed, or it has none
   bool isChosenBySource = false;
   std::multimap<std::string, overlay::Address> addresses = {};  // by network
+  bool keepsSource = false;
   bool operator==(const ServiceTask&) const = default;
 };
 using ServiceTasks = std::map<std::string, ServiceTask>;  // by container
@@ -76,6 +77,10 @@ std::set<MeshTarget> targetsOf(const ServiceTask& task, const Reach& reach,
 void addServicePorts(const ServiceWorld& world, const cluster::NodeId& self,
                      const std::set<cluster::NodeId>& up, const MeshHosts& hosts,
                      const MeshPorts& own, SharedPorts& ports, PortHolders& holders);
+
+// Returns the IPv6 addresses of the tasks on `self`, by their IPv4 address on the same network.
+std::map<overlay::Address, overlay::Address> ipv6Addresses(const ServiceTasks& tasks,
+                                                           const cluster::NodeId& self);
 
 // Ports for UDP that labels lead to containers (balance/): where in the mesh, and how often each.
 using RoutedPorts = std::map<uint16_t, std::map<MeshTarget, uint32_t>>;

@@ -126,6 +126,7 @@ void DataPath::tellFacts() {
       if (found.mtu > 0) own_.mtu = std::clamp<uint32_t>(found.mtu, leastMtu, UINT16_MAX);
       if (measuredMtu_ > 0) own_.mtu = std::min(own_.mtu, measuredMtu_);
       own_.routes = std::move(found.routes);
+      own_.clients = std::move(found.clients);
     } catch (const std::exception& failed) {
       parts_.log.warn("cannot read this host's MTU and routes", {{"reason", failed.what()}});
     }
@@ -243,6 +244,8 @@ void DataPath::tell(const KernelReport& report) {
   done_ = report.done;
   bridged_ = report.bridged;
   tellParts(bridged_);
+  if (report.clients && std::exchange(own_.clients, *report.clients) != *report.clients)
+    parts_.records.put(meshRecord, encode(own_));
   if (report.wasFlushed) {
     fastPath_.clear();
     for (const auto& each : flushed_) each();
@@ -324,6 +327,7 @@ KernelPlan DataPath::plan() const {
     TunnelHost host{node.id, meshAddress(clusterId, node.id), *address, &parts_.index.of(node.id)};
     if (node.self) {
       self = host;
+      self.meshV4 = own_.addressV4;
       continue;
     }
     auto facts = hosts_.find(node.id);
@@ -378,6 +382,7 @@ KernelPlan DataPath::plan() const {
   plan.tunnels = wantedTunnels(networks, self, others, ports);
   if (!plan.isEncrypted)
     plan.tunnels[meshDevice] = openMesh(self, others, ports.plain, plan.meshMtu);
+  addClientTunnel(plan, self, others, ports);
   std::map<Address, Mac> sources = ownSources(networks, *self.containers);
   if (parts_.beingMade) sources.merge(parts_.beingMade());
   if (parts_.sandboxes) plan.sandboxes = parts_.sandboxes();

@@ -132,4 +132,31 @@ Tunnel openMesh(const TunnelHost& self, const std::vector<TunnelHost>& others, u
   return mesh;
 }
 
+void addClientTunnel(KernelPlan& plan, const TunnelHost& self,
+                     const std::vector<TunnelHost>& others, TunnelPorts ports) {
+  constexpr uint32_t leastMtuOfV6 = 1280;
+  const uint32_t mtu = plan.meshMtu - (plan.isEncrypted ? vxlanOverhead : 0);
+  if (!self.meshV4 || mtu < leastMtuOfV6) return;
+  // Inside WireGuard it uses IPv4, whose header is smaller.
+  const auto carrier = [&plan](const TunnelHost& host) {
+    return plan.isEncrypted ? *host.meshV4 : host.plain;
+  };
+  Tunnel& tunnel = plan.tunnels[clientDevice];
+  tunnel.vni = clientTunnelVni;
+  tunnel.port = plan.isEncrypted ? ports.encrypted : ports.plain;
+  tunnel.mtu = mtu;
+  tunnel.local = carrier(self);
+  tunnel.mac = macOfHost(self);
+  // Two nodes can have one IPv4 address for a moment, until one of them has drawn another.
+  std::set<Address> taken{*self.meshV4};
+  for (const TunnelHost& host : others) {
+    if (!host.meshV4 || !taken.insert(*host.meshV4).second) continue;
+    const Mac mac = macOfHost(host);
+    tunnel.hosts[mac] = carrier(host);
+    for (const Address& each : {*host.meshV4, host.mesh})
+      tunnel.answers[clientTunnelAddress(each)] = mac;
+    plan.returnPaths.push_back({mac, *host.meshV4, host.mesh});
+  }
+}
+
 }  // namespace overlay

@@ -8,7 +8,7 @@
 
 #include "catalog/container_index.h"
 #include "cluster/types.h"
-#include "overlay/kernel/tunnel.h"
+#include "overlay/kernel/kernel_plan.h"
 #include "overlay/model/network_directory.h"
 
 namespace overlay {
@@ -36,5 +36,10 @@ Tunnels wantedTunnels(const NetworkDirectory::All& networks, const TunnelHost& s
 // The mesh where nothing is encrypted: at no bridge, it leads to the hosts themselves.
 Tunnel openMesh(const TunnelHost& self, const std::vector<TunnelHost>& others, uint16_t port,
                 uint32_t mtu);
+
+// Adds the client tunnel and its return paths to a plan that has the mesh. A path that is too
+// narrow for IPv6 in the tunnel gets none.
+void addClientTunnel(KernelPlan& plan, const TunnelHost& self,
+                     const std::vector<TunnelHost>& others, TunnelPorts ports);
 
 }  // namespace overlay

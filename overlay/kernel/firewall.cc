@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "overlay/kernel/client_tunnel.h"
 #include "overlay/kernel/mesh.h"
 #include "overlay/model/service_address.h"
 
@@ -23,6 +24,11 @@ std::string setOf(const std::set<uint16_t>& ports) {
   return text + " }";
 }
 
+// The devices that lead to other hosts.
+std::string hostDevices() {
+  return std::string("{ \"") + meshDevice + "\", \"" + clientDevice + "\" }";
+}
+
 // Through the mesh comes what goes between containers, and what hosts ask of each other's published
 // ports. The former is not to be followed connection by connection once more on its way, nor is
 // that of networks that are not encrypted. Packets are asked for their port first, which costs
@@ -35,14 +41,15 @@ std::string meshRules(const FirewallPorts& ports, const PublishedPorts& publishe
   std::string rules = "chain raw_in {\ntype filter hook prerouting priority -300;\n";
   rules += tunnel + in + "notrack\n" + plain;
   // The device may carry what processes of this host ask of 127.0.0.1, and no other's.
-  rules += "ip daddr 127.0.0.0/8 " + in + "counter drop\n}\n";
+  rules += "ip daddr 127.0.0.0/8 iifname " + hostDevices() + " counter drop\n}\n";
   rules += "chain raw_out {\ntype filter hook output priority -300;\n";
   rules += tunnel + out + "notrack\n" + plain + "}\n";
   rules += "chain mesh_in {\n" + tunnel + "accept\n";
   if (!published.tcp.empty()) rules += "tcp dport " + setOf(published.tcp) + " accept\n";
   if (!published.udp.empty()) rules += "udp dport " + setOf(published.udp) + " accept\n";
   rules += "ct state established,related accept\nmeta l4proto ipv6-icmp accept\ncounter drop\n}\n";
-  rules += "chain mesh_forward {\n" + out + "tcp flags syn tcp option maxseg size set rt mtu\n";
+  rules += "chain mesh_forward {\ntcp flags syn oifname " + hostDevices() +
+           " tcp option maxseg size set rt mtu\n";
   return rules + "ct status dnat accept\ncounter drop\n}\n";
 }
 
@@ -98,7 +105,7 @@ RuleTable firewallRules(const FirewallPlan& plan) {
   rules += closedRules();
   rules += "chain input {\ntype filter hook input priority -10;\n";
   rules += "udp dport " + text(ports.encrypted) + " iifname != " + mesh + " counter drop\n";
-  rules += "iifname " + mesh + " jump mesh_in\n";
+  rules += "iifname " + hostDevices() + " jump mesh_in\n";
   rules += "udp dport " + text(ports.plain) + " iifname " + ours + " counter drop\n";
   for (int bits : {32, 128}) {
     std::string known = setOf(plan.hosts, bits);
@@ -121,7 +128,8 @@ RuleTable firewallRules(const FirewallPlan& plan) {
   rules += "iifname @bridges oifname @bridges jump apart\n";
   rules += "meta nfproto ipv4 oifname @closed4 jump closed\n";
   rules += "meta nfproto ipv6 oifname @closed6 jump closed\n";
-  rules += "iifname " + mesh + " jump mesh_forward\noifname " + mesh + " jump mesh_forward\n}\n";
+  rules += "iifname " + hostDevices() + " jump mesh_forward\n";
+  rules += "oifname " + hostDevices() + " jump mesh_forward\n}\n";
   rules += "chain output {\ntype filter hook output priority -10;\n";
   rules += "udp dport " + text(ports.encrypted) + " oifname != " + mesh + " counter drop\n}\n";
   RuleTable table{std::string("inet ") + firewallTable, std::move(rules), {}};

@@ -18,7 +18,7 @@ base::Fd openNotices(NoticesAbout about) {
                            isOfDevices ? NETLINK_ROUTE : NETLINK_NETFILTER));
   sockaddr_nl address{};
   address.nl_family = AF_NETLINK;
-  address.nl_groups = isOfDevices ? RTMGRP_LINK : 0;
+  address.nl_groups = isOfDevices ? RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV4_RULE : 0;
   if (!socket ||
       ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
     return {};

@@ -88,6 +88,38 @@ std::vector<RuleTable> wantedTables(const KernelPlan& plan, const BridgePorts& p
   return tables;
 }
 
+// The default bridge, and those that an engine names after a network's ID.
+bool isEngineBridge(const std::string& device) {
+  constexpr size_t nameSize = 15;
+  return device == "docker0" || (device.starts_with("br-") && device.size() == nameSize &&
+                                 device.find_first_not_of("0123456789abcdef", 3) == device.npos);
+}
+
+ClientFacts clientFacts(Netlink& netlink, bool hasTunnel) {
+  ClientFacts facts{hasTunnel};
+  for (const auto& [device, address] : netlink.addressesByDevice()) {
+    if (isEngineBridge(device)) {
+      if (facts.bridges.size() < maxRoutes) facts.bridges.push_back(*Subnet::parse(address.text()));
+    } else if (!device.starts_with(devicePrefix) && facts.addresses.size() < maxRoutes) {
+      facts.addresses.insert(address.first);
+    }
+  }
+  return facts;
+}
+
+// Returns whether this host can route replies to the other nodes.
+bool setUpClientTunnel(Netlink& netlink, const KernelPlan& plan, RuleTables& tables) {
+  const auto tunnel = plan.tunnels.find(clientDevice);
+  if (tunnel != plan.tunnels.end()) {
+    std::vector<Subnet> addresses = plan.meshAddresses;
+    for (Subnet& each : addresses) each.first = clientTunnelAddress(each.first);
+    netlink.setUpMesh(clientDevice, addresses, tunnel->second.mtu);
+  }
+  netlink.keepReturnPaths(plan.returnPaths);
+  putTables({returnRules(plan.returnPaths)}, tables);
+  return tunnel != plan.tunnels.end();
+}
+
 KernelReport carryOut(const KernelPlan& plan, KernelDone before) {
   KernelReport report;
   report.done = std::move(before);
@@ -149,7 +181,7 @@ KernelReport carryOut(const KernelPlan& plan, KernelDone before) {
     if (plan.isEncrypted) makeMesh(netlink, plan, report.done);
     Tunnels wanted;
     for (const auto& [name, tunnel] : plan.tunnels) {
-      if (name == meshDevice || devices.contains(tunnel.bridge)) wanted.emplace(name, tunnel);
+      if (tunnel.bridge.empty() || devices.contains(tunnel.bridge)) wanted.emplace(name, tunnel);
     }
     for (const auto& [name, tunnel] : wanted) report.bridged.insert(name);
     TunnelChanges changes = changesBetween(present, wanted);
@@ -162,6 +194,12 @@ KernelReport carryOut(const KernelPlan& plan, KernelDone before) {
       netlink.setUpMesh(meshDevice, plan.meshAddresses, plan.meshMtu);
     announce(changes.answers, wanted);
   });
+  // The rules of an earlier run know the nodes that this one has not heard from yet.
+  if (!plan.isPartial) {
+    bool hasTunnel = false;
+    attempt([&] { hasTunnel = setUpClientTunnel(netlink, plan, report.done.tables); });
+    attempt([&] { report.clients = clientFacts(netlink, hasTunnel); });
+  }
   if (plan.isEncrypted && plan.asksPeers) attempt([&] { report.peers = meshState().peers; });
   return report;
 }
@@ -184,9 +222,10 @@ KernelReport removeAll() {
     Netlink netlink;
     for (const auto& [name, tunnel] : netlink.tunnels()) netlink.removeDevice(name);
     netlink.keepRoutes({});
+    netlink.keepReturnPaths({});
     netlink.removeDevice(meshDevice);  // which ends wireguard-go
     netlink.removeDevice(serviceDevice);
-    std::vector<RuleTable> none{portRules({}, {})};
+    std::vector<RuleTable> none{portRules({}, {}), returnRules({})};
     for (const char* family : {"inet ", "bridge ", "netdev "})
       none.push_back({std::string(family) + firewallTable, {}, {}});
     RuleTables standing;
@@ -206,6 +245,8 @@ MeshFacts describe(const Address& address) {
   std::erase_if(facts.routes,
                 [](const auto& each) { return each.interface.starts_with(devicePrefix); });
   if (facts.routes.size() > maxRoutes) facts.routes.resize(maxRoutes);
+  // It has its address once a pass has set it up, and keeps it while droverd is stopped.
+  facts.clients = clientFacts(netlink, netlink.addressesByDevice().contains(clientDevice));
   return facts;
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "overlay/kernel/bridge_ports.h"
+#include "overlay/kernel/client_tunnel.h"
 #include "overlay/kernel/host_routes.h"
 #include "overlay/kernel/mesh.h"
 #include "overlay/kernel/nftables.h"
@@ -36,6 +37,7 @@ struct KernelPlan {
   bool asksPeers = false;  // how the mesh's peers are
   // Of every network; of one whose bridge is not here there is no tunnel.
   Tunnels tunnels;
+  std::vector<ReturnPath> returnPaths;  // if the client tunnel is among them
 };
 
 // What was done last, so that it is not done again.
@@ -49,8 +51,9 @@ struct KernelReport {
   std::vector<std::string> faults;  // what could not be done, and why
   std::map<std::string, MeshPeerState> peers;
   size_t changes = 0;
-  bool wasFlushed = false;        // rules of ours were gone
-  std::set<std::string> bridged;  // tunnels whose bridge is here
+  bool wasFlushed = false;             // rules of ours were gone
+  std::set<std::string> bridged;       // tunnels whose bridge is here
+  std::optional<ClientFacts> clients;  // empty if the pass did not find out
 };
 
 // What is done in the kernel; tests have another one.

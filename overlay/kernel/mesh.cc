@@ -96,7 +96,11 @@ std::string encode(const MeshFacts& facts) {
   if (facts.addressV4) json.member("addressV4", facts.addressV4->text());
   if (facts.dataPath) json.member("dataPath", facts.dataPath->text());
   if (!facts.parts.empty()) json.members("parts", facts.parts);
-  json.member("mtu", facts.mtu).object("routes");
+  json.object("clients").member("tunnel", facts.clients.hasTunnel).list("addresses");
+  for (const Address& each : facts.clients.addresses) json.value(each.text());
+  json.endList().list("bridges");
+  for (const Subnet& each : facts.clients.bridges) json.value(each.text());
+  json.endList().endObject().member("mtu", facts.mtu).object("routes");
   for (const MeshFacts::Route& each : facts.routes) json.member(each.to.text(), each.interface);
   return json.endObject().endObject().text();
 }
@@ -119,6 +123,14 @@ std::optional<MeshFacts> decodeMeshFacts(std::string_view record) {
   }
   facts.dataPath = Address::parse(base::text(json, "dataPath"));
   facts.parts = base::texts(json, "parts");
+  const rapidjson::Value& clients = base::child(json, "clients");
+  facts.clients.hasTunnel = facts.addressV4 && base::isTrue(clients, "tunnel");
+  for (const std::string& text : base::texts(clients, "addresses")) {
+    if (std::optional<Address> each = Address::parse(text)) facts.clients.addresses.insert(*each);
+  }
+  for (const std::string& text : base::texts(clients, "bridges")) {
+    if (std::optional<Subnet> each = Subnet::parse(text)) facts.clients.bridges.push_back(*each);
+  }
   const rapidjson::Value* routes = base::member(json, "routes");
   if (!routes || !routes->IsObject()) return facts;
   for (const auto& each : routes->GetObject()) {

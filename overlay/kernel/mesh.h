@@ -43,6 +43,14 @@ constexpr uint32_t wireguardOverheadV6 = 80;  // in IPv6
 uint32_t containerMtu(uint32_t path, bool encrypted, bool overV6);
 uint32_t meshMtu(uint32_t path, bool overV6);
 
+// What other nodes need to forward connections to a node without source NAT (client_tunnel.h).
+struct ClientFacts {
+  bool hasTunnel = false;
+  std::set<Address> addresses = {};  // of the host, which cannot be the source of such a connection
+  std::vector<Subnet> bridges = {};  // of the networks that only its engine has
+  bool operator==(const ClientFacts&) const = default;
+};
+
 // A node's record mesh/self.
 struct MeshFacts {
   std::string publicKey;      // base64, as wg(8) writes keys; empty: it has none
@@ -61,6 +69,7 @@ struct MeshFacts {
   std::vector<std::string> parts = {};
   // Where it receives container traffic, if not at its advertised address.
   std::optional<Address> dataPath = {};
+  ClientFacts clients = {};
   bool operator==(const MeshFacts&) const = default;
 };
 std::string encode(const MeshFacts& facts);

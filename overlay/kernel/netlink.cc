@@ -58,6 +58,11 @@ std::optional<Mac> macIn(nl_addr* given) {
   return mac;
 }
 
+// These VXLAN devices lead to hosts, and are at no bridge.
+bool isHostTunnel(const std::string& device) {
+  return device == meshDevice || device == clientDevice;
+}
+
 // ---- entries
 
 enum class Table {
@@ -204,16 +209,15 @@ Tunnel tunnelOf(nl_cache* links, rtnl_link* link) {
   return tunnel;
 }
 
-// Else what comes from the device for 127.0.0.1 is dropped. What is so already is not set again:
-// the kernel would tell of a change.
-void allowLocal(nl_sock* socket, const std::string& device) {
+// Turns on an IPv4 setting of a device. A setting that is on is not set again, because the kernel
+// would report a change.
+void turnOn(nl_sock* socket, const std::string& device, unsigned setting) {
   rtnl_link* found = nullptr;
   check(rtnl_link_get_kernel(socket, 0, device.c_str(), &found), "device " + device);
   Link known(found), change(rtnl_link_alloc());
-  uint32_t isAllowed = 0;
-  if (rtnl_link_inet_get_conf(found, IPV4_DEVCONF_ROUTE_LOCALNET, &isAllowed) == 0 && isAllowed)
-    return;
-  rtnl_link_inet_set_conf(change.get(), IPV4_DEVCONF_ROUTE_LOCALNET, 1);
+  uint32_t isOn = 0;
+  if (rtnl_link_inet_get_conf(found, setting, &isOn) == 0 && isOn) return;
+  rtnl_link_inet_set_conf(change.get(), setting, 1);
   check(rtnl_link_change(socket, known.get(), change.get(), 0), "settings of " + device);
 }
 
@@ -256,7 +260,7 @@ Tunnels Netlink::tunnels() {
   each<rtnl_link>(links(), [&](rtnl_link* link) {
     const char* type = rtnl_link_get_type(link);
     std::string name = rtnl_link_get_name(link);
-    if (!type || std::string_view(type) != "vxlan" || (!isTunnelName(name) && name != meshDevice))
+    if (!type || std::string_view(type) != "vxlan" || (!isTunnelName(name) && !isHostTunnel(name)))
       return;
     byIndex[rtnl_link_get_ifindex(link)] = &(tunnels[name] = tunnelOf(links_.get(), link));
   });
@@ -306,12 +310,12 @@ std::vector<std::string> Netlink::change(const TunnelChanges& changes) {
   for (const TunnelChanges::Entry& each : changes.lostAnswers)
     attempt([&] { drop(socket, Table::answers, each); });
   for (const TunnelChanges::Entry& each : changes.lostHosts) {
-    if (each.device != meshDevice) attempt([&] { drop(socket, Table::ports, each); });
+    if (!isHostTunnel(each.device)) attempt([&] { drop(socket, Table::ports, each); });
     attempt([&] { drop(socket, Table::hosts, each); });
   }
   for (const TunnelChanges::Entry& each : changes.hosts) {
     attempt([&] { put(socket, Table::hosts, each); });
-    if (each.device != meshDevice) attempt([&] { put(socket, Table::ports, each); });
+    if (!isHostTunnel(each.device)) attempt([&] { put(socket, Table::ports, each); });
   }
   for (const TunnelChanges::Entry& each : changes.answers)
     attempt([&] { put(socket, Table::answers, each); });
@@ -345,6 +349,19 @@ std::set<Address> Netlink::addresses() {
   return found;
 }
 
+std::multimap<std::string, Subnet> Netlink::addressesByDevice() {
+  nl_cache* addresses = nullptr;
+  check(rtnl_addr_alloc_cache(socket_.get(), &addresses), "list of addresses");
+  std::multimap<std::string, Subnet> found;
+  each<rtnl_addr>(Cache(addresses), [&](rtnl_addr* each) {
+    const std::optional<Address> address = addressOf(rtnl_addr_get_local(each));
+    if (address && rtnl_addr_get_scope(each) == RT_SCOPE_UNIVERSE)
+      found.emplace(nameOf(links().get(), rtnl_addr_get_ifindex(each)),
+                    Subnet{*address, rtnl_addr_get_prefixlen(each)});
+  });
+  return found;
+}
+
 // False if the kernel has no such devices.
 bool Netlink::makeDevice(const std::string& name, const char* type) {
   if (::if_nametoindex(name.c_str()) != 0) return true;
@@ -366,7 +383,9 @@ void Netlink::setUpMesh(const std::string& name, const std::vector<Subnet>& addr
                         uint32_t mtu) {
   dropOtherAddresses(socket_.get(), indexOf(name), addresses);
   setUp(socket_.get(), name, addresses, mtu);
-  allowLocal(socket_.get(), name);
+  turnOn(socket_.get(), name, IPV4_DEVCONF_ROUTE_LOCALNET);
+  // The reverse-path filter then looks the client up in the table of its entry node.
+  if (name == clientDevice) turnOn(socket_.get(), name, IPV4_DEVCONF_SRC_VMARK);
 }
 
 void Netlink::routeLocal(const std::set<Address>& addresses) {
@@ -376,7 +395,7 @@ void Netlink::routeLocal(const std::set<Address>& addresses) {
       if (route.to.contains(each)) devices.insert(route.interface);
     }
   }
-  for (const std::string& each : devices) allowLocal(socket_.get(), each);
+  for (const std::string& each : devices) turnOn(socket_.get(), each, IPV4_DEVCONF_ROUTE_LOCALNET);
 }
 
 void Netlink::makeLocal(const std::string& name, const std::set<Address>& addresses,

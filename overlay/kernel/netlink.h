@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "overlay/kernel/client_tunnel.h"
 #include "overlay/kernel/host_routes.h"
 #include "overlay/kernel/mesh.h"
 #include "overlay/kernel/tunnel.h"
@@ -69,6 +70,8 @@ class Netlink {
   Interface interfaceOf(const Address& address);
   // All that this host has, on whichever device.
   std::set<Address> addresses();
+  // By device, the global addresses of this host, each with its prefix length.
+  std::multimap<std::string, Subnet> addressesByDevice();
   // Of the main table, without the default routes.
   std::vector<MeshFacts::Route> routes();
 
@@ -92,6 +95,8 @@ class Netlink {
   // Has these routes, and no others of ours, unless they are to be kept. Each needs its device, and
   // this host its source.
   void keepRoutes(const HostRoutes& wanted, bool keepsOthers = false);
+  // Has the routing rules and tables of these paths, and no others of ours.
+  void keepReturnPaths(const std::vector<ReturnPath>& paths);
   // Nothing happens if there is no such device.
   void removeDevice(const std::string& name);
 

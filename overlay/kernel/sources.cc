@@ -9,10 +9,7 @@
 #include "overlay/kernel/firewall.h"
 
 namespace overlay {
-namespace {
 
-// Without those that are inside another one, as networks of two halves of a cluster may be: a set
-// of nft takes none that overlap.
 std::vector<Subnet> widest(std::vector<Subnet> all) {
   auto comesFirst = [](const Subnet& one, const Subnet& other) {
     return std::tie(one.first, one.prefix) < std::tie(other.first, other.prefix);
@@ -24,8 +21,6 @@ std::vector<Subnet> widest(std::vector<Subnet> all) {
   }
   return kept;
 }
-
-}  // namespace
 
 std::optional<Mac> sourceMac(const Network& network, const Address& address) {
   const Pool* pool = network.pool(address.bits);

@@ -22,6 +22,9 @@ std::map<Address, Mac> ownSources(const NetworkDirectory::All& networks,
 // it.
 std::optional<Mac> sourceMac(const Network& network, const Address& address);
 
+// Without those that are inside another one, as networks of two halves of a cluster may be: a set
+// of nft takes none that overlap.
+std::vector<Subnet> widest(std::vector<Subnet> all);
 // Returns the subnets of all networks, without those that lie inside another one.
 std::vector<Subnet> subnetsOf(const NetworkDirectory::All& networks);
 

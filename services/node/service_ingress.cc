@@ -26,7 +26,9 @@ ingress::ServicePorts portsOf(const ServiceDirectory& directory) {
     bool bySource = isChosenBySource(service.spec);
     for (const ServicePort& each : service.ports) {
       bool isShared = !each.onHost && each.published && each.protocol != "sctp";
-      if (isShared) all[id].push_back({{32, each.protocol, each.published}, each.target, bySource});
+      if (!isShared) continue;
+      for (const int bits : {32, 128})
+        all[id].push_back({{bits, each.protocol, each.published}, each.target, bySource});
     }
   }
   return all;

@@ -60,18 +60,20 @@ Test(port_rules, the_chain_that_docker_leaves_to_others_lets_the_mesh_through) {
   using Calls = std::vector<std::vector<std::string>>;
   const std::string in = "-A DOCKER-USER -i drv-wg -j ACCEPT\n";
   const std::string out = "-A DOCKER-USER -o drv-wg -j ACCEPT\n";
-  const std::string own = "-N DOCKER-USER\n-A DOCKER-USER -s 10.0.0.9/32 -j DROP\n";
+  const std::string own =
+      "-N DOCKER-USER\n-A DOCKER-USER -s 10.0.0.9/32 -j DROP\n"
+      "-A DOCKER-USER -i drv-clients -j ACCEPT\n-A DOCKER-USER -o drv-clients -j ACCEPT\n";
   auto insert = [](const char* place, const char* direction) {
     return std::vector<std::string>{"-I",     "DOCKER-USER", place,   direction,
                                     "drv-wg", "-j",          "ACCEPT"};
   };
-  cr_expect(missingAccepts(own) == (Calls{insert("2", "-i"), insert("3", "-o")}));
+  cr_expect(missingAccepts(own) == (Calls{insert("4", "-i"), insert("5", "-o")}));
   cr_expect(missingAccepts(own + "-A DOCKER-USER -j RETURN\n") ==
-            (Calls{insert("2", "-i"), insert("3", "-o")}));
-  cr_expect(missingAccepts(own + in) == Calls{insert("3", "-o")});
+            (Calls{insert("4", "-i"), insert("5", "-o")}));
+  cr_expect(missingAccepts(own + in) == Calls{insert("5", "-o")});
   cr_expect(missingAccepts(own + in + out).empty());
-  cr_expect_eq(ownAccepts(own + in + out + in).size(), 3);
-  cr_expect(ownAccepts(own).empty());
+  cr_expect_eq(ownAccepts(own + in + out + in).size(), 5);
+  cr_expect(ownAccepts("-A DOCKER-USER -s 10.0.0.9/32 -j DROP\n").empty());
 }
 
 Test(port_rules, connections_to_who_is_gone_are_known) {

@@ -1,0 +1,74 @@
+#include "overlay/kernel/client_tunnel.h"
+
+#include <string>
+
+#include "overlay/kernel/firewall.h"
+#include "overlay/kernel/mesh.h"
+
+namespace overlay {
+namespace {
+
+// The mesh is subnet 0 of the cluster's IPv6 prefix, and the tunnel is subnet 1.
+constexpr Address::Number clientSubnetBit = Address::Number{1} << (128 - meshPrefix);
+
+}  // namespace
+
+Address clientTunnelAddress(const Address& mesh) {
+  if (mesh.bits == 32) return clientSubnetV4.at(meshSubnetV4.placeOf(mesh));
+  return {128, mesh.number | clientSubnetBit};
+}
+
+Address meshAddressBehind(const Address& address, const Address& anyMeshV6) {
+  if (clientSubnetV4.contains(address)) return meshSubnetV4.at(clientSubnetV4.placeOf(address));
+  const bool isInTunnel =
+      address.bits == 128 &&
+      (address.number ^ clientTunnelAddress(anyMeshV6).number) < clientSubnetBit;
+  return isInTunnel ? Address{128, address.number ^ clientSubnetBit} : address;
+}
+
+uint32_t ReturnPath::mark() const {
+  return returnMarkBase | static_cast<uint32_t>(meshSubnetV4.placeOf(meshV4));
+}
+
+RuleTable returnRules(const std::vector<ReturnPath>& paths) {
+  RuleTable table{std::string("inet ") + firewallTable + "_clients", {}, {}};
+  if (paths.empty()) return table;
+  const auto mapOf = [&paths](const auto& element) {
+    std::string text;
+    for (const ReturnPath& each : paths) text += (text.empty() ? " map { " : ", ") + element(each);
+    return text + " }\n";
+  };
+  const auto byMac = [&mapOf](uint32_t bits) {
+    return "ether saddr" + mapOf([bits](const ReturnPath& each) {
+             return textOf(each.mac) + " : " + std::to_string(each.mark() & bits);
+           });
+  };
+  const auto byMark = [&mapOf](Address ReturnPath::*mesh) {
+    return "ct mark" + mapOf([mesh](const ReturnPath& each) {
+             return std::to_string(each.mark()) + " : " + clientTunnelAddress(each.*mesh).text();
+           });
+  };
+  const std::string device = std::string("\"") + clientDevice + "\" ";
+  const std::string isMarked =
+      "ct mark & " + std::to_string(returnMarkMask) + " == " + std::to_string(returnMarkBase) + " ";
+  std::string& rules = table.rules;
+  // A client may use one source port for two nodes. The zones keep those connections apart.
+  rules += "chain zones {\ntype filter hook prerouting priority -300;\n";
+  rules += "iifname " + device + "ct original zone set " + byMac(~returnMarkMask) + "}\n";
+  // Requests carry the mark too, so that the reverse-path filter finds the route to the client.
+  rules += "chain prerouting {\ntype filter hook prerouting priority -150;\n";
+  rules += "iifname " + device + "ct state new ct mark set " + byMac(UINT32_MAX);
+  rules += isMarked + "meta mark set ct mark\n}\n";
+  rules += "chain output {\ntype route hook output priority -150;\n";
+  rules += isMarked + "ct direction reply meta mark set ct mark\n}\n";
+  // The engine's userland proxy hides the client anyway, and this host may have no route to it.
+  rules += "chain input {\ntype nat hook input priority 100;\n";
+  rules += "iifname " + device + "meta nfproto ipv4 snat ip to " + byMark(&ReturnPath::meshV4);
+  rules += "iifname " + device + "meta nfproto ipv6 snat ip6 to " + byMark(&ReturnPath::meshV6);
+  // The VXLAN packet would inherit the mark, and be routed back into the tunnel.
+  rules += "}\nchain postrouting {\ntype filter hook postrouting priority 200;\n";
+  rules += "oifname " + device + "meta mark set 0\n}\n";
+  return table;
+}
+
+}  // namespace overlay
