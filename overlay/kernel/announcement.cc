@@ -9,11 +9,11 @@
 
 #include <cerrno>
 #include <cstdint>
-#include <initializer_list>
 #include <string_view>
 #include <system_error>
 
 #include "base/fd.h"
+#include "overlay/kernel/packet_bytes.h"
 
 namespace overlay {
 namespace {
@@ -22,34 +22,6 @@ namespace {
 constexpr std::string_view allNodes("\xff\x02\0\0\0\0\0\0\0\0\0\0\0\0\0\x01", 16);
 constexpr std::string_view allNodesMac("\x33\x33\0\0\0\x01", 6);
 constexpr char hopLimit = '\xff';  // others are not believed
-
-std::string bytes(std::initializer_list<uint16_t> numbers) {
-  std::string text;
-  for (uint16_t each : numbers)
-    text.append({static_cast<char>(each >> 8), static_cast<char>(each & 0xff)});
-  return text;
-}
-
-std::string bytes(const Mac& mac) {
-  return {mac.begin(), mac.end()};
-}
-
-std::string bytes(const Address& address) {
-  std::string text;
-  for (int shift = address.bits - 8; shift >= 0; shift -= 8)
-    text.push_back(static_cast<char>(address.number >> shift));
-  return text;
-}
-
-// The Internet checksum (RFC 1071) of an even number of bytes.
-uint16_t checksum(std::string_view data) {
-  uint32_t sum = 0;
-  for (size_t i = 0; i + 1 < data.size(); i += 2)
-    sum += static_cast<uint32_t>(static_cast<uint8_t>(data[i]) << 8 |
-                                 static_cast<uint8_t>(data[i + 1]));
-  while (sum >> 16) sum = (sum & 0xffff) + (sum >> 16);
-  return static_cast<uint16_t>(~sum);
-}
 
 std::string neighborAdvertisement(const Address& address, const Mac& mac) {
   constexpr uint16_t overrides = 0x2000, targetMac = ND_OPT_TARGET_LINKADDR << 8 | 1;
