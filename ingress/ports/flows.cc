@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "ingress/ports/resets.h"
 #include "overlay/kernel/libnl.h"
 #include "overlay/kernel/mesh.h"
 #include "overlay/kernel/netlink.h"
@@ -143,6 +144,31 @@ void dropFlows(const std::function<bool(const Flow& flow)>& isStale) {
   for (const Note& each : stale) {
     int result = deleteByReplyTuple(socket.get(), each.get());
     if (result != -NLE_OBJ_NOTFOUND) check(result, "removal of a conntrack entry");
+  }
+}
+
+void endConnections(const std::function<bool(const overlay::Address& server)>& isGone) {
+  std::vector<Note> ending;
+  const Socket socket = eachNote([&](Note note) {
+    const std::optional<overlay::Address> server =
+        overlay::addressOf(nfnl_ct_get_src(note.get(), 1));
+    const uint8_t state = nfnl_ct_get_tcp_state(note.get());
+    // A SYN is sent again, and then reaches another server.
+    const bool isOpen = state >= TCP_CONNTRACK_SYN_RECV && state <= TCP_CONNTRACK_LAST_ACK;
+    if (nfnl_ct_get_proto(note.get()) == IPPROTO_TCP && isOpen && server && isGone(*server))
+      ending.push_back(std::move(note));
+  });
+  const std::set<overlay::Address> own = overlay::Netlink().addresses();
+  for (const Note& each : ending) {
+    const MeshTarget client{*overlay::addressOf(nfnl_ct_get_src(each.get(), 0)),
+                            nfnl_ct_get_src_port(each.get(), 0)};
+    const MeshTarget asked{*overlay::addressOf(nfnl_ct_get_dst(each.get(), 0)),
+                           nfnl_ct_get_dst_port(each.get(), 0)};
+    if (own.contains(client.address)) {
+      abortSocket(client, asked);
+    } else if (own.contains(asked.address) && deleteByReplyTuple(socket.get(), each.get()) >= 0) {
+      provokeReset(client, asked);
+    }
   }
 }
 

@@ -28,4 +28,8 @@ bool isStale(const Flow& flow, const SharedPorts& ports, const PortHolders& hold
 // Removes the notes of those of which `isStale` says so. Blocks. Throws overlay::KernelError.
 void dropFlows(const std::function<bool(const Flow& flow)>& isStale);
 
+// Ends the TCP connections that this host has opened or forwarded to a server for which `isGone`
+// returns true. Blocks. Throws overlay::KernelError.
+void endConnections(const std::function<bool(const overlay::Address& server)>& isGone);
+
 }  // namespace ingress

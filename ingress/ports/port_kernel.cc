@@ -87,6 +87,12 @@ PortsDone carryOut(const PortPlan& plan, PortsDone before) {
     bool isFirst = before.rules.empty() || before.rules == noPortRules();
     if (!hasNone && (isFirst || plan.isDoubtful)) changeUserChain(missingAccepts);
     if (isNew || plan.isDoubtful) admitTasks(ports);
+    if (!std::ranges::includes(before.cutOff, plan.cutOff, std::less<>())) {
+      endConnections([&](const overlay::Address& server) {
+        return plan.cutOff.contains(overlay::meshAddressBehind(server, plan.own.addressV6));
+      });
+    }
+    done.cutOff = plan.cutOff;
     bool isOther = isNew || done.holders != before.holders;
     bool hasStale = mayHaveStaleFlows(before, done.holders, ports) ||
                     hasLostTasks(before.virtualIps, plan.virtualIps);

@@ -24,6 +24,8 @@ struct PortPlan {
   ClientSources sources;
   VirtualNetworks virtualIps;
   std::set<MeshTarget> ended;  // tasks, since the last one
+  // The mesh addresses of the hosts that are cut off, and the addresses of their tasks.
+  std::set<overlay::Address> cutOff;
   cluster::NodeId self;
   // Not all is known yet, as after a start: what is there already stays.
   bool isPartial = false;
@@ -37,8 +39,9 @@ struct PortsDone {
   PortHolders holders;
   SharedPorts ports;
   VirtualNetworks virtualIps;
-  TakenPorts taken;                 // which this host's own processes have
-  std::vector<std::string> faults;  // what could not be done, and why
+  TakenPorts taken;                        // which this host's own processes have
+  std::vector<std::string> faults;         // what could not be done, and why
+  std::set<overlay::Address> cutOff = {};  // the connections to these have been ended
 };
 
 struct PortKernel {

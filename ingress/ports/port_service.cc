@@ -58,6 +58,7 @@ void PortService::follow(catalog::RecordFeed& feed) {
     if (!network.virtualIps.empty() || !done_.virtualIps.empty() || !done_.ports.empty())
       controller_.wake();
   });
+  parts_.dataPath.onCutOff([this] { controller_.wake(); });
   parts_.dataPath.onFlush([this] {
     rulesSeenAt_ = {};
     controller_.wake();
@@ -176,30 +177,48 @@ std::string PortService::addressOf(const cluster::NodeId& host) const {
   return isThere ? known->second.addressV4->text() : std::string();
 }
 
+PortPlan PortService::plan() {
+  const cluster::NodeId self = parts_.nodes.self();
+  const std::set<cluster::NodeId> up = nodesUp(), cutOff = parts_.dataPath.cutOff();
+  PortPlan plan;
+  plan.self = self;
+  plan.hosts = meshHosts();
+  // A host that is cut off serves nothing, even where no other one does.
+  Publications publications = publications_;
+  std::erase_if(publications, [&](const auto& each) { return cutOff.contains(each.second.first); });
+  ServiceWorld services = services_;
+  std::erase_if(services.tasks, [&](const auto& each) {
+    if (!cutOff.contains(each.second.host)) return false;
+    for (const auto& [name, address] : each.second.addresses) {
+      const overlay::Network* network = parts_.networks.find(name);
+      if (network && network->ownerOf(address) == each.second.host) plan.cutOff.insert(address);
+    }
+    return true;
+  });
+  for (const auto& [id, host] : plan.hosts) {
+    if (cutOff.contains(id)) plan.cutOff.insert({host.v4.value_or(host.v6), host.v6});
+  }
+  plan.ports = sharedPorts(publications, self, up);
+  plan.holders = portHolders(publications, up);
+  addServicePorts(services, self, up, plan.hosts, meshPorts_, plan.ports, plan.holders);
+  if (const auto own = plan.hosts.find(self); own != plan.hosts.end())
+    plan.own = {own->second.v4, meshPorts_, unrouted_, own->second.v6,
+                ipv6Addresses(services.tasks, self)};
+  addRoutedPorts(routedPorts_, plan.own, plan.ports);
+  if (!plan.ports.empty())
+    plan.sources = clientSources(parts_.dataPath.hosts(), self, parts_.nodes.clusterId(),
+                                 overlay::subnetsOf(parts_.networks.all()));
+  plan.virtualIps =
+      virtualNetworks(parts_.networks.all(), services.tasks, self, up, services.answerers);
+  plan.ended = std::exchange(ended_, {});
+  plan.isPartial = !parts_.dataPath.isSynced();
+  return plan;
+}
+
 base::Task<> PortService::reconcile() {
   std::function<PortsDone()> job = parts_.kernel.removeAll;
   if (isActive_) {
-    const std::set<cluster::NodeId> up = nodesUp();
-    PortPlan plan;
-    plan.ports = sharedPorts(publications_, parts_.nodes.self(), up);
-    plan.holders = portHolders(publications_, up);
-    plan.hosts = meshHosts();
-    addServicePorts(services_, parts_.nodes.self(), up, plan.hosts, meshPorts_, plan.ports,
-                    plan.holders);
-    auto own = plan.hosts.find(parts_.nodes.self());
-    if (own != plan.hosts.end())
-      plan.own = {own->second.v4, meshPorts_, unrouted_, own->second.v6,
-                  ipv6Addresses(services_.tasks, own->first)};
-    addRoutedPorts(routedPorts_, plan.own, plan.ports);
-    if (!plan.ports.empty())
-      plan.sources =
-          clientSources(parts_.dataPath.hosts(), parts_.nodes.self(), parts_.nodes.clusterId(),
-                        overlay::subnetsOf(parts_.networks.all()));
-    plan.virtualIps = virtualNetworks(parts_.networks.all(), services_.tasks, parts_.nodes.self(),
-                                      up, services_.answerers);
-    plan.ended = std::exchange(ended_, {});
-    plan.self = parts_.nodes.self();
-    plan.isPartial = !parts_.dataPath.isSynced();
+    PortPlan plan = this->plan();
     if (plan.isPartial) controller_.wakeAt(parts_.dataPath.syncDeadline());
     plan.now = parts_.loop.now();
     plan.isDoubtful = plan.now >= rulesSeenAt_ + rulesEvery;

@@ -56,6 +56,7 @@ class PortService {
   void forgetTask(const cluster::NodeId& owner, const std::string& id, bool hasEnded = true);
   std::set<cluster::NodeId> nodesUp() const;
   MeshHosts meshHosts() const;
+  PortPlan plan();
   base::Task<> reconcile();
   base::Task<> checkListeners();
   void tell(const PortsDone& done);

@@ -47,12 +47,16 @@ bool isV6(const std::string& address) {
 
 DataPath::DataPath(Parts parts)
     : parts_(std::move(parts)),
-      probes_(parts_,
-              [this] {
-                lookAtWays();
-                tellWarnings();
-                rotateKeys();
-              }),
+      probes_(
+          parts_,
+          [this] {
+            lookAtWays();
+            tellWarnings();
+            rotateKeys();
+          },
+          [this] {
+            for (const auto& each : cutOffListeners_) each();
+          }),
       work_(parts_,
             {.name = "overlay",
              .runsOn = parts_.settings.spanningNetworks ? catalog::RunsOn::everyHost
@@ -108,7 +112,7 @@ void DataPath::exited() {
   measuredMtu_ = 0;
   done_ = {};
   fastPath_.clear();
-  probes_.ask({}, 0);
+  probes_.ask({}, {}, 0);
 }
 
 void DataPath::tellFacts() {
@@ -218,16 +222,26 @@ base::Task<> DataPath::speedUp() {
 
 // The hosts that the mesh should reach.
 void DataPath::probe(const KernelPlan& plan) {
-  std::set<Address> peers;
+  std::set<Address> peers, down;
   std::string clusterId = parts_.nodes.clusterId();
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     auto facts = hosts_.find(each.id);
-    bool isReached = !each.self && each.up && facts != hosts_.end();
-    if (isReached) peers.insert(meshAddress(clusterId, each.id));
+    if (!each.self && facts != hosts_.end())
+      (each.up ? peers : down).insert(meshAddress(clusterId, each.id));
   }
   meshOverhead_ = pathMtu() - plan.meshMtu;
   meshPort_ = plan.isEncrypted ? parts_.settings.wireguardPort : parts_.settings.vxlanPort + 1;
-  probes_.ask(peers, plan.meshMtu);
+  probes_.ask(peers, down, plan.meshMtu);
+}
+
+std::set<cluster::NodeId> DataPath::cutOff() const {
+  std::set<cluster::NodeId> nodes;
+  const std::set<Address> silent = probes_.table().cutOff();
+  for (const auto& [id, facts] : hosts_) {
+    if (!silent.empty() && silent.contains(meshAddress(parts_.nodes.clusterId(), id)))
+      nodes.insert(id);
+  }
+  return nodes;
 }
 
 // Others cannot know by a name alone which of several networks it is that this host has.

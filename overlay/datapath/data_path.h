@@ -60,6 +60,9 @@ class DataPath {
   void changed() { work_.wake(); }
   // Called when somebody has removed our rules from the kernel, and probably not ours alone.
   void onFlush(std::function<void()> listener) { flushed_.push_back(std::move(listener)); }
+  // Returns the nodes that are down and whose host does not respond through the mesh either.
+  std::set<cluster::NodeId> cutOff() const;
+  void onCutOff(std::function<void()> listener) { cutOffListeners_.push_back(std::move(listener)); }
   // The smallest packet that all hosts can send to each other, as far as they have told.
   uint32_t pathMtu() const;
   // What each node tells of its way to the others, by node.
@@ -109,7 +112,7 @@ class DataPath {
   std::map<cluster::NodeId, MeshFacts> hosts_;
   KernelDone done_;
   base::milliseconds lastTook_{0};  // to look at the kernel, and to change it
-  std::vector<std::function<void()>> flushed_;
+  std::vector<std::function<void()>> flushed_, cutOffListeners_;
   std::vector<WayListener> wayListeners_;
   std::map<cluster::NodeId, ProbeTable::Way> ways_;  // as they were told of
   int meshPort_ = 0;                                 // UDP, by which its packets go

@@ -27,6 +27,7 @@ std::vector<uint32_t> ProbeTable::sizesFor(const Address& peer, base::Time now) 
 
 void ProbeTable::heard(const Address& peer, uint32_t size, std::chrono::microseconds roundTrip,
                        base::Time now) {
+  if (auto down = unanswered_.find(peer); down != unanswered_.end()) down->second = 0;
   if (!since_.contains(peer)) return;
   Answer& answer = answers_[peer];
   answer.bySize[size] = now;
@@ -62,6 +63,29 @@ std::optional<std::chrono::microseconds> ProbeTable::roundTrip(const Address& pe
   auto answer = answers_.find(peer);
   if (answer == answers_.end() || !answer->second.bySize.contains(0)) return std::nullopt;
   return answer->second.roundTrip;
+}
+
+void ProbeTable::setDown(const std::set<Address>& hosts) {
+  std::erase_if(unanswered_, [&](const auto& each) { return !hosts.contains(each.first); });
+  for (const Address& each : hosts) unanswered_.try_emplace(each, 0);
+}
+
+std::vector<Address> ProbeTable::probeDown() {
+  std::vector<Address> hosts;
+  for (auto& [host, count] : unanswered_) {
+    count++;
+    hosts.push_back(host);
+  }
+  return hosts;
+}
+
+std::set<Address> ProbeTable::cutOff() const {
+  std::set<Address> hosts;
+  // The latest probe may still be on its way.
+  for (const auto& [host, count] : unanswered_) {
+    if (count > cutOffAfter) hosts.insert(host);
+  }
+  return hosts;
 }
 
 }  // namespace overlay

@@ -16,6 +16,9 @@ namespace overlay {
 
 // Every host is asked this often, and silent when it has not answered for so long.
 constexpr base::milliseconds probeEvery(2'000), probePatience(7'000);
+// The host of a node that is down is probed more often, and is cut off after this many losses.
+constexpr base::milliseconds probeDownEvery(250);
+constexpr unsigned cutOffAfter = 4;
 
 class ProbeTable {
  public:
@@ -42,6 +45,12 @@ class ProbeTable {
   // Of its last answer; nothing if there was none.
   std::optional<std::chrono::microseconds> roundTrip(const Address& peer) const;
 
+  // The hosts whose node is down. One that still responds has lost only its droverd.
+  void setDown(const std::set<Address>& hosts);
+  // Returns those hosts, and counts a probe to each.
+  std::vector<Address> probeDown();
+  std::set<Address> cutOff() const;
+
  private:
   struct Answer {
     std::map<uint32_t, base::Time> bySize;
@@ -52,6 +61,7 @@ class ProbeTable {
   uint32_t largest_ = 0;
   std::map<Address, base::Time> since_;  // when each was asked first
   std::map<Address, Answer> answers_;
+  std::map<Address, uint64_t> unanswered_;  // probes in a row, by host whose node is down
 };
 
 }  // namespace overlay

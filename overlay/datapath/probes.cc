@@ -57,21 +57,27 @@ base::Fd echoSocket() {
 
 }  // namespace
 
-Probes::Probes(const catalog::Runtime& runtime, std::function<void()> looked)
+Probes::Probes(const catalog::Runtime& runtime, std::function<void()> looked,
+               std::function<void()> cutOffChanged)
     : loop_(runtime.loop),
       log_(runtime.log),
       looked_(std::move(looked)),
+      cutOffChanged_(std::move(cutOffChanged)),
       controller_(runtime, {.name = "overlay-probes", .runsOn = catalog::RunsOn::demand},
-                  [this] { askAll(); }) {}
+                  [this] { askAll(); }),
+      downProbes_(runtime, {.name = "overlay-down-probes", .runsOn = catalog::RunsOn::demand},
+                  [this] { askDown(); }) {}
 
-void Probes::ask(const std::set<Address>& peers, uint32_t mtu) {
+void Probes::ask(const std::set<Address>& peers, const std::set<Address>& down, uint32_t mtu) {
   table_.setPeers(peers, mtu, loop_.now());
-  mtu_ = mtu;
-  if (peers.empty()) {
+  table_.setDown(down);
+  compareCutOff();
+  if (peers.empty() && down.empty()) {
     controller_.cancelTasks();
     socket_ = {};
     return;
   }
+  if (!down.empty()) downProbes_.wakeAfter(probeDownEvery);
   if (socket_) return;
   socket_ = echoSocket();
   if (!socket_) {
@@ -86,25 +92,39 @@ void Probes::ask(const std::set<Address>& peers, uint32_t mtu) {
 void Probes::askAll() {
   if (!socket_) return;
   controller_.wakeAfter(probeEvery);
-  std::vector<char> packet(std::max<size_t>(mtu_, ipHead + sizeof(Question)) - ipHead);
   number_++;
   for (const auto& [peer, since] : table_.peers()) {
-    sockaddr_in6 to = socketAddress(peer);
-    for (uint32_t size : table_.sizesFor(peer, loop_.now())) {
-      Question question;
-      question.head.icmp6_type = ICMP6_ECHO_REQUEST;
-      question.head.icmp6_id = htons(ourNumber());
-      question.head.icmp6_seq = htons(number_);
-      question.askedAt = loop_.readClock();
-      question.size = size;
-      std::memcpy(packet.data(), &question, sizeof question);
-      // Whether it could be sent the answer tells.
-      ::sendto(socket_.get(), packet.data(),
-               std::max(size_t{size}, ipHead + sizeof question) - ipHead, 0,
-               reinterpret_cast<const sockaddr*>(&to), sizeof to);
-    }
+    for (uint32_t size : table_.sizesFor(peer, loop_.now())) send(peer, size);
   }
   looked_();
+}
+
+void Probes::askDown() {
+  if (!socket_) return;
+  const std::vector<Address> down = table_.probeDown();
+  for (const Address& each : down) send(each, 0);
+  compareCutOff();
+  if (!down.empty())
+    downProbes_.wakeAfter(cutOff_.size() == down.size() ? probeEvery : probeDownEvery);
+}
+
+void Probes::send(const Address& peer, uint32_t size) {
+  Question question;
+  question.head.icmp6_type = ICMP6_ECHO_REQUEST;
+  question.head.icmp6_id = htons(ourNumber());
+  question.head.icmp6_seq = htons(number_);
+  question.askedAt = loop_.readClock();
+  question.size = size;
+  std::vector<char> packet(std::max(size_t{size}, ipHead + sizeof question) - ipHead);
+  std::memcpy(packet.data(), &question, sizeof question);
+  const sockaddr_in6 to = socketAddress(peer);
+  // Whether it could be sent the answer tells.
+  ::sendto(socket_.get(), packet.data(), packet.size(), 0, reinterpret_cast<const sockaddr*>(&to),
+           sizeof to);
+}
+
+void Probes::compareCutOff() {
+  if (std::exchange(cutOff_, table_.cutOff()) != table_.cutOff()) cutOffChanged_();
 }
 
 base::Task<> Probes::hear() {
@@ -123,6 +143,7 @@ base::Task<> Probes::hear() {
       if (!isOurs || answer.askedAt > now) continue;
       std::chrono::microseconds roundTrip((now - answer.askedAt) / 1000);
       table_.heard(addressIn(from), static_cast<uint32_t>(answer.size), roundTrip, loop_.now());
+      if (!cutOff_.empty()) compareCutOff();
     }
   }
 }

@@ -15,26 +15,32 @@ namespace overlay {
 
 class Probes {
  public:
-  // `looked` is called after each round of questions.
-  Probes(const catalog::Runtime& runtime, std::function<void()> looked);
+  // `looked` is called after each round of questions, and `cutOffChanged` when the table's
+  // cutOff() has changed.
+  Probes(const catalog::Runtime& runtime, std::function<void()> looked,
+         std::function<void()> cutOffChanged);
 
   // Asks these from now on, with packets of up to `mtu` bytes; nobody if there are none. Without
   // the right to send such packets (CAP_NET_RAW) nothing is known of anybody.
-  void ask(const std::set<Address>& peers, uint32_t mtu);
+  // `down` are the hosts whose node is down.
+  void ask(const std::set<Address>& peers, const std::set<Address>& down, uint32_t mtu);
   const ProbeTable& table() const { return table_; }
 
  private:
   void askAll();
+  void askDown();
+  void send(const Address& peer, uint32_t size);
+  void compareCutOff();
   base::Task<> hear();
 
   base::Loop& loop_;
   base::Log& log_;
-  std::function<void()> looked_;
+  std::function<void()> looked_, cutOffChanged_;
+  std::set<Address> cutOff_;  // as last reported
   ProbeTable table_;
-  uint32_t mtu_ = 0;
   uint16_t number_ = 0;
   base::Fd socket_;
-  catalog::Controller controller_;
+  catalog::Controller controller_, downProbes_;
 };
 
 }  // namespace overlay

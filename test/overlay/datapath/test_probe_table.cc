@@ -58,3 +58,17 @@ Test(probe_table, finds_how_wide_a_narrow_way_is) {
   cr_expect(table.wayTo(peer, late + 8s) == Way::closed);
   cr_expect(table.wayTo(peer, late + 2s) == Way::open && table.widthTo(peer, late + 2s) == 0);
 }
+
+Test(probe_table, a_host_whose_node_is_down_is_cut_off_unless_it_responds) {
+  ProbeTable table;
+  const Address silent = address("fd00::1"), alive = address("fd00::2");
+  table.setDown({silent, alive});
+  for (unsigned round = 0; round <= cutOffAfter; round++) {
+    cr_expect(table.cutOff().empty());
+    cr_expect_eq(table.probeDown().size(), 2);
+    table.heard(alive, 0, 300us, {});
+  }
+  cr_expect(table.cutOff() == std::set{silent});
+  table.setDown({alive});
+  cr_expect(table.cutOff().empty(), "its node is up again");
+}
