@@ -5,6 +5,7 @@
 #include "catalog/record_text.h"
 #include "docker/asked_image.h"
 #include "docker/drawn_address.h"
+#include "docker/joined_ports.h"
 #include "docker/kept_names.h"
 #include "docker/merge_json.h"
 #include "docker/short_id.h"
@@ -78,7 +79,7 @@ std::optional<std::string> specOf(std::string_view id, std::string_view inspecti
   std::string given = docker::withShownNames(
       container->find("HostConfig"), settings ? settings->find("Networks") : "",
       docker::insideQuotes(container->find("Name")).value_or(""));
-  given = docker::withGivenSockets(std::move(given));
+  given = docker::withGivenPorts(docker::withGivenSockets(std::move(given)));
   std::optional<docker::JsonObject> host = docker::JsonObject::parse(given);
   if (!config || !host) return std::nullopt;
   std::string body = "{";

@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "docker/create_type.h"
+#include "docker/joined_ports.h"
 #include "docker/merge_json.h"
 
 namespace docker {
@@ -382,6 +383,15 @@ void CreateRequest::setPublishAddress(const std::string& address) {
   eachBinding([&](Node, Node binding) {
     if (isAnyAddress(document_.textOf(binding, "HostIp")))
       document_.put(binding, "HostIp", jsonString(address));
+  });
+}
+
+void CreateRequest::joinPorts() {
+  eachBinding([&](Node, Node binding) {
+    const int64_t port = wholeNumber(document_.textOf(binding, "HostPort")).value_or(0);
+    if (port <= 0 || port > UINT16_MAX) return;
+    document_.put(binding, "HostIp", jsonString(joinedPortAddress(static_cast<uint16_t>(port))));
+    document_.put(binding, "HostPort", "\"\"");
   });
 }
 

@@ -135,6 +135,8 @@ class CreateRequest {
   void setPublishAddress(const std::string& address);
   // Undoes that: no HostIp where it is one of these.
   void dropPublishAddresses(const std::vector<std::string>& addresses);
+  // Leaves its fixed host ports to the routing mesh; see joined_ports.h.
+  void joinPorts();
   // Others in the place of these among containers().
   void replaceContainers(const std::map<std::string, std::string>& others);
 

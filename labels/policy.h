@@ -76,6 +76,7 @@ struct Policy {
   uint64_t healthQuorum = 0;       // of its service so many must be healthy for that to be done
   bool namedUnhealthy = true;      // its names mean it when nobody of that name is healthy
   bool publishesOnHost = false;    // its ports answer on its own host alone
+  bool isOnHostNetwork = false;    // so it binds its ports itself
   bool prefersLocal = false;       // a host that runs one like it asks no other host's
   bool isChosenBySource = false;   // at its ports each client always meets the same one
   std::vector<Rule> linkSelector;  // services it is linked to

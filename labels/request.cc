@@ -77,6 +77,7 @@ void readPorts(const docker::CreateRequest& request, Policy& policy) {
   std::string network = request.networkMode();
   if (network.starts_with(containerPrefix) || network == "none") return;
   if (network == "host") {
+    policy.isOnHostNetwork = true;
     // The container binds what it exposes; published ports have no effect.
     for (const std::string& port : request.exposedPorts())
       requests.add(port.substr(0, port.find('/')), port, "");

@@ -62,6 +62,7 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Modul
                c.causality}),
       fencing({c, c.nodeClient, c.store, c.index, placement.scheduler, failover}),
       recovery({c, c.nodeClient, c.records, c.index, c.locator, relocation}) {
+  if (overlay.isOn) placement.scheduler.enableRoutingMesh();
   nameConflicts.follow(c.feed);
   c.publisher.setFetchedImages(images);
   localCreate.onPublished(std::bind_front(&ingress::Balancer::leavePorts, &ingress.balancer));

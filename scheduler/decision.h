@@ -50,6 +50,7 @@ struct Decision {
   std::vector<uint32_t> ofDomain;  // the same in the node's domain of failure
   std::vector<uint32_t> hasImage;
   uint64_t tieSeed = 0;
+  bool ignoresPortsOfReplicas = false;
 
  private:
   void addRules(const std::vector<labels::Rule>& rules, std::vector<Tally>& hard);

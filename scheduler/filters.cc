@@ -164,11 +164,18 @@ bool hasSlots(const Decision& decision, const NodeInfo& node, std::string* why) 
                             std::to_string(*node.rules.slots) + " slots");
 }
 
-// The node's ports, without those of the one that is replaced.
-labels::TakenPorts portsWithout(const NodeInfo& node, const Container* replaced) {
+// Whether the node's port at this place is in the container's way.
+bool competes(const Decision& decision, const NodeInfo& node, size_t place) {
+  const Container* holder = node.portHolders[place];
+  if (holder == decision.replaced) return false;
+  return !decision.ignoresPortsOfReplicas || !node.rules.ips.empty() ||
+         labels::identityOf(holder->labels).fullService() != decision.policy.identity.fullService();
+}
+
+labels::TakenPorts competingPorts(const Decision& decision, const NodeInfo& node) {
   labels::TakenPorts ports;
   for (size_t i = 0; i < node.ports.size(); i++) {
-    if (node.portHolders[i] != replaced) ports.append(node.ports[i]);
+    if (competes(decision, node, i)) ports.append(node.ports[i]);
   }
   return ports;
 }
@@ -176,9 +183,10 @@ labels::TakenPorts portsWithout(const NodeInfo& node, const Container* replaced)
 const labels::PortRequest* unmetOn(const Decision& decision, const NodeInfo& node,
                                    std::string_view ip) {
   const Container* replaced = decision.replaced;
-  if (!replaced || replaced->ports.empty() || replaced->node != node.facts.id)
+  const bool freesPorts = replaced && !replaced->ports.empty() && replaced->node == node.facts.id;
+  if (!freesPorts && !decision.ignoresPortsOfReplicas)
     return labels::unmetPort(decision.policy.ports, node.ports, ip);
-  return labels::unmetPort(decision.policy.ports, portsWithout(node, replaced), ip);
+  return labels::unmetPort(decision.policy.ports, competingPorts(decision, node), ip);
 }
 
 // Describes the conflict on the lowest port, so that every node gives the same reason.
@@ -188,7 +196,7 @@ std::string unmetText(const Decision& decision, const NodeInfo& node,
   for (size_t i = 0; i < node.ports.size(); i++) {
     const labels::PortUse& use = node.ports[i];
     if (use.port < wish.first || use.port > wish.last || use.protocol != wish.protocol ||
-        !labels::overlap(use.ip, wish.ip) || node.portHolders[i] == decision.replaced)
+        !labels::overlap(use.ip, wish.ip) || !competes(decision, node, i))
       continue;
     std::pair<uint16_t, std::string_view> conflict{use.port, node.portHolders[i]->name};
     if (!lowest || conflict < *lowest) lowest = conflict;
@@ -255,6 +263,24 @@ bool isRefusedByEngine(const Decision& decision, const NodeInfo& node) {
 
 bool isInService(const NodeInfo& node) {
   return node.facts.availability == Availability::active && node.facts.trouble.empty();
+}
+
+bool canJoinPorts(const Decision& decision) {
+  const labels::Policy& policy = decision.policy;
+  const auto isShared = [](const labels::PortRequest& each) {
+    return !each.leavesChoice() && each.protocol != labels::Protocol::sctp &&
+           (each.ip.empty() || each.ip == "0.0.0.0");
+  };
+  const auto isDrawn = [](const labels::PortRequest& each) {
+    return each.first == each.randomFirst && each.last == each.randomLast;
+  };
+  const auto oneOff = policy.labels.find("com.docker.compose.oneoff");
+  const bool isReplica = decision.hasService && !policy.isTask && !policy.global &&
+                         (oneOff == policy.labels.end() || oneOff->second != "True");
+  return decision.options.hasRoutingMesh && isReplica && !policy.publishesOnHost &&
+         !policy.isOnHostNetwork && std::ranges::any_of(policy.ports, isShared) &&
+         std::ranges::all_of(policy.ports,
+                             [&](const auto& each) { return isShared(each) || isDrawn(each); });
 }
 
 std::optional<std::string> publishAddress(const Decision& decision, const NodeInfo& node) {

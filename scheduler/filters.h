@@ -33,6 +33,10 @@ bool isRefusedByEngine(const Decision& decision, const NodeInfo& node);
 // Whether the node takes containers at all.
 bool isInService(const NodeInfo& node);
 
+// Whether the routing mesh can serve all of the container's fixed ports together with those of the
+// other replicas of its Compose service.
+bool canJoinPorts(const Decision& decision);
+
 // The address on which the node publishes the container's ports: the first of its own on which they
 // are free. Nothing if they are free on none, an empty text if the node leaves it to the request.
 std::optional<std::string> publishAddress(const Decision& decision, const NodeInfo& node);

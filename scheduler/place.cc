@@ -28,6 +28,12 @@ Candidate candidateOf(const Decision& decision, const Ranked& ranked) {
   Candidate candidate{node.facts.id, node.facts.name, ranked.score, reasonFor(decision, node), ""};
   if (!decision.policy.ports.empty())
     candidate.publishAddress = publishAddress(decision, node).value_or("");
+  // A stopped replica holds no port, and needs its own again when it starts.
+  const std::string& number = decision.policy.identity.number;
+  const bool isFurtherReplica =
+      decision.ofGroup[node.slot] > 0 && !decision.replaced && !number.empty() && number != "1";
+  candidate.joinsPorts = (decision.ignoresPortsOfReplicas || isFurtherReplica) &&
+                         node.rules.ips.empty() && canJoinPorts(decision);
   return candidate;
 }
 
@@ -86,13 +92,20 @@ Placement place(const labels::Policy& policy, const World& world, const Options&
   std::vector<Ranked> left;
   std::vector<std::pair<const NodeInfo*, const Filter*>> out;
   left.reserve(world.slots());
-  world.eachNode([&](const NodeInfo& node) {
+  const auto filterNode = [&](const NodeInfo& node) {
     if (const Filter* filter = firstThatFails(decision, node)) {
       out.emplace_back(&node, filter);
     } else {
       left.push_back({scoreOf(decision, node), &node});
     }
-  });
+  };
+  world.eachNode(filterNode);
+  // Replicas share a node's ports only when no node has them free.
+  if (left.empty() && canJoinPorts(decision)) {
+    decision.ignoresPortsOfReplicas = true;
+    out.clear();
+    world.eachNode(filterNode);
+  }
 
   size_t told =
       options.maxCandidates == 0 ? left.size() : std::min(options.maxCandidates, left.size());

@@ -24,10 +24,11 @@ struct Options {
   std::string projectNode = {};       // ranks first, after soft rules (projects.h); empty: none
   std::string firstReplicaNode = {};  // counts as having a container of the service already
   labels::Strategy strategy = labels::Strategy::spread;  // unless the policy says
-  bool copiesApart = true;    // with spread: containers of a service before anything else
-  double overcommit = 0.05;   // unless the node's labels say
-  bool networksSpan = false;  // else a container goes where its user-defined networks are
-  uint64_t seed = 0;          // for the strategy random
+  bool copiesApart = true;      // with spread: containers of a service before anything else
+  double overcommit = 0.05;     // unless the node's labels say
+  bool networksSpan = false;    // else a container goes where its user-defined networks are
+  bool hasRoutingMesh = false;  // so replicas on one node can share their ports
+  uint64_t seed = 0;            // for the strategy random
   std::vector<std::string> imagePlatforms = {};  // what the image is there for; empty: not known
   size_t maxCandidates = 8;                      // that are told; 0: all
   bool explain = false;                          // also say why nodes were left out
@@ -41,6 +42,7 @@ struct Candidate {
   Score score;
   std::string reason;          // in words
   std::string publishAddress;  // on which its ports are to be published; empty: as the request says
+  bool joinsPorts = false;     // another replica there has them; see docker/joined_ports.h
 };
 
 struct Rejection {

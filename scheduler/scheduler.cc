@@ -245,6 +245,7 @@ Options Scheduler::options(const std::string& name) {
   options.name = name;
   options.strategy = settings_.placementStrategy;
   options.overcommit = settings_.overcommitPercent / 100.0;
+  options.hasRoutingMesh = hasRoutingMesh_ && nodes_.clustered();
   options.seed = ++lastReservation_;
   return options;
 }
@@ -414,6 +415,7 @@ Scheduler::Admission Scheduler::admit(const labels::Policy& policy, const std::s
     return admission;
   }
   admission.publishAddress = placement.candidates.front().publishAddress;
+  admission.joinsPorts = placement.candidates.front().joinsPorts;
   admission.reservation = reserve(self, policy, name);
   return admission;
 }

@@ -105,6 +105,7 @@ class Scheduler {
     std::string why;
     Reservation reservation;
     std::string publishAddress;  // on which its ports are to be published; empty: as it says
+    bool joinsPorts = false;     // see Candidate
   };
   // `leaveToEngine`: see Options.
   Admission admit(const labels::Policy& policy, const std::string& name,
@@ -132,6 +133,8 @@ class Scheduler {
 
   // Whether a driver has all of these volumes on every node.
   bool areShared(const std::vector<std::string>& volumes);
+  // This node serves the routing mesh whenever it is in a cluster.
+  void enableRoutingMesh() { hasRoutingMesh_ = true; }
   // See managed_volume.h. The pointers are valid until the next change.
   void setManagedVolumes(ManagedVolumes volumes);
   void onManagedVolumes(std::function<void()> listener) { onManaged_ = std::move(listener); }
@@ -226,6 +229,7 @@ class Scheduler {
   const cluster::Nodes& nodes_;
   cluster::Records& records_;
   PlacementSettings settings_;
+  bool hasRoutingMesh_ = false;
   World world_;
   std::function<void()> onManaged_;
   docker::RemovedBinds removedBinds_;

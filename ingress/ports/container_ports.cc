@@ -27,6 +27,8 @@ void ContainerPorts::follow(catalog::RecordFeed& feed) {
              if (service) own.service = *service;
              bool isRunning = record.value.state == "running";
              bool isOther = learnTargeted(record.name, own);
+             for (const auto& [port, inner] : joinedPorts(record.value))
+               isOther = own.joined.insert(inner).second || isOther;
              if (std::exchange(own.isRunning, isRunning) != isRunning || isOther)
                changed(record.name, own);
            },
@@ -114,6 +116,7 @@ std::set<uint16_t> ContainerPorts::portsOf(const Own& own) const {
   std::set<uint16_t> ports = portsOfService(own.service);
   ports.insert(own.ports.begin(), own.ports.end());
   ports.insert(own.targeted.begin(), own.targeted.end());
+  ports.insert(own.joined.begin(), own.joined.end());
   return ports;
 }
 

@@ -50,6 +50,7 @@ class ContainerPorts {
   struct Own {
     std::set<uint16_t> ports;     // that are to be reached; none as long as that is not known
     std::set<uint16_t> targeted;  // by the labels of other containers
+    std::set<uint16_t> joined;    // behind host ports that its engine does not have
     std::string service;          // of which it is a task; may be empty
     bool isRunning = false;
     uint64_t attempt = 0;                      // to open them

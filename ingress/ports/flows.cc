@@ -115,6 +115,8 @@ bool isTarget(const Flow& flow, const SharedPorts& ports, const MeshHosts& hosts
 bool isStale(const Flow& flow, const SharedPorts& ports, const PortHolders& holders,
              const MeshHosts& hosts) {
   auto shared = ports.find(flow.port);
+  if (shared != ports.end() && shared->second.joined.contains({flow.answers, flow.answersAt}))
+    return false;
   bool mayGoOn = flow.port.protocol == "tcp" && flow.isAnswered;
   bool isOfTasks = shared != ports.end() && !shared->second.tasks.empty();
   if (isOfTasks && !mayGoOn) return !shared->second.tasks.contains({flow.answers, flow.answersAt});

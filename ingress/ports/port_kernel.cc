@@ -57,11 +57,12 @@ bool mayHaveStaleFlows(const PortsDone& before, const PortHolders& now, const Sh
 // Tasks on this host are asked by whoever asks it, processes of its own by 127.0.0.1 included.
 void admitTasks(const SharedPorts& ports) {
   std::set<overlay::Address> here;
+  const auto add = [&here](const overlay::Address& each) {
+    if (each.bits == 32 && !overlay::meshSubnetV4.contains(each)) here.insert(each);
+  };
   for (const auto& [port, targets] : ports) {
-    for (const auto& [each, weight] : targets.tasks) {
-      if (port.bits == 32 && !overlay::meshSubnetV4.contains(each.address))
-        here.insert(each.address);
-    }
+    for (const auto& [each, weight] : targets.tasks) add(each.address);
+    for (const MeshTarget& each : targets.joined) add(each.address);
   }
   if (here.empty()) return;
   changeUserChain(missingTaskAccepts);

@@ -44,10 +44,10 @@ std::string choice(const Targets& targets, int bits, uint64_t count) {
 }
 
 // Where those who answer are our own engine's, the connection meets its rules.
-std::string spread(const Targets& targets, int bits, const std::vector<overlay::Address>& others) {
+std::string spread(const Targets& targets, int bits, const std::vector<std::string>& chains) {
   Spread all;
   if (targets.here) all.add("return");
-  for (const overlay::Address& each : others) all.add("goto " + chainOf(each));
+  for (const std::string& each : chains) all.add("goto " + each);
   return choice(targets, bits, all.sum) + " vmap { " + all.map + " }\n";
 }
 
@@ -61,6 +61,13 @@ std::string spreadTasks(const Targets& targets, const Port& port, const ClientSo
   return "ct mark set " + std::string(taskMark) + "\nmeta l4proto " + port.protocol + " dnat " +
          familyOf(port.bits) + " to " + choice(targets, port.bits, all.sum) + " map { " + all.map +
          " }\n";
+}
+
+std::string joinedRules(const MeshTarget& to) {
+  const std::string address =
+      to.address.bits == 32 ? to.address.text() : "[" + to.address.text() + "]";
+  return "ct mark set " + std::string(taskMark) + "\nmeta l4proto { tcp, udp } dnat to " + address +
+         ":" + std::to_string(to.port);
 }
 
 // Also for processes of this host. A container without a default route cannot reply to any other
@@ -104,19 +111,25 @@ std::string rulesOf(int bits, const SharedPorts& ports, const MeshHosts& hosts,
                     const OwnMeshPorts& own, const VirtualRules& virtualIps,
                     const ClientSources& sources) {
   std::string chains;
-  std::map<std::string, std::string> byProtocol;  // elements of a map from port to chain
-  std::set<overlay::Address> used;
+  std::map<std::string, std::string> byProtocol;    // elements of a map from port to chain
+  std::map<std::string, std::string> targetChains;  // their rules, by name
   bool hasTasks = false;
   for (const auto& [port, targets] : ports) {
     if (port.bits != bits) continue;
-    std::vector<overlay::Address> others;
+    std::vector<std::string> others;  // chains
     for (const cluster::NodeId& each : targets.others) {
-      if (std::optional<overlay::Address> address = addressOf(each, hosts, bits))
-        others.push_back(destinationOf(sources, targets, *address));
+      const std::optional<overlay::Address> address = addressOf(each, hosts, bits);
+      if (!address || !targets.tasks.empty()) continue;
+      const overlay::Address host = destinationOf(sources, targets, *address);
+      targetChains[others.emplace_back(chainOf(host))] = "dnat to " + host.text();
+    }
+    for (MeshTarget each : targets.joined) {
+      each.address = destinationOf(sources, targets, each.address);
+      targetChains[others.emplace_back(chainOf(each.address) + "_at_" +
+                                       std::to_string(each.port))] = joinedRules(each);
     }
     if (others.empty() && targets.tasks.empty()) continue;
-    hasTasks = hasTasks || !targets.tasks.empty();
-    if (targets.tasks.empty()) used.insert(others.begin(), others.end());
+    hasTasks = hasTasks || !targets.tasks.empty() || !targets.joined.empty();
     std::string number = std::to_string(port.number), name = port.protocol + "_" + number;
     chains += "chain " + name + " {\n" +
               (targets.tasks.empty() ? spread(targets, bits, others)
@@ -126,10 +139,11 @@ std::string rulesOf(int bits, const SharedPorts& ports, const MeshHosts& hosts,
     elements.append(elements.empty() ? "" : ", ").append(number).append(" : goto ").append(name);
   }
   const MeshPortRules mesh = rulesOf(own, bits);
-  if (used.empty() && mesh.chain.empty() && !hasTasks && virtualIps.chains.empty()) return {};
+  if (targetChains.empty() && mesh.chain.empty() && !hasTasks && virtualIps.chains.empty())
+    return {};
   std::string rules = tableOf(bits) + " {\n" + mesh.chain + virtualIps.chains;
-  for (const overlay::Address& each : used)
-    rules += "chain " + chainOf(each) + " {\ndnat to " + each.text() + "\n}\n";
+  for (const auto& [name, body] : targetChains)
+    rules.append("chain ").append(name).append(" {\n").append(body).append("\n}\n");
   rules += "chain source_nat {\n" + sourceNatRules(sources, ports, bits) + "}\n";
   rules += chains + "chain ports {\n";
   for (const auto& [protocol, elements] : byProtocol)
@@ -161,7 +175,7 @@ std::string loopbackRules(const SharedPorts& ports, const MeshHosts& hosts) {
   std::string numbers;
   for (const auto& [port, targets] : ports) {
     const std::set<cluster::NodeId>& others = targets.others;
-    bool isAnswered = !targets.tasks.empty() ||
+    bool isAnswered = !targets.tasks.empty() || !targets.joined.empty() ||
                       std::any_of(others.begin(), others.end(), [&](const cluster::NodeId& each) {
                         return addressOf(each, hosts, 32).has_value();
                       });

@@ -89,10 +89,11 @@ void PortService::forget(const cluster::NodeId& owner, const std::string& id) {
 void PortService::learnTask(const catalog::FedRecord<catalog::ContainerFacts>& record) {
   const catalog::ContainerFacts& facts = record.value;
   const std::string* service = catalog::findLabel(facts.labels, overlay::serviceLabel);
-  if (!service) return;
   if (facts.state != "running")
     return forgetTask(record.owner, record.name, facts.state != "paused");
-  ServiceTask task{record.owner, *service, facts.health.empty() || facts.health == "healthy"};
+  if (!service && joinedPorts(facts).empty()) return;
+  ServiceTask task{record.owner, service ? *service : "",
+                   facts.health.empty() || facts.health == "healthy"};
   const std::string* balance = catalog::findLabel(facts.labels, "io.drover.publish.balance");
   task.isChosenBySource = balance && *balance == "source";
   task.keepsSource = keepsClientAddresses(facts);
@@ -105,7 +106,7 @@ void PortService::learnTask(const catalog::FedRecord<catalog::ContainerFacts>& r
   ServiceTask& known = services_.tasks[record.name];
   if (known == task) return;
   known = std::move(task);
-  if (isServed(*service)) controller_.wake();
+  if (isServed(known.service)) controller_.wake();
 }
 
 void PortService::forgetTask(const cluster::NodeId& owner, const std::string& id, bool hasEnded) {
@@ -128,7 +129,7 @@ bool PortService::serves(const std::string& container) const {
 // Whether it is asked for at a port, or an address of its own.
 bool PortService::isServed(const std::string& service) const {
   const overlay::NetworkDirectory::All& networks = parts_.networks.all();
-  return services_.ports.contains(service) ||
+  return service.empty() || services_.ports.contains(service) ||
          std::any_of(networks.begin(), networks.end(),
                      [&](const auto& each) { return each.second.virtualIps.contains(service); }) ||
          std::any_of(services_.answerers.begin(), services_.answerers.end(),
@@ -198,8 +199,11 @@ PortPlan PortService::plan() {
   for (const auto& [id, host] : plan.hosts) {
     if (cutOff.contains(id)) plan.cutOff.insert({host.v4.value_or(host.v6), host.v6});
   }
-  plan.ports = sharedPorts(publications, self, up);
-  plan.holders = portHolders(publications, up);
+  plan.ports =
+      sharedPorts(publications, self, up, [&](const std::string& id, uint16_t port, int bits) {
+        return findTarget(services, id, port, bits, self, plan.hosts, meshPorts_);
+      });
+  plan.holders = portHolders(publications, up, self);
   addServicePorts(services, self, up, plan.hosts, meshPorts_, plan.ports, plan.holders);
   if (const auto own = plan.hosts.find(self); own != plan.hosts.end())
     plan.own = {own->second.v4, meshPorts_, unrouted_, own->second.v6,

@@ -6,6 +6,7 @@
 
 #include "catalog/global_labels.h"
 #include "catalog/moving_name.h"
+#include "docker/joined_ports.h"
 #include "docker/short_id.h"
 #include "labels/decode.h"
 #include "labels/words.h"
@@ -18,6 +19,7 @@ struct Holder {
   const std::string* id;
   const cluster::NodeId* host;
   const Publication* what;
+  std::optional<MeshTarget> joined;  // where it is reached, if its engine does not have the port
   // Who was first.
   bool operator<(const Holder& other) const {
     return std::tie(what->created, *id) < std::tie(other.what->created, *other.id);
@@ -56,14 +58,18 @@ Targets targetsOf(std::vector<Holder> holders, const cluster::NodeId& self) {
   Targets targets;
   targets.isChosenBySource = first.isChosenBySource;
   targets.keepsSource = first.keepsSource;
+  const auto isHere = [&](const Holder& each) { return *each.host == self; };
+  if (first.prefersLocal && std::ranges::any_of(holders, isHere))
+    std::erase_if(holders, std::not_fn(isHere));
   for (const Holder& each : holders) {
-    if (*each.host == self) {
+    if (each.joined) {
+      targets.joined.insert(*each.joined);
+    } else if (isHere(each)) {
       targets.here = true;
     } else {
       targets.others.insert(*each.host);
     }
   }
-  if (targets.here && first.prefersLocal) targets.others.clear();
   return targets;
 }
 
@@ -72,6 +78,16 @@ Targets targetsOf(std::vector<Holder> holders, const cluster::NodeId& self) {
 bool keepsClientAddresses(const catalog::ContainerFacts& facts) {
   const std::string* source = catalog::findLabel(facts.labels, "io.drover.publish.source");
   return !source || !labels::equalIgnoringCase(labels::trimmed(*source), "nat");
+}
+
+std::map<Port, uint16_t> joinedPorts(const catalog::ContainerFacts& facts) {
+  std::map<Port, uint16_t> joined;
+  for (const catalog::HostPort& each : facts.ports) {
+    const std::optional<uint16_t> number = docker::joinedPortOf(each.ip);
+    if (!number || (each.protocol != "tcp" && each.protocol != "udp")) continue;
+    for (const int bits : {32, 128}) joined[{bits, each.protocol, *number}] = each.inner;
+  }
+  return joined;
 }
 
 Publication publicationOf(std::string_view id, const catalog::ContainerFacts& facts) {
@@ -84,6 +100,8 @@ Publication publicationOf(std::string_view id, const catalog::ContainerFacts& fa
                     (each.protocol == "tcp" || each.protocol == "udp");
     if (isShared) publication.ports.insert({isV6 ? 128 : 32, each.protocol, each.port});
   }
+  publication.joined = joinedPorts(facts);
+  for (const auto& [port, inner] : publication.joined) publication.ports.insert(port);
   if (publication.ports.empty()) return publication;
   labels::Labels given(facts.labels.begin(), facts.labels.end());
   labels::Policy policy = labels::decode(std::move(given)).policy;
@@ -109,25 +127,36 @@ Publication publicationOf(std::string_view id, const catalog::ContainerFacts& fa
 }
 
 SharedPorts sharedPorts(const Publications& all, const cluster::NodeId& self,
-                        const std::set<cluster::NodeId>& up) {
+                        const std::set<cluster::NodeId>& up, const FindTarget& find) {
   std::map<Port, std::vector<Holder>> byPort;
   for (const auto& [id, published] : all) {
     const auto& [host, publication] = published;
-    for (const Port& port : publication.ports) byPort[port].push_back({&id, &host, &publication});
+    for (const Port& port : publication.ports) {
+      const auto joined = publication.joined.find(port);
+      const bool isJoined = joined != publication.joined.end();
+      const std::optional<MeshTarget> target =
+          isJoined ? find(id, joined->second, port.bits) : std::nullopt;
+      if (target || !isJoined) byPort[port].push_back({&id, &host, &publication, target});
+    }
   }
   SharedPorts shared;
   for (auto& [port, holders] : byPort) {
     preferUp(holders, [&](const Holder& each) { return up.contains(*each.host); });
     Targets targets = targetsOf(std::move(holders), self);
-    if (!targets.others.empty()) shared.emplace(port, std::move(targets));
+    if (!targets.others.empty() || !targets.joined.empty())
+      shared.emplace(port, std::move(targets));
   }
   return shared;
 }
 
-PortHolders portHolders(const Publications& all, const std::set<cluster::NodeId>& up) {
+PortHolders portHolders(const Publications& all, const std::set<cluster::NodeId>& up,
+                        const cluster::NodeId& self) {
   PortHolders holders;
   for (const auto& [id, published] : all) {
-    for (const Port& port : published.second.ports) holders[port].insert(published.first);
+    const auto& [host, publication] = published;
+    for (const Port& port : publication.ports) {
+      if (host != self || !publication.joined.contains(port)) holders[port].insert(host);
+    }
   }
   for (auto& [port, hosts] : holders) {
     if (port.protocol == "udp")

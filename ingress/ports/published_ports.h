@@ -8,7 +8,9 @@
 
 #include <compare>
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -40,8 +42,12 @@ struct Publication {
   bool prefersLocal = false;  // a host that has one itself is to ask no other
   bool isChosenBySource = false;
   bool keepsSource = false;
+  // Those of `ports` that its engine does not have, with the container's port behind each.
+  std::map<Port, uint16_t> joined = {};
   bool operator==(const Publication&) const = default;
 };
+// Returns the container's ports behind the host ports that it has joined (docker/joined_ports.h).
+std::map<Port, uint16_t> joinedPorts(const catalog::ContainerFacts& facts);
 // Returns false if the container asks for source NAT.
 bool keepsClientAddresses(const catalog::ContainerFacts& facts);
 // Without ports if there are none.
@@ -59,19 +65,27 @@ struct Targets {
   std::map<MeshTarget, uint32_t> tasks = {};
   bool isChosenBySource = false;  // each client always meets the same one
   bool keepsSource = false;       // see client_sources.h
+  // Replicas that have joined the port. They are reached as tasks are, beside `here` and `others`.
+  std::set<MeshTarget> joined = {};
   bool operator==(const Targets&) const = default;
 };
 using SharedPorts = std::map<Port, Targets>;
 
+// Returns where this host reaches a port of a container, if it can.
+using FindTarget =
+    std::function<std::optional<MeshTarget>(const std::string& container, uint16_t port, int bits)>;
+
 // For the host `self`, the ports at which others answer for it; `up` are the nodes that are there.
 // One that is down is asked where no other has the port.
 SharedPorts sharedPorts(const Publications& all, const cluster::NodeId& self,
-                        const std::set<cluster::NodeId>& up);
+                        const std::set<cluster::NodeId>& up, const FindTarget& find = nullptr);
 
 // By port, the hosts that have it for a container, be it well or not. One that is down counts also
 // beside others, but for UDP: connections there may go on, as they do if only its droverd is away,
 // or will time out; who sends datagrams would never be sent elsewhere.
+// `self` counts only where its engine has the port.
 using PortHolders = std::map<Port, std::set<cluster::NodeId>>;
-PortHolders portHolders(const Publications& all, const std::set<cluster::NodeId>& up);
+PortHolders portHolders(const Publications& all, const std::set<cluster::NodeId>& up,
+                        const cluster::NodeId& self = {});
 
 }  // namespace ingress

@@ -56,6 +56,17 @@ std::set<MeshTarget> targetsOf(const ServiceTask& task, const Reach& reach,
   return targets;
 }
 
+std::optional<MeshTarget> findTarget(const ServiceWorld& world, const std::string& container,
+                                     uint16_t port, int bits, const cluster::NodeId& self,
+                                     const MeshHosts& hosts, const MeshPorts& own) {
+  const auto task = world.tasks.find(container);
+  const auto reach = world.reach.find(container);
+  if (task == world.tasks.end() || reach == world.reach.end()) return std::nullopt;
+  const auto number = reach->second.find(port);
+  if (number == reach->second.end()) return std::nullopt;
+  return targetOf(task->second, number->second, bits, self, hosts, own);
+}
+
 void addServicePorts(const ServiceWorld& world, const cluster::NodeId& self,
                      const std::set<cluster::NodeId>& up, const MeshHosts& hosts,
                      const MeshPorts& own, SharedPorts& ports, PortHolders& holders) {
@@ -84,12 +95,8 @@ void addServicePorts(const ServiceWorld& world, const cluster::NodeId& self,
           std::ranges::all_of(tasks, [](const auto& one) { return one.second->keepsSource; });
       std::map<MeshTarget, std::string> answering;  // and whose they are
       for (const auto& [id, task] : tasks) {
-        auto reach = world.reach.find(*id);
-        if (reach == world.reach.end()) continue;
-        auto number = reach->second.find(each.target);
-        if (number == reach->second.end()) continue;
         std::optional<MeshTarget> target =
-            targetOf(*task, number->second, each.port.bits, self, hosts, own);
+            findTarget(world, *id, each.target, each.port.bits, self, hosts, own);
         if (!target) continue;
         answering.emplace(*target, task->service);
         targets.here = targets.here || task->host == self;

@@ -27,7 +27,8 @@ struct ServicePort {
 };
 using ServicePorts = std::map<std::string, std::vector<ServicePort>>;  // by service
 
-// A container of a service that runs.
+// A container of a service that runs, or a Compose replica with joined ports, which has no
+// `service`.
 struct ServiceTask {
   cluster::NodeId host;
   std::string service;
@@ -72,6 +73,11 @@ struct ServiceWorld {
 std::set<MeshTarget> targetsOf(const ServiceTask& task, const Reach& reach,
                                const cluster::NodeId& self, const MeshHosts& hosts,
                                const MeshPorts& own);
+
+// Returns where the host `self` asks for a port of one of the world's tasks, once there is a way.
+std::optional<MeshTarget> findTarget(const ServiceWorld& world, const std::string& container,
+                                     uint16_t port, int bits, const cluster::NodeId& self,
+                                     const MeshHosts& hosts, const MeshPorts& own);
 
 // Adds to what `self` shares with others. `own`: what others reach of its containers.
 void addServicePorts(const ServiceWorld& world, const cluster::NodeId& self,

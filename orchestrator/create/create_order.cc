@@ -9,6 +9,7 @@
 #include "base/json.h"
 #include "catalog/moving_name.h"
 #include "docker/internal_objects.h"
+#include "docker/joined_ports.h"
 #include "docker/query.h"
 #include "docker/version.h"
 #include "labels/protection_labels.h"
@@ -138,6 +139,7 @@ EngineRequest forEngine(docker::CreateRequest request, const EngineEdits& edits)
   keepExpressions(request, edits.envTaken);
   if (edits.startOnce) endCleanly(request);
   if (!edits.publishAddress.empty()) request.setPublishAddress(edits.publishAddress);
+  if (edits.joinsPorts) request.joinPorts();
   if (!edits.hostname.empty()) request.setHostname(edits.hostname);
   if (edits.checkedByNodes) request.dropHealthcheck();
   std::string body = request.body();
@@ -151,6 +153,12 @@ base::Status malformed(const CreateOrder& order) {
   if (docker::isInternalName(order.name) ||
       std::ranges::any_of(order.asked.policy.volumes, docker::isInternalName))
     refusal = {400, "names that start with drover.storage. are reserved for drover's own use"};
+  const auto isReserved = [](const labels::PortRequest& each) {
+    return docker::joinedPortOf(each.ip).has_value();
+  };
+  if (std::ranges::any_of(order.asked.policy.ports, isReserved))
+    refusal = {
+        400, "ports cannot be published on 127.66.0.0/16, which is reserved for drover's own use"};
   return refusal;
 }
 

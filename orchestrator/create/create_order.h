@@ -53,6 +53,7 @@ struct EngineEdits {
   std::string hostname;         // empty: as asked
   std::string publishAddress;   // of ports that name none; empty: any
   bool checkedByNodes = false;  // and so not by the engine
+  bool joinsPorts = false;      // see docker/joined_ports.h
 };
 EngineEdits editsFor(const CreateOrder& order, std::string publishAddress);
 

@@ -67,9 +67,7 @@ LocalCreate::LocalCreate(base::Loop& loop, docker::Engine& engine, docker::Local
       digests_(loop, engine, local, locator),
       trust_(local, restrictions) {}
 
-base::Task<EngineRequest> LocalCreate::engineRequest(const CreateOrder& order,
-                                                     std::string publishAddress) {
-  EngineEdits edits = editsFor(order, std::move(publishAddress));
+base::Task<EngineRequest> LocalCreate::engineRequest(const CreateOrder& order, EngineEdits edits) {
   if (order.request.size() < longBody) co_return forEngine(order.request, edits);
   auto work = [request = order.request, edits = std::move(edits)]() mutable {
     return forEngine(std::move(request), edits);
@@ -144,8 +142,10 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
       co_return made;
     }
   }
+  EngineEdits edits = editsFor(order, std::move(admission.publishAddress));
+  edits.joinsPorts = admission.joinsPorts;
   try {
-    made.reply = co_await byEngine(order, std::move(admission.publishAddress), std::move(trusted));
+    made.reply = co_await byEngine(order, std::move(edits), std::move(trusted));
   } catch (const base::Unreachable& fault) {
     made.refuse(CreateAttempt::unreachable, fault.what());
   }
@@ -166,10 +166,9 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
 
 // With an address on each network of the cluster that it is to be on. An image that our engine does
 // not know by its digest it may still have.
-base::Task<base::HttpReply> LocalCreate::byEngine(const CreateOrder& order,
-                                                  std::string publishAddress,
+base::Task<base::HttpReply> LocalCreate::byEngine(const CreateOrder& order, EngineEdits edits,
                                                   ImageTrust::Choice trusted) {
-  EngineRequest asked = co_await engineRequest(order, std::move(publishAddress));
+  EngineRequest asked = co_await engineRequest(order, std::move(edits));
   try {
     if (socketMounts_ && socketMounts_->substitute(asked.request, order.asked.policy))
       asked.body = asked.request.body();

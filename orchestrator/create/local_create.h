@@ -104,8 +104,8 @@ class LocalCreate {
 
  private:
   base::Task<> ownFactsKnown();
-  base::Task<EngineRequest> engineRequest(const CreateOrder& order, std::string publishAddress);
-  base::Task<base::HttpReply> byEngine(const CreateOrder& order, std::string publishAddress,
+  base::Task<EngineRequest> engineRequest(const CreateOrder& order, EngineEdits edits);
+  base::Task<base::HttpReply> byEngine(const CreateOrder& order, EngineEdits edits,
                                        ImageTrust::Choice trusted);
   base::Task<base::HttpReply> byCheckedImage(const CreateOrder& order, EngineRequest asked,
                                              ImageTrust::Choice trusted);

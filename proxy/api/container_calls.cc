@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/url.h"
 #include "catalog/volume_record.h"
+#include "docker/joined_ports.h"
 #include "docker/protection.h"
 #include "docker/query.h"
 #include "docker/socket_mounts.h"
@@ -56,7 +57,7 @@ base::Task<> ContainerCalls::inspectOn(Exchange& exchange, cluster::Node node) {
     ports.rewrite = !parts_.hasSharedPorts;
     std::string shown = co_await withClusterState(std::move(reply.body));
     shown = overlay::shownInspection(docker::withGivenSockets(std::move(shown)), parts_.networks);
-    shown = docker::withoutProtectionMarks(std::move(shown));
+    shown = docker::withGivenPorts(docker::withoutProtectionMarks(std::move(shown)));
     shown = withShownImageIds(std::move(shown), "Image", *parts_.locator.shownImageIds());
     reply.body = inspectionOn(
         {std::string(node.id.text()), node.name, node.address, std::move(shown)}, ports);

@@ -11,6 +11,7 @@
 #include "catalog/node_client.h"
 #include "catalog/offline_lists.h"
 #include "docker/heads.h"
+#include "docker/joined_ports.h"
 #include "docker/protection.h"
 #include "docker/socket_mounts.h"
 #include "proxy/api/protection_guard.h"
@@ -276,8 +277,10 @@ ContainerListCalls::Body ContainerListCalls::merged(const std::string& target,
   ports.rewrite = !parts_.hasSharedPorts;
   bool isWhole = down.empty();
   auto merge = [&](const std::vector<catalog::NodeAnswer>& sound) {
-    return docker::withoutProtectionMarks(docker::withGivenSockets(
-        withShownImageIds(mergeContainers(plan, sound, down, ports), "ImageID", *imageIds)));
+    std::string merged =
+        withShownImageIds(mergeContainers(plan, sound, down, ports), "ImageID", *imageIds);
+    merged = docker::withGivenPorts(docker::withGivenSockets(std::move(merged)));
+    return docker::withoutProtectionMarks(std::move(merged));
   };
   auto isWrong = [&](const catalog::MergeError& wrong) {
     isWhole = false;

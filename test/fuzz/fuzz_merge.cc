@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "docker/heads.h"
+#include "docker/joined_ports.h"
 #include "proxy/merge/merge_containers.h"
 #include "proxy/merge/merge_events.h"
 #include "proxy/merge/merge_info.h"
@@ -81,6 +82,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   bool bracket = first != std::string_view::npos && (body[first] == '[' || body[first] == '{');
   std::optional<bool> expected = isJson(body);
   fuzz::require(!expected || accepted == (bracket && *expected));
+
+  const std::string shown = docker::withGivenPorts(std::string(body));
+  fuzz::require(!accepted || docker::jsonElements(shown) || docker::jsonMembers(shown));
 
   switch (data[0] % 10) {
     case 0:

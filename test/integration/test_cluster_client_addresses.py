@@ -103,6 +103,18 @@ def test_the_server_sees_an_outside_client(cluster, client, start):
     assert seen(from_host, two.host, one.host.address) == two.host.address
 
 
+def test_replicas_on_one_host_see_an_outside_client(cluster, client):
+    one, _, three = cluster
+    one.docker("network", "create", "--ipv6", "dual")
+    for name in ("first", "second"):
+        three.docker("run", "--detach", "--init", f"--name={name}", f"--label=io.drover.node={three.name}", *OPTIONS,
+                     "--label=com.docker.compose.project=shop", "--label=com.docker.compose.service=web",
+                     "--network=dual", "busybox", *COMMAND)
+    one.docker("rm", "--force", "first")
+    for version, protocol in itertools.product((4, 6), ("tcp", "udp")):
+        assert seen(client.connect, one.host, 8080, version, protocol) == ADDRESSES[version]
+
+
 def test_a_task_sees_a_client_of_its_own_host(cluster, client):
     task_on(cluster[0])
     assert seen(client.connect, cluster[0].host, 8080) == ADDRESSES[4]

@@ -95,6 +95,55 @@ def test_containers_of_a_service_share_their_port(cluster, request, which, tmp_p
         project.run("down", "-t", "1", check=False)
 
 
+def test_more_replicas_than_hosts_share_a_port(cluster, compose_v2, tmp_path):
+    one, _, three = cluster
+    (tmp_path / "compose.yml").write_text(
+        "services:\n  web:\n    image: busybox\n    init: true\n    environment: ['ROUND=${ROUND:-1}']\n"
+        f'    command: sh -c "{SERVE}"\n    ports: ["8080:80"]\n')
+    project = Project(compose_v2, one.api, "shop", tmp_path / "compose.yml")
+
+    def await_all(count):
+        listed = one.api.get("/containers/json").json()
+        ids = {each["Id"][:12] for each in listed}
+        assert len(ids) == count
+        for url in (*(f"http://{each.host.address}:8080" for each in cluster), "http://localhost:8080"):
+            seen = set()
+            wait_until(lambda: seen.add(page(one, url)) or seen >= ids, 40, what=lambda: f"{ids - seen} at {url}")
+        assert {(port["PublicPort"], port["PrivatePort"]) for each in listed for port in each["Ports"]} == {(8080, 80)}
+        for each in ids:
+            assert one.docker("port", each).startswith("80/tcp -> 0.0.0.0:8080")
+            bindings = one.api.get(f"/containers/{each}/json").json()["HostConfig"]["PortBindings"]
+            assert bindings == {"80/tcp": [{"HostIp": "", "HostPort": "8080"}]}
+        return ids
+
+    try:
+        project.run("up", "-d", "--scale", "web=7")
+        first = await_all(7)
+        assert sorted(len(each.direct.get("/containers/json").json()) for each in cluster) == [2, 2, 3]
+        assert "in use" in project.compose("run", "--rm", "--service-ports", "web", "true").stderr
+        project.run("up", "-d", "--scale", "web=7")
+        assert await_all(7) == first
+        project.run("stop")
+        project.run("up", "-d", "--scale", "web=8")
+        assert await_all(8) > first
+        Project(compose_v2, one.api, "shop", tmp_path / "compose.yml", ROUND="2").run("up", "-d", "--scale", "web=5")
+        left = await_all(5)
+        assert not left & first
+
+        # Only replicas whose engine does not have the port are left.
+        for node in cluster:
+            for each in node.direct.docker("ps", "--quiet", "--filter", "publish=8080").split():
+                left.remove(one.docker("rm", "--force", each))
+        assert len(left) >= 2 and await_all(len(left)) == left
+        assert {page(three, "http://127.0.0.1:8080") for _ in range(30)} <= left
+    finally:
+        project.run("down", "-t", "1", check=False)
+
+
+def test_the_addresses_of_joined_ports_are_reserved(cluster):
+    assert b"reserved" in cluster[0].cli("create", "-p", "127.66.0.22::22", "busybox", "true").stderr
+
+
 def test_a_container_that_stops_is_asked_for_no_more(cluster, tmp_path):
     """So whoever asks is answered by those that are left, without a connection that is refused."""
     one, two, three = cluster
