@@ -19,6 +19,7 @@ struct ClientSources {
   std::map<overlay::Address, std::set<overlay::Address>> tunneled;
   std::vector<overlay::Subnet> containerSubnets;  // of all nodes
   std::set<overlay::Address> self;                // this node's mesh addresses
+  bool forwardsIpv6 = true;  // otherwise only its own processes reach other nodes by IPv6
 };
 
 ClientSources clientSources(const std::map<cluster::NodeId, overlay::MeshFacts>& nodes,

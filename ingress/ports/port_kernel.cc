@@ -1,6 +1,7 @@
 #include "ingress/ports/port_kernel.h"
 
 #include <algorithm>
+#include <fstream>
 
 #include "base/command.h"
 #include "ingress/ports/flows.h"
@@ -78,10 +79,12 @@ PortsDone carryOut(const PortPlan& plan, PortsDone before) {
   SharedPorts ports = plan.ports;
   for (const Port& each : done.taken.get()) ports.erase(each);
   done.ports = ports;
+  ClientSources sources = plan.sources;
+  sources.forwardsIpv6 = std::ifstream("/proc/sys/net/ipv6/conf/all/forwarding").get() != '0';
   bool hasNone = ports.empty() && plan.own.empty() && plan.virtualIps.empty();
   done.rules = hasNone ? noPortRules()
                        : portRules(ports, plan.hosts, plan.own, rulesOf(plan.virtualIps),
-                                   rulesOf(plan.virtualIps, 128), plan.sources);
+                                   rulesOf(plan.virtualIps, 128), sources);
   bool isNew = done.rules != before.rules || (plan.isDoubtful && !hasNone && !hasTable());
   try {
     if (isNew) base::runOrThrow({"nft", "-f", "-"}, done.rules);

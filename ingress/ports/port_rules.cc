@@ -155,7 +155,8 @@ std::string rulesOf(int bits, const SharedPorts& ports, const MeshHosts& hosts,
   const std::string local = "fib daddr type local jump ports\n}\n";
   rules += "}\nchain prerouting {\ntype nat hook prerouting priority -110;\n" + virtualIps.jump;
   if (!mesh.jump.empty()) rules += fromHosts + mesh.jump;
-  rules += fromHosts + "accept\n" + local;
+  // A host that does not forward would drop the connections. Its engine serves or refuses them.
+  rules += fromHosts + "accept\n" + (bits == 32 || sources.forwardsIpv6 ? local : "}\n");
   rules += "chain output {\ntype nat hook output priority -110;\n" + virtualIps.jump + mesh.jump;
   rules += local + "chain postrouting {\ntype nat hook postrouting priority 90;\n";
   rules += virtualIps.source + mesh.masquerade;

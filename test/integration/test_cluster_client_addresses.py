@@ -115,6 +115,18 @@ def test_replicas_on_one_host_see_an_outside_client(cluster, client):
         assert seen(client.connect, one.host, 8080, version, protocol) == ADDRESSES[version]
 
 
+def test_a_host_that_does_not_forward_ipv6_refuses_it(cluster, client):
+    one, _, three = cluster
+    one.host.run("sysctl", "net.ipv6.conf.all.forwarding=0")
+    try:
+        container_on(three)
+        seen(client.connect, one.host, 8080)
+        with pytest.raises(ConnectionRefusedError):
+            client.connect(one.host, 8080, 6)
+    finally:
+        one.host.run("sysctl", "net.ipv6.conf.all.forwarding=1")
+
+
 def test_a_task_sees_a_client_of_its_own_host(cluster, client):
     task_on(cluster[0])
     assert seen(client.connect, cluster[0].host, 8080) == ADDRESSES[4]
