@@ -128,7 +128,7 @@ Test(decode, the_query_tells_the_platform) {
 }
 
 Test(decode, what_has_another_type_than_it_should_is_left_to_the_engine) {
-  const labels::Policy nothing;
+  labels::Policy nothing;
   for (const char* body :
        {"", "null", "[]", "7", "{", "{}x", "{}", R"({"HostConfig":7,"Labels":"x","Env":{}})",
         R"({"HostConfig":{"PortBindings":[],"Mounts":[7],"Binds":[5,null],"DeviceRequests":{}}})",
@@ -137,6 +137,7 @@ Test(decode, what_has_another_type_than_it_should_is_left_to_the_engine) {
         R"({"ExposedPorts":["80"],"HostConfig":{"NetworkMode":"host"},"Image":null})"}) {
     labels::Decoded decoded = labels::decode(body);
     cr_expect_not(decoded.problem, "%s", body);
+    nothing.isOnHostNetwork = std::string_view(body).find("\"host\"") != std::string_view::npos;
     cr_expect(decoded.policy == nothing, "%s", body);
     cr_expect(decoded.envTaken.empty(), "%s", body);
   }
