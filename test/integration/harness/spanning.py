@@ -29,7 +29,7 @@ def inside(node, *command, check=True):
 def devices(node):
     """What droverd has made for networks in the host's network namespace, but for what all of them share."""
     names = re.findall(r"^\d+: ([^:@]+)", inside(node, "ip", "-o", "link"), re.MULTILINE)
-    return sorted(each for each in names if re.match("drv-(?!wg$|host$)", each))
+    return sorted(each for each in names if re.match("drv-(?!wg$|host$|clients$)", each))
 
 
 def networked(via, node, name, network="app", *command, **options):
