@@ -17,7 +17,8 @@ from harness.spanning import tidy
 # /cgi-bin/slow responds once /www/release exists, and each call leaves a file in /www/calls.
 SERVER = """
 mkdir -p /www/cgi-bin /www/calls && cd /www && echo here >index.html
-printf '#!/bin/sh\\ntouch /www/calls/$$; until [ -e /www/release ]; do sleep 0.1; done; echo; echo done\\n' >cgi-bin/slow
+printf '#!/bin/sh\\ntouch /www/calls/$$; until [ -e /www/release ]; do sleep 0.1; done\\n' >cgi-bin/slow
+echo 'echo; echo done' >>cgi-bin/slow
 chmod +x cgi-bin/slow && exec httpd -f
 """
 HTTPD = ("sh", "-c", SERVER)
@@ -42,7 +43,8 @@ def requests_in_flight(cluster):
     one.docker("network", "create", "--driver=overlay", "--attachable", "app")
     one.docker("run", "-d", "--init", "--name=web", f"--label=io.drover.node={three.name}", "-p", "8080:80",
                "--label=io.drover.lb.shop.host=shop.example", "busybox", *HTTPD)
-    service(one, "shop", "--constraint", f"node.hostname=={three.name}", "--network=app", "-p", "8081:80", command=HTTPD)
+    service(one, "shop", "--constraint", f"node.hostname=={three.name}", "--network=app", "-p", "8081:80",
+            command=HTTPD)
     one.docker("run", "-d", "--init", "--name=client", f"--label=io.drover.node={one.name}", "--network=app",
                "busybox", "sleep", "1d")
     await_running(one, "shop", 1, 60)
