@@ -74,7 +74,7 @@ ps --filter status=nosuch
 images --filter nosuch=x
 volume ls --filter nosuch=x
 network ls --filter nosuch=x
-events --filter nosuch=x --since 1s --until 0s
+events --filter nosuch=x --since 1 --until 2
 events --since nosuch
 system prune -f --filter nosuch=x
 plugin inspect nosuch
