@@ -1,7 +1,7 @@
 #pragma once
 
 // Decides which connections to published ports keep their source address. An outside client keeps
-// it. Source NAT applies to whoever the container could mistake for a neighbor or could not reply
+// it. Source NAT applies to clients that the container could mistake for neighbors or cannot reply
 // to: containers, the entry node itself, and the container's own host. Pure.
 
 #include <map>
