@@ -181,7 +181,8 @@ void setUp(nl_sock* socket, const std::string& name, const std::vector<Subnet>& 
     rtnl_addr_set_local(given.get(), local.get());
     if (each.first.bits == 128)
       rtnl_addr_set_flags(given.get(), IFA_F_NODAD);  // nobody else has it
-    int added = rtnl_addr_add(socket, given.get(), NLM_F_REPLACE);
+    // Replacing an address would be reported as a change, which starts another pass.
+    int added = rtnl_addr_add(socket, given.get(), NLM_F_EXCL);
     if (added != -NLE_EXIST) check(added, "address of " + name);
   }
   Link device(rtnl_link_alloc()), up(rtnl_link_alloc());
