@@ -4,81 +4,21 @@
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/un.h>
 #include <unistd.h>
 
-#include <array>
-#include <cstring>
 #include <stdexcept>
 
 #include "base/acceptor.h"
 #include "base/command.h"
+#include "base/descriptor_passing.h"
 
 // On each connection the holder sends the sockets that it has. The client may then send others to
-// replace them. Each message is one byte with SCM_RIGHTS.
+// replace them.
 
 namespace proxy {
 namespace {
 
-constexpr size_t mostHeldSockets = 4;
 constexpr int checkPathEveryMs = 2'000;
-constexpr timeval holderTimeout{5, 0};
-
-struct SocketMessage {
-  SocketMessage() {
-    header.msg_iov = &data;
-    header.msg_iovlen = 1;
-    header.msg_control = control.data();
-    header.msg_controllen = control.size();
-  }
-  SocketMessage(const SocketMessage&) = delete;
-  SocketMessage& operator=(const SocketMessage&) = delete;
-
-  char byte = 0;
-  iovec data{&byte, 1};
-  alignas(cmsghdr) std::array<char, CMSG_SPACE(mostHeldSockets * sizeof(int))> control{};
-  msghdr header{};
-};
-
-bool sendSockets(const base::Fd& connection, const std::vector<base::Fd>& sockets) {
-  SocketMessage message;
-  cmsghdr* rights = CMSG_FIRSTHDR(&message.header);
-  if (!rights || sockets.size() > mostHeldSockets) return false;
-  rights->cmsg_len = CMSG_LEN(sockets.size() * sizeof(int));
-  rights->cmsg_level = SOL_SOCKET;
-  rights->cmsg_type = SCM_RIGHTS;
-  for (size_t i = 0; i < sockets.size(); i++) {
-    const int fd = sockets[i].get();
-    std::memcpy(CMSG_DATA(rights) + i * sizeof fd, &fd, sizeof fd);
-  }
-  message.header.msg_controllen = CMSG_SPACE(sockets.size() * sizeof(int));
-  return ::sendmsg(connection.get(), &message.header, MSG_NOSIGNAL) == 1;
-}
-
-std::vector<base::Fd> receiveSockets(const base::Fd& connection) {
-  ::setsockopt(connection.get(), SOL_SOCKET, SO_RCVTIMEO, &holderTimeout, sizeof holderTimeout);
-  SocketMessage message;
-  std::vector<base::Fd> sockets;
-  if (::recvmsg(connection.get(), &message.header, MSG_CMSG_CLOEXEC) != 1) return sockets;
-  const cmsghdr* rights = CMSG_FIRSTHDR(&message.header);
-  if (!rights || rights->cmsg_type != SCM_RIGHTS) return sockets;
-  for (size_t i = 0; CMSG_LEN((i + 1) * sizeof(int)) <= rights->cmsg_len; i++) {
-    int fd = -1;
-    std::memcpy(&fd, CMSG_DATA(rights) + i * sizeof fd, sizeof fd);
-    sockets.emplace_back(fd);
-  }
-  return sockets;
-}
-
-base::Fd connectToHolder(const std::string& path) {
-  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
-  path.copy(address.sun_path, sizeof address.sun_path - 1);
-  base::Fd connection(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  ::setsockopt(connection.get(), SOL_SOCKET, SO_SNDTIMEO, &holderTimeout, sizeof holderTimeout);
-  if (::connect(connection.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0)
-    return {};
-  return connection;
-}
 
 ino_t inodeOf(const std::string& path) {
   struct stat status {};
@@ -96,26 +36,26 @@ int holdSocketsCommand(const std::string& controlPath) {
     pollfd waiting{control.get(), POLLIN, 0};
     if (::poll(&waiting, 1, checkPathEveryMs) != 1) continue;
     const base::Fd connection(::accept4(control.get(), nullptr, nullptr, SOCK_CLOEXEC));
-    if (!connection || !sendSockets(connection, held)) continue;
-    if (std::vector<base::Fd> given = receiveSockets(connection); !given.empty())
+    if (!connection || !base::sendDescriptors(connection, held)) continue;
+    if (std::vector<base::Fd> given = base::receiveDescriptors(connection); !given.empty())
       held = std::move(given);
   }
   return 0;
 }
 
 std::vector<base::Fd> takeHeldSockets(const std::string& controlPath) {
-  const base::Fd connection = connectToHolder(controlPath);
-  return connection ? receiveSockets(connection) : std::vector<base::Fd>();
+  const base::Fd connection = base::connectForDescriptors(controlPath);
+  return connection ? base::receiveDescriptors(connection) : std::vector<base::Fd>();
 }
 
 void holdSockets(const std::string& controlPath, const std::vector<base::Fd>& sockets) {
-  base::Fd connection = connectToHolder(controlPath);
+  base::Fd connection = base::connectForDescriptors(controlPath);
   if (!connection) {
     base::runOrThrow({"/proc/self/exe", "hold-sockets", controlPath});
-    connection = connectToHolder(controlPath);
+    connection = base::connectForDescriptors(controlPath);
   }
-  if (connection) receiveSockets(connection);
-  if (!connection || !sendSockets(connection, sockets))
+  if (connection) base::receiveDescriptors(connection);
+  if (!connection || !base::sendDescriptors(connection, sockets))
     throw std::runtime_error("the socket holder process is not responding at " + controlPath);
 }
 
