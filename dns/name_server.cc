@@ -3,7 +3,6 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
-#include <array>
 #include <exception>
 #include <span>
 #include <string>
@@ -13,15 +12,13 @@
 #include "base/acceptor.h"
 #include "base/kept_sockets.h"
 #include "base/stream.h"
+#include "dns/datagrams.h"
 #include "dns/message.h"
 
 namespace dns {
 namespace {
 
-// Questions answered before others get their turn of the loop.
-constexpr size_t messagesPerTurn = 64;
 constexpr size_t maxAskers = 1'000, maxConnections = 20;  // over TCP, and of each
-constexpr size_t maxQuestion = 4096;                      // bytes
 // For questions that come while droverd is started anew.
 constexpr int roomForWaiting = 4 * 1024 * 1024;
 // Between two questions of a connection, and for the whole of one.
@@ -42,46 +39,6 @@ struct Pending {
   std::string answer;
   bool isLate = false;
   base::Event answered;
-};
-
-// What comes by UDP at a time, and the answers: two system calls for all of them.
-struct Datagrams {
-  std::array<std::array<char, maxQuestion>, messagesPerTurn> bytes;
-  std::array<sockaddr_storage, messagesPerTurn> from;
-  std::array<iovec, messagesPerTurn> parts;
-  std::array<mmsghdr, messagesPerTurn> headers;
-
-  // How many there were. One that is longer than its buffer says so in its msg_len.
-  size_t receive(int socket) {
-    for (size_t i = 0; i < headers.size(); i++) {
-      parts[i] = {bytes[i].data(), bytes[i].size()};
-      headers[i] = {};
-      headers[i].msg_hdr.msg_name = &from[i];
-      headers[i].msg_hdr.msg_namelen = sizeof from[i];
-      headers[i].msg_hdr.msg_iov = &parts[i];
-      headers[i].msg_hdr.msg_iovlen = 1;
-    }
-    int count = ::recvmmsg(socket, headers.data(), headers.size(), MSG_TRUNC, nullptr);
-    return count < 0 ? 0 : static_cast<size_t>(count);
-  }
-
-  // Sends each of the first `count` its answer, unless that is empty. What cannot be sent now is
-  // asked for again.
-  void answer(int socket, size_t count, std::vector<std::string>& answers) {
-    size_t wanted = 0;
-    for (size_t i = 0; i < count; i++) {
-      if (answers[i].empty()) continue;
-      parts[wanted] = {answers[i].data(), answers[i].size()};
-      msghdr header = headers[i].msg_hdr;
-      header.msg_iov = &parts[wanted];
-      headers[wanted++].msg_hdr = header;
-    }
-    for (size_t sent = 0; sent < wanted;) {
-      int more =
-          ::sendmmsg(socket, &headers[sent], static_cast<unsigned>(wanted - sent), MSG_NOSIGNAL);
-      sent += more > 0 ? static_cast<size_t>(more) : 1;
-    }
-  }
 };
 
 // The names of its two sockets, of those that are kept.
