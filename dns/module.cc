@@ -43,6 +43,9 @@ Module::Module(catalog::Context& c, overlay::Module& overlay, const NameSettings
   overlay.dns = this;
   names.follow(c.feed);
   addMetrics(names, c.metrics);
+  c.metrics.counter("drover_dns_fast_path_responses_total",
+                    "DNS responses that did not pass through the engine's forwarder.",
+                    [this] { return static_cast<double>(names.fastPath().responses()); });
   c.routes.add({.method = "GET",
                 .pattern = "/drover/dns",
                 .action = "cluster.diagnose",

@@ -14,6 +14,7 @@ struct Module : overlay::ContainerDns {
   std::optional<std::vector<std::string>> fallbackServers() override { return names.substitutes(); }
   void sandboxesChanged() override {
     names.answerLateJoiners(sandboxes.lateJoiners(), sandboxes.resolvConfs());
+    names.fastPath().allow(sandboxes.usingClusterDns());
   }
 
   const overlay::ContainerSandboxes& sandboxes;

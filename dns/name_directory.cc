@@ -390,7 +390,9 @@ void NameDirectory::lookUp(const Asker& asker, const overlay::Network* only, std
             each.network == network->name && (at->second.isEverywhere || hasAlias(each, name));
         const overlay::Address* virtualIp =
             at->second.isEverywhere ? nullptr : virtualIpOf(entry->second, *network, nodes_.self());
-        if (isIt) found.push_back({entry, network, &each, leftOut, alias, virtualIp});
+        if (isIt)
+          found.push_back(
+              {entry, network, &each, leftOut, alias, virtualIp, at->second.isEverywhere});
       }
     }
   }

@@ -77,6 +77,7 @@ class NameDirectory {
     const Alias* alias = nullptr;   // its address does not count, but what is elsewhere
     // Of the service that was asked for by this name, at which any of its tasks answers.
     const overlay::Address* virtualIp = nullptr;
+    bool isOwnName = false;  // it was not found by a network alias
   };
   // Everything that is called so; `name` is in lower case.
   std::vector<Found> find(const Asker& asker, std::string_view name) const;

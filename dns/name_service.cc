@@ -60,6 +60,52 @@ overlay::Address serviceAddressFor(const NameDirectory::Asker& asker) {
   return address;
 }
 
+Answer answerFrom(std::vector<NameDirectory::Found> found, const Query& query,
+                  const AskedService& service = {}) {
+  Answer answer;
+  std::erase_if(found, [](const NameDirectory::Found& each) { return each.leftOut != nullptr; });
+  if (found.empty()) answer.code = noSuchName;
+  for (const NameDirectory::Found& each : found) {
+    const std::vector<std::string>& names = each.container->second.names;
+    if (service.port && !names.empty() && !each.alias)
+      answer.services.push_back({service.port, names.front() + "." + each.network->name});
+  }
+  bool isV4 = query.type == typeA || query.type == typeAny;  // of any one will do (RFC 8482)
+  if (!isV4 && query.type != typeAaaa) return answer;
+  std::set<overlay::Address> addresses;
+  for (const NameDirectory::Found& each : found) {
+    if (each.alias) {
+      addElsewhere(*each.alias, isV4 ? 32 : 128, addresses, answer.elsewhere);
+    } else if (each.virtualIp) {
+      std::optional<overlay::Address> one =
+          isV4 ? *each.virtualIp : each.network->virtualV6(*each.virtualIp);
+      if (one) addresses.insert(*one);
+    } else if (std::optional<overlay::Address> address = addressOf(each, isV4 ? 32 : 128)) {
+      addresses.insert(*address);
+    }
+  }
+  if (!addresses.empty()) answer.elsewhere.clear();
+  answer.addresses.assign(addresses.begin(), addresses.end());
+  static std::minstd_rand order(std::random_device{}());
+  std::shuffle(answer.addresses.begin(), answer.addresses.end(), order);
+  return answer;
+}
+
+// The engine resolves the names of its own containers to one address, whatever their state. It
+// does not know aliases.
+bool engineMayDiffer(const std::vector<NameDirectory::Found>& found, const cluster::NodeId& self) {
+  return std::any_of(found.begin(), found.end(), [&](const NameDirectory::Found& each) {
+    const bool isKnown = each.isOwnName && each.container->second.owner == self;
+    return each.alias || (isKnown && (found.size() > 1 || each.leftOut));
+  });
+}
+
+std::string cacheKey(const Query& query, const std::vector<std::string>& servers) {
+  std::string key = keyOf(query);
+  for (const std::string& each : servers) key.append(" ").append(each);
+  return key;
+}
+
 }  // namespace
 
 NameService::NameService(Parts parts)
@@ -69,6 +115,8 @@ NameService::NameService(Parts parts)
           parts_, [this] { return serversOfEngine(); }, parts_.putTable),
       cache_(maxReplies),
       tasks_(base::tellFaults(parts_.log, "names")),
+      fastPath_(parts_.loop, parts_.log,
+                std::bind_front(&NameService::answerInsteadOfEngine, this)),
       server_(parts_.loop, parts_.log, parts_.port,
               [this](std::string_view message, const overlay::Address& from, bool overTcp,
                      NameServer::Send later) {
@@ -130,6 +178,8 @@ std::string NameService::answer(std::string_view message, const overlay::Address
     counts_.refused++;
     return refusal(message);
   }
+  if (asker.container && parts_.settings.dnsFastPath)
+    fastPath_.countQuery(asker.container->first, from);
   learnWhoIsUp();
   size_t room = overTcp ? maxMessage : query->room;
   std::optional<Answer> ours = own(asker, *query);
@@ -140,8 +190,7 @@ std::string NameService::answer(std::string_view message, const overlay::Address
     return counted(write(*query, *ours, room), *query, from, since);
   }
   std::vector<std::string> servers = serversFor(asker);
-  std::string key = keyOf(elsewhere ? *elsewhere : *query);
-  for (const std::string& each : servers) key.append(" ").append(each);
+  std::string key = cacheKey(elsewhere ? *elsewhere : *query, servers);
   if (ReplyCache::Entry* known = cache_.find(key, parts_.loop.now())) {
     counts_.cached++;
     return counted(answerOf(*known, message, *query, room, parts_.loop.now()), *query, from, since);
@@ -156,6 +205,29 @@ std::string NameService::answer(std::string_view message, const overlay::Address
                      std::move(later), since});
   if (waiting.size() == 1) tasks_.spawn(forward(std::move(key), std::move(servers)));
   return {};
+}
+
+std::string NameService::answerInsteadOfEngine(const std::string& container,
+                                               const overlay::Address& from,
+                                               std::string_view message) {
+  const Clock::time_point since = Clock::now();
+  const NameDirectory::Asker asker = directory_.asContainer(container);
+  const std::optional<Query> query = readQuery(message);
+  if (!asker.container || !query || (query->type != typeA && query->type != typeAaaa)) return {};
+  learnWhoIsUp();
+  if (auto found = directory_.find(asker, query->name); !found.empty()) {
+    if (engineMayDiffer(found, parts_.nodes.self())) return {};
+    counts_.own++;
+    const Answer answer = answerFrom(std::move(found), *query);
+    return counted(write(*query, answer, query->room), *query, from, since);
+  }
+  // The engine may know a name that has no record yet, and tries other servers after a failure.
+  ReplyCache::Entry* cached = cache_.find(cacheKey(*query, serversFor(asker)), parts_.loop.now());
+  if (!cached || query->name.find('.') == std::string::npos) return {};
+  std::string response = answerOf(*cached, message, *query, query->room, parts_.loop.now());
+  if (QueryCounts::codeOf(response) != noError) return {};
+  counts_.cached++;
+  return counted(std::move(response), *query, from, since);
 }
 
 std::string NameService::counted(std::string answer, const Query& query,
@@ -205,32 +277,7 @@ std::optional<Answer> NameService::own(const NameDirectory::Asker& asker, const 
     return answer;
   }
   if (found.empty() && !isOurs(query.name)) return std::nullopt;
-  std::erase_if(found, [](const NameDirectory::Found& each) { return each.leftOut != nullptr; });
-  if (found.empty()) answer.code = noSuchName;
-  for (const NameDirectory::Found& each : found) {
-    const std::vector<std::string>& names = each.container->second.names;
-    if (service.port && !names.empty() && !each.alias)
-      answer.services.push_back({service.port, names.front() + "." + each.network->name});
-  }
-  bool isV4 = query.type == typeA || query.type == typeAny;  // of any one will do (RFC 8482)
-  if (!isV4 && query.type != typeAaaa) return answer;
-  std::set<overlay::Address> addresses;
-  for (const NameDirectory::Found& each : found) {
-    if (each.alias) {
-      addElsewhere(*each.alias, isV4 ? 32 : 128, addresses, answer.elsewhere);
-    } else if (each.virtualIp) {
-      std::optional<overlay::Address> one =
-          isV4 ? *each.virtualIp : each.network->virtualV6(*each.virtualIp);
-      if (one) addresses.insert(*one);
-    } else if (std::optional<overlay::Address> address = addressOf(each, isV4 ? 32 : 128)) {
-      addresses.insert(*address);
-    }
-  }
-  if (!addresses.empty()) answer.elsewhere.clear();
-  answer.addresses.assign(addresses.begin(), addresses.end());
-  static std::minstd_rand order(std::random_device{}());
-  std::shuffle(answer.addresses.begin(), answer.addresses.end(), order);
-  return answer;
+  return answerFrom(std::move(found), query, service);
 }
 
 // Those that the client gave the container, else the settings', else the host's; never ourselves.

@@ -18,6 +18,7 @@
 
 #include "catalog/container_index.h"
 #include "catalog/controller.h"
+#include "dns/fast_path.h"
 #include "dns/late_joiners.h"
 #include "dns/name_directory.h"
 #include "dns/name_server.h"
@@ -59,6 +60,11 @@ class NameService {
   // The answer to a message from a container with this address (name_server.h).
   std::string answer(std::string_view message, const overlay::Address& from, bool overTcp,
                      NameServer::Send later);
+  // Returns the response to a query that has not passed through the engine. It is empty if the
+  // engine might respond differently, or if an upstream server has to be queried.
+  std::string answerInsteadOfEngine(const std::string& container, const overlay::Address& from,
+                                    std::string_view message);
+  FastPath& fastPath() { return fastPath_; }
   // What a name means for a container, and why, as JSON; without `container` on all networks.
   // Nothing if there is no such container.
   std::optional<std::string> explain(std::string_view container, std::string_view name) const;
@@ -99,6 +105,7 @@ class NameService {
   base::Time knewNodesAt_;
   QueryCounts counts_;
   base::Scope tasks_;
+  FastPath fastPath_;
   NameServer server_;
   catalog::Controller controller_;
 };

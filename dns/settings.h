@@ -11,6 +11,7 @@ namespace dns {
 
 struct NameSettings {
   std::vector<std::string> nameServers;
+  bool dnsFastPath = true;
 
   bool operator==(const NameSettings&) const = default;
 
@@ -24,6 +25,10 @@ struct NameSettings {
               .empty = "the servers in the host's /etc/resolv.conf",
               .alias = "name_servers"},
           &NameSettings::nameServers);
+    visit(Key{.name = "dns_fast_path",
+              .help = "Whether droverd answers containers that send many DNS queries inside their "
+                      "network namespace, which skips the engine's forwarder."},
+          &NameSettings::dnsFastPath);
   }
 };
 

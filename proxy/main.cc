@@ -20,6 +20,7 @@
 #include "base/resident_memory.h"
 #include "cli/cli.h"
 #include "cluster/agent/agent.h"
+#include "dns/redirect.h"
 #include "proxy/balance_page.h"
 #include "proxy/client_cert_command.h"
 #include "proxy/client_tls.h"
@@ -290,6 +291,7 @@ int run(int argc, char** argv) {
   if (argc > 1 && std::string_view(argv[1]) == "client-cert")
     return clientCertCommand(argc - 1, argv + 1, std::cout);
   if (argc == 3 && std::string_view(argv[1]) == "hold-sockets") return holdSocketsCommand(argv[2]);
+  if (argc == 2 && std::string_view(argv[1]) == "dns-helper") return dns::helperCommand();
   if (argc > 1 && std::string_view(argv[1]) == "pause-guard")
     return storage::pauseGuardCommand({argv + 2, argv + argc});
   const bool isDoctor = argc > 1 && std::string_view(argv[1]) == "doctor";

@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "catalog/container_record.h"
 #include "overlay/model/default_network.h"
+#include "overlay/model/service_address.h"
 
 namespace overlay {
 
@@ -87,6 +88,10 @@ base::Task<> ContainerSandboxes::learn(std::string container, uint64_t question)
   }
   bool isEditable = !hasServers && isOnClusterNetwork && !isOnLocalNetwork;
   known->second.resolvConf = isEditable ? base::text(json, "ResolvConfPath") : "";
+  std::optional<Address> server;
+  if (hasServers && (*servers)[0].IsString()) server = Address::parse(base::asText((*servers)[0]));
+  known->second.usesClusterDns =
+      server && !isOnLocalNetwork && serviceAddresses(parts_.networks).contains(*server);
   parts_.changed();
 }
 
@@ -104,6 +109,14 @@ std::map<Address, std::string> ContainerSandboxes::lateJoiners() const {
     for (const Address& address : each.addresses) all.emplace(address, container);
   }
   return all;
+}
+
+std::map<std::string, std::string> ContainerSandboxes::usingClusterDns() const {
+  std::map<std::string, std::string> sandboxes;
+  for (const auto& [container, each] : known_) {
+    if (each.usesClusterDns && !each.sandbox.empty()) sandboxes.emplace(container, each.sandbox);
+  }
+  return sandboxes;
 }
 
 MacsBySandbox ContainerSandboxes::all() const {

@@ -43,6 +43,9 @@ class ContainerSandboxes {
   // The resolv.conf paths of those late joiners that do not need the engine's embedded DNS server:
   // they are on the default bridge and on cluster networks only.
   std::set<std::string> resolvConfs() const;
+  // Returns the network namespaces, by container ID, of the containers whose first DNS server is
+  // droverd and that are on no network whose names only the engine knows.
+  std::map<std::string, std::string> usingClusterDns() const;
 
  private:
   struct Known {
@@ -51,6 +54,7 @@ class ContainerSandboxes {
     std::vector<Address> addresses;  // if it is a late joiner
     uint64_t question = 0;           // of the engine, that was asked last
     std::string resolvConf = {};     // see resolvConfs()
+    bool usesClusterDns = false;
   };
 
   void forget(const std::string& container);
