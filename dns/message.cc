@@ -155,6 +155,38 @@ std::string fitting(ldns_pkt* packet, size_t room) {
   return wireOf(packet);
 }
 
+// The most frequent response, written directly: ldns allocates memory for every field.
+std::string addressResponse(const Query& query, const std::vector<overlay::Address>& addresses) {
+  constexpr unsigned authoritativeResponse = 0x8480, recursionDesired = 0x0100;
+  constexpr unsigned pointerToQuestion = 0xc000 | headSize;
+  const ldns_pkt* asked = query.packet.get();
+  const ldns_rdf* name = ldns_rr_owner(questionOf(asked));
+  const bool hasEdns = ldns_pkt_edns(asked);
+  std::string wire;
+  wire.reserve(usualRoom);
+  const auto put = [&wire](std::initializer_list<size_t> words) {
+    for (const size_t each : words) {
+      wire.push_back(static_cast<char>(each >> 8));
+      wire.push_back(static_cast<char>(each));
+    }
+  };
+  put({ldns_pkt_id(asked), authoritativeResponse | (ldns_pkt_rd(asked) ? recursionDesired : 0)});
+  put({1, addresses.size(), 0, hasEdns});
+  wire.append(reinterpret_cast<const char*>(ldns_rdf_data(name)), ldns_rdf_size(name));
+  put({query.type, LDNS_RR_CLASS_IN});
+  for (const overlay::Address& each : addresses) {
+    put({pointerToQuestion, each.bits == 32 ? typeA : typeAaaa, LDNS_RR_CLASS_IN, 0, ourSeconds,
+         static_cast<size_t>(each.bits / 8)});
+    for (int shift = each.bits - 16; shift >= 0; shift -= 16)
+      put({static_cast<uint16_t>(each.number >> shift)});
+  }
+  if (hasEdns) {
+    wire.push_back(0);
+    put({LDNS_RR_TYPE_OPT, ourRoom, 0, 0, 0});
+  }
+  return wire;
+}
+
 uint32_t secondsOf(const ldns_pkt* packet) {
   ldns_pkt_rcode code = ldns_pkt_get_rcode(packet);
   if (code != LDNS_RCODE_NOERROR && code != LDNS_RCODE_NXDOMAIN) return failureSeconds;
@@ -209,6 +241,11 @@ std::string refusal(std::string_view message) {
 }
 
 std::string write(const Query& query, const Answer& answer, size_t room) {
+  if (answer.code == noError && !answer.addresses.empty() && answer.names.empty() &&
+      answer.services.empty()) {
+    std::string wire = addressResponse(query, answer.addresses);
+    if (wire.size() <= room) return wire;
+  }
   Packet packet = answerTo(query, answer.code, true);
   for (const overlay::Address& each : answer.addresses) {
     ldns_rr_type type = each.bits == 32 ? LDNS_RR_TYPE_A : LDNS_RR_TYPE_AAAA;

@@ -86,14 +86,18 @@ std::map<std::string, bool> namesOf(std::string_view id, const catalog::Containe
 }
 
 // From which it may ask: from the fixed ones before its record says that it runs.
-std::vector<std::string> addressesOf(const catalog::ContainerFacts& facts) {
+std::vector<overlay::Address> addressesOf(const catalog::ContainerFacts& facts) {
   std::vector<std::string> addresses;
   if (facts.running) addresses = facts.drawnAddresses;
   for (const catalog::Endpoint& each : facts.endpoints) {
     if (!each.address.empty()) addresses.push_back(each.address);
     if (!each.addressV6.empty()) addresses.push_back(each.addressV6);
   }
-  return addresses;
+  std::vector<overlay::Address> parsed;
+  for (const std::string& each : addresses) {
+    if (const auto address = overlay::Address::parse(each)) parsed.push_back(*address);
+  }
+  return parsed;
 }
 
 bool hasAlias(const catalog::Endpoint& endpoint, std::string_view name) {
@@ -233,7 +237,7 @@ void NameDirectory::put(const std::string& id, Known known) {
   const auto& kept = *known_.emplace(id, std::move(known)).first;
   for (const auto& [name, isEverywhere] : kept.second.names)
     byName_.emplace(name, Named{&kept, isEverywhere});
-  for (const std::string& each : kept.second.addresses) byAddress_.emplace(each, &kept.first);
+  for (const overlay::Address& each : kept.second.addresses) byAddress_.emplace(each, &kept.first);
 }
 
 void NameDirectory::erase(const std::string& id) {
@@ -244,7 +248,7 @@ void NameDirectory::erase(const std::string& id) {
     while (at != end && at->second.of != &*known) ++at;
     if (at != end) byName_.erase(at);
   }
-  for (const std::string& each : known->second.addresses) {
+  for (const overlay::Address& each : known->second.addresses) {
     auto [at, end] = byAddress_.equal_range(each);
     while (at != end && at->second != &known->first) ++at;
     if (at != end) byAddress_.erase(at);
@@ -257,7 +261,7 @@ void NameDirectory::erase(const std::string& id) {
 NameDirectory::Asker NameDirectory::whoHas(const overlay::Address& address) const {
   if (address == overlay::serviceAddress) return onHostNetwork();
   // One that is being replaced shares its address with its successor.
-  auto [first, end] = byAddress_.equal_range(address.text());
+  auto [first, end] = byAddress_.equal_range(address);
   for (auto at = first; at != end; ++at) {
     Asker owner = asContainer(*at->second);
     if (owner.container && (owner.container->second.running || std::next(first) == end))

@@ -87,10 +87,10 @@ class NameDirectory {
  private:
   using Entry = catalog::ContainerIndex::Entry;
   struct Known {
-    std::map<std::string, bool> names;   // and whether it is called so everywhere
-    std::string project;                 // of Compose, or a stack of Rancher's
-    std::vector<std::string> addresses;  // if it runs on this host
-    std::vector<std::string> sidekicks;  // services of its project
+    std::map<std::string, bool> names;        // and whether it is called so everywhere
+    std::string project;                      // of Compose, or a stack of Rancher's
+    std::vector<overlay::Address> addresses;  // if it runs on this host
+    std::vector<std::string> sidekicks;       // services of its project
     std::optional<Alias> alias;
     // By Rancher's labels: the services that it is linked to, and containers that answer for its
     // own.
@@ -131,7 +131,7 @@ class NameDirectory {
   std::set<std::string> onHost_,
       adopting_;  // ids of those with asksFromHost, with a containerSelector
   std::unordered_multimap<std::string, Named> byName_;
-  std::unordered_multimap<std::string, const std::string*> byAddress_;  // keys of known_
+  std::multimap<overlay::Address, const std::string*> byAddress_;  // keys of known_
 };
 
 }  // namespace dns

@@ -178,3 +178,15 @@ Test(message, addresses_are_asked_for_backwards) {
     cr_expect_eq(found ? found->text() : "", each.address ? each.address : "", "%s", each.name);
   }
 }
+
+// The expected bytes follow RFC 1035, section 4.1, RFC 3596 and RFC 6891, section 6.1.2.
+Test(message, an_address_response_has_the_standard_layout) {
+  const std::string expected =
+      twoBytes(7) + twoBytes(0x8580) + twoBytes(1) + twoBytes(1) + twoBytes(0) + twoBytes(1) +
+      labelsOf("wEb") + twoBytes(28) + twoBytes(1) + twoBytes(0xc00c) + twoBytes(28) + twoBytes(1) +
+      twoBytes(0) + twoBytes(1) + twoBytes(16) + twoBytes(0xfd00) + std::string(12, '\0') +
+      twoBytes(0x1234) + '\0' + twoBytes(41) + twoBytes(1232) + std::string(6, '\0');
+  const std::optional<Query> query = readQuery(question("wEb", 28, 4096));
+  cr_expect(write(*query, {noError, {address("fd00::1234")}, {}}, 512) == expected);
+  cr_expect(readReply(expected, *query).has_value());
+}
