@@ -48,9 +48,7 @@ std::string meshRules(const FirewallPorts& ports, const PublishedPorts& publishe
   if (!published.tcp.empty()) rules += "tcp dport " + setOf(published.tcp) + " accept\n";
   if (!published.udp.empty()) rules += "udp dport " + setOf(published.udp) + " accept\n";
   rules += "ct state established,related accept\nmeta l4proto ipv6-icmp accept\ncounter drop\n}\n";
-  rules += "chain mesh_forward {\ntcp flags syn oifname " + hostDevices() +
-           " tcp option maxseg size set rt mtu\n";
-  return rules + "ct status dnat accept\ncounter drop\n}\n";
+  return rules + "chain mesh_forward {\nct status dnat accept\ncounter drop\n}\n";
 }
 
 // Before others look for who publishes such a port. Containers on the host's network ask as its
@@ -118,6 +116,9 @@ RuleTable firewallRules(const FirewallPlan& plan) {
   rules += tcp + " iifname " + ours + " counter drop\n";
   rules += udp + " iifname " + ours + " counter drop\n}\n";
   rules += "chain forward {\ntype filter hook forward priority -10;\n";
+  rules += "tcp flags syn oifname " + hostDevices() + " tcp option maxseg size set rt mtu\n";
+  // The rules below have accepted the first packet of such a connection, and would accept the rest.
+  rules += "ct state established ct status dnat accept\n";
   for (int bits : {32, 128}) {
     std::string known = setOf(plan.hosts, bits);
     if (known.empty()) continue;
