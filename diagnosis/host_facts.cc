@@ -13,6 +13,7 @@
 #include "base/offload.h"
 #include "catalog/node_client.h"
 #include "docker/heads.h"
+#include "overlay/kernel/kernel_plan.h"
 
 namespace diagnosis {
 namespace {
@@ -51,6 +52,7 @@ HostFacts withSystemFacts(HostFacts facts, const std::string& engineDir) {
   for (const char* each : {"nft", "wg", "wireguard-go", "haproxy", "dehydrated", "curl"}) {
     if (isOnPath(each)) facts.programs.insert(each);
   }
+  if (overlay::bundledWireguardGo()) facts.programs.insert("wireguard-go");
   facts.forwardsPackets = kernelSetting("net/ipv4/ip_forward") == "1";
   facts.hasIpv6 = kernelSetting("net/ipv6/conf/default/disable_ipv6") == "0";
   facts.hasWireguardModule = ::access("/sys/module/wireguard", F_OK) == 0;

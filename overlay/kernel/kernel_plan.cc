@@ -1,6 +1,7 @@
 #include "overlay/kernel/kernel_plan.h"
 
 #include <net/if.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
@@ -48,7 +49,7 @@ void useAllProcessors() {
 
 // Where the kernel has no WireGuard, wireguard-go does its work; it goes on when we end.
 void startUserSpaceMesh() {
-  base::runOrThrow({"wireguard-go", meshDevice}, {});
+  base::runOrThrow({bundledWireguardGo().value_or("wireguard-go"), meshDevice}, {});
   for (auto waited = deviceLookEvery; !hasDevice(meshDevice) && waited < deviceWait;
        waited += deviceLookEvery)
     std::this_thread::sleep_for(deviceLookEvery);
@@ -256,6 +257,14 @@ void putTable(const RuleTable& table) {
 }
 
 }  // namespace
+
+std::optional<std::string> bundledWireguardGo() {
+  for (const char* each :
+       {"/usr/libexec/drover/wireguard-go", "/usr/local/libexec/drover/wireguard-go"}) {
+    if (::access(each, X_OK) == 0) return each;
+  }
+  return std::nullopt;
+}
 
 Kernel hostKernel() {
   return {carryOut, speedUp, removeAll, describe, putTable};
