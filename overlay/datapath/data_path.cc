@@ -26,7 +26,7 @@ constexpr base::milliseconds together(5);
 constexpr base::milliseconds afterChange(100), longestAfterChange(400);
 constexpr int restAfter = 3;
 constexpr base::milliseconds checkEvery(30'000);
-// Nothing depends on the fast path, so it is changed once for many changes.
+// The fast path is changed once for many changes, unless a container has moved to this host.
 constexpr base::milliseconds calm(1'000);
 // So does little of a network that is on other hosts alone.
 constexpr base::milliseconds elsewhereTogether(1'000);
@@ -197,6 +197,8 @@ base::Task<> DataPath::reconcile() {
     KernelPlan wanted = plan();
     isPartial = wanted.isPartial;
     probe(wanted);
+    const auto hasMovedHere = [this](const auto& own) { return tunneled_.contains(own.second); };
+    if (std::ranges::any_of(wanted.own, hasMovedHere)) speedUp_.wakeAt(parts_.loop.now());
     job = [carryOut = parts_.kernel.carryOut, wanted = std::move(wanted), done = done_] {
       return carryOut(wanted, done);
     };
@@ -214,7 +216,11 @@ base::Task<> DataPath::reconcile() {
 
 base::Task<> DataPath::speedUp() {
   if (!isActive_ || !isSynced()) co_return;
-  std::function<std::string()> job = [speedUp = parts_.kernel.speedUp, wanted = plan(),
+  KernelPlan wanted = plan();
+  tunneled_.clear();
+  for (const auto& [name, tunnel] : wanted.tunnels)
+    tunneled_.insert(tunnel.containers.begin(), tunnel.containers.end());
+  std::function<std::string()> job = [speedUp = parts_.kernel.speedUp, wanted = std::move(wanted),
                                       before = fastPath_] { return speedUp(wanted, before); };
   std::string done = co_await base::offload(parts_.loop, std::move(job));
   if (isActive_) fastPath_ = std::move(done);

@@ -126,6 +126,7 @@ class DataPath {
   bool asksPeers_ = false;
   Probes probes_;
   std::string fastPath_;           // as Kernel::speedUp told
+  std::set<Mac> tunneled_;         // the containers whose frames the fast path sends to other hosts
   std::set<std::string> bridged_;  // tunnels of networks that this host has a part of
   catalog::Controller work_, speedUp_;
   base::Scope watches_;

@@ -19,7 +19,7 @@ std::string set(const std::string& name, const std::string& type, const std::str
 
 // Between one network's containers here and elsewhere.
 std::string ofNetwork(const std::string& device, const Tunnel& tunnel, const BridgePorts& ports,
-                      const std::map<Address, Mac>& own) {
+                      const std::map<Address, Mac>& own, DeviceIndex indexOf) {
   std::string names, here, elsewhere, senders[2];  // of IPv4 and of IPv6
   for (const auto& [name, port] : ports) {
     if (port.bridge != tunnel.bridge) continue;
@@ -35,7 +35,10 @@ std::string ofNetwork(const std::string& device, const Tunnel& tunnel, const Bri
   if (here.empty() || elsewhere.empty()) return {};
   // Names of chains have no hyphen.
   const std::string suffix = "_" + device.substr(device.rfind('-') + 1);
-  const std::string on = "\ntype filter hook ingress device", to = " fwd to \"" + tunnel.bridge;
+  const std::string on = "\ntype filter hook ingress device";
+  const auto to = [indexOf](const std::string& name) {
+    return " fwd to " + std::to_string(indexOf(name.c_str())) + "\n";
+  };
   std::string rules = set("here" + suffix, "ether_addr", here) +
                       set("elsewhere" + suffix, "ether_addr", elsewhere) +
                       set("senders" + suffix, "iface_index . ether_addr . ipv4_addr", senders[0]) +
@@ -43,20 +46,22 @@ std::string ofNetwork(const std::string& device, const Tunnel& tunnel, const Bri
   rules += "chain out" + suffix + " {" + on + "s = { " + names + " } priority 0;\n";
   for (const char* family : {"", "6"}) {
     rules += "ether daddr @elsewhere" + suffix + " iif . ether saddr . ip" + family +
-             " saddr @senders" + family + suffix + to + "\"\n";
+             " saddr @senders" + family + suffix + to(device);
   }
   rules += "}\nchain in" + suffix + " {" + on + " \"" + device + "\" priority 0;\n";
-  rules += "ether daddr @here" + suffix + " ether saddr @elsewhere" + suffix + to + "\"\n}\n";
+  rules +=
+      "ether daddr @here" + suffix + " ether saddr @elsewhere" + suffix + to(tunnel.bridge) + "}\n";
   return rules;
 }
 
 }  // namespace
 
 std::string fastPathRules(const Tunnels& tunnels, const BridgePorts& ports,
-                          const std::map<Address, Mac>& own) {
+                          const std::map<Address, Mac>& own, DeviceIndex indexOf) {
   std::string table = std::string("table netdev ") + firewallTable;
   std::string rules;
-  for (const auto& [device, tunnel] : tunnels) rules += ofNetwork(device, tunnel, ports, own);
+  for (const auto& [device, tunnel] : tunnels)
+    rules += ofNetwork(device, tunnel, ports, own, indexOf);
   std::string anew = "add " + table + "\ndelete " + table + "\n";
   return rules.empty() ? anew : anew + table + " {\n" + rules + "}\n";
 }

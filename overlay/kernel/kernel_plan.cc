@@ -56,6 +56,10 @@ void startUserSpaceMesh() {
   useAllProcessors();
 }
 
+void removeFastPath() {
+  base::runCommand({"nft", "-f", "-"}, fastPathRules({}, {}, {}, ::if_nametoindex));
+}
+
 MeshState meshState() {
   return readMeshDump(base::runCommand({"wg", "show", meshDevice, "dump"}).out);
 }
@@ -207,12 +211,13 @@ KernelReport carryOut(const KernelPlan& plan, KernelDone before) {
 
 std::string speedUp(const KernelPlan& plan, std::string before) {
   try {
-    std::string rules = fastPathRules(plan.tunnels, portsOf(plan.sandboxes), plan.own);
+    std::string rules =
+        fastPathRules(plan.tunnels, portsOf(plan.sandboxes), plan.own, ::if_nametoindex);
     if (rules != before) base::runOrThrow({"nft", "-f", "-"}, rules);
     return rules;
   } catch (const std::exception&) {
     // A container that they name has ended just now, or the kernel has no such rules.
-    base::runCommand({"nft", "-f", "-"}, fastPathRules({}, {}, {}));
+    removeFastPath();
     return {};
   }
 }

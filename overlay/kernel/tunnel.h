@@ -45,6 +45,10 @@ struct Tunnel : TunnelDevice {
   bool hasIpv6 = false;
 };
 
+// Returns the index of a device, or 0 if it does not exist. Rules that forward to a device name it
+// by its index, so that their text changes when the device is recreated.
+using DeviceIndex = unsigned (*)(const char* name);
+
 // By device.
 using Tunnels = std::map<std::string, Tunnel>;
 

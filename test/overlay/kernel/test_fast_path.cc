@@ -3,6 +3,7 @@
 #include "overlay/kernel/fast_path.h"
 
 #include <criterion/criterion.h>
+#include <net/if.h>
 #include <sched.h>
 
 #include "base/command.h"
@@ -34,10 +35,11 @@ Test(fast_path, is_there_while_a_network_has_containers_here_and_elsewhere) {
     base::runOrThrow({"ip", "link", "add", each, "type", "bridge"});
   const BridgePorts ports{{"port1", {"br0", {here}}}, {"port2", {"other", {elsewhere}}}};
   const std::map<Address, Mac> addresses{{address("10.1.0.2"), here}, {address("fd00::2"), here}};
-  std::string rules = fastPathRules(tunnelTo({elsewhere}), ports, addresses);
+  std::string rules = fastPathRules(tunnelTo({elsewhere}), ports, addresses, ::if_nametoindex);
   cr_expect(rules.find("port2") == rules.npos, "it is at another bridge");
   for (int i = 0; i < 2; i++) base::runOrThrow({"nft", "-f", "-"}, rules);
   cr_expect_eq(tablesLeft(), "table netdev drover\n");
-  base::runOrThrow({"nft", "-f", "-"}, fastPathRules(tunnelTo({}), ports, addresses));
+  base::runOrThrow({"nft", "-f", "-"},
+                   fastPathRules(tunnelTo({}), ports, addresses, ::if_nametoindex));
   cr_expect(tablesLeft().empty(), "there is nobody elsewhere");
 }
