@@ -266,6 +266,8 @@ void DataPath::tell(const KernelReport& report) {
   tellParts(bridged_);
   if (report.clients && std::exchange(own_.clients, *report.clients) != *report.clients)
     parts_.records.put(meshRecord, encode(own_));
+  if (std::exchange(own_.acceptsRouted, report.acceptsRouted) != report.acceptsRouted)
+    parts_.records.put(meshRecord, encode(own_));
   if (report.wasFlushed) {
     fastPath_.clear();
     for (const auto& each : flushed_) each();
@@ -348,18 +350,20 @@ KernelPlan DataPath::plan() const {
     if (node.self) {
       self = host;
       self.meshV4 = own_.addressV4;
+      self.acceptsRouted = own_.acceptsRouted;
       continue;
     }
     auto facts = hosts_.find(node.id);
     if (facts != hosts_.end()) host.parts = facts->second.parts;
     if (facts != hosts_.end()) host.meshV4 = facts->second.addressV4;
+    host.acceptsRouted = node.up && facts != hosts_.end() && facts->second.acceptsRouted;
     others.push_back(std::move(host));
     if (facts == hosts_.end() || facts->second.publicKey.empty()) continue;
     std::optional<cluster::Endpoint> endpoint =
         cluster::Endpoint::parse(address->text(), facts->second.port);
     if (!endpoint) continue;
-    std::set<Address> inMesh{host.mesh};
-    if (facts->second.addressV4) inMesh.insert(*facts->second.addressV4);
+    std::set<Subnet> inMesh{Subnet{host.mesh, 128}};
+    if (facts->second.addressV4) inMesh.insert(Subnet{*facts->second.addressV4, 32});
     peers.push_back({facts->second.publicKey, endpoint->text(), std::move(inMesh)});
     const std::string& next = facts->second.nextPublicKey;
     if (!next.empty()) peers.push_back({next, endpoint->text(), {}});
@@ -403,6 +407,7 @@ KernelPlan DataPath::plan() const {
   if (!plan.isEncrypted)
     plan.tunnels[meshDevice] = openMesh(self, others, ports.plain, plan.meshMtu);
   addClientTunnel(plan, self, others, ports);
+  addRoutedPath(plan, networks, self, others);
   std::map<Address, Mac> sources = ownSources(networks, *self.containers);
   if (parts_.beingMade) sources.merge(parts_.beingMade());
   if (parts_.sandboxes) plan.sandboxes = parts_.sandboxes();

@@ -12,6 +12,12 @@
 namespace overlay {
 namespace {
 
+// The engine keeps the containers of such a network apart with firewall rules of the host.
+bool isolatesContainers(const Network& network) {
+  const auto icc = network.options.find("com.docker.network.bridge.enable_icc");
+  return icc != network.options.end() && icc->second == "false";
+}
+
 void add(Tunnel& tunnel, const Network& network, const TunnelHost& host,
          const catalog::Endpoint& endpoint) {
   std::optional<Address> v4 = Address::parse(endpoint.address);
@@ -29,9 +35,7 @@ void add(Tunnel& tunnel, const Network& network, const TunnelHost& host,
   }
   if (!isAny) return;
   tunnel.hosts[*mac] = network.encrypted ? host.mesh : host.plain;
-  // Engines keep containers of such a network apart by rules of the host.
-  auto icc = network.options.find("com.docker.network.bridge.enable_icc");
-  if (icc == network.options.end() || icc->second != "false") tunnel.containers.insert(*mac);
+  if (!isolatesContainers(network)) tunnel.containers.insert(*mac);
 }
 
 // Of the device at a host, which so takes in what is sent to the host: drawn as its address in the
@@ -82,6 +86,33 @@ const Named::value_type* ofHost(const Named& named, const TunnelHost& host) {
     if (isThere) return &each;
   }
   return nullptr;
+}
+
+// Returns the addresses that each node may assign. The longest prefix agrees with ownerOf().
+std::map<Subnet, cluster::NodeId> ownersOf(const Network& network) {
+  std::map<Subnet, cluster::NodeId> owners;
+  for (const Pool& pool : network.pools) {
+    const int prefix = std::max(pool.subnet.prefix, pool.subnet.first.bits - network.blockBits);
+    for (const auto& [block, node] : network.blocks) {
+      const uint64_t first = uint64_t{block} << network.blockBits;
+      if (first < pool.subnet.size()) owners[{pool.subnet.at(first), prefix}] = node;
+    }
+    for (const auto& [address, node] : network.fixed) {
+      if (pool.subnet.contains(address)) owners[{address, address.bits}] = node;
+    }
+  }
+  return owners;
+}
+
+// The blocks of such a network would take the mesh's own addresses from their peers.
+bool overlapsMesh(const Network& network, const KernelPlan& plan) {
+  for (const Subnet& address : plan.meshAddresses) {
+    const Subnet mesh = *Subnet::parse(address.text());
+    for (const Pool& pool : network.pools) {
+      if (pool.subnet.overlaps(mesh)) return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace
@@ -156,6 +187,30 @@ void addClientTunnel(KernelPlan& plan, const TunnelHost& self,
     for (const Address& each : {*host.meshV4, host.mesh})
       tunnel.answers[clientTunnelAddress(each)] = mac;
     plan.returnPaths.push_back({mac, *host.meshV4, host.mesh});
+  }
+}
+
+void addRoutedPath(KernelPlan& plan, const NetworkDirectory::All& networks, const TunnelHost& self,
+                   const std::vector<TunnelHost>& others) {
+  std::map<cluster::NodeId, Address> meshOf;
+  std::set<Address> accepting;
+  for (const TunnelHost& host : others) {
+    meshOf[host.id] = host.mesh;
+    if (self.acceptsRouted && host.acceptsRouted) accepting.insert(host.mesh);
+  }
+  for (const auto& [id, network] : networks) {
+    if (!network.encrypted || isolatesContainers(network) || overlapsMesh(network, plan)) continue;
+    Tunnel& tunnel = plan.tunnels.at(tunnelName(network));
+    for (const Pool& pool : network.pools) tunnel.routed.subnets.push_back(pool.subnet);
+    for (const auto& [block, owner] : ownersOf(network)) {
+      if (meshOf.contains(owner)) tunnel.routed.blocks[meshOf[owner]].insert(block);
+    }
+    // Only the tunnel tells a container that its packet is too large.
+    if (accepting.empty() || network.mtu > plan.meshMtu) continue;
+    for (const auto& [address, mac] : tunnel.answers) {
+      if (tunnel.containers.contains(mac) && accepting.contains(tunnel.hosts.at(mac)))
+        tunnel.routed.targets[address] = mac;
+    }
   }
 }
 

@@ -21,6 +21,7 @@ struct TunnelHost {
   const catalog::ContainerIndex::Owned* containers = nullptr;
   std::vector<std::string> parts = {};  // MeshFacts::parts
   std::optional<Address> meshV4 = {};   // its other address there
+  bool acceptsRouted = false;           // and its droverd runs, so that it restores lost rules
 };
 
 struct TunnelPorts {
@@ -41,5 +42,9 @@ Tunnel openMesh(const TunnelHost& self, const std::vector<TunnelHost>& others, u
 // narrow for IPv6 in the tunnel gets none.
 void addClientTunnel(KernelPlan& plan, const TunnelHost& self,
                      const std::vector<TunnelHost>& others, TunnelPorts ports);
+
+// Adds the routed path to the tunnels of the plan.
+void addRoutedPath(KernelPlan& plan, const NetworkDirectory::All& networks, const TunnelHost& self,
+                   const std::vector<TunnelHost>& others);
 
 }  // namespace overlay

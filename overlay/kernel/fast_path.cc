@@ -3,6 +3,7 @@
 #include <set>
 
 #include "overlay/kernel/firewall.h"
+#include "overlay/kernel/mesh.h"
 
 namespace overlay {
 namespace {
@@ -15,6 +16,22 @@ void add(std::string& list, const std::string& element) {
 std::string set(const std::string& name, const std::string& type, const std::string& elements) {
   std::string text = "set " + name + " {\ntype " + type + "\n";
   return text + (elements.empty() ? "" : "elements = { " + elements + " }\n") + "}\n";
+}
+
+// The sending side of routed_path.h. Both hosts decrement the TTL, so it is raised by two. A SYN
+// takes the tunnel, so that the other host never waits for ARP from a container that has not
+// started yet.
+std::string routedRule(const RoutedNetwork& network, const Subnet& subnet, unsigned mesh) {
+  std::string targets;
+  for (const auto& [address, mac] : network.targets) {
+    if (subnet.contains(address)) add(targets, textOf(mac) + " . " + address.text());
+  }
+  if (targets.empty() || mesh == 0) return {};
+  const bool isV4 = subnet.first.bits == 32;
+  const std::string ip = isV4 ? "ip" : "ip6", ttl = isV4 ? "ip ttl" : "ip6 hoplimit";
+  return ip + (isV4 ? " protocol" : " nexthdr") + " tcp tcp flags & syn == 0 " + ttl + " 64 " + ip +
+         " saddr " + subnet.text() + " ether daddr . " + ip + " daddr { " + targets + " } " + ttl +
+         " set 66 fwd " + ip + " to " + ip + " daddr device " + std::to_string(mesh) + "\n";
 }
 
 // Between one network's containers here and elsewhere.
@@ -43,10 +60,14 @@ std::string ofNetwork(const std::string& device, const Tunnel& tunnel, const Bri
                       set("elsewhere" + suffix, "ether_addr", elsewhere) +
                       set("senders" + suffix, "iface_index . ether_addr . ipv4_addr", senders[0]) +
                       set("senders6" + suffix, "iface_index . ether_addr . ipv6_addr", senders[1]);
+  rules += "chain send" + suffix + " {\n";
+  for (const Subnet& each : tunnel.routed.subnets)
+    rules += routedRule(tunnel.routed, each, indexOf(meshDevice));
+  rules += to(device) + "}\n";
   rules += "chain out" + suffix + " {" + on + "s = { " + names + " } priority 0;\n";
   for (const char* family : {"", "6"}) {
     rules += "ether daddr @elsewhere" + suffix + " iif . ether saddr . ip" + family +
-             " saddr @senders" + family + suffix + to(device);
+             " saddr @senders" + family + suffix + " goto send" + suffix + "\n";
   }
   rules += "}\nchain in" + suffix + " {" + on + " \"" + device + "\" priority 0;\n";
   rules +=

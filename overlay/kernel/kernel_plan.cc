@@ -19,6 +19,7 @@
 #include "overlay/kernel/firewall.h"
 #include "overlay/kernel/firewalld.h"
 #include "overlay/kernel/netlink.h"
+#include "overlay/kernel/routed_path.h"
 #include "overlay/kernel/sources.h"
 #include "overlay/model/service_address.h"
 
@@ -75,13 +76,28 @@ void configureMesh(const MeshConfig& wanted, bool keepsOthers) {
     base::runOrThrow({"wg", "addconf", meshDevice, "/dev/stdin"}, change.config);
 }
 
-void makeMesh(Netlink& netlink, const KernelPlan& plan, KernelDone& done) {
+// Returns whether wireguard-go provides the mesh.
+bool makeMesh(Netlink& netlink, const KernelPlan& plan, const Tunnels& bridged, KernelDone& done) {
   bool isNew = !hasDevice(meshDevice);
+  if (isNew && plan.isPartial) removeFastPath();  // of an earlier run; it names the old device
   if (!netlink.makeWireguard(meshDevice)) startUserSpaceMesh();
   netlink.setUpMesh(meshDevice, plan.meshAddresses, plan.meshMtu);
-  if (done.mesh == plan.mesh && !isNew) return;
-  configureMesh(plan.mesh, plan.isPartial);
-  done.mesh = plan.isPartial ? MeshConfig() : plan.mesh;
+  const bool isUserSpace = netlink.isTun(meshDevice);
+  const MeshConfig wanted = isUserSpace ? withRoutedBlocks(plan.mesh, bridged) : plan.mesh;
+  if (done.mesh == wanted && !isNew) return isUserSpace;
+  configureMesh(wanted, plan.isPartial);
+  done.mesh = plan.isPartial ? MeshConfig() : wanted;
+  return isUserSpace;
+}
+
+// Returns false if the kernel has no such rules. The other nodes then keep to the tunnels.
+bool putRoutedRules(const Tunnels& bridged, RuleTables& tables) {
+  try {
+    putTables({routedRules(bridged, ::if_nametoindex)}, tables);
+    return true;
+  } catch (const std::runtime_error&) {
+    return false;
+  }
 }
 
 std::vector<RuleTable> wantedTables(const KernelPlan& plan, const BridgePorts& ports) {
@@ -183,11 +199,13 @@ KernelReport carryOut(const KernelPlan& plan, KernelDone before) {
     if (isOther && plan.isPartial) return;
     if (isOther) netlink.removeDevice(meshDevice);
     if (isOther) present.erase(meshDevice);
-    if (plan.isEncrypted) makeMesh(netlink, plan, report.done);
     Tunnels wanted;
     for (const auto& [name, tunnel] : plan.tunnels) {
       if (tunnel.bridge.empty() || devices.contains(tunnel.bridge)) wanted.emplace(name, tunnel);
     }
+    const bool isUserSpace = plan.isEncrypted && makeMesh(netlink, plan, wanted, report.done);
+    if (!isUserSpace) putRoutedRules({}, report.done.tables);
+    report.acceptsRouted = isUserSpace && putRoutedRules(wanted, report.done.tables);
     for (const auto& [name, tunnel] : wanted) report.bridged.insert(name);
     TunnelChanges changes = changesBetween(present, wanted);
     if (plan.isPartial) changes = withoutLosses(std::move(changes));
@@ -231,7 +249,8 @@ KernelReport removeAll() {
     netlink.keepReturnPaths({});
     netlink.removeDevice(meshDevice);  // which ends wireguard-go
     netlink.removeDevice(serviceDevice);
-    std::vector<RuleTable> none{portRules({}, {}), returnRules({})};
+    std::vector<RuleTable> none{portRules({}, {}), returnRules({}),
+                                routedRules({}, ::if_nametoindex)};
     for (const char* family : {"inet ", "bridge ", "netdev "})
       none.push_back({std::string(family) + firewallTable, {}, {}});
     RuleTables standing;

@@ -54,6 +54,7 @@ struct KernelReport {
   bool wasFlushed = false;             // rules of ours were gone
   std::set<std::string> bridged;       // tunnels whose bridge is here
   std::optional<ClientFacts> clients;  // empty if the pass did not find out
+  bool acceptsRouted = false;          // see routed_path.h
 };
 
 // What is done in the kernel; tests have another one.

@@ -56,8 +56,7 @@ std::string_view take(std::string_view& text, char separator) {
 // As wg(8) reads it.
 std::string sectionFor(const MeshPeer& peer) {
   std::string text = "[Peer]\nPublicKey = " + peer.publicKey + "\nEndpoint = " + peer.endpoint;
-  for (const Address& address : peer.addresses)
-    text.append("\nAllowedIPs = ").append(Subnet{address, address.bits}.text());
+  for (const Subnet& each : peer.addresses) text.append("\nAllowedIPs = ").append(each.text());
   return text + "\nPersistentKeepalive = 25\n";
 }
 
@@ -96,6 +95,7 @@ std::string encode(const MeshFacts& facts) {
   if (facts.addressV4) json.member("addressV4", facts.addressV4->text());
   if (facts.dataPath) json.member("dataPath", facts.dataPath->text());
   if (!facts.parts.empty()) json.members("parts", facts.parts);
+  if (facts.acceptsRouted) json.member("routed", true);
   json.object("clients").member("tunnel", facts.clients.hasTunnel).list("addresses");
   for (const Address& each : facts.clients.addresses) json.value(each.text());
   json.endList().list("bridges");
@@ -123,6 +123,7 @@ std::optional<MeshFacts> decodeMeshFacts(std::string_view record) {
   }
   facts.dataPath = Address::parse(base::text(json, "dataPath"));
   facts.parts = base::texts(json, "parts");
+  facts.acceptsRouted = base::isTrue(json, "routed");
   const rapidjson::Value& clients = base::child(json, "clients");
   facts.clients.hasTunnel = facts.addressV4 && base::isTrue(clients, "tunnel");
   for (const std::string& text : base::texts(clients, "addresses")) {
@@ -206,7 +207,7 @@ MeshState readMeshDump(std::string_view dump) {
     std::string_view addresses = take(line, '\t');
     while (!addresses.empty()) {
       if (std::optional<Subnet> each = Subnet::parse(take(addresses, ',')))
-        peer.addresses.insert(each->first);
+        peer.addresses.insert(*each);
     }
     peer.handshake = numberIn<int64_t>(take(line, '\t'));
     peer.received = numberIn<uint64_t>(take(line, '\t'));

@@ -70,6 +70,7 @@ struct MeshFacts {
   // Where it receives container traffic, if not at its advertised address.
   std::optional<Address> dataPath = {};
   ClientFacts clients = {};
+  bool acceptsRouted = false;  // see routed_path.h
   bool operator==(const MeshFacts&) const = default;
 };
 std::string encode(const MeshFacts& facts);
@@ -82,7 +83,7 @@ struct MeshPeer {
   std::string publicKey;
   std::string endpoint;  // "10.0.0.2:7948"
   // In the mesh; none for a key that is not used yet: who knows it answers it at once.
-  std::set<Address> addresses;
+  std::set<Subnet> addresses;
   bool operator==(const MeshPeer&) const = default;
 };
 // What this host's WireGuard device is to have.
@@ -103,7 +104,7 @@ struct MeshPeerState {
   int64_t handshake = 0;  // seconds since 1970; 0: never
   uint64_t received = 0, sent = 0;
   std::string endpoint;
-  std::set<Address> addresses;
+  std::set<Subnet> addresses;
 };
 struct MeshState {
   std::string publicKey;

@@ -380,6 +380,12 @@ bool Netlink::makeWireguard(const std::string& name) {
   return makeDevice(name, "wireguard");
 }
 
+bool Netlink::isTun(const std::string& name) {
+  const Link link(rtnl_link_get_by_name(links().get(), name.c_str()));
+  const char* type = link ? rtnl_link_get_type(link.get()) : nullptr;
+  return type && std::string_view(type) == "tun";
+}
+
 void Netlink::setUpMesh(const std::string& name, const std::vector<Subnet>& addresses,
                         uint32_t mtu) {
   dropOtherAddresses(socket_.get(), indexOf(name), addresses);

@@ -77,6 +77,8 @@ class Netlink {
 
   // A WireGuard device. False if the kernel has no such devices and there is none of that name.
   bool makeWireguard(const std::string& name);
+  // Returns whether a process, such as wireguard-go, provides the device.
+  bool isTun(const std::string& name);
   // The mesh's device gets this MTU, is up, and has these addresses alone, each with the prefix of
   // what lies behind it. Processes of this host may ask 127.0.0.1 for what another one answers.
   void setUpMesh(const std::string& name, const std::vector<Subnet>& addresses, uint32_t mtu);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -11,10 +10,7 @@
 namespace overlay {
 
 std::vector<Subnet> widest(std::vector<Subnet> all) {
-  auto comesFirst = [](const Subnet& one, const Subnet& other) {
-    return std::tie(one.first, one.prefix) < std::tie(other.first, other.prefix);
-  };
-  std::sort(all.begin(), all.end(), comesFirst);
+  std::sort(all.begin(), all.end());
   std::vector<Subnet> kept;
   for (const Subnet& each : all) {
     if (kept.empty() || !kept.back().contains(each)) kept.push_back(each);

@@ -36,6 +36,13 @@ struct TunnelDevice {
   bool operator==(const TunnelDevice&) const = default;
 };
 
+// A network's part in the routed path (routed_path.h).
+struct RoutedNetwork {
+  std::vector<Subnet> subnets;                 // empty if the network does not use the path
+  std::map<Address, std::set<Subnet>> blocks;  // of each other node, by its mesh address
+  std::map<Address, Mac> targets;              // the containers that this host reaches by the path
+};
+
 struct Tunnel : TunnelDevice {
   std::map<Mac, Address> hosts;    // by container, the host that has it
   std::map<Address, Mac> answers;  // to who asks for the container's address
@@ -43,6 +50,7 @@ struct Tunnel : TunnelDevice {
   std::set<Mac> containers;
   std::set<Address> ownIps;  // that this host has for the network's services
   bool hasIpv6 = false;
+  RoutedNetwork routed;
 };
 
 // Returns the index of a device, or 0 if it does not exist. Rules that forward to a device name it

@@ -42,6 +42,9 @@ struct Subnet {
   Address at(uint64_t place) const;
   uint64_t placeOf(const Address& address) const;
   bool operator==(const Subnet&) const = default;
+  bool operator<(const Subnet& other) const {
+    return first != other.first ? first < other.first : prefix < other.prefix;
+  }
 };
 
 }  // namespace overlay

@@ -70,7 +70,7 @@ Test(mesh, a_dump_tells_of_peers) {
   const MeshPeerState& peer = state.peers.at(key);
   cr_expect(peer.endpoint == "10.0.0.2:7949" && peer.handshake == 1700000000 &&
             peer.received == 148 && peer.sent == 92);
-  const std::set<Address> both{address("fd00::2"), address("169.254.200.2")};
+  const std::set<Subnet> both{test::subnet("fd00::2/128"), test::subnet("169.254.200.2/32")};
   cr_expect(peer.addresses == both);
   cr_expect(readMeshDump("").peers.empty());
 }
@@ -79,7 +79,8 @@ Test(mesh, a_device_is_told_what_it_does_not_have) {
   cluster::Secret key = makeMeshKey();
   const std::string own(key.reveal()), one = publicKeyOf(makeMeshKey()),
                                        two = publicKeyOf(makeMeshKey());
-  const MeshPeer first{one, "10.0.0.2:7949", {address("fd00::2"), address("169.254.200.2")}};
+  const MeshPeer first{
+      one, "10.0.0.2:7949", {test::subnet("fd00::2/128"), test::subnet("169.254.200.2/32")}};
   const MeshPeer second{two, "10.0.0.3:7949", {}};
   MeshChange whole = changeBetween({}, {own, 7949, {first, second}});
   cr_expect(whole.lost.empty());
