@@ -189,3 +189,24 @@ Test(name_service, a_service_has_one_address) {
   cr_expect_eq(names.ask("shop", dns::typeAaaa), "0");
   for (const char* name : {"tasks.shop", "shop.1"}) cr_expect_eq(names.ask(name), "10.1.0.17");
 }
+
+Test(name_service, the_fast_path_leaves_to_the_engine_what_it_may_answer_differently) {
+  Service names;
+  const auto on = [](const char* address) { return "{" + NameHouse::on("app", address) + "}"; };
+  names.run('a', "paused", on("10.1.0.3"), "{}", "paused");
+  names.run('a', "one", on("10.1.0.4"), R"({"Hostname":"twin","Aliases":{"app":["both"]}})");
+  names.run('b', "two", on("10.1.0.18"), R"({"Hostname":"twin","Aliases":{"app":["both"]}})");
+  names.run('b', "hidden", "{" + NameHouse::on("back", "10.2.0.17") + "}");
+  const auto respond = [&](const std::string& query) {
+    return names.service.answerInsteadOfEngine(containerId(NameHouse::idOf("api")),
+                                               address("10.1.0.2"), query);
+  };
+  cr_expect(respond(question("web")).ends_with(bytesOf("10.1.0.17")));
+  cr_expect(respond(question("one")).ends_with(bytesOf("10.1.0.4")));
+  cr_expect_eq(numberAt(respond(question("both")), 6), 2);
+  cr_expect_eq(numberAt(respond(question("web", dns::typeAaaa)), 6), 0);
+  for (const char* name : {"paused", "twin", "hidden", "unknown", "www.example.com"})
+    cr_expect(respond(question(name)).empty(), "%s", name);
+  cr_expect(respond(question("4.0.1.10.in-addr.arpa", dns::typePtr)).empty());
+  cr_expect(respond(std::string(12, '\1')).empty());
+}

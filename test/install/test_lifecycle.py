@@ -83,6 +83,21 @@ def test_three_servers_become_a_cluster(servers, package):
     assert "SWMTKN" not in added.stderr + servers.shell(3, "journalctl --no-pager")
 
 
+def test_the_dns_helper_opens_a_socket_for_the_sandboxed_droverd(servers):
+    servers.load_busybox(1)
+    servers.shell(1, "docker network create dns && docker run -d --init --name busy --network dns "
+                     "--network-alias web --label io.drover.node=server-1 busybox sleep 1d")
+    pid = servers.shell(1, "docker inspect -f '{{.State.Pid}}' busy")
+
+    def has_lease():
+        servers.shell(1, "docker exec busy sh -ec 'for i in $(seq 110); do nslookup -type=a web.; done'")
+        return "127.0.0.11 expires" in servers.shell(1, f"nsenter -t {pid} -n nft list ruleset")
+
+    wait_until(has_lease, 30, what="the fast path")
+    assert "droverd" in servers.shell(1, f"nsenter -t {pid} -n ss -ulnp")
+    servers.shell(1, "docker rm -f busy && docker network rm dns")
+
+
 def test_a_second_run_changes_nothing(servers, package):
     pids = [droverd_pid(servers, number) for number in (1, 2)]
     assert "ready (unchanged)" in succeeds(node(servers, "init", "root@server-1", "--package", package)).stderr

@@ -30,10 +30,14 @@ WEB_PORT = 8443
 ACCESS_ARGS = ("--listen", f"tcp://0.0.0.0:{TLS_PORT}", "--web-listen", f"0.0.0.0:{WEB_PORT}")
 
 
-@contextlib.contextmanager
 def network_of(host):
     """Sockets that this thread creates meanwhile belong to the lab host's network."""
-    with open("/proc/thread-self/ns/net") as own, open(f"/proc/{host.holder()}/ns/net") as other:
+    return network_at(f"/proc/{host.holder()}/ns/net")
+
+
+@contextlib.contextmanager
+def network_at(path):
+    with open("/proc/thread-self/ns/net") as own, open(path) as other:
         assert LIBC.setns(other.fileno(), 0) == 0, os.strerror(ctypes.get_errno())
         try:
             yield

@@ -126,3 +126,35 @@ Test(wanted_tunnels, hosts_that_pass_on_for_services_are_reached) {
   cr_expect(tunnel.ownIps == (std::set{address("10.1.0.252"), address("10.1.0.251")}));
   cr_expect(tunnel.mac != mac && (tunnel.mac[0] & 1) == 0);
 }
+
+Test(wanted_tunnels, the_routed_path_leads_only_to_nodes_that_accept_it) {
+  Records records;
+  Network& network = records.networks.begin()->second;
+  network.blocks.emplace(1, node('b'));
+  network.fixed.emplace(address("10.1.0.9"), node('b'));
+  records.run('a', "1", {"app", "10.1.0.5", "", ""});
+  records.run('b', "2", {"app", "10.1.0.17", "", ""});
+  TunnelHost self = records.host('c', "fd00::c", "10.0.0.3");
+  std::vector others{records.host('a', "fd00::a", "10.0.0.1"),
+                     records.host('b', "fd00::b", "10.0.0.2")};
+  self.acceptsRouted = others[0].acceptsRouted = true;
+  const auto routed = [&](uint32_t mtu = 1440) {
+    KernelPlan plan;
+    plan.meshMtu = mtu;
+    plan.meshAddresses = {{address("169.254.200.3"), 18}};
+    plan.tunnels = wantedTunnels(records.networks, self, others, ports);
+    addRoutedPath(plan, records.networks, self, others);
+    return plan.tunnels.begin()->second.routed;
+  };
+  cr_expect(routed().targets.size() == 1 && routed().targets.contains(address("10.1.0.5")));
+  const std::set blocks{subnet("10.1.0.9/32"), subnet("10.1.0.16/28")};
+  cr_expect(routed().blocks.at(address("fd00::b")) == blocks);
+  cr_expect(routed(1300).targets.empty(), "the path is narrower than the network");
+  self.acceptsRouted = false;
+  cr_expect(routed().targets.empty(), "this node has the kernel's WireGuard");
+  network.options["com.docker.network.bridge.enable_icc"] = "false";
+  cr_expect(routed().subnets.empty());
+  network.options.clear();
+  network.pools.front().subnet = subnet("169.254.201.0/24");
+  cr_expect(routed().blocks.empty(), "the subnet is part of the mesh");
+}
