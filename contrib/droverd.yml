@@ -205,6 +205,10 @@
 #dns_servers:
 #  - ""
 
+# Whether droverd answers containers that send many DNS queries inside their network namespace,
+# which skips the engine's forwarder. Takes on or off. Default: on.
+#dns_fast_path: on
+
 # Entrypoints of the load balancer, as NAME=PORT with an optional /tls, /tcp or /udp. A port is
 # opened when a route uses it. With the suffix /proxy, lb_trusted_proxies pass the client's address
 # by the PROXY protocol. Must be the same on every node. Takes a list of entrypoints, such as
