@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/neighbors.h"
 #include "cluster/objects/acceptor.h"
 #include "cluster/objects/object_wire.h"
 #include "cluster/objects/objects.h"
@@ -190,6 +191,7 @@ class Objects::Impl {
 
   std::map<std::string, Ballot> left_;  // accepted and not committed when we last looked, by key
   std::map<NodeId, Pull> pulls_;
+  ComparisonScope comparisons_;
   Time compareAt_ = Time::max();
   std::optional<Time> missedUntil_;  // when we last were among too few to hear of decisions
   // Members that are reachable again, and when the last one returned. They may have created

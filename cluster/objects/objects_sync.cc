@@ -36,8 +36,12 @@ void Objects::Impl::compare(Time now) {
   wire::Message message = newMessage();
   message.mutable_object_digest()->set_voters(votersIndex_);
   message.mutable_object_digest()->set_hash(acceptor_.hash());
-  const Receiver& other = others[draw() % others.size()];
-  if (draw() % streamEvery == 0) {
+  const uint64_t choice = draw();
+  const bool isStream = draw() % streamEvery == 0;
+  if (!comparisons_.allowsAnyPeer(acceptor_.hash(), isStream))
+    others = neighborsOf(self_, std::move(others));
+  const Receiver& other = others[choice % others.size()];
+  if (isStream) {
     network_.stream(other.id, std::move(message));
   } else {
     network_.datagram(other, std::move(message));

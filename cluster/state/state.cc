@@ -173,7 +173,9 @@ void State::Impl::receive(Time now, const NodeId& sender, const wire::Message& m
 void State::Impl::setPeers(Time now, std::vector<Peer> peers) {
   if (peers_.empty()) nextSync_ = now;
   if (peers.empty()) rumors_.clear();
-  peers_ = std::move(peers);
+  peers_.clear();
+  for (const Peer& peer : peers) peers_.push_back({peer.id, peer.gossip});
+  neighbors_ = neighborsOf(self_, peers_);
 }
 
 void State::Impl::tick(Time now) {

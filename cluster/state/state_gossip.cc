@@ -1,5 +1,5 @@
-// Fresh records go to some peers at once, who pass them on, until there is nobody left whom they
-// are news to (rumors.h).
+// Fresh records go to some neighbors at once, who pass them on, until there is nobody left whom
+// they are news to (rumors.h).
 
 #include <algorithm>
 #include <cmath>
@@ -38,7 +38,7 @@ void State::Impl::receiveNews(Time now, const NodeId& sender, const wire::StateN
 
 void State::Impl::push(Time now) {
   std::vector<wire::Message> news = packets(now);
-  std::vector<Receiver> peers = somePeers(options_.pushFanout);
+  std::vector<Receiver> peers = someNeighbors(options_.pushFanout);
   for (wire::Message& message : news) network_.datagrams(peers, std::move(message));
 }
 
@@ -66,13 +66,13 @@ std::vector<wire::Message> State::Impl::packets(Time now) {
   return packets;
 }
 
-std::vector<Receiver> State::Impl::somePeers(size_t count) {
+std::vector<Receiver> State::Impl::someNeighbors(size_t count) {
   // The first of a shuffle (Fisher, Yates) that is broken off.
-  count = std::min(count, peers_.size());
+  count = std::min(count, neighbors_.size());
   std::vector<Receiver> some;
   for (size_t i = 0; i < count; i++) {
-    std::swap(peers_[i], peers_[i + draw(peers_.size() - i)]);
-    some.push_back({peers_[i].id, peers_[i].gossip});
+    std::swap(neighbors_[i], neighbors_[i + draw(neighbors_.size() - i)]);
+    some.push_back(neighbors_[i]);
   }
   return some;
 }

@@ -7,6 +7,7 @@
 #include <random>
 #include <set>
 
+#include "cluster/neighbors.h"
 #include "cluster/state/owner_table.h"
 #include "cluster/state/rumors.h"
 #include "cluster/state/state.h"
@@ -73,7 +74,7 @@ class State::Impl {
   void receiveNews(Time now, const NodeId& sender, const wire::StateNews& news);
   void push(Time now);
   std::vector<wire::Message> packets(Time now);
-  std::vector<Receiver> somePeers(size_t count);
+  std::vector<Receiver> someNeighbors(size_t count);
 
   // ---- state_sync.cc
   void sync(Time now);
@@ -98,7 +99,9 @@ class State::Impl {
   OwnerTable owners_;
   OwnerRow& own_;
   std::set<NodeId> forgotten_;
-  std::vector<Peer> peers_;
+  std::vector<Receiver> peers_;
+  std::vector<Receiver> neighbors_;
+  ComparisonScope comparisons_;
   Rumors rumors_;
   std::map<NodeId, Time> asked_;    // until when nobody else is asked for this owner
   std::map<NodeId, Time> partial_;  // since when there was no progress

@@ -34,11 +34,17 @@ void State::Impl::sync(Time now) {
   const OwnerTable::Buckets& buckets = owners_.buckets();
   if (owners_.size() >= bucketsFrom)
     digest.mutable_bucket_hashes()->Add(buckets.begin(), buckets.end());
-  const Peer& peer = peers_[draw(peers_.size())];
-  if (draw(streamEvery) == 0) {
+  const uint64_t choice = random_();
+  const bool isStream = draw(streamEvery) == 0;
+  const bool hasDistantPeers = peers_.size() > neighbors_.size();
+  const std::vector<Receiver>& candidates =
+      comparisons_.allowsAnyPeer(owners_.digest(), isStream) && hasDistantPeers ? peers_
+                                                                                : neighbors_;
+  const Receiver& peer = candidates[choice % candidates.size()];
+  if (isStream) {
     network_.stream(peer.id, std::move(message));
   } else {
-    network_.datagram({peer.id, peer.gossip}, std::move(message));
+    network_.datagram(peer, std::move(message));
   }
 }
 
