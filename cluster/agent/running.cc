@@ -7,6 +7,7 @@
 #include "cluster/ca/draw.h"
 #include "cluster/envelope.h"
 #include "cluster/environment_keys.h"
+#include "cluster/transport/handshake_timeout.h"
 #include "cluster/wire_version.h"
 
 namespace cluster {
@@ -216,7 +217,8 @@ base::Task<std::unique_ptr<base::Stream>> Agent::Running::connectPeer(
   }
   base::resendSoon(stream->fd());
   try {
-    co_await stream->connectTls(trust->client(), std::string(id.text()), connectTimeout);
+    co_await stream->connectTls(trust->client(), std::string(id.text()),
+                                link.reach->handshakeTimeout);
   } catch (const base::StreamError& refused) {
     link.ageFault->note(loop.now().time_since_epoch(), refused.what());
     throw;
@@ -229,6 +231,7 @@ std::shared_ptr<base::HttpClient> Agent::Running::clientFor(const NodeId& id) {
   if (!member || id == self) return nullptr;
   Endpoint api{member->gossip.ip, member->apiPort};
   PeerLink& link = links[id];
+  link.reach->handshakeTimeout = handshakeTimeout(membership.living());
   if (!link.http || link.api != api) {
     listenNoMore(link);
     link.api = api;

@@ -57,6 +57,7 @@ struct Agent::Running : MembershipListener, StateListener, ClaimWorld, ObjectLis
     bool down = false;
     Time tryAt{0};
     bool refused = false;  // by its host, when we tried last
+    Time handshakeTimeout{0};
   };
   struct DecodedNode {
     uint64_t version = 0;
