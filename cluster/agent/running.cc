@@ -1,6 +1,7 @@
 #include "cluster/agent/running.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/connection_refused.h"
 #include "base/tcp.h"
@@ -314,7 +315,11 @@ void Agent::Running::memberChanged(const Member& member, std::optional<Status> b
     if (reach.down && link->second.http)
       deferred.push_back([http = link->second.http] { http->cancelAll("the node is down"); });
   }
-  deferred.push_back([this] { membersChanged(); });
+  // One message can change every member.
+  isMemberChangePending = true;
+  deferred.push_back([this] {
+    if (std::exchange(isMemberChangePending, false)) membersChanged();
+  });
 }
 void Agent::Running::memberForgotten(const NodeId& id) {
   nodesChanged();

@@ -154,6 +154,7 @@ struct Agent::Running : MembershipListener, StateListener, ClaimWorld, ObjectLis
   FirstSync firstSync{startedAt};
   RememberedEnvironments remembered;
   bool hasRemembered = !remembered.stored().empty();
+  bool isMemberChangePending = false;
   std::set<NodeId> saved;  // members that were on disk at some time
   LatelyChanged lately;    // owners of records
   uint64_t toldHash = 0;   // of the state, when those who wait for records were last woken
