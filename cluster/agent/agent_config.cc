@@ -1,5 +1,7 @@
 // How an agent goes by the cluster's configuration, changes it, and keeps certificates fresh.
 
+#include <algorithm>
+
 #include "base/rfc3339.h"
 #include "cluster/agent/agent.h"
 #include "cluster/agent/running.h"
@@ -114,6 +116,10 @@ void Agent::rotateAuthority() {
 // for it, and publishes the configuration if nobody does.
 void Agent::rotateStep() {
   Running& run = *running_;
+  const std::vector<Node>& known = run.nodes();
+  const auto leader = std::ranges::find_if(known, &Node::up);
+  const bool isRotating = run.config.gossipStep != 0 || run.config.authorities.size() > 1;
+  if (!isRotating && leader != known.end() && !leader->self) return watchRotation({}, false);
   bool published = false;
   std::vector<Progress> nodes;
   NodeId first = run.self;
