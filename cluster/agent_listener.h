@@ -20,7 +20,7 @@ class AgentListener {
   virtual void recordErased(const NodeId& owner, const std::string& key) = 0;
   // An object of the cluster has another version, or is gone.
   virtual void objectChanged(const std::string& key) = 0;
-  // Nodes::nodes() or Nodes::nodeViews() may return something else than before.
+  // Nodes::nodes() or Nodes::nodeViews() may have changed, other than in a node's resource usage.
   virtual void nodesChanged() = 0;
 };
 

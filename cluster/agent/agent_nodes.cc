@@ -11,6 +11,14 @@
 #include "cluster/wire_version.h"
 
 namespace cluster {
+namespace {
+
+NodeRecord withoutUsage(NodeRecord node) {
+  node.load = node.reservedNanoCpus = node.reservedMemory = node.containers = node.running = 0;
+  return node;
+}
+
+}  // namespace
 
 std::vector<Node> Agent::nodes() const {
   if (running_) return running_->nodes();
@@ -110,13 +118,21 @@ std::vector<NodeView> Agent::nodeViews() const {
   return views;
 }
 
-const Agent::Running::DecodedNode* Agent::Running::nodeRecord(const NodeId& id) {
-  const Record* record = state.find(id, std::string(nodeKey));
-  if (!record) return nullptr;
-  DecodedNode& node = decodedNodes[id];
-  if (node.version != record->version)
-    node = {record->version, decodeNode(record->value).value_or(NodeRecord())};
-  return &node;
+const Agent::Running::DecodedNode* Agent::Running::nodeRecord(const NodeId& id) const {
+  const auto found = decodedNodes.find(id);
+  return found == decodedNodes.end() ? nullptr : &found->second;
+}
+
+// A node's usage changes with every container, and the listeners would read all nodes each time.
+void Agent::Running::nodeRecordChanged(const NodeId& owner, const Record& record) {
+  NodeRecord decoded = decodeNode(record.value).value_or(NodeRecord());
+  const DecodedNode* known = nodeRecord(owner);
+  if (known && withoutUsage(known->record) == withoutUsage(decoded)) {
+    agent.nodesRevision_++;
+  } else {
+    nodesChanged();
+  }
+  decodedNodes[owner] = {record.version, std::move(decoded)};
 }
 
 base::Task<> Agent::updateNode(NodeId id, std::string availability,

@@ -387,7 +387,8 @@ void Agent::Running::saveMembers() {
 void Agent::Running::recordChanged(const NodeId& owner, const std::string& key,
                                    const Record& record) {
   agent.log_.debug("record changed", {{"node", owner.text()}, {"key", key}});
-  if (key == completeKey || key == nodeKey || key == environmentRecord) nodesChanged();
+  if (key == nodeKey) nodeRecordChanged(owner, record);
+  if (key == completeKey || key == environmentRecord) nodesChanged();
   const bool isNewcomer = key == nodeKey && !remembered.find(owner) && membership.find(owner);
   if (key == environmentRecord || isNewcomer)
     deferred.push_back([this] { rememberEnvironments(); });
@@ -407,6 +408,7 @@ void Agent::Running::recordChanged(const NodeId& owner, const std::string& key,
   });
 }
 void Agent::Running::recordErased(const NodeId& owner, const std::string& key) {
+  if (key == nodeKey) decodedNodes.erase(owner);
   if (key == completeKey || key == nodeKey || key == environmentRecord) nodesChanged();
   if (key == environmentRecord) deferred.push_back([this] { rememberEnvironments(); });
   lately.note(now(), owner);

@@ -87,7 +87,7 @@ struct Agent::Running : MembershipListener, StateListener, ClaimWorld, ObjectLis
   // All that have not left, and we ourselves; kept until one of them changes.
   const std::vector<Node>& nodes();
   // What a node publishes of itself, decoded once; nullptr if it does not.
-  const DecodedNode* nodeRecord(const NodeId& id);
+  const DecodedNode* nodeRecord(const NodeId& id) const;
   void nodesChanged();
   // Publishes a record of ours.
   void put(const std::string& key, std::string value, bool confidential = false);
@@ -174,6 +174,7 @@ struct Agent::Running : MembershipListener, StateListener, ClaimWorld, ObjectLis
   void isCloned(const std::string& other);
   void wasRemoved(const NodeId& by);
   void saveMembers();
+  void nodeRecordChanged(const NodeId& owner, const Record& record);
 };
 
 }  // namespace cluster
