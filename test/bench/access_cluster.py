@@ -1,5 +1,5 @@
-"""For test/bench/access: clusters of droverds on the loopback addresses of a private network namespace, splits
-between them, and clients with certificates."""
+"""For test/bench/access and scale: clusters of droverds on the loopback addresses of a private network namespace,
+splits between them, and clients with certificates."""
 
 import contextlib
 import ctypes
@@ -17,14 +17,15 @@ from targets import Drover, Proxy
 
 CLONE_NEWNET = 0x40000000
 CLUSTER_PORT, GOSSIP_PORT, TLS_PORT = 2377, 7946, 2376
+FIRST_GROUP = 61000
 LIBC = ctypes.CDLL(None, use_errno=True)
 
 
-def wait_until(condition, what):
-    end = time.monotonic() + 60
+def wait_until(condition, what, seconds=60):
+    end = time.monotonic() + seconds
     while not condition():
         if time.monotonic() > end:
-            raise SystemExit(f"{what}: not within 60 s")
+            raise SystemExit(f"{what}: not within {seconds} s")
         time.sleep(0.1)
 
 
@@ -41,6 +42,26 @@ def own_network():
             LIBC.setns(former.fileno(), CLONE_NEWNET)
 
 
+def address_of(number):
+    return f"127.79.{number // 250}.{number % 250 + 1}"
+
+
+def use_own_source_addresses(count):
+    """Makes the first `count` nodes connect from their own addresses: droverd limits the handshakes per address."""
+    sources = ", ".join(f"{FIRST_GROUP + number} : {address_of(number)}" for number in range(1, count + 1))
+    rules = f"""table ip sources {{
+        chain output {{
+            type filter hook output priority raw
+            udp dport {GOSSIP_PORT} notrack
+        }}
+        chain postrouting {{
+            type nat hook postrouting priority srcnat
+            tcp dport {CLUSTER_PORT} snat to meta skgid map {{ {sources} }}
+        }}
+    }}"""
+    subprocess.run(["nft", "--file", "-"], input=rules, text=True, check=True)
+
+
 class Node(Proxy):
     default_program = Drover.program
     numbers = itertools.count(1)
@@ -49,9 +70,9 @@ class Node(Proxy):
         self.name = name
         super().__init__(types.SimpleNamespace(socket=engine_socket), folder)
         number = next(self.numbers)
-        self.address = f"127.79.{number // 250}.{number % 250 + 1}"
+        self.address = address_of(number)
         # Connections on loopback all come from one address, so the firewall tells the nodes apart by their group.
-        self.group = 61000 + number
+        self.group = FIRST_GROUP + number
         self.flags = flags
         self.program = program or self.default_program
 
@@ -69,17 +90,21 @@ class Node(Proxy):
 
 
 @contextlib.contextmanager
-def cluster(folder, name, engine_sockets, flags=(), program=None):
-    """Yields a node for each engine, after all of them know each other."""
+def cluster(folder, name, engine_sockets, flags=(), program=None, after_join=lambda joined: None):
+    """Yields a node for each engine, after all of them know each other. `after_join` gets the size so far."""
     with contextlib.ExitStack() as stack:
         nodes = [stack.enter_context(Node(folder, f"{name}{number}", each, flags, program))
                  for number, each in enumerate(engine_sockets)]
+        # Stopped one by one, the remaining nodes would be busy with the failures of the others.
+        for each in nodes:
+            stack.callback(each.process.kill)
         first = nodes[0]
         call(first.socket, "POST", "/swarm/init", first.place())
         join = {"RemoteAddrs": [first.place()["AdvertiseAddr"]],
                 "JoinToken": call(first.socket, "GET", "/swarm")["JoinTokens"]["Worker"]}
-        for each in nodes[1:]:
+        for joined, each in enumerate(nodes[1:], 2):
             call(each.socket, "POST", "/swarm/join", each.place() | join)
+            after_join(joined)
         wait_until(lambda: all(each.ready_nodes() == len(nodes) for each in nodes), "the cluster")
         yield nodes
 

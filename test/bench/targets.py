@@ -82,12 +82,12 @@ class Proxy:
             self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=out,
                                             stderr=out)
         try:
-            for _ in range(100):
+            for _ in range(1000):
                 if answers(self.socket):
                     return self
                 if self.process.poll() is not None:
                     break
-                time.sleep(0.1)
+                time.sleep(0.01)
             raise Failure(f"{self.name} does not answer: {log.read_text()[-500:]}")
         except BaseException:
             self.__exit__()
