@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "catalog/fan_out.h"
 #include "catalog/node_client.h"
+#include "catalog/witnesses.h"
 #include "cluster/agent/environment_view.h"
 #include "cluster/environment_keys.h"
 
@@ -20,16 +21,29 @@ std::string clusterKeyOf(const cluster::ObjectService& objects, const std::strin
   return view && !key.empty() ? cluster::keyPrefixOf(view->environmentId()) + key : key;
 }
 
+base::HttpCall knowCall(const cluster::Causality& causality, const std::string& key,
+                        uint64_t index) {
+  base::JsonWriter json;
+  json.object().member("key", key).member("index", index).endObject();
+  base::HttpCall call = changeCall("POST", "/drover/v1/objects/know", json.text(), limit);
+  call.idempotent = true;
+  call.headers += cluster::seenLine(causality);
+  return call;
+}
+
 }  // namespace
+
+base::Task<> awaitWitnesses(docker::Engine& engine, const cluster::Nodes& nodes,
+                            const cluster::Causality& causality) {
+  std::vector<cluster::Node> witnesses = witnessesAmong(nodes.nodes());
+  base::HttpCall call = knowCall(causality, "", 0);
+  co_await askAll(engine, std::move(witnesses), std::move(call));
+}
 
 base::Task<> ObjectStore::awaitPropagation(std::string key, uint64_t index) {
   std::vector<cluster::Node> others = deps_.nodes.nodes();
   std::erase_if(others, [](const cluster::Node& each) { return each.self || !each.up; });
-  base::JsonWriter json;
-  json.object().member("key", clusterKeyOf(deps_.objects, key)).member("index", index).endObject();
-  base::HttpCall call = changeCall("POST", "/drover/v1/objects/know", json.text(), limit);
-  call.idempotent = true;
-  call.headers += cluster::seenLine(deps_.causality);
+  base::HttpCall call = knowCall(deps_.causality, clusterKeyOf(deps_.objects, key), index);
   co_await askAll(deps_.engine, std::move(others), std::move(call));
 }
 

@@ -7,6 +7,7 @@
 #include "catalog/held_claim.h"
 #include "catalog/moving_name.h"
 #include "catalog/offline_lists.h"
+#include "catalog/witnesses.h"
 #include "docker/short_id.h"
 #include "labels/decode.h"
 #include "orchestrator/failover/fencing.h"
@@ -218,7 +219,7 @@ base::Task<base::Status> Healing::heal(std::string container, cluster::Node from
   std::function<bool()> isKnown = [&] { return parts_.records.find(healed.to, record) != nullptr; };
   bool cameInTime = co_await parts_.causality.untilRecords(std::move(isKnown), toldWithin);
   if (!cameInTime) co_return base::Status::failed("its node has not reported it");
-  co_await parts_.store.awaitRecordPropagation();
+  co_await catalog::awaitWitnesses(parts_.nodeClient.engine(), parts_.nodes, parts_.causality);
   parts_.successors.inheritRestarts(container, healed.successor);
 
   // Making it took its time. Now or never. The name is claimed as that of the lost one, for as long
