@@ -24,3 +24,7 @@ target_link_libraries(drover-bench-names PRIVATE drover-dns)
 # Memory and disk use while objects are created and erased; docs/benchmarks.md has the command.
 add_executable(drover-bench-tombstones EXCLUDE_FROM_ALL tombstones.cc)
 target_link_libraries(drover-bench-tombstones PRIVATE drover-cluster)
+
+# test/bench/scale preloads it into each droverd.
+add_library(drover-bench-clock MODULE EXCLUDE_FROM_ALL slow_clock.cc)
+target_link_libraries(drover-bench-clock PRIVATE drover-flags ${CMAKE_DL_LIBS})

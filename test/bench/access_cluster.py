@@ -64,6 +64,7 @@ def use_own_source_addresses(count):
 
 class Node(Proxy):
     default_program = Drover.program
+    environment = ()  # further variables, as NAME=VALUE
     numbers = itertools.count(1)
 
     def __init__(self, folder, name, engine_socket, flags, program):
@@ -77,7 +78,7 @@ class Node(Proxy):
         self.program = program or self.default_program
 
     def command(self):
-        return ["setpriv", f"--regid={self.group}", "--keep-groups", self.program,
+        return ["setpriv", f"--regid={self.group}", "--keep-groups", "env", *self.environment, self.program,
                 "--config", self.write("droverd.yml", ""), "--engine", f"unix://{self.engine.socket}",
                 "--listen", f"unix://{self.socket}", "--listen", f"tcp://{self.address}:{TLS_PORT}",
                 "--state-dir", self.folder / "state", "--name", self.name, "--spanning-networks=off", *self.flags]

@@ -4,8 +4,8 @@ import json
 import pathlib
 import re
 import subprocess
-import time
 
+import node_clock
 from access_cluster import CLUSTER_PORT, GOSSIP_PORT
 
 
@@ -54,11 +54,11 @@ class Usage:
     def __enter__(self):
         self.traffic_before = traffic()
         self.cpu_before = [cpu_seconds(each) for each in self.nodes]
-        self.began = time.monotonic()
+        self.began = node_clock.now()
         return self
 
     def elapsed(self):
-        return time.monotonic() - self.began
+        return node_clock.now() - self.began
 
     def __exit__(self, *_):
         self.seconds = self.elapsed()

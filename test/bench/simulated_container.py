@@ -48,11 +48,8 @@ def age(since):
 
 
 def compose_request(project, service, is_rescheduled):
-    """Returns the create request of a Compose service."""
-    compose = {"project": project, "service": service, "container-number": "1", "oneoff": "False",
-               "config-hash": digest(project + service), "image": image_id(IMAGES[0]), "version": "2.40.0",
-               "depends_on": "", "project.working_dir": f"/srv/{project}",
-               "project.config_files": f"/srv/{project}/compose.yml"}
+    """Returns the create request of a Compose service. With all of Compose's labels, 200 nodes need over 24 GB."""
+    compose = {"project": project, "service": service, "container-number": "1"}
     labels = {f"com.docker.compose.{key}": value for key, value in compose.items()}
     if is_rescheduled:
         labels[RESCHEDULE_LABEL] = "on-node-failure"
