@@ -157,6 +157,7 @@ history: off
 history_max_bytes: 64MiB
 compose_program: /opt/compose
 provider_dir: /opt/providers
+dns_fast_path: off
 )");
   Config want;
   want.engine = {"/e.sock"};
@@ -199,6 +200,7 @@ provider_dir: /opt/providers
   want.wireguardPort = 51820;
   want.vxlanPort = 4790;
   want.nameServers = {"10.0.0.53", "10.0.0.54:5353"};
+  want.dnsFastPath = false;
   want.balanceEntries = "web=81, db=5432/tcp";
   want.balanceNodes = "role=edge";
   want.acmeTlsAlpn = true;
