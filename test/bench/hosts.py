@@ -66,6 +66,12 @@ class Hosts:
         """The start of a command line that runs in the host's network."""
         return ["nsenter", f"--target={self.holder(number)}", "--net"]
 
+    def add_client(self):
+        """Adds a host outside the cluster, and returns inside() for it."""
+        subprocess.run([LAB, "add", str(COUNT + 1), "--name", self.name, "--no-drover"], check=True,
+                       stdout=subprocess.DEVNULL)
+        return self.inside(COUNT + 1)
+
     def __enter__(self):
         self.__exit__()  # what a killed run may have left
         options = ["--name", self.name] + (self.arguments if self.drover else ["--no-drover"])
