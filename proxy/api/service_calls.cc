@@ -78,6 +78,8 @@ base::Task<std::vector<std::string>> ServiceCalls::warningsFor(const services::S
     warnings.push_back(std::move(each));
   for (std::string& each : services::routeWarnings(spec, parts_.balancer))
     warnings.push_back(std::move(each));
+  for (std::string& each : services::publishLabelWarnings(spec))
+    warnings.push_back(std::move(each));
   co_return warnings;
 }
 

@@ -84,6 +84,19 @@ std::vector<std::string> routeWarnings(const ServiceSpec& spec, const ingress::B
   }
 }
 
+std::vector<std::string> publishLabelWarnings(const ServiceSpec& spec) {
+  const auto ofTasks =
+      base::textMap(part(part(spec.json, "TaskTemplate"), "ContainerSpec"), "Labels");
+  std::vector<std::string> warnings;
+  for (const auto& [key, value] : base::textMap(spec.json, "Labels")) {
+    if (key.starts_with("io.drover.publish") && !ofTasks.contains(key))
+      warnings.push_back(key +
+                         " has no effect as a service label; use --container-label, or labels "
+                         "instead of deploy.labels");
+  }
+  return warnings;
+}
+
 void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
                    ingress::ContainerPorts& containerPorts, ingress::Balancer& balancer) {
   directory.onChange([&](const ServiceDirectory::Change& change) {

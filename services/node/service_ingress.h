@@ -18,4 +18,7 @@ void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
 // Returns what the load balancer would ignore or not serve of the labels in a ServiceSpec.
 std::vector<std::string> routeWarnings(const ServiceSpec& spec, const ingress::Balancer& balancer);
 
+// Returns a warning for each io.drover.publish label that a service has and its tasks lack.
+std::vector<std::string> publishLabelWarnings(const ServiceSpec& spec);
+
 }  // namespace services
