@@ -157,8 +157,9 @@ def test_a_label_restores_source_nat(cluster, client, start, node):
 
 @pytest.mark.parametrize("flags", [["label"], ["container-label"], ["label", "container-label"]], ids="+".join)
 def test_the_label_on_a_service_alone_causes_a_warning(cluster, flags):
-    done = cluster[0].cli("service", "create", "--detach", "--no-resolve-image", "--replicas=0",
-                          *(f"--{each}=io.drover.publish.source=nat" for each in flags), "busybox")
+    with cleaned(cluster):
+        done = cluster[0].cli("service", "create", "--detach", "--no-resolve-image", "--replicas=0",
+                              *(f"--{each}=io.drover.publish.source=nat" for each in flags), "busybox")
     assert done.returncode == 0, done.stderr
     assert (b"use --container-label" in done.stderr) == (flags == ["label"])
 
