@@ -275,8 +275,8 @@ constexpr Key keyTable[] = {
      drover::readHealthQuorum},
     {drover, containerLabel, "io.drover.drain-timeout", duration,
      "Maximum time for open connections to finish before the container is stopped; new connections "
-     "go to other containers. Default: 2s for service tasks, 10s for other containers. Unhealthy "
-     "containers are not drained.",
+     "go to other containers. Default: 2s for service tasks, 10s for other containers, and 0s "
+     "for unhealthy ones.",
      drover::readDrain},
     {drover, containerLabel, "io.drover.drain", duration, "Alias of `io.drover.drain-timeout`.",
      drover::readDrain},
