@@ -109,7 +109,7 @@ base::Task<base::Status> NetworkAddresses::take(std::string id, Address asked,
     base::Status noted = co_await note(std::move(id), asked, owner);
     co_return noted;
   }
-  if (network->fixed.contains(asked)) co_return inUse;
+  if (isDown && network->fixed.contains(asked)) co_return inUse;
   if (isDown)
     co_return base::Status{503,
                            "address " + asked.text() + " belongs to node " +
@@ -117,10 +117,15 @@ base::Task<base::Status> NetworkAddresses::take(std::string id, Address asked,
                                ", which is down"};
   base::JsonWriter json;
   json.object().member("network", id).member("address", asked.text()).endObject();
+  // Other nodes can learn that the address is ours before the response arrives, and request it.
+  hold(*network, asked);
   catalog::NodeReply lent = co_await catalog::postToPeer(
       parts_.causality, std::move(*node), "/drover/v1/networks/address", json.text(), lendTimeout);
-  if (!lent.done) co_return catalog::refusalOf(lent);
   network = parts_.directory.find(id);
+  if (!lent.done) {
+    if (network && network->ownerOf(asked) != self) held_[id].erase(asked);
+    co_return catalog::refusalOf(lent);
+  }
   if (network) hold(*network, asked);
   co_return refusal;
 }

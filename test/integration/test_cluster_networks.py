@@ -114,6 +114,17 @@ def test_an_address_that_is_asked_for_is_one_containers(cluster):
     assert reaches(one, "other", "10.77.0.9")
 
 
+def test_any_node_can_use_the_address_of_a_removed_container(cluster):
+    one, two, three = cluster
+    one.docker("network", "create", "--subnet", "10.77.0.0/24", "app")
+    networked(one, one, "other")
+    wanted = {"EndpointsConfig": {"app": {"IPAMConfig": {"IPv4Address": "10.77.0.200"}}}}
+    for node in (two, three, one, two):
+        networked(one, node, "fixed", NetworkingConfig=wanted)
+        at_once(lambda: reaches(one, "other", "10.77.0.200"))
+        one.docker("rm", "--force", "fixed")
+
+
 def test_compose_over_hosts_leaves_nothing(cluster, compose_v2, tmp_path):
     one, two, _ = cluster
     (tmp_path / "compose.yml").write_text(COMPOSE)
