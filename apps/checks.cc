@@ -203,7 +203,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       const services::Service service = site_.services.edits.check(changed.emplace_back(text));
       change.unplaced = whyUnplaced(service, !running);
       for (const auto& warnings : {services::warningsOf(service.asked),
-                                   services::routeWarnings(changed.back(), balancer_)}) {
+                                   services::ingressWarnings(changed.back(), balancer_)}) {
         for (const std::string& each : warnings)
           plan.warnings.push_back("service " + change.name + ": " + each);
       }

@@ -76,9 +76,7 @@ base::Task<std::vector<std::string>> ServiceCalls::warningsFor(const services::S
       co_await services::volumeOptionWarnings(spec, parts_.locator, parts_.nodeClient);
   for (std::string& each : services::warningsOf(services::readSpec(spec)))
     warnings.push_back(std::move(each));
-  for (std::string& each : services::routeWarnings(spec, parts_.balancer))
-    warnings.push_back(std::move(each));
-  for (std::string& each : services::publishLabelWarnings(spec))
+  for (std::string& each : services::ingressWarnings(spec, parts_.balancer))
     warnings.push_back(std::move(each));
   co_return warnings;
 }

@@ -60,8 +60,6 @@ std::set<uint16_t> routedPorts(const labels::Labels& labels) {
   return ports;
 }
 
-}  // namespace
-
 std::vector<std::string> routeWarnings(const ServiceSpec& spec, const ingress::Balancer& balancer) {
   if (!balancer.hasEntries() || !labels::mayAskForRoutes(spec.text())) return {};
   const rapidjson::Value& json = spec.json;
@@ -84,6 +82,7 @@ std::vector<std::string> routeWarnings(const ServiceSpec& spec, const ingress::B
   }
 }
 
+// Returns a warning for each io.drover.publish label that a service has and its tasks lack.
 std::vector<std::string> publishLabelWarnings(const ServiceSpec& spec) {
   const auto ofTasks =
       base::textMap(part(part(spec.json, "TaskTemplate"), "ContainerSpec"), "Labels");
@@ -94,6 +93,15 @@ std::vector<std::string> publishLabelWarnings(const ServiceSpec& spec) {
                          " has no effect as a service label; use --container-label, or labels "
                          "instead of deploy.labels");
   }
+  return warnings;
+}
+
+}  // namespace
+
+std::vector<std::string> ingressWarnings(const ServiceSpec& spec,
+                                         const ingress::Balancer& balancer) {
+  std::vector<std::string> warnings = routeWarnings(spec, balancer);
+  for (std::string& each : publishLabelWarnings(spec)) warnings.push_back(std::move(each));
   return warnings;
 }
 

@@ -15,10 +15,8 @@ namespace services {
 void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
                    ingress::ContainerPorts& containerPorts, ingress::Balancer& balancer);
 
-// Returns what the load balancer would ignore or not serve of the labels in a ServiceSpec.
-std::vector<std::string> routeWarnings(const ServiceSpec& spec, const ingress::Balancer& balancer);
-
-// Returns a warning for each io.drover.publish label that a service has and its tasks lack.
-std::vector<std::string> publishLabelWarnings(const ServiceSpec& spec);
+// Returns warnings about the labels that the load balancer or the routing mesh would ignore.
+std::vector<std::string> ingressWarnings(const ServiceSpec& spec,
+                                         const ingress::Balancer& balancer);
 
 }  // namespace services

@@ -276,3 +276,13 @@ def test_files_as_editors_save_them(one, tmp_path):
     assert found["Images"] == ["busybox:1", "busybox:latest"]
     assert [each["Kind"] for each in found["Changes"]] == ["network", "config", "service", "service"]
     assert "constraints not satisfied on 3 nodes" in found["Changes"][-1]["Unplaced"]
+
+
+def test_both_deploy_commands_warn_about_a_publish_label_on_the_service(one, tmp_path):
+    write(tmp_path, {"compose.yaml": "services: {web: {image: busybox, deploy: "
+                                     "{replicas: 0, labels: {io.drover.publish.source: nat}}}}"})
+    warning = "io.drover.publish.source has no effect as a service label"
+    assert warning in "".join(deploy(one, "ours", cwd=tmp_path))
+    done = one.cli("stack", "deploy", "--detach", "--resolve-image=never", "-c", "compose.yaml", "plain", cwd=tmp_path)
+    one.docker("stack", "rm", "plain")
+    assert warning in done.stderr.decode()
