@@ -1,5 +1,6 @@
 // stack.
 
+#include <algorithm>
 #include <ctime>
 #include <ostream>
 

@@ -18,6 +18,7 @@ using proxy::CommandLine;
 using proxy::Config;
 using proxy::ConfigError;
 using proxy::Listener;
+using proxy::loadText;
 using namespace std::chrono_literals;
 
 namespace {
@@ -161,7 +162,7 @@ dns_fast_path: off
 )");
   Config want;
   want.engine = {"/e.sock"};
-  want.webListen = Address{"0.0.0.0", 8443};
+  want.webListen = proxy::Address{"0.0.0.0", 8443};
   want.webUrl = "https://drover.example.com";
   want.adminCertificates = false;
   want.listen = {{.path = "/a.sock", .mode = 0600},
