@@ -18,15 +18,27 @@ from harness import toolchain
 from harness.engine import REPOSITORY, wait_until
 
 OIDC_PROVIDER_VERSION = "8.8.1"
+OIDC_PREFIX = toolchain.CACHE / f"oidc-provider-{OIDC_PROVIDER_VERSION}"
 CLIENT_SECRET = "client secret:of/the+lab-5e81c7"
 BIND_PASSWORD = "Bind-password-of-the-lab-91d2"
 PASSWORD = "Password-of-the-lab-4b7e"
+
+
+def _install():
+    """Downloads the providers, which is not possible once a test has entered a host's network namespace."""
+    OIDC_PREFIX.mkdir(parents=True, exist_ok=True)
+    locked = ["flock", OIDC_PREFIX]  # against other workers
+    subprocess.run([*locked, REPOSITORY / "contrib/install-deps", "signin"], check=True)
+    if not (OIDC_PREFIX / "node_modules/.package-lock.json").exists():
+        subprocess.run([*locked, "npm", "install", "--ignore-scripts", "--no-audit", "--prefix", OIDC_PREFIX,
+                        f"oidc-provider@{OIDC_PROVIDER_VERSION}"], check=True)
 
 
 class Lan:
     """An address on the lab's bridge with a certificate, for servers and for a client of the nodes."""
 
     def __init__(self, lab, folder):
+        _install()
         self.folder = folder
         self.address = lab.hosts[0].address.rpartition(".")[0] + ".214"
         self._holder = (lab.hosts[0].directory.parent / "bridge/holder.pid").read_text().strip()
@@ -139,14 +151,9 @@ class ActiveDirectory(Directory):
         return f"CN={names[0]},{self.USERS}"
 
 
-def _install():
-    subprocess.run([REPOSITORY / "contrib/install-deps", "signin"], check=True)
-
-
 @contextlib.contextmanager
 def open_ldap(lan):
     """It accepts a name with an empty password as an anonymous bind, and returns at most 500 entries in a page."""
-    _install()
     folder = lan.folder / "slapd"
     folder.mkdir()
     schemas = "".join(f"include /etc/ldap/schema/{each}.schema\n"
@@ -182,7 +189,6 @@ index objectClass,uid,entryUUID,member,uniqueMember,memberUid eq
 
 @contextlib.contextmanager
 def active_directory(lan):
-    _install()
     folder = lan.folder / "samba"
     folder.mkdir()
     (folder / "empty.conf").touch()
@@ -233,15 +239,11 @@ class OidcProvider:
 
 @contextlib.contextmanager
 def oidc_provider(lan, callbacks):
-    prefix = toolchain.CACHE / f"oidc-provider-{OIDC_PROVIDER_VERSION}"
-    if not (prefix / "node_modules/.package-lock.json").exists():
-        subprocess.run(["npm", "install", "--silent", "--ignore-scripts", "--no-audit", "--prefix", prefix,
-                        f"oidc-provider@{OIDC_PROVIDER_VERSION}"], check=True)
     server = OidcProvider(lan)
     clients = [{"client_id": each, "client_secret": CLIENT_SECRET, "redirect_uris": callbacks,
                 "id_token_signed_response_alg": each} for each in ("RS256", "ES256", "PS256")]
     file = lan.folder / "oidc.json"
     file.write_text(json.dumps({"issuer": server.settings["issuer"], "clients": clients, "accounts": server.accounts,
                                 "certificate": lan.certificate, "key": lan.key}, default=str))
-    with lan.server(9443, shutil.which("node"), Path(__file__).with_name("oidc_server.mjs"), prefix, file):
+    with lan.server(9443, shutil.which("node"), Path(__file__).with_name("oidc_server.mjs"), OIDC_PREFIX, file):
         yield server
