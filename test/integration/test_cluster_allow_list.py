@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from harness import access
+from harness import access, toolchain
 from harness import cluster as lab_cluster
 from harness.cluster import clustered
 from harness.engine import wait_until
@@ -45,6 +45,9 @@ REFUSED = [
     {"PortBindings": {"80/tcp": [{"HostPort": "22"}]}},
     {"PortBindings": {"80/tcp": [{"HostPort": str(access.TLS_PORT)}]}},
 ]
+
+starts_privileged_containers = pytest.mark.skipif(
+    not toolchain.can_start_privileged(), reason="Engine 20.10 needs every capability for a privileged container")
 
 
 @pytest.fixture(scope="module")
@@ -257,6 +260,7 @@ CALLS = [
 ]
 
 
+@starts_privileged_containers
 def test_a_privileged_container_can_only_be_viewed_by_any_of_its_names(cluster, member):
     one, two, _ = cluster
     host_config = {"Privileged": True, "IpcMode": "shareable"}
@@ -277,6 +281,7 @@ def test_a_privileged_container_can_only_be_viewed_by_any_of_its_names(cluster, 
     assert two.direct.get("/containers/root/json").json()["State"]["Status"] == "running"
 
 
+@starts_privileged_containers
 def test_an_admins_exec_cannot_be_started_if_it_or_its_container_is_privileged(cluster, member):
     one, two, _ = cluster
     run_on(one, two, "root", HostConfig={"Privileged": True})
@@ -345,6 +350,7 @@ def test_the_copies_of_a_global_container_share_its_verdict(cluster, member):
     member.docker("rm", "--force", "each")
 
 
+@starts_privileged_containers
 def test_secrets_are_blanked_for_viewers_and_on_protected_objects(cluster, member, viewer):
     one, two, _ = cluster
     privileged = ("--container-label", 'io.drover.host-config={"Privileged":true}')
@@ -387,6 +393,7 @@ def test_limits_bind_members_only(cluster, member):
         limit(containers=5000, networks=200)
 
 
+@starts_privileged_containers
 def test_the_audit_log_names_fields_and_programs_but_no_values(cluster, member):
     one = cluster[0]
     host_config = {"Init": True, "Privileged": True, "Binds": ["/tmp:/marker"]}

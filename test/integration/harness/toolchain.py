@@ -32,6 +32,12 @@ def install() -> None:
         subprocess.run([FETCH_DOCKER, TOOLS], check=True)
 
 
+def can_start_privileged() -> bool:
+    """Engine 20.10 requests all capabilities for a privileged container, and fails on a machine that withholds one."""
+    bounding_set = int(Path("/proc/self/status").read_text().partition("CapBnd:")[2].split()[0], 16)
+    return IS_CURRENT or bounding_set.bit_count() > int(Path("/proc/sys/kernel/cap_last_cap").read_text())
+
+
 def link_plugins(config_dir: Path) -> None:
     """Makes Compose and Buildx available to a CLI whose DOCKER_CONFIG is `config_dir`."""
     if IS_CURRENT:
