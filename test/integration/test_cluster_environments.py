@@ -178,6 +178,7 @@ def test_names_and_metadata_stay_inside(two):
     assert dev.docker("exec", "shop-web-1", "wget", "-qO-", "http://drover/latest/self/container/name") == "shop-web-1"
 
 
+@pytest.mark.current_docker
 def test_admins_see_all_nodes_and_the_quorum_of_all(two):
     node = two.dev[1]
     assert sorted(node.nodes()) == [each.name for each in two.nodes]
@@ -258,6 +259,7 @@ def test_cloud_metadata_is_blocked_only_where_non_admins_are(two):
     wait_until(lambda: all(map(rules, two.dev)))
 
 
+@pytest.mark.current_docker
 def test_a_prune_in_dev_leaves_prod_alone(two):
     dev, prod = two.dev[0], two.prod[0]
     for node in (dev, prod):
@@ -318,6 +320,7 @@ def test_failover_stays_inside_the_environment(two):
     wait_until(lambda: not lost.has("heals"), 60)
 
 
+@pytest.mark.current_docker
 def test_a_node_moves_only_when_it_is_empty_and_takes_nothing_along(two):
     staying, node = two.prod
     via = two.dev[0]

@@ -314,6 +314,7 @@ volumes: {{data: {{}}}}
 """
 
 
+@pytest.mark.current_docker
 def test_a_member_deploys_an_ordinary_stack_in_both_ways(member, viewer, tmp_path):
     write(tmp_path, {"compose.yaml": SHOP, "key.txt": "first"})
     member.docker("stack", "deploy", "--resolve-image=never", "-c", tmp_path / "compose.yaml", "plain")

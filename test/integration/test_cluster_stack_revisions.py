@@ -106,6 +106,7 @@ def test_a_stack_is_deployed_changed_and_rolled_back(cluster, tmp_path):
         assert PASSWORD not in text and "another-Pw7" not in text
 
 
+@pytest.mark.current_docker
 @pytest.mark.parametrize("file", [
     *(f"compose/stacks/{each}.yml" for each in ("voting", "monitoring", "blog", "keys")),
     "compose/applications/shop.yml", "differential/stack.yml", "differential/small-stack.yml", "-"])
@@ -278,6 +279,7 @@ def test_files_as_editors_save_them(one, tmp_path):
     assert "constraints not satisfied on 3 nodes" in found["Changes"][-1]["Unplaced"]
 
 
+@pytest.mark.current_docker
 def test_both_deploy_commands_warn_about_a_publish_label_on_the_service(one, tmp_path):
     write(tmp_path, {"compose.yaml": "services: {web: {image: busybox, deploy: "
                                      "{replicas: 0, labels: {io.drover.publish.source: nat}}}}"})
