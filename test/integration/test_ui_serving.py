@@ -4,6 +4,7 @@ import contextlib
 import gzip
 import io
 import json
+import os
 import re
 import select
 import signal
@@ -81,11 +82,12 @@ class Relay:
 
 @contextlib.contextmanager
 def relaying(endpoint):
-    with with_plugin(endpoint).popen("drover", "ui", "--no-browser", stdout=subprocess.PIPE) as process:
+    with with_plugin(endpoint).popen("drover", "ui", "--no-browser", stdout=subprocess.PIPE,
+                                     start_new_session=True) as process:
         try:
             yield Relay(process.stdout.readline().decode().strip())
         finally:
-            process.send_signal(signal.SIGTERM)
+            os.killpg(process.pid, signal.SIGTERM)  # Docker CLI 20.10 forwards no signal to a plugin
             assert process.stdout.read() == b""
 
 
