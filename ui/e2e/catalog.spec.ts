@@ -119,6 +119,7 @@ test("an application is installed, scaled, upgraded and rolled back without a fa
       "CA certificate": repository.ca,
     });
     await page.getByLabel("Filter").fill("lab/");
+    await expect(card(page, "Blog")).toHaveCount(1);
     await expect(card(page, "Blog").locator("img")).toHaveAttribute("src", /^data:image\//);
     await expect(card(page, "Broken").locator(".status.bad")).toBeVisible();
     await page.getByLabel("Category").selectOption("System");

@@ -115,7 +115,8 @@ test("an instance and its node link to each other", async ({ page }) => {
   await page.goto("pools/spare");
   await row(page, "Ready").getByRole("link").click({ timeout: 240_000 });
   await expect(page).toHaveURL(/\/nodes\//);
-  await page.getByRole("link", { name: "spare", exact: true }).click();
+  // The link moves while the sections above it load, so a click could miss it.
+  await page.getByRole("link", { name: "spare", exact: true }).press("Enter");
   await page.getByRole("heading", { name: "Recent decisions" }).waitFor();
   await fromMenu(page, "Remove");
   await complete(page, "Remove", confirming("spare"));
