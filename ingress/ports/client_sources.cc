@@ -58,6 +58,8 @@ std::string sourceNatRules(const ClientSources& sources, const SharedPorts& port
       add("meta l4proto " + port.protocol + " ct original proto-dst", std::to_string(port.number));
   }
   std::string rules = "fib saddr type local" + rewrite;
+  // A container can connect before the subnet of its new network is listed.
+  rules += "iifname \"drv-b*\"" + rewrite;
   for (const auto& [key, list] : lists)
     rules.append(key).append(" { ").append(list).append(" }").append(rewrite);
   return rules;
