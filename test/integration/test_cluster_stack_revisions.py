@@ -285,6 +285,8 @@ def test_both_deploy_commands_warn_about_a_publish_label_on_the_service(one, tmp
                                      "{replicas: 0, labels: {io.drover.publish.source: nat}}}}"})
     warning = "io.drover.publish.source has no effect as a service label"
     assert warning in "".join(deploy(one, "ours", cwd=tmp_path))
-    done = one.cli("stack", "deploy", "--detach", "--resolve-image=never", "-c", "compose.yaml", "plain", cwd=tmp_path)
+    command = ("stack", "deploy", "--detach", "--resolve-image=never", "-c", "compose.yaml", "plain")
+    one.docker(*command, cwd=tmp_path)  # the CLI discards the warnings for a service that it creates
+    done = one.cli(*command, cwd=tmp_path)
     one.docker("stack", "rm", "plain")
     assert warning in done.stderr.decode()
