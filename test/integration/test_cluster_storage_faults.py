@@ -104,9 +104,10 @@ def test_the_container_resumes_when_the_worker_fails_during_a_pause(site, fault)
 
 
 def test_a_pause_that_runs_over_commits_nothing(site):
-    app = with_long_pauses(site, REPLICATED | {"snapshot.max-pause": "100ms"}, megabytes=1000)
+    # With a policy from the start, the first copy could succeed while the volume is still small.
+    app = with_long_pauses(site, {}, megabytes=1000)
     began = time.time()
-    app.update({"snapshot.schedule": "1h"})
+    app.update(REPLICATED | {"snapshot.max-pause": "100ms", "snapshot.schedule": "1h"})
     assert "max-pause" in site.hears("snapshot-failed", app, timeout=90)
     told = app.awaits(lambda status: status["LastError"], "the cause")["LastError"]
     assert "XFS" in told or "reflink" in told
