@@ -95,11 +95,11 @@ def test_the_server_sees_an_outside_client(cluster, client, start):
     start(three, "--network=dual")
     for node, version, protocol in itertools.product((one, two), (4, 6), ("tcp", "udp")):
         address = seen(client.connect, node.host, 8080, version, protocol)
-        # Without ip6tables, the engine's userland proxy serves a container's IPv6 port.
-        if version == 4 or start is task_on or "-N DOCKER" in inside(three, "ip6tables", "-S"):
-            assert address == ADDRESSES[version], (node.name, version, protocol)
         with client.connect(node.host, 8080, version, protocol) as connection:
-            assert peer_of(connection, 1_000_000 if protocol == "tcp" else 1200) == address
+            with_large_request = peer_of(connection, 1_000_000 if protocol == "tcp" else 1200)
+        # Without ip6tables, the engine's userland proxy serves a container's IPv6 port, from any address of its host.
+        if version == 4 or start is task_on or "-N DOCKER" in inside(three, "ip6tables", "-S"):
+            assert address == with_large_request == ADDRESSES[version], (node.name, version, protocol)
     assert seen(from_host, two.host, one.host.address) == two.host.address
 
 
