@@ -117,7 +117,7 @@ void Objects::Impl::collect(Time now) {
 }
 
 // Enters the generation of the collection in `slots`, in one transaction. Unless that is the next
-// generation, `slots` must be a complete snapshot.
+// generation, `slots` must be a complete snapshot that is part of `survey_`.
 bool Objects::Impl::advance(const Slots& slots) {
   std::optional<Collection> last = collectionIn(slots);
   uint64_t generation = slots.at(collectedKey).committed.index();
@@ -127,13 +127,13 @@ bool Objects::Impl::advance(const Slots& slots) {
   for (const auto& [key, slot] : acceptor_.slots()) {
     if (isInternalKey(key)) continue;
     // A promise alone is obsolete: proposals restart below, with ballots above counterFloor().
-    bool isDropped =
-        !slot.accepted.version ||
-        (isSnapshot ? !survivesSnapshot(key, slot, slots, *last) : last->keys.contains(key));
+    bool isDropped = !slot.accepted.version ||
+                     (isSnapshot ? !survey_.survivors.contains(key) : last->keys.contains(key));
     if (isDropped) dropped.insert(key);
   }
   if (!store(slots, dropped)) return false;
   snapshot_.reset();
+  survey_ = {};
   for (auto& [key, queue] : queues_) {
     if (isInternalKey(key)) continue;
     Proposal& proposal = queue.front();
@@ -192,18 +192,64 @@ void Objects::Impl::followLaterGeneration(Time now, const NodeId& sender,
       if (snapshot_->slots.size() > 2 * options_.maxObjects) return;
       snapshot_->slots.insert(std::move(*slot));
     }
-    if (!page.more()) {
-      Slots slots = std::move(snapshot_->slots);
-      snapshot_.reset();
-      auto last = slots.find(collectedKey);
-      if (last != slots.end() && last->second.committed.index() == generation) advance(slots);
-      return;
-    }
+    if (!page.more()) return finishSnapshot(now, *std::exchange(snapshot_, std::nullopt));
   }
+  requestSnapshotPage(now);
+}
+
+void Objects::Impl::requestSnapshotPage(Time now) {
   snapshot_->until = now + snapshotPageTimeout;
   wire::Message request = newMessage();
   request.mutable_object_snapshot_request()->set_after(snapshot_->lastKey());
-  network_.stream(sender, std::move(request));
+  network_.stream(snapshot_->from, std::move(request));
+}
+
+// Adds to the survivors. Returns true if applying the snapshot would still delete a live object.
+bool Objects::Impl::surveyObjects(const Slots& snapshot) {
+  const Collection last = collectionIn(snapshot).value_or(Collection());
+  bool deletesLiveObject = false;
+  for (const auto& [key, slot] : acceptor_.slots()) {
+    if (isInternalKey(key) || !slot.accepted.version) continue;
+    if (survivesSnapshot(key, slot, snapshot, last)) survey_.survivors.insert(key);
+    if (slot.committed.version && !slot.isTombstone() && !survey_.survivors.contains(key))
+      deletesLiveObject = true;
+  }
+  return deletesLiveObject;
+}
+
+// One member may not have received an object yet. The object is known to be collected only if a
+// majority of the voters lacks it. This node counts toward that majority, because it has decided
+// nothing since it was out of the voters.
+void Objects::Impl::finishSnapshot(Time now, const Snapshot& snapshot) {
+  const Slots& slots = snapshot.slots;
+  const auto last = slots.find(collectedKey), theirs = slots.find(votersKey);
+  if (last == slots.end() || last->second.committed.index() != snapshot.generation) return;
+  if (survey_.generation != snapshot.generation) survey_ = {snapshot.generation, votersIndex_};
+  if (!surveyObjects(slots)) {
+    advance(slots);
+    return;
+  }
+  if (theirs == slots.end() || !theirs->second.committed.version) return;
+  const ObjectVersion& version = *theirs->second.committed.version;
+  const Voters voters = Voters::parse(version.value).value_or(Voters());
+  if (version.index >= survey_.votersIndex) {
+    if (std::exchange(survey_.votersIndex, version.index) != version.index) survey_.sources.clear();
+    survey_.sources.insert({snapshot.from, self_});
+    if (voters.isMajority(survey_.sources, members_.removed)) {
+      advance(slots);
+      return;
+    }
+  }
+  std::vector<NodeId> others;
+  for (const NodeId& id : voters.members()) {
+    const bool isAsked = id == self_ || id == snapshot.from || survey_.sources.contains(id);
+    if (!isAsked && members_.living.contains(id)) others.push_back(id);
+  }
+  // With no voter left to ask, the timeout delays the next attempt.
+  snapshot_ = Snapshot{self_, snapshot.generation, now + snapshotPageTimeout};
+  if (others.empty()) return;
+  snapshot_->from = others[draw() % others.size()];
+  requestSnapshotPage(now);
 }
 
 }  // namespace cluster

@@ -100,6 +100,13 @@ class Objects::Impl {
 
     std::string lastKey() const { return slots.empty() ? "" : slots.rbegin()->first; }
   };
+  // What the complete snapshots of one generation have shown so far.
+  struct Survey {
+    uint64_t generation = 0;
+    uint64_t votersIndex = 0;
+    std::set<NodeId> sources = {};         // that had committed this version of the voters
+    std::set<std::string> survivors = {};  // keys of this node that remain valid
+  };
 
   // ---- what is kept
   // Copies these, as Acceptor::take does, and tells of what was committed.
@@ -170,6 +177,9 @@ class Objects::Impl {
   bool advance(const Slots& slots);
   void serveEarlierGeneration(const NodeId& sender, const wire::Message& message);
   void followLaterGeneration(Time now, const NodeId& sender, const wire::Message& message);
+  void requestSnapshotPage(Time now);
+  void finishSnapshot(Time now, const Snapshot& snapshot);
+  bool surveyObjects(const Slots& snapshot);
 
   NodeId self_;
   ObjectOptions options_;
@@ -203,6 +213,7 @@ class Objects::Impl {
   uint64_t lastSerial_ = 0;  // of the objects that this node created
   uint64_t collected_ = 0;
   std::optional<Snapshot> snapshot_;
+  Survey survey_;
 };
 
 }  // namespace cluster

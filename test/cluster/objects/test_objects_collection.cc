@@ -187,6 +187,34 @@ Test(object_collection, an_object_created_without_a_quorum_survives_unless_it_wa
   cr_expect(stage.allShow("unknown", "1=value"));
 }
 
+Test(object_collection, a_snapshot_of_a_member_that_lacks_an_object_does_not_delete_it) {
+  ObjectStage stage(5, 1, collectingAt(1));
+  // Site 3 takes part in the collections, but never receives the object.
+  const auto hidesObject = [](const ObjectStage::Letter& letter) {
+    return letter.to != 3 ||
+           letter.message.SerializeAsString().find("precious") == std::string::npos;
+  };
+  stage.passes = hidesObject;
+  stage.makeDone(stage.create(0, "precious", "value"));
+  stage.run(Time(50));
+  forgetSite(stage, 4);
+  for (int i = 0; i < 2; i++) collectOnce(stage);
+  cr_assert(stage[3].generation() == 2 && !stage[3].find("precious"));
+
+  stage.passes = [&](const ObjectStage::Letter& letter) {
+    return hidesObject(letter) && (letter.to != 4 || letter.from == 3);
+  };
+  stage.start(4);
+  stage.counting.insert(nodeId(4));
+  stage.tellMembers();
+  stage.run(Time(20'000));
+  cr_expect_eq(stage.shown(4, "precious"), "1=value");
+
+  stage.heal();
+  stage.run(Time(20'000));
+  cr_expect(stage[4].generation() == 2 && stage.allAgree() && stage.allShow("precious", "1=value"));
+}
+
 Test(object_collection, delayed_messages_do_not_bring_an_object_back) {
   ObjectStage stage(3, 1, collectingAt(1));
   std::vector<ObjectStage::Letter> recorded;
