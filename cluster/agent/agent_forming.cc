@@ -286,9 +286,8 @@ base::Task<> Agent::joinBy(const NodeAddresses& addresses, const std::string& re
     undoEntering();
     throw;
   }
-  // The node can serve its environment only when it has the object with that name.
-  while (!joined.admission.environments.empty() && !hasTriedToSync())
-    co_await base::sleepFor(loop_, lookAgainAfter);
+  // The client's next request may need a network, a secret or the node's environment.
+  while (!hasTriedToSync()) co_await base::sleepFor(loop_, lookAgainAfter);
 }
 
 base::Task<> Agent::stopCounting() {

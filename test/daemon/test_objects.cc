@@ -70,6 +70,24 @@ Test(objects, made_on_one_host_are_edited_on_another) {
   three.hosts.stage.until([&] { return !three.one.agent().findObject(key); });
 }
 
+Test(objects, are_on_a_new_node_when_its_join_returns) {
+  Hosts hosts(2, false);
+  cluster::Agent& first = hosts.one().agent();
+  cr_assert_eq(hosts.one().init().status, 200);
+  // The copy of this many bytes takes several round trips.
+  const std::string value(cluster::ObjectOptions().maxDelta, 'a');
+  const size_t count = 4;
+  for (size_t i = 0; i < count; i++)
+    hosts.stage.run(first.createObject("memo/" + std::to_string(i), value, false));
+
+  cr_assert_eq(hosts.two().join(hosts.one().api(), first.workerToken()).status, 200);
+
+  size_t copied = 0;
+  hosts.two().agent().eachObject("memo/",
+                                 [&](const std::string&, const ObjectVersion&) { copied++; });
+  cr_expect_eq(copied, count);
+}
+
 Test(objects, outlive_who_made_them) {
   Voting three(3);
   three.create(three.one, "a");
