@@ -32,7 +32,9 @@ std::string RevokedAccess::readmission(size_t number) const {
     const auth::Decision decision = holder.decisionOf(machine);
     if (decision.status == 0 && holder.refusedBy.contains(number))
       return "admits " + describe(holder) + ", which it has refused before";
-    if (decision.status == 403) holder.refusedBy.insert(number);
+    // A crash can lose a revocation, and an expiry ends when the clock jumps back.
+    const bool isOnlyExpired = decision.refusal.find(" expired at ") != std::string::npos;
+    if (decision.status == 403 && !isOnlyExpired) holder.refusedBy.insert(number);
   }
   return {};
 }
