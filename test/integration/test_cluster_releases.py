@@ -166,7 +166,8 @@ def lost_fields(expected, actual, path=""):
 
 
 def await_view(node, expected):
-    wait_until(lambda: not lost_fields(expected, view(node)), what=lambda: lost_fields(expected, view(node)))
+    # The load balancer waits 10 seconds for a node that is down before it loads the certificates.
+    wait_until(lambda: not lost_fields(expected, view(node)), 30, what=lambda: lost_fields(expected, view(node)))
 
 
 def object_kinds(state):
