@@ -79,7 +79,8 @@ base::Task<std::string> startOAuth(auth::Site& site, Program& program,
   const std::string_view scopes = isOidc ? base::text(settings, "scopes") : "read:org";
   const std::string url =
       authorizationUrl({endpoint, base::text(settings, "client_id"), scopes, state}, flow);
-  co_return base::JsonWriter().object().member("URL", url).endObject().text();
+  base::JsonWriter json;
+  co_return json.object().member("URL", url).endObject().text();
 }
 
 std::string relayCallback(const auth::Site& site, const catalog::ApiRequest& request) {

@@ -100,7 +100,7 @@ std::vector<std::string> selectCatalogFiles(const std::vector<docker::FileEntry>
     bytes += each.size;
     paths.push_back(each.path);
   }
-  if (bytes > maxCatalogBytes || paths.size() > maxCatalogFiles)
+  if (largest && (bytes > maxCatalogBytes || paths.size() > maxCatalogFiles))
     throw base::ApiError(413,
                          "the catalog exceeds the limit of 64 MiB in 50,000 files; its "
                          "largest file is " +

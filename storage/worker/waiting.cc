@@ -34,6 +34,7 @@ base::Task<Locks::Guard> Locks::acquire(std::string kind, std::vector<std::strin
   auto isTaken = [this](const std::string& each) { return held_.contains(each); };
   while (std::ranges::any_of(ids, isTaken)) co_await nextSignal(loop_, released_);
   held_.insert(ids.begin(), ids.end());
+  // NOLINTNEXTLINE(clang-analyzer-cplusplus.Move): the analyzer evaluates this operand twice
   co_return Guard(*this, std::move(ids));
 }
 
