@@ -80,15 +80,15 @@ Test(answers, are_generated_once) {
 
   using Generator = templates::Question::Generator;
   const struct {
-    Generator generator;
     const char* pattern;
+    Generator generator;
     bool isConfidential;
-  } cases[] = {{Generator::alphanumeric, "[a-z0-9]{12}", true},
-               {Generator::hex, "[0-9a-f]{12}", true},
-               {Generator::base64, "[A-Za-z0-9+/]{16}", true},
-               {Generator::uuid, ".{8}-.{4}-4.{3}-[89ab].{3}-.{12}", true},
-               {Generator::port, "[12][0-9]{4}", false},
-               {Generator::unixTime, "[0-9]+", false}};
+  } cases[] = {{"[a-z0-9]{12}", Generator::alphanumeric, true},
+               {"[0-9a-f]{12}", Generator::hex, true},
+               {"[A-Za-z0-9+/]{16}", Generator::base64, true},
+               {".{8}-.{4}-4.{3}-[89ab].{3}-.{12}", Generator::uuid, true},
+               {"[12][0-9]{4}", Generator::port, false},
+               {"[0-9]+", Generator::unixTime, false}};
   for (const auto& each : cases) {
     const templates::Question question{
         .variable = "A", .pattern = each.pattern, .generator = each.generator, .length = 12};
