@@ -75,6 +75,7 @@ class BrowserRelay {
       if (body.size() > maxSessionRequest)
         throw base::ApiError(413, "the request body is larger than 1 KiB");
     }
+    request_.collectInto(nullptr);
     const rapidjson::Document json = base::parseJson(body);
     const std::optional<std::string> session = access_.createSession(base::text(json, "Secret"));
     if (!session)

@@ -93,6 +93,7 @@ class WebConnection {
       if (body.size() > maxWebResponse)
         throw std::runtime_error("the response of " + url_ + " is larger than 16 MiB");
     }
+    reader.collectInto(nullptr);
     return body;
   }
 
