@@ -74,10 +74,9 @@ base::Task<base::Result<uint64_t>> NetworkAddresses::freePlaceOf(std::string id)
       co_return *place;
     }
     if (isLast) co_return base::Status::failed("could not find an available IP address");
-    std::function<bool(Network&)> take = [self](Network& network) {
-      std::optional<uint32_t> block = freeBlock(network);
-      if (block) network.blocks.emplace(*block, self);
-      return block.has_value();
+    std::function<bool(Network&)> take = [this, self](Network& network) {
+      return assignBlock(network, self,
+                         [this](const auto& node) { return parts_.nodes.wasRemoved(node); });
     };
     base::Status more = co_await parts_.directory.edit(id, std::move(take));
     if (!more.ok()) co_return more;

@@ -154,15 +154,14 @@ base::Task<base::Status> NetworkParts::makePart(std::string id) {
 base::Task<base::Status> NetworkParts::takeBlock(std::string id) {
   cluster::NodeId self = parts_.nodes.self();
   bool isFull = false;
-  std::function<bool(Network&)> take = [self, &isFull](Network& network) {
+  std::function<bool(Network&)> take = [this, self, &isFull](Network& network) {
     bool hasOne = std::any_of(network.blocks.begin(), network.blocks.end(),
                               [&](const auto& each) { return each.second == self; });
     bool isRouted = giveHostIp(network, self);
     if (hasOne) return isRouted;
-    std::optional<uint32_t> block = freeBlock(network);
-    isFull = !block;
-    if (block) network.blocks.emplace(*block, self);
-    return block.has_value();
+    isFull = !assignBlock(network, self,
+                          [this](const auto& node) { return parts_.nodes.wasRemoved(node); });
+    return !isFull;
   };
   base::Status taken = co_await parts_.directory.edit(id, std::move(take));
   if (!taken.ok()) co_return base::Status(503, taken.why());

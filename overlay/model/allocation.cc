@@ -130,6 +130,20 @@ std::optional<uint32_t> freeBlock(const Network& network) {
   return std::nullopt;
 }
 
+bool assignBlock(Network& network, const cluster::NodeId& node,
+                 const std::function<bool(const cluster::NodeId&)>& wasRemoved) {
+  if (const std::optional<uint32_t> block = freeBlock(network)) {
+    network.blocks.emplace(*block, node);
+    return true;
+  }
+  for (auto& [block, owner] : network.blocks) {
+    if (!wasRemoved(owner)) continue;
+    owner = node;
+    return true;
+  }
+  return false;
+}
+
 std::optional<uint64_t> freePlace(const Network& network, const cluster::NodeId& node,
                                   const std::function<bool(uint64_t place)>& isTaken) {
   const Pool& pool = network.pools.front();

@@ -26,6 +26,11 @@ int blockBitsFor(const Subnet& subnet, size_t nodes);
 // The first block that is nobody's and has an address that a container can get without asking.
 std::optional<uint32_t> freeBlock(const Network& network);
 
+// Assigns a free block to a node or, if none is free, a block of a removed node. Returns whether it
+// found one.
+bool assignBlock(Network& network, const cluster::NodeId& node,
+                 const std::function<bool(const cluster::NodeId&)>& wasRemoved);
+
 // The place in the network's subnets of an address that this node may give to a container: in one
 // of its blocks, and nobody's. Nothing if there is none left.
 std::optional<uint64_t> freePlace(const Network& network, const cluster::NodeId& node,

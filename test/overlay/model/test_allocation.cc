@@ -91,6 +91,25 @@ Test(allocation, containers_get_addresses_of_the_range_that_is_asked_for) {
   cr_expect_not(freePlace(network, node('b'), none));
 }
 
+Test(allocation, a_block_of_a_removed_node_is_assigned_when_none_is_free) {
+  Network network = smallNetwork();
+  network.pools[0].range = subnet("10.1.0.64/26");  // blocks 4 to 7
+  network.blocks = {{4, node('a')}, {5, node('x')}, {6, node('b')}};
+  network.fixed = {{address("10.1.0.80"), node('a')}};
+  const auto wasRemoved = [](const cluster::NodeId& id) { return id == node('x'); };
+
+  cr_expect(assignBlock(network, node('c'), wasRemoved));
+  cr_expect(network.blocks.at(7) == node('c'));
+  cr_expect(assignBlock(network, node('d'), wasRemoved));
+  cr_expect(network.blocks.at(5) == node('d'));
+  cr_expect_eq(freePlace(network, node('d'), [](uint64_t) { return false; }).value_or(0), 81,
+               "an address that another node requested stays with that node");
+
+  const auto before = network.blocks;
+  cr_expect_not(assignBlock(network, node('e'), wasRemoved));
+  cr_expect(network.blocks == before);
+}
+
 Test(allocation, services_and_hosts_have_virtual_addresses_as_long_as_they_are_there) {
   Network network = smallNetwork();
   const std::set<cluster::NodeId> nodes{node('a'), node('b')};
