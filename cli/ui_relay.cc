@@ -70,12 +70,10 @@ class BrowserRelay {
   void createSession() {
     std::string body;
     request_.collectInto(&body);
-    while (!request_.bodyDone()) {
-      browser_.readBody(request_);
-      if (body.size() > maxSessionRequest)
-        throw base::ApiError(413, "the request body is larger than 1 KiB");
-    }
+    while (!request_.bodyDone() && body.size() <= maxSessionRequest) browser_.readBody(request_);
     request_.collectInto(nullptr);
+    if (body.size() > maxSessionRequest)
+      throw base::ApiError(413, "the request body is larger than 1 KiB");
     const rapidjson::Document json = base::parseJson(body);
     const std::optional<std::string> session = access_.createSession(base::text(json, "Secret"));
     if (!session)
