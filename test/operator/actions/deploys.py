@@ -1,0 +1,94 @@
+"""Deploys that must succeed."""
+
+from dataclasses import replace
+
+from applications import APPLICATIONS, Data, Release
+from choices import host_of_whole_cluster, installed, live_host, not_installed
+from deploying import apply, deploy, deployment_of, is_on_drained_host, next_release
+from planning import action
+from verdicts import Skipped
+from world import HOSTS, Deployment
+
+
+@action(weight=12, app=not_installed, via=live_host,
+        effect=lambda model, app, via: model.tools.update({app: APPLICATIONS[app].tool}))
+def install(world, app, via):
+    deployment = world.deployments[app] = Deployment(APPLICATIONS[app], APPLICATIONS[app].tool, Release())
+    if deployment.app.data is Data.ABSOLUTE:
+        for host in HOSTS:
+            world.shell.run(f'mkdir -p "$WORK/../{host}/etc/srv/{app}"')
+    deploy(world, deployment, deployment.release, via)
+
+
+@action(weight=5, app=installed(), via=live_host)
+def change_variable(world, app, via):
+    deployment = deployment_of(world, app)
+    deploy(world, deployment, next_release(deployment), via)
+
+
+@action(weight=2, app=installed(where=lambda app: not app.is_built), via=live_host)
+def change_tag(world, app, via):
+    deployment = deployment_of(world, app)
+    deploy(world, deployment, replace(deployment.release, image="2" if deployment.release.image == "1" else "1"), via)
+
+
+@action(weight=2, app=installed(where=lambda app: app.is_built), via=live_host)
+def rebuild_image(world, app, via):
+    """Only the image changes, and it keeps its tag."""
+    deployment = deployment_of(world, app)
+    deploy(world, deployment, replace(deployment.release, image=str(int(deployment.build) + 1)), via)
+
+
+@action(weight=2, app=installed(), via=live_host)
+def deploy_again(world, app, via):
+    """The same command with the same files disturbs nothing."""
+    deployment = deployment_of(world, app)
+    is_unchanged = deployment.matches_files
+    deploy(world, deployment, deployment.release, via)
+    if is_unchanged:
+        world.named.discard(app)
+
+
+@action(weight=2, app=installed("stack"), via=live_host)
+def migrate(world, app, via):
+    """From now on, the stack has a step that exits with 0, and that changes with the variable."""
+    deployment = deployment_of(world, app)
+    deploy(world, deployment, next_release(deployment, has_step=True), via)
+
+
+@action(weight=3, app=installed("stack"), via=live_host)
+def roll_back(world, app, via):
+    deployment = deployment_of(world, app)
+    if len(deployment.history) < 2 or is_on_drained_host(world, deployment):
+        raise Skipped(f"{app} has no earlier revision, or no node to run it")
+    (revision, release), (latest, _) = deployment.history[-2:]
+    is_default = revision + 1 == latest and not deployment.has_failed
+    command = f"on {via} docker drover stack rollback {app}" + ("" if is_default else f" --to {revision}")
+    # A prune or a lost host may have taken the only copy of a built image, and only ten revisions are kept.
+    may_fail = (deployment.app.is_built and release.image != deployment.release.image) or not is_default
+    apply(world, deployment, release, command, may_fail)
+    deployment.matches_files = False
+
+
+def remove(world, deployment, via):
+    name = deployment.app.name
+    world.shell.run(f"on {via} docker drover stack rm --force {name}" if deployment.tool == "stack"
+                    else f"(cd {name} && on {via} docker compose down)")
+    deployment.history.clear()
+
+
+@action(app=installed(where=lambda app: app.data is not Data.ABSOLUTE), via=host_of_whole_cluster)
+def reinstall(world, app, via):
+    """Removes an application without its volumes, and deploys it again."""
+    deployment = deployment_of(world, app)
+    remove(world, deployment, via)
+    deploy(world, deployment, next_release(deployment), via)
+
+
+@action(app=installed("compose", lambda app: app.data is Data.VOLUME), via=host_of_whole_cluster,
+        effect=lambda model, app, via: model.tools.update({app: "stack"}))
+def convert_to_stack(world, app, via):
+    deployment = deployment_of(world, app)
+    remove(world, deployment, via)
+    deployment.tool = "stack"
+    deploy(world, deployment, next_release(deployment), via)

@@ -1,0 +1,105 @@
+"""The applications that the operator runs, and their Compose files."""
+
+import enum
+from dataclasses import dataclass
+
+import yaml
+
+
+class Data(enum.Enum):
+    """Where an application keeps its rows. The value is the source of the mount."""
+
+    NONE = None
+    VOLUME = "data"
+    RELATIVE = "./data"
+    # /etc/docker is the only path that differs between lab hosts and also survives their reboot.
+    ABSOLUTE = "/etc/docker/srv/{name}"
+
+
+@dataclass(frozen=True)
+class Application:
+    name: str
+    tool: str  # what deploys it at first: "stack" or "compose"
+    data: Data = Data.NONE
+    replicas: int = 1
+    port: int | None = None  # a published port, beside the route that every application has
+    has_pages: bool = False  # mounts ./site read-only
+    is_built: bool = False  # its image is built in the cluster, and is in no registry
+    is_movable: bool = False  # has the label io.drover.rebalance=true
+
+    @property
+    def source(self):
+        return self.data.value.format(name=self.name)
+
+    @property
+    def built_image(self):
+        # Nothing listens there, so a lookup fails without leaving the host.
+        return f"localhost:1/{self.name}:latest"
+
+
+APPLICATIONS = {each.name: each for each in (
+    Application("shop", "stack", Data.VOLUME, port=8001),
+    Application("wiki", "stack", Data.ABSOLUTE),
+    Application("notes", "stack", Data.RELATIVE),
+    Application("site", "stack", replicas=2, port=8002, has_pages=True),
+    Application("api", "stack", is_built=True),
+    Application("ledger", "compose", Data.VOLUME),
+    Application("files", "compose", Data.RELATIVE, is_built=True),
+    Application("forum", "compose", Data.ABSOLUTE),
+    Application("blog", "compose", port=8003),
+    Application("cache", "compose", is_movable=True),
+)}
+
+
+@dataclass(frozen=True)
+class Release:
+    """What the operator has written in an application's files."""
+
+    variable: int = 1
+    image: str = "1"  # the tag, or the number of the build
+    page: int = 1
+    has_step: bool = False  # a second service that runs once and exits with 0
+    label: str | None = None  # a further label, as KEY=VALUE
+    crashes: bool = False
+    deadline: str | None = None
+
+
+def response_of(app, release):
+    """Returns what image/www/cgi-bin/row responds in this release."""
+    page = release.page if app.has_pages else "none"
+    return f"{app.name} variable={release.variable} image={release.image} page={page}"
+
+
+def compose_file(app, release):
+    image = app.built_image if app.is_built else f"${{REGISTRY}}/app:{release.image}"
+    environment = [f"NAME={app.name}", f"VERSION={release.variable}", *["CRASH=1"] * release.crashes]
+    labels = [
+        f"test.application={app.name}",
+        f"io.drover.lb.{app.name}.host={app.name}.test",
+        # The observer's connections never end, so every update would wait for the whole timeout.
+        "io.drover.drain-timeout=1s",
+        *["io.drover.rebalance=true"] * app.is_movable,
+        *filter(None, [release.label]),
+    ]
+    # A short monitor period makes a deploy cheap, but a crash needs the default to be noticed reliably.
+    deploy = {"replicas": app.replicas, "update_config": {"monitor": "5s" if release.crashes else "1s"}}
+    if release.deadline:
+        deploy["labels"] = [f"io.drover.update.deadline={release.deadline}"]
+    web = {"image": image, "init": True, "restart": "always", "environment": environment, "labels": labels,
+           "deploy": deploy}
+    project = {"services": {"web": web}}
+
+    if app.port:
+        web["ports"] = [f"{app.port}:80"]
+    if app.data is not Data.NONE:
+        web.setdefault("volumes", []).append(f"{app.source}:/data")
+    if app.data is Data.VOLUME:
+        project["volumes"] = {app.source: {}}
+    if app.has_pages:
+        web.setdefault("volumes", []).append("./site:/site:ro")
+    if release.has_step:
+        project["services"]["migrate"] = {
+            "image": image, "command": "true", "restart": "no", "environment": [f"VERSION={release.variable}"],
+            "deploy": {"update_config": {"monitor": "1s"}},
+        }
+    return yaml.safe_dump(project, default_flow_style=None, sort_keys=False, width=110)

@@ -1,0 +1,97 @@
+# shellcheck shell=bash
+# The shell functions that actions use. The script that repeats a failure loads this file too.
+#
+# LAB names the lab, DROVERD the build, and DOCKERD the engine. PLUGINS is a directory of CLI plugins,
+# if the system's are not to be used. The observer and the registry are outside the cluster: they have the
+# address $OUTSIDE in the namespace of the lab's bridge.
+
+operator=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
+sockets=/run/drover-lab/$LAB
+subnet=10.99.$(($(cksum <<<"$LAB" | cut -d' ' -f1) % 250 + 1))
+export WORK=/var/lib/drover-lab/$LAB/operator OUTSIDE=$subnet.254
+export REGISTRY=$OUTSIDE:5000 DOCKER_CONFIG=$WORK/config DOCKER_BUILDKIT=0
+
+lab() { "$operator/../../contrib/lab" --name "$LAB" "$@"; }
+
+# on HOST COMMAND...: runs a client of that host's droverd.
+on() { DOCKER_HOST=unix://$sockets/$1/drover.sock "${@:2}"; }
+
+# on_engine HOST COMMAND...: runs a client of that host's engine, which bypasses droverd.
+on_engine() { DOCKER_HOST=unix://$sockets/$1/docker.sock "${@:2}"; }
+
+outside() { nsenter --target "$(<"$sockets/bridge/holder.pid")" --net "$@"; }
+
+# boot HOST: starts what is missing of the host.
+boot() { lab add "$1" --dockerd "$DOCKERD"; }
+
+# stop_droverd HOST SIGNAL
+stop_droverd() {
+  local pid
+  pid=$(<"$sockets/$1/drover.pid")
+  kill "-$2" "$pid"
+  while grep -qsE '^State:\s+[^Z[:space:]]' "/proc/$pid/status"; do sleep 0.05; done
+}
+
+start_registry() {
+  cat >"$WORK/registry.yml" <<END
+version: 0.1
+storage: {filesystem: {rootdirectory: $WORK/registry}}
+http: {addr: "$REGISTRY"}
+END
+  # shellcheck disable=SC2016  # for the inner shell
+  outside sh -c 'echo $$ >"$WORK/registry.pid"; exec docker-registry serve "$WORK/registry.yml"' \
+    </dev/null >"$WORK/registry.log" 2>&1 &
+  outside curl -fs -o /dev/null --retry 60 --retry-delay 1 --retry-connrefused "http://$REGISTRY/v2/"
+}
+
+start_cluster() (
+  set -e
+  stop_cluster
+  lab up 3 --dockerd "$DOCKERD"
+  mkdir -p "$DOCKER_CONFIG/cli-plugins"
+  ln -s "$DROVERD" "$DOCKER_CONFIG/cli-plugins/docker-drover"
+  [[ -z $PLUGINS ]] || ln -s "$PLUGINS/docker-compose" "$DOCKER_CONFIG/cli-plugins/"
+  # Without an address of its own, a bridge changes its MAC address when a host halts.
+  outside ip link set lan address 02:00:0a:63:00:fe
+  outside ip address add "$OUTSIDE/24" dev lan
+  start_registry
+
+  on 1 docker swarm init --advertise-addr "$subnet.1" >/dev/null
+  token=$(on 1 docker swarm join-token --quiet worker)
+  for host in 2 3; do on "$host" docker swarm join --token "$token" "$subnet.1:2377"; done
+  for tag in 1 2; do
+    on_engine 1 docker build --quiet --build-arg "TAG=$tag" --tag "$REGISTRY/app:$tag" "$operator/image"
+    on_engine 1 docker push --quiet "$REGISTRY/app:$tag"
+  done
+  # By default these alerts wait longer than the test does. An earlier release lacks some of them.
+  for rule in $(on 1 docker drover alert rule ls | grep -oE '^(node-down|service-degraded|route-down|container-unhealthy) '); do
+    on 1 docker drover alert rule set "$rule" --for 5s
+  done
+)
+
+stop_cluster() {
+  local pid
+  if pid=$(cat "$WORK/registry.pid" 2>/dev/null) && grep -qsF "$WORK/registry.yml" "/proc/$pid/cmdline"; then
+    kill "$pid"
+  fi
+  lab down
+}
+
+# The remaining functions stand in for the observer in the script that repeats a failure.
+
+step() { printf '\n=== %s\n' "$*"; }
+
+# look HOST APPLICATION...: writes a row to each application, and prints its version, its number of rows,
+# and what drover reports.
+look() {
+  local name get
+  for name in "${@:2}"; do
+    get=(outside curl -fsS -m 5 -H "Host: $name.test")
+    "${get[@]}" "http://$subnet.$1/cgi-bin/row?$SECONDS" || { echo "$name does not respond"; continue; }
+    echo "  rows: $("${get[@]}" "http://$subnet.$1/cgi-bin/file?rows" | grep -c '^[0-9]')"
+    "${get[@]}" "http://$subnet.$1/cgi-bin/file?conflicts" | sed '$d; s/^/  two writers: /'
+  done
+  on "$1" docker ps --format '{{.ID}} {{.Names}} {{.Status}}'
+  on "$1" docker service ls
+  for name in stack lb alert; do on "$1" docker drover "$name" ls; done
+}

@@ -1,0 +1,72 @@
+"""Writes an application's files, deploys them, and records what the exit status promises."""
+
+import re
+from dataclasses import replace
+
+from applications import Data, compose_file
+from verdicts import Skipped, Violation
+
+
+def deployment_of(world, name):
+    if name not in world.deployments or name in world.down:
+        raise Skipped(f"{name} does not run")
+    return world.deployments[name]
+
+
+def next_release(deployment, **changes):
+    return replace(deployment.release, variable=deployment.release.variable + 1, **changes)
+
+
+def write_files(world, app, release):
+    world.shell.run(f"mkdir -p {app.name} && cat >{app.name}/compose.yaml <<'END'\n{compose_file(app, release)}END")
+    if app.has_pages:
+        world.shell.run(f"mkdir -p {app.name}/site && echo {release.page} >{app.name}/site/page")
+
+
+def build(world, deployment, number, via):
+    dockerfile = f"FROM $REGISTRY/app:1\\nENV IMAGE={number}\\n"
+    world.shell.run(f'printf "{dockerfile}" | on {via} docker build --quiet --tag {deployment.app.built_image} -')
+    deployment.build = number
+
+
+def deploy_command(name, tool, via, options=""):
+    command = f"docker drover stack deploy {name}" if tool == "stack" else "docker compose up --detach"
+    return f"(cd {name} && on {via} {command} {options}".rstrip() + ")"
+
+
+def is_on_drained_host(world, deployment):
+    """The next task of such a stack has no node, because its volume does not move."""
+    return (deployment.tool == "stack" and deployment.app.data in (Data.VOLUME, Data.RELATIVE)
+            and world.drained in world.running()[deployment.app.name])
+
+
+def deploy(world, deployment, release, via, may_fail=False, options=""):
+    if deployment.app.is_built and deployment.build != release.image:
+        build(world, deployment, release.image, via)
+    if is_on_drained_host(world, deployment):
+        write_files(world, deployment.app, replace(release, deadline="10s"))
+        may_fail = True
+    else:
+        write_files(world, deployment.app, release)
+    command = deploy_command(deployment.app.name, deployment.tool, via, options)
+    apply(world, deployment, release, command, may_fail)
+    deployment.matches_files = not deployment.has_failed
+
+
+def apply(world, deployment, release, command, may_fail):
+    """Runs a command that puts `release` in place. If it fails, the application must not notice anything."""
+    result = world.shell.attempt(command)
+    deployment.has_failed = result.status != 0
+    if deployment.has_failed and not may_fail:
+        raise Violation("deploy", f"a correct deploy of {deployment.app.name} failed with {result}")
+    if not deployment.has_failed:
+        world.named.add(deployment.app.name)
+        deployment.release = release
+        if revision := re.search(r"Deployed revision (\d+)", result.out + result.err):
+            deployment.history.append((int(revision[1]), release))
+
+
+def deploy_broken(world, deployment, release, via, defect, options=""):
+    deploy(world, deployment, release, via, may_fail=True, options=options)
+    if not deployment.has_failed:
+        raise Violation("deploy", f"the deploy of {deployment.app.name} exited with 0, although {defect}")

@@ -1,0 +1,5 @@
+FROM busybox
+COPY . /app
+CMD ["/app/start"]
+ARG TAG
+ENV IMAGE=$TAG
