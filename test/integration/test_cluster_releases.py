@@ -1,7 +1,8 @@
 """Upgrades from released commits: their state directories open, and their clusters upgrade node by node.
 
-To add a release, add its commit to RELEASES and run this file with DROVER_TEST_RECORD=1. That writes
+To add a release, add its commit to DATA_RELEASES and run this file with DROVER_TEST_RECORD=1. That writes
 test/golden/releases/COMMIT, where expected.json holds the responses of the released droverd itself.
+The fixtures of DATA_RELEASES also have the data of harness/release_data.py, with its volumes and backups.
 """
 
 import base64
@@ -12,22 +13,28 @@ import shutil
 import sqlite3
 import subprocess
 import tempfile
+import time
 from pathlib import Path
 
 import pytest
 
+from harness import release_archives, release_data
 from harness.cluster import Node, await_agreement, lose, run_on, works_together
 from harness.droverd import BINARY
 from harness.engine import REPOSITORY, wait_until
 from harness.services import ask, await_running, await_update, inspect, running
+from harness.storage import HIDDEN
 from test_cluster_balance_settings import make_certificate
+from test_cluster_hostile import set_clock
 
-RELEASES = ["7b83109"]
+DATA_RELEASES = ["5ad94f35"]
+RELEASES = ["7b83109", *DATA_RELEASES]
 FIXTURES = REPOSITORY / "test/golden/releases"
 OBJECT_KINDS = {
     "acme", "balance-weights", "certificate", "config", "healed", "network", "order",
     "replaced", "restarts", "secret", "service", "service-driver", "voters", "webhook",
 }  # fmt: skip
+DATA_KINDS = {"access", "backup-target", "notification", "recovery-key", "stack", "stack-revision", "storage"}
 # Nothing listens there, so every certificate order fails and stays on record.
 ARGS = ("--acme-server=https://127.0.0.1:1/directory", "--webhook-listen=127.0.0.1:8098")
 
@@ -56,6 +63,15 @@ def nodes(lab, workdir, config_dir):
         yield nodes
 
 
+@pytest.fixture
+def backups(nodes, tmp_path, commit):
+    """Prepares the nodes for the data of a release that has any, and returns the backup target's directory."""
+    for node in nodes if commit in DATA_RELEASES else ():
+        node.command += release_data.droverd_args()
+    with release_archives.backup_directory([each.host for each in nodes], tmp_path / "backups") as folder:
+        yield folder
+
+
 def stop(node):
     if node.process and node.process.poll() is None:
         node.stop()
@@ -72,10 +88,13 @@ def join(node, via, token):
     node.docker("swarm", "join", "--token", token, "--advertise-addr", address(node), f"{address(via)}:2377")
 
 
+def released_binary(commit):
+    return subprocess.check_output([REPOSITORY / "test/build-commit", commit], text=True).strip()
+
+
 def start_released_cluster(nodes, commit):
-    built = subprocess.run([REPOSITORY / "test/build-commit", commit], stdout=subprocess.PIPE, text=True, check=True)
     for node in nodes:
-        node.use(built.stdout.strip())
+        node.use(released_binary(commit))
         node.start()
     # Node certificates last as long as the CA, 20 years, so that the fixture does not expire before.
     nodes[0].docker("swarm", "init", "--advertise-addr", address(nodes[0]), "--cert-expiry", "175200h")
@@ -165,9 +184,9 @@ def lost_fields(expected, actual, path=""):
     return [] if expected == actual or was_never_filled else [f"{path}: {expected} became {actual}"]
 
 
-def await_view(node, expected):
+def await_view(node, expected, view=view):
     # The load balancer waits 10 seconds for a node that is down before it loads the certificates.
-    wait_until(lambda: not lost_fields(expected, view(node)), 30, what=lambda: lost_fields(expected, view(node)))
+    wait_until(lambda: not lost_fields(expected, view(node)), 30, 0.2, lambda: lost_fields(expected, view(node)))
 
 
 def object_kinds(state):
@@ -190,27 +209,55 @@ def check_objects_work(node, webhook_token):
     assert inspect(node, "web")["Spec"]["Mode"] == {"Replicated": {"Replicas": 2}}
 
 
-def record(nodes, commit, tmp_path):
+def copy_state(source, target):
+    """Omits generated files with local paths. The copies get the current time, by which the audit log expires."""
+    shutil.copytree(source, target, copy_function=shutil.copy, ignore=shutil.ignore_patterns("balance", "config"))
+
+
+def record_data(nodes, folder, backups, until):
+    """Stores what the stopped nodes have beside their state, and returns the expectations for it."""
+    object_kinds(nodes[2].state)  # merges the killed node's write-ahead log, which has megabytes
+    copy_state(nodes[2].state, folder / nodes[2].name)
+    release_archives.pack(folder / "backups.tar.gz", backups)
+    volumes = [release_archives.save_volumes(node, folder) for node in nodes]
+    stopped_at = int(time.time())
+    # After a restart, the release reads its history from the file, as the test will.
+    expiring = release_data.expiring_view(nodes[0].start(), until)
+    return {"volumes": volumes, "stopped_at": stopped_at, "history_until": until, "expiring_view": expiring}
+
+
+def record(nodes, commit, backups, tmp_path):
+    folder, has_data, expected = FIXTURES / commit, commit in DATA_RELEASES, {}
     start_released_cluster(nodes, commit)
+    if has_data:
+        expected["credentials"] = release_data.create(nodes, released_binary(commit), tmp_path / "site")
     try:
-        token = fill(nodes, tmp_path)
-        views = [view(node) for node in nodes[:2]]
+        expected["webhook_token"] = fill(nodes, tmp_path)
+        if has_data:
+            until = release_data.await_history(nodes[0])
+            expected["data_view"] = release_data.view(nodes[0])
+        expected["views"] = [view(node) for node in nodes[:2]]
         for node in nodes[:2]:
             node.stop()
-            state = FIXTURES / commit / node.name
-            shutil.copytree(node.directory / "state", state, ignore=shutil.ignore_patterns("balance"))
+            copy_state(node.state, folder / node.name)
+        if has_data:
+            expected |= record_data(nodes, folder, backups, until)
     finally:
         nodes[2].host.mend()
-    expected = json.dumps({"views": views, "webhook_token": token}, indent=1, sort_keys=True)
-    (FIXTURES / commit / "expected.json").write_text(expected + "\n")
+    (folder / "expected.json").write_text(json.dumps(expected, indent=1, sort_keys=True) + "\n")
 
 
-@pytest.mark.parametrize("commit", RELEASES)
-def test_state_directories_of_a_release_open(nodes, commit, tmp_path):
+@pytest.fixture
+def expected(nodes, commit, backups, tmp_path):
+    """The content of the release's expected.json."""
     if os.environ.get("DROVER_TEST_RECORD") == "1" and not (FIXTURES / commit).exists():
-        record(nodes, commit, tmp_path)
+        record(nodes, commit, backups, tmp_path)
         pytest.skip(f"recorded {FIXTURES / commit}; run the test again")
-    expected = json.loads((FIXTURES / commit / "expected.json").read_text())
+    return json.loads((FIXTURES / commit / "expected.json").read_text())
+
+
+@pytest.mark.parametrize("commit", [each for each in RELEASES if each not in DATA_RELEASES])
+def test_state_directories_of_a_release_open(nodes, commit, expected):
     survivors = nodes[:2]
     for node in survivors:
         shutil.copytree(FIXTURES / commit / node.name, node.directory / "state")
@@ -227,10 +274,54 @@ def test_state_directories_of_a_release_open(nodes, commit, tmp_path):
         assert object_kinds(node.directory / "state") - {"alert"} == OBJECT_KINDS
 
 
+@pytest.mark.parametrize("commit", DATA_RELEASES)
+def test_the_data_of_a_release_opens_and_is_used(nodes, commit, backups, expected, tmp_path):
+    """The engines have the release's volumes but no containers, so every task starts again on the old data."""
+    one, folder = nodes[0], FIXTURES / commit
+    release_archives.unpack(folder / "backups.tar.gz", backups)
+    for node, volumes in zip(nodes, expected["volumes"], strict=True):
+        copy_state(folder / node.name, node.state)
+        release_archives.restore_volumes(node, folder, volumes)
+    assert object_kinds(one.state) >= OBJECT_KINDS | DATA_KINDS
+    for node in nodes:
+        node.start()
+    await_agreement(nodes, 30)
+    for node, stored in zip(nodes, expected["views"]):
+        await_view(node, stored)
+    await_view(one, expected["data_view"], release_data.view)
+
+    release_data.check_stack_serves(one, "second")
+    release_data.check_deploy(one, tmp_path / "site", "second")
+    release_data.check_rollback(one)
+    release_data.check_deploy(one, tmp_path / "site", "third")
+    release_data.check_snapshots(one)
+    release_data.check_sign_in(one)
+    check_objects_work(one, expected["webhook_token"])
+    for node in nodes:
+        node.stop()
+        node.check_log_has_no_error()
+
+
+@pytest.mark.parametrize("commit", DATA_RELEASES)
+def test_history_and_credentials_of_a_release_are_kept_until_they_expire(nodes, commit, expected):
+    """The node's clock is set to the day of the recording. Its peers stay down, so that it starts no workload."""
+    one = nodes[0]
+    copy_state(FIXTURES / commit / one.name, one.state)
+    set_clock(one, f"{expected['stopped_at'] + 600 - int(time.time()):+d}")
+    one.start()
+    release_data.check_credentials(one, expected["credentials"])
+    assert release_data.has_history(one, expected["history_until"])
+    await_view(one, expected["expiring_view"], lambda node: release_data.expiring_view(node, expected["history_until"]))
+    one.stop()
+    one.check_log_has_no_error()
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("commit", RELEASES)
-def test_a_cluster_of_a_release_upgrades_node_by_node(nodes, commit, tmp_path):
+def test_a_cluster_of_a_release_upgrades_node_by_node(nodes, commit, backups, tmp_path):
+    has_data = commit in DATA_RELEASES
     start_released_cluster(nodes, commit)
+    credentials = release_data.create(nodes, released_binary(commit), tmp_path / "site") if has_data else None
     try:
         token = fill(nodes, tmp_path)
     finally:
@@ -242,13 +333,16 @@ def test_a_cluster_of_a_release_upgrades_node_by_node(nodes, commit, tmp_path):
     wait_until(lambda: all(each.nodes()[nodes[2].name] == ("Ready", "Active") for each in nodes))
 
     def started():
-        """Returns when each running container started, according to the engines."""
+        """Returns when each running container started, according to the engines. Storage workers come and go."""
         return {
             each["Id"]: node.direct.get(f"/containers/{each['Id']}/json").json()["State"]["StartedAt"]
             for node in nodes
             for each in node.direct.get("/containers/json").json()
+            if not each["Names"][0].startswith(f"/{HIDDEN}")
         }
 
+    if has_data:
+        until, data = release_data.await_history(nodes[0]), release_data.view(nodes[0])
     views, containers = [view(node) for node in nodes], started()
     for node in nodes:
         node.stop()
@@ -258,6 +352,18 @@ def test_a_cluster_of_a_release_upgrades_node_by_node(nodes, commit, tmp_path):
         for each, before in zip(nodes, views, strict=True):
             await_view(each, before)
             wait_until(lambda: ask(each.host, f"http://{address(each)}:8080/key") == ["stored secret"])
+            if has_data:
+                await_view(each, data, release_data.view)
+                release_data.check_credentials(each, credentials)
+        if has_data:
+            assert release_data.has_history(nodes[0], until)
+            release_data.check_stack_serves(node, "second")
         works_together(nodes)
         assert started() == containers, f"containers changed when {node.name} was upgraded"
     check_objects_work(nodes[0], token)
+    if has_data:
+        release_data.check_deploy(nodes[0], tmp_path / "site", "third")
+        release_data.check_rollback(nodes[0])
+        release_data.check_snapshots(nodes[0])
+        release_data.check_new_backup(nodes[0])
+        release_data.check_sign_in(nodes[0])
