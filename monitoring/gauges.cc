@@ -63,13 +63,6 @@ std::string stackOf(const services::Service& service) {
   return std::string(base::text(base::child(spec, "Labels"), "com.docker.stack.namespace"));
 }
 
-services::Progress progressIn(const services::ServiceDirectory& directory,
-                              const services::Service& service) {
-  std::vector<const services::Task*> tasks;
-  for (const auto& [id, task] : directory.tasksOf(service.id)) tasks.push_back(&task);
-  return services::progressOf(service, tasks);
-}
-
 }  // namespace
 
 void addUsageGauges(base::MetricRegistry& metrics, const Sample& latest) {
@@ -106,9 +99,9 @@ void addServiceGauges(base::MetricRegistry& metrics, const catalog::Leadership& 
     });
   };
   add("drover_service_tasks_running", "Running tasks of the service. Only the leader reports it.",
-      [&services](const services::Service& each) { return progressIn(services, each).running; });
+      [&services](const services::Service& each) { return services.progressOf(each).running; });
   add("drover_service_tasks_desired", "Desired tasks of the service. Only the leader reports it.",
-      [&services](const services::Service& each) { return progressIn(services, each).desired; });
+      [&services](const services::Service& each) { return services.progressOf(each).desired; });
   add("drover_service_update_paused",
       "1 if the service's update or rollback is paused, otherwise 0. Only the leader reports it.",
       [](const services::Service& each) { return each.status.isPaused(); });

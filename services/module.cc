@@ -16,11 +16,20 @@ std::string defaultLogDriver(const std::string& spec) {
   return textOf(part(part(base::parseJson(spec), "TaskDefaults"), "LogDriver"));
 }
 
+std::set<std::string> lostNodesOf(const catalog::Context& c, orchestrator::LostHosts& hosts) {
+  std::set<std::string> lost;
+  if (!c.leadership.isDegraded()) return lost;
+  for (const cluster::Node& each : c.nodes.nodes()) {
+    if (hosts.isLost(each)) lost.emplace(each.id.text());
+  }
+  return lost;
+}
+
 }  // namespace
 
 Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Module& overlay,
                ingress::Module& ingress, orchestrator::Module& orchestrator, bool swarmApi)
-    : directory(c.store),
+    : directory(c.store, [&c, &orchestrator] { return lostNodesOf(c, orchestrator.lostHosts); }),
       access({c.restrictions, c.nodes, c.view, c.index, directory, overlay.networks}),
       events(directory),
       nodeEvents({c, orchestrator.draining, events, swarmApi}),

@@ -25,6 +25,7 @@ TaskTally tallyTasks(const services::Service& service, std::span<const services:
   const auto monitor = seen.isChanged ? service.asked.update.monitor : services::Instant(0);
   TaskTally tally;
   for (const services::Task* task : tasks) {
+    if (isLive(*task) && seen.lostNodes.contains(task->node)) continue;
     const bool isCurrent = task->revision == service.revision;
     const bool runs = task->state == services::State::running && isWanted(*task);
     if (runs && isCurrent && task->ran + monitor <= seen.now) {
@@ -47,7 +48,7 @@ TaskTally tallyTasks(const services::Service& service, std::span<const services:
   return tally;
 }
 
-bool hasConverged(const services::Service& service, const TaskTally& tally,
+bool hasConverged(const services::Service& service, const TaskTally& tally, uint64_t desired,
                   const Observation& seen) {
   const services::Spec& spec = service.asked;
   if (service.status.isUnderWay() || tally.starting + tally.pending > 0) return false;
@@ -56,14 +57,14 @@ bool hasConverged(const services::Service& service, const TaskTally& tally,
   const uint64_t done = (isJob(spec.mode) ? 0 : tally.stable) + (mayEnd ? tally.completed : 0);
   if (!isGlobal(spec.mode)) return done >= spec.replicas;
   if (isJob(spec.mode) && tally.stable > 0) return false;
-  return done > 0 || (tally.stable + tally.failed == 0 && seen.now > seen.since + firstTasksWithin);
+  return done > 0 || (desired + tally.failed == 0 && seen.now > seen.since + firstTasksWithin);
 }
 
 }  // namespace
 
 ServiceProgress progressOf(const services::Service& service,
                            std::span<const services::Task* const> tasks, const Observation& seen) {
-  const services::Progress counts = services::progressOf(service, tasks);
+  const services::Progress counts = services::progressOf(service, tasks, seen.lostNodes);
   ServiceProgress progress{.name = service.asked.name,
                            .running = isJob(service.asked.mode) ? counts.completed : counts.running,
                            .desired = counts.desired};
@@ -81,7 +82,7 @@ ServiceProgress progressOf(const services::Service& service,
   if (status.isPaused()) return as(ProgressState::failed, "its update has paused" + cause);
   if (status.isRollback() && seen.isChanged && seen.hasDeadline)
     return as(ProgressState::failed, "it has rolled back: " + status.message);
-  if (hasConverged(service, tally, seen)) return as(ProgressState::ready, "");
+  if (hasConverged(service, tally, progress.desired, seen)) return as(ProgressState::ready, "");
   const bool isOutOfAttempts =
       tally.failed > 0 && tally.starting + tally.pending == 0 &&
       seen.now > progress.lastFailure + service.asked.restart.delay + firstTasksWithin &&

@@ -2,6 +2,7 @@
 
 // Decides whether the services of a revision run as it asks. Pure.
 
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -29,9 +30,10 @@ struct ServiceProgress {
 };
 
 struct Observation {
-  services::Instant since, now;  // `since`: when the revision was applied
-  bool isChanged = false;        // the revision has created or updated the service
-  bool hasDeadline = false;      // the revision is under way
+  services::Instant since, now;          // `since`: when the revision was applied
+  bool isChanged = false;                // the revision has created or updated the service
+  bool hasDeadline = false;              // the revision is under way
+  std::set<std::string> lostNodes = {};  // by ID
 };
 
 ServiceProgress progressOf(const services::Service& service,

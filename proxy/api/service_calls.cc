@@ -37,12 +37,6 @@ std::string objectOf(const RouteMatch& match) {
   return base::decodePath(match.object).value_or(std::string(match.object));
 }
 
-std::vector<const Task*> pointersTo(const services::ServiceDirectory::Tasks& tasks) {
-  std::vector<const Task*> all;
-  for (const auto& [id, task] : tasks) all.push_back(&task);
-  return all;
-}
-
 }  // namespace
 
 // ---- services
@@ -58,9 +52,8 @@ base::Task<> ServiceCalls::list(Exchange& exchange, RouteMatch match) {
     if (service.asked.protection == docker::Protection::system &&
         hidesSystemObjects(exchange, query))
       continue;
-    std::vector<const Task*> tasks;
-    if (withStatus) tasks = pointersTo(parts_.directory.tasksOf(id));
-    services::Progress progress = services::progressOf(service, tasks);
+    services::Progress progress;
+    if (withStatus) progress = parts_.directory.progressOf(service);
     services::ShownService how;
     how.networks = &parts_.networks;
     how.withDefaults = query.query.flag("insertDefaults");

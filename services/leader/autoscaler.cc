@@ -133,9 +133,7 @@ void Autoscaler::decide(const Service& service, Scaled& scaled, const Usage& usa
     wanted = std::min(wanted, std::max(present, asked.min));
   }
   // New ones have yet to take their share.
-  std::vector<const Task*> tasks;
-  for (const auto& [id, each] : parts_.directory.tasksOf(service.id)) tasks.push_back(&each);
-  bool isGrowing = progressOf(service, tasks).running < present;
+  bool isGrowing = parts_.directory.progressOf(service).running < present;
   if (wanted == present || (wanted > present && isGrowing)) return;
   parts_.log.info("service autoscaled", {{"service", service.asked.name},
                                          {"from", std::to_string(present)},

@@ -87,7 +87,8 @@ void ServiceController::supervise() {
     supervisor_.spawn(takeOver());
   const bool wasInMinority = parts_.loop.now() < inMinorityAt_ + findsAllWithin;
   if (parts_.leadership.isDegraded() || wasInMinority) supervisor_.wakeAfter(superviseEvery);
-  if (!leads()) return;
+  // Every node keeps probing the hosts that are down, so that its task counts are current.
+  if (!leads()) return static_cast<void>(parts_.directory.lostNodes());
   compareNodes();
   const Instant now = base::wallTime();
   for (const auto& [id, when] : due_) {

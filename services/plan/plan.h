@@ -63,10 +63,12 @@ inline constexpr uint64_t usuallyKept = 5;
 Plan plan(const Service& service, std::span<const Task* const> tasks, const PlanNodes& nodes,
           Instant now, uint64_t kept = usuallyKept, bool staysWithData = false);
 
-// How many of its tasks run, how many should, and how many of a job's are complete.
+// How many of its tasks serve, how many should, and how many of a job's are complete. A task that
+// is being stopped or whose node is in `lostNodes` (by ID) does not serve, whatever its last state.
 struct Progress {
   uint64_t running = 0, desired = 0, completed = 0;
 };
-Progress progressOf(const Service& service, std::span<const Task* const> tasks);
+Progress progressOf(const Service& service, std::span<const Task* const> tasks,
+                    const std::set<std::string>& lostNodes = {});
 
 }  // namespace services

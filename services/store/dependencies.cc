@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <set>
 #include <string_view>
-#include <vector>
 
 #include "services/plan/plan.h"
 #include "services/spec/spec_json.h"
@@ -21,9 +20,7 @@ const Service* dependencyOf(const Service& service, const std::string& name,
 }
 
 bool isReady(const Service& service, const ServiceDirectory& directory) {
-  std::vector<const Task*> tasks;
-  for (const auto& [id, task] : directory.tasksOf(service.id)) tasks.push_back(&task);
-  Progress progress = progressOf(service, tasks);
+  const Progress progress = directory.progressOf(service);
   if (isJob(service.asked.mode))
     return progress.completed >= std::max<uint64_t>(service.asked.replicas, 1);
   return progress.running > 0 || service.asked.replicas == 0;

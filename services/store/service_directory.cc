@@ -124,6 +124,16 @@ const ServiceDirectory::Tasks& ServiceDirectory::tasksOf(std::string_view servic
   return tasks == told->second.end() ? none : tasks->second;
 }
 
+std::set<std::string> ServiceDirectory::lostNodes() const {
+  return lostNodes_ ? lostNodes_() : std::set<std::string>();
+}
+
+Progress ServiceDirectory::progressOf(const Service& service) const {
+  std::vector<const Task*> tasks;
+  for (const auto& [id, task] : tasksOf(service.id)) tasks.push_back(&task);
+  return services::progressOf(service, tasks, lostNodes());
+}
+
 void ServiceDirectory::tell(const Change& change) const {
   for (const Listener& each : listeners_) each(change);
 }

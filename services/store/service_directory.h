@@ -7,12 +7,14 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "catalog/object_store.h"
 #include "catalog/record_feed.h"
+#include "services/plan/plan.h"
 #include "services/spec/data_object.h"
 #include "services/spec/service.h"
 #include "services/spec/task.h"
@@ -34,8 +36,11 @@ inline constexpr catalog::ObjectKind<ServiceLeader> serviceLeaderKind{
 
 class ServiceDirectory {
  public:
+  // Returns the IDs of the nodes whose hosts do not respond.
+  using LostNodes = std::function<std::set<std::string>()>;
   // `store` must outlive it.
-  explicit ServiceDirectory(catalog::ObjectStore& store) : store_(store) {}
+  explicit ServiceDirectory(catalog::ObjectStore& store, LostNodes lostNodes = nullptr)
+      : store_(store), lostNodes_(std::move(lostNodes)) {}
   ServiceDirectory(const ServiceDirectory&) = delete;
   ServiceDirectory& operator=(const ServiceDirectory&) = delete;
 
@@ -78,6 +83,9 @@ class ServiceDirectory {
 
   using Tasks = std::map<std::string, Task, std::less<>>;  // by id
   const Tasks& tasksOf(std::string_view service) const;
+  std::set<std::string> lostNodes() const;
+  // Counts the service's tasks as a client would find them.
+  Progress progressOf(const Service& service) const;
   template <class Visit>
   void eachTask(Visit visit) const {
     eachTaskOf(driver_, visit);
@@ -106,6 +114,7 @@ class ServiceDirectory {
   void forgetTask(const cluster::NodeId& owner, const std::string& id);
 
   catalog::ObjectStore& store_;
+  LostNodes lostNodes_;
   Services services_;
   Data secrets_, configs_;
   std::map<cluster::NodeId, std::map<std::string, Tasks, std::less<>>>

@@ -1,0 +1,31 @@
+// The counts that `docker service ls`, the UI and the alerts show.
+
+#include <criterion/criterion.h>
+
+#include "services/plan/plan.h"
+#include "test/services/service_stage.h"
+
+using namespace services;
+using namespace test;
+
+Test(progress, a_task_on_a_lost_node_does_not_count_as_running) {
+  ServiceWorld world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
+  world.run(seconds(2));
+  const std::string node = world.tasks.begin()->second.node;
+  cr_expect_eq(progressOf(world.service, world.all()).running, 1);
+  // Without a quorum, no leader changes the task.
+  cr_expect_eq(progressOf(world.service, world.all(), {node}).running, 0);
+  world.nodes[node] = {.isLost = true, .keeps = true, .takes = false};
+  world.run(seconds(2));
+  cr_expect_eq(world.count(State::running), 2);
+  cr_expect_eq(progressOf(world.service, world.all()).running, 1);
+}
+
+Test(progress, a_global_service_is_degraded_only_if_all_its_nodes_are_lost) {
+  ServiceWorld world(serviceOf(specJson(R"({"Global":{}})")));
+  world.run(seconds(2));
+  const Progress some = progressOf(world.service, world.all(), {"a"});
+  cr_expect(some.running == 2 && some.desired == 2);
+  const Progress none = progressOf(world.service, world.all(), {"a", "b", "c"});
+  cr_expect(none.running == 0 && none.desired == 3);
+}
