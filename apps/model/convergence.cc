@@ -20,6 +20,13 @@ struct TaskTally {
   std::string error, pendingReason;
 };
 
+std::string whyExitIsFailure(const services::Service& service) {
+  if (service.asked.restart.condition != services::RestartPolicy::Condition::any)
+    return "the command exits with status 0, so nothing serves the ports or routes of the service";
+  return "the command exits with status 0 and is then restarted; if it is meant to run once, set "
+         "restart: \"no\"";
+}
+
 TaskTally tallyTasks(const services::Service& service, std::span<const services::Task* const> tasks,
                      const Observation& seen, ServiceProgress& progress) {
   const auto monitor = seen.isChanged ? service.asked.update.monitor : services::Instant(0);
@@ -27,6 +34,7 @@ TaskTally tallyTasks(const services::Service& service, std::span<const services:
   for (const services::Task* task : tasks) {
     if (isLive(*task) && seen.lostNodes.contains(task->node)) continue;
     const bool isCurrent = task->revision == service.revision;
+    const bool isComplete = task->state == services::State::complete;
     const bool runs = task->state == services::State::running && isWanted(*task);
     if (runs && isCurrent && task->ran + monitor <= seen.now) {
       tally.stable++;
@@ -36,13 +44,13 @@ TaskTally tallyTasks(const services::Service& service, std::span<const services:
       tally.pendingReason = task->error;
     } else if (isLive(*task)) {
       tally.starting++;
-    } else if (isCurrent && task->state == services::State::complete) {
+    } else if (isCurrent && isComplete && (isJob(service.asked.mode) || service.asked.isStep)) {
       tally.completed += task->iteration == service.iteration;
-    } else if (isCurrent && task->state >= services::State::failed) {
+    } else if (isCurrent && (isComplete || task->state >= services::State::failed)) {
       tally.failed += task->changed >= seen.since;
       if (task->created < progress.lastFailure) continue;
       progress.lastFailure = task->created;
-      tally.error = task->error;
+      tally.error = isComplete ? whyExitIsFailure(service) : task->error;
     }
   }
   return tally;
@@ -52,9 +60,7 @@ bool hasConverged(const services::Service& service, const TaskTally& tally, uint
                   const Observation& seen) {
   const services::Spec& spec = service.asked;
   if (service.status.isUnderWay() || tally.starting + tally.pending > 0) return false;
-  const bool mayEnd =
-      isJob(spec.mode) || spec.restart.condition != services::RestartPolicy::Condition::any;
-  const uint64_t done = (isJob(spec.mode) ? 0 : tally.stable) + (mayEnd ? tally.completed : 0);
+  const uint64_t done = (isJob(spec.mode) ? 0 : tally.stable) + tally.completed;
   if (!isGlobal(spec.mode)) return done >= spec.replicas;
   if (isJob(spec.mode) && tally.stable > 0) return false;
   return done > 0 || (desired + tally.failed == 0 && seen.now > seen.since + firstTasksWithin);

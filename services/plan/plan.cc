@@ -352,6 +352,7 @@ class Planner {
             each->revision == service_.revision && each->created >= service_.status.started;
         if (!isOfUpdate || !isWanted(*each)) continue;
         if (isSpare(*each, place)) continue;
+        if (service_.asked.isStep && each->state == State::complete) continue;
         bool hasEnded = isOver(each->state) &&
                         (each->ran.count() == 0 || each->changed < each->ran + policy_.monitor);
         bool isLate = !isOver(each->state) && each->ran.count() == 0;

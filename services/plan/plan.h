@@ -63,8 +63,9 @@ inline constexpr uint64_t usuallyKept = 5;
 Plan plan(const Service& service, std::span<const Task* const> tasks, const PlanNodes& nodes,
           Instant now, uint64_t kept = usuallyKept, bool staysWithData = false);
 
-// How many of its tasks serve, how many should, and how many of a job's are complete. A task that
-// is being stopped or whose node is in `lostNodes` (by ID) does not serve, whatever its last state.
+// How many of its tasks serve, how many should, and how many of a job's or a step's are complete. A
+// task that is being stopped or whose node is in `lostNodes` (by ID) does not serve, whatever its
+// last state.
 struct Progress {
   uint64_t running = 0, desired = 0, completed = 0;
 };

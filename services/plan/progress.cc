@@ -3,19 +3,32 @@
 #include "services/plan/plan.h"
 
 namespace services {
+namespace {
+
+// A server also exits with status 0 when its host shuts down, but it has usually run for longer.
+bool isFinishedStep(const Service& service, const Task& task) {
+  return service.asked.isStep && task.state == State::complete && isWanted(task) &&
+         task.revision == service.revision &&
+         (task.ran.count() == 0 || task.changed < task.ran + service.asked.progressDeadline);
+}
+
+}  // namespace
 
 Progress progressOf(const Service& service, std::span<const Task* const> tasks,
                     const std::set<std::string>& lostNodes) {
   Progress progress;
   bool isOfJob = isJob(service.asked.mode);
   uint64_t wanted = 0, lost = 0;
+  std::set<std::pair<uint64_t, std::string>> finished;  // by slot, or by node
   for (const Task* each : tasks) {
     const bool isLost = lostNodes.contains(each->node);
     if (each->state == State::running && isWanted(*each) && !isLost) progress.running++;
     if (isLive(*each)) (isLost ? lost : wanted)++;
     if (isOfJob && each->iteration == service.iteration && each->state == State::complete)
       progress.completed++;
+    if (isFinishedStep(service, *each)) finished.emplace(each->slot, each->slot ? "" : each->node);
   }
+  progress.completed += finished.size();
   progress.desired = service.asked.replicas;
   // A global service is complete without the lost nodes, unless it ran on no other.
   if (isGlobal(service.asked.mode)) progress.desired = wanted > 0 ? wanted : lost;

@@ -6,6 +6,7 @@
 #include "labels/problem.h"
 #include "labels/protection_labels.h"
 #include "labels/quantity.h"
+#include "labels/routes.h"
 #include "labels/text.h"
 #include "services/spec/constraint.h"
 #include "services/spec/spec_json.h"
@@ -119,6 +120,8 @@ Spec readSpec(const ServiceSpec& document) {
     spec.networks.push_back(
         {std::string(text(network, "Target")), base::texts(network, "Aliases")});
   });
+  spec.isStep = !isJob(spec.mode) && spec.restart.condition != RestartPolicy::Condition::any &&
+                spec.ports.empty() && !labels::mayAskForRoutes(document.text());
   const Value& given = part(part(task, "ContainerSpec"), "Labels");
   const Value& own = part(json, "Labels");
   for (const Value* from : {&given, &own}) {

@@ -73,6 +73,9 @@ struct Spec {
   uint64_t concurrency = 0;  // of jobs: how many run at a time
   UpdatePolicy update, rollback;
   RestartPolicy restart;
+  // A task that exits with status 0 has succeeded: it is not restarted, and no client expects it at
+  // a port or a route.
+  bool isStep = false;
   std::vector<ServicePort> ports;
   std::vector<ServiceNetwork> networks;
   bool hasVirtualIps = true;             // or names mean its tasks (endpoint mode dnsrr)

@@ -23,7 +23,7 @@ bool isReady(const Service& service, const ServiceDirectory& directory) {
   const Progress progress = directory.progressOf(service);
   if (isJob(service.asked.mode))
     return progress.completed >= std::max<uint64_t>(service.asked.replicas, 1);
-  return progress.running > 0 || service.asked.replicas == 0;
+  return progress.running + progress.completed > 0 || service.asked.replicas == 0;
 }
 
 bool leadsTo(const Service& from, const std::string& id, const ServiceDirectory& directory,

@@ -56,3 +56,9 @@ Test(convergence, failing_tasks_wait_for_the_services_that_are_starting) {
   database.lastStart = 101s;
   cr_expect(isFinal({failing, database}));
 }
+
+Test(convergence, a_command_that_keeps_exiting_with_0_fails_with_a_remedy) {
+  const ServiceProgress looping = observe(
+      {TaskState::complete, TaskState::complete, TaskState::complete, TaskState::ready}, 104s);
+  cr_expect(verdictOf(std::vector{looping}).error.ends_with(R"(set restart: "no")"));
+}

@@ -29,3 +29,25 @@ Test(progress, a_global_service_is_degraded_only_if_all_its_nodes_are_lost) {
   const Progress none = progressOf(world.service, world.all(), {"a", "b", "c"});
   cr_expect(none.running == 0 && none.desired == 3);
 }
+
+Test(progress, a_step_that_exits_with_0_completes_its_update) {
+  auto step = [](const char* version, const char* more) {
+    return std::string(R"({"Name":"seed","TaskTemplate":{"ContainerSpec":{"Image":")") + version +
+           R"("},"RestartPolicy":{"Condition":"none"}})" + more + "}";
+  };
+  for (const char* ports : {"", R"(,"EndpointSpec":{"Ports":[{"TargetPort":80}]})"}) {
+    ServiceWorld world(serviceOf(step("one", ports)));
+    for (int i = 0; i < 200; i++) {
+      if (i == 50) world.write(step("two", ports));
+      world.tick();
+      for (auto& [id, task] : world.tasks) {
+        if (task.state == State::running) world.enter(task, State::complete);
+      }
+    }
+    const bool isServer = *ports != '\0';
+    cr_expect_eq(world.count(State::complete), 2);
+    cr_expect(world.service.status.state ==
+              (isServer ? UpdateStatus::State::paused : UpdateStatus::State::completed));
+    cr_expect_eq(progressOf(world.service, world.all()).completed, isServer ? 0 : 1);
+  }
+}
