@@ -302,8 +302,9 @@ PlanNodes ServiceController::nodesFor(const Service& service, bool staysWithData
   }
   for (const cluster::NodeView& each : parts_.nodes.nodeViews()) {
     auto node = nodes.find(std::string(each.id.text()));
-    if (node != nodes.end() && each.record.availability == "drain")
-      node->second.keeps = node->second.keeps && staysWithData;
+    if (node == nodes.end() || each.record.availability != "drain") continue;
+    node->second.keeps = node->second.keeps && staysWithData;
+    node->second.isDrained = !staysWithData;
   }
   return nodes;
 }

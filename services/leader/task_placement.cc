@@ -40,7 +40,12 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
 TaskPlacement::Choice TaskPlacement::chooseAnyNode(const Service& service, const Task& task,
                                                    const labels::Policy& policy) {
   const scheduler::Placement placement = placeOn(service, task, policy, task.node);
-  if (placement.candidates.empty()) return {"", whyNowhere(placement), task.node.empty()};
+  if (placement.candidates.empty()) {
+    const Task* replaced = task.node.empty() ? replacedBy(task) : nullptr;
+    if (replaced && !placeOn(service, task, policy, replaced->node).candidates.empty())
+      return {replaced->node};
+    return {"", whyNowhere(placement), task.node.empty() && !replaced};
+  }
   // The best node may hold a copy of a named volume, so the task does not avoid it.
   if (!policy.volumes.empty()) return {placement.candidates.front().id};
   return {rejections_.choose(task, placement.candidates, loop_.now()).id};
@@ -70,7 +75,24 @@ TaskPlacement::Choice TaskPlacement::chooseHome(const Service& service, const Ta
 
 scheduler::Placement TaskPlacement::placeOn(const Service& service, const Task& task,
                                             const labels::Policy& policy, const std::string& node) {
-  return scheduler_.place(policy, nameOf(task, service.asked.name), false, false, node);
+  return scheduler_.place(policyOn(task, policy, node), nameOf(task, service.asked.name), false,
+                          false, node);
+}
+
+const Task* TaskPlacement::replacedBy(const Task& task) const {
+  for (const auto& [id, each] : tasks_.tasksOf(task.service)) {
+    const bool sharesSlot = task.slot ? each.slot == task.slot : each.node == task.node;
+    const bool runs = each.state == State::starting || each.state == State::running;
+    if (sharesSlot && runs && id != task.id) return &each;
+  }
+  return nullptr;
+}
+
+labels::Policy TaskPlacement::policyOn(const Task& task, labels::Policy policy,
+                                       const std::string& node) const {
+  const Task* replaced = task.desired == Desired::ready ? replacedBy(task) : nullptr;
+  if (replaced && replaced->node == node) policy.replaces = replaced->container;
+  return policy;
 }
 
 const Task* TaskPlacement::previousOf(const Task& task) const {

@@ -27,6 +27,11 @@ class TaskPlacement {
     bool holdsForAll = false;  // no other slot of the service finds a node either
   };
   Choice choose(const Service& service, const Task& task, const labels::Policy& policy);
+  // Returns the running task that `task` is to replace, or nullptr.
+  const Task* replacedBy(const Task& task) const;
+  // Returns the policy for that node. A task that starts only after its predecessor has stopped may
+  // use the predecessor's ports and reservations.
+  labels::Policy policyOn(const Task& task, labels::Policy policy, const std::string& node) const;
   // The task's node has failed to create or start it.
   void rejected(const Task& task) { rejections_.add(task, loop_.now()); }
 

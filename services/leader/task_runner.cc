@@ -6,6 +6,7 @@
 #include "base/fault.h"
 #include "base/wall_clock.h"
 #include "cluster/ca/draw.h"
+#include "services/plan/unplaced.h"
 #include "services/store/dependencies.h"
 
 namespace services {
@@ -220,12 +221,21 @@ bool TaskRunner::place(Task& task) {
     return false;
   }
   auto known = nowhere_.find(task.service);
-  if (known != nowhere_.end() && task.node.empty()) {
+  const bool replaces = placement_.replacedBy(task) != nullptr;
+  if (known != nowhere_.end() && task.node.empty() && !replaces) {
     if (known->second != task.error) tasks_.enter(task, State::pending, known->second);
     return false;
   }
   labels::Policy policy = policyOf(*service, task);
   TaskPlacement::Choice choice = placement_.choose(*service, task, policy);
+  if (replaces && task.desired == Desired::running &&
+      choice.why.find(perNodeLimitReached) != std::string::npos) {
+    // Every node is at its limit, so even a start-first update has to stop the old task first.
+    Task waiting = task;
+    waiting.desired = Desired::ready;
+    choice = placement_.choose(*service, waiting, policy);
+    if (!choice.node.empty()) task.desired = Desired::ready;
+  }
   if (choice.node.empty()) {
     if (choice.holdsForAll) nowhere_[task.service] = choice.why;
     if (choice.why != task.error) tasks_.enter(task, State::pending, std::move(choice.why));

@@ -40,7 +40,7 @@ base::Task<> TaskRunner::make(std::string id) {
   task->image = request.image;
   tasks_.enter(*task, State::preparing);
   std::string auth = service->auth;
-  labels::Policy policy = policyOf(*service, *task);
+  labels::Policy policy = placement_.policyOn(*task, policyOf(*service, *task), task->node);
   std::string fault = std::move(request.fault);
   const TaskNode about = taskNode(parts_.nodes, task->node);
   if (fault.empty() && service->isRestricted(task->revision)) {

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "services/plan/places.h"
-#include "services/plan/unplaced.h"
 
 namespace services {
 namespace {
@@ -80,7 +79,9 @@ class Planner {
   void lookAt(Instant when) {
     if (when > now_) plan_.next = std::min(plan_.next, when);
   }
-  void make(const PlaceKey& key, Instant notBefore, bool waits = false) {
+  // Orders a new task, unless the pause after a rejection still lasts.
+  void makeWhenDue(const PlaceKey& key, Instant notBefore, bool waits) {
+    if (const Instant due = creationTime(service_, places_.at(key)); now_ < due) return lookAt(due);
     lookAt(notBefore);
     if (const Task* kept = keptFor(places_.at(key))) {
       plan_.orders.push_back({What::revive, kept->id, key.first, key.second, notBefore, waits});
@@ -199,7 +200,7 @@ class Planner {
     bool mustLeave = std::all_of(here.begin(), here.end(),
                                  [this](const Task* each) { return isLeaving(*each); });
     if (mustLeave) {
-      make(key, Instant(0), isEvicted(*here.front()));
+      makeWhenDue(key, Instant(0), isEvicted(*here.front()));
       inFlight_++;
     } else {
       outdated_.push_back(key);
@@ -221,15 +222,16 @@ class Planner {
   // There is the one that should be there: the others go, as soon as it takes over.
   void keep(const Task& task, const Place& place, const std::vector<const Task*>& here) {
     bool runs = task.state == State::running, othersEnd = true;
+    const bool isPrepared = task.state >= State::ready;
     const bool relieves =
         std::ranges::any_of(here, [&](auto* each) { return each != &task && isLeaving(*each); });
     // The load balancers learn of a new task a moment after it has started.
     const Instant takesOverAt = task.ran + (relieves ? firstRun : trial_);
     bool takesOver = runs && now_ >= takesOverAt;
-    bool goesFirst = policy_.startsFirst || relieves;
-    // Every node is at its limit, so the old task has to make room.
-    if (task.state == State::pending && task.error.find(perNodeLimitReached) != std::string::npos)
-      goesFirst = false;
+    const bool goesFirst = (policy_.startsFirst || relieves) && task.desired != Desired::ready;
+    const bool hasNoNode = task.state == State::pending && !task.error.empty();
+    // With io.drover.scale.min, the update may leave a slot empty for lack of room.
+    const bool isDispensable = hasNoNode && running_ > service_.asked.leastReplicas;
     for (const Task* each : place.tasks) {
       // A lost host may return with the old task still running, and two must not share a volume.
       bool isLost = !each->node.empty() && node(each->node).isLost &&
@@ -237,15 +239,15 @@ class Planner {
       if (each == &task || isOver(each->state) || isLost) continue;
       othersEnd = false;
       // It has to go though there is nowhere else to be.
-      bool isStranded = isEvicted(*each) ||
-                        (isLeaving(*each) && task.state == State::pending && !task.error.empty());
-      if (takesOver || !goesFirst || isStranded || each->state == State::pending) stop(*each);
+      const bool isStranded =
+          isEvicted(*each) || (hasNoNode && !each->node.empty() && node(each->node).isDrained);
+      const bool givesWay = !goesFirst && (isPrepared || isDispensable);
+      if (takesOver || givesWay || isStranded || each->state < State::starting) stop(*each);
     }
     // It was to relieve one that has ended meanwhile, and its node has no room: any other will do.
-    if (task.slot && !task.node.empty() && task.state == State::pending && !task.error.empty())
-      stop(task);
+    if (task.slot && !task.node.empty() && hasNoNode) stop(task);
     if (task.desired == Desired::ready) {
-      bool isDue = (othersEnd || goesFirst || now_ >= waitsSince(task) + stopWait);
+      bool isDue = othersEnd || (isPrepared && now_ >= waitsSince(task) + stopWait);
       if (staysWithData_) isDue = othersEnd && task.state == State::ready;
       if (isDue && now_ >= task.notBefore)
         plan_.orders.push_back({.what = What::start, .task = task.id});
@@ -284,9 +286,7 @@ class Planner {
     // The restart policy has given up on this revision only, so an update still replaces the task.
     if (!again && place.tasks.front()->revision != service_.revision) outdated_.push_back(key);
     if (!again) return;
-    const Instant due = creationTime(service_, place);
-    lookAt(due);
-    if (now_ >= due) make(key, *again, isAwaited(place));
+    makeWhenDue(key, *again, isAwaited(place));
     if (!place.tasks.empty() && place.tasks.front()->created >= service_.status.started)
       inFlight_++;
   }
@@ -308,7 +308,8 @@ class Planner {
       if (policy_.parallelism != 0 && inFlight_ >= policy_.parallelism) return;
       if (isTrial && left-- == 0) break;
       inFlight_++;
-      replace(key);
+      // The old task runs until keep() finds the new one prepared.
+      makeWhenDue(key, Instant(0), !policy_.startsFirst);
     }
     if (isTrial && status.isUnderWay() && !outdated_.empty() && inFlight_ == 0) return endTrial();
     bool isOver = status.isUnderWay() && outdated_.empty() && inFlight_ == 0;
@@ -331,14 +332,6 @@ class Planner {
         "update paused after " + std::to_string(updated_) + " of " +
         std::to_string(places_.size()) +
         " tasks (io.drover.update.canary); update the service again to continue";
-  }
-
-  void replace(const PlaceKey& key) {
-    make(key, Instant(0), !policy_.startsFirst);
-    if (policy_.startsFirst) return;
-    for (const Task* each : places_.at(key).tasks) {
-      if (isLive(*each)) stop(*each);
-    }
   }
 
   // One of them, if there are.

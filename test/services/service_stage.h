@@ -47,8 +47,10 @@ struct ServiceWorld {
   services::PlanNodes nodes;
   Instant now = seconds(1'000'000);
   std::mt19937 random;
-  std::string badArgs = "bad";    // tasks with this command end at once
-  std::string fullNode = "none";  // has no room for a task
+  std::string badArgs = "bad";          // tasks with this command end at once
+  std::string missingArgs = "missing";  // tasks with this command are rejected, as for their image
+  bool isPulling = false;               // no container is created meanwhile
+  std::string fullNode = "none";        // has no room for a task
   int made = 0;
 
   std::vector<const services::Task*> all() const {
@@ -81,8 +83,8 @@ struct ServiceWorld {
     tasks[task.id] = task;
   }
 
-  bool isBad(const services::Task& task) const {
-    return service.templateOf(task.revision).find('"' + badArgs + '"') != std::string_view::npos;
+  bool hasArgs(const services::Task& task, const std::string& args) const {
+    return service.templateOf(task.revision).find('"' + args + '"') != std::string_view::npos;
   }
   void enter(services::Task& task, services::State state) {
     task.state = state;
@@ -107,10 +109,10 @@ struct ServiceWorld {
       } else if (task.state == State::pending) {
         placeOn(task);
       } else if (task.state == State::assigned) {
-        enter(task, State::ready);
+        if (!isPulling) enter(task, hasArgs(task, missingArgs) ? State::rejected : State::ready);
       } else if (task.state == State::ready) {
         if (task.desired == Desired::running && now >= task.notBefore) enter(task, State::running);
-      } else if (task.state == State::running && isBad(task)) {
+      } else if (task.state == State::running && hasArgs(task, badArgs)) {
         enter(task, State::failed);
       }
     }

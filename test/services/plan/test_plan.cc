@@ -149,7 +149,7 @@ Test(plan, tasks_move_to_nodes_that_join_if_that_is_asked_for) {
 Test(plan, who_has_to_leave_goes_also_if_there_is_no_other_node) {
   ServiceWorld world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
   world.run(seconds(2));
-  for (auto& [id, node] : world.nodes) node.keeps = node.takes = false;
+  for (auto& [id, node] : world.nodes) node = {.keeps = false, .takes = false, .isDrained = true};
   world.tick();
   for (auto& [id, task] : world.tasks)
     if (task.state == State::pending) task.error = "no suitable node";
@@ -293,7 +293,7 @@ Test(plan, a_task_that_never_runs_fails_its_update_in_the_end) {
   world.write(specJson(three, "two"));
   world.run(seconds(60));
   cr_expect(world.service.status.state == UpdateStatus::State::updating);
-  cr_expect_eq(world.running().size(), 2, "one at a time");
+  cr_expect_eq(world.running().size(), 3, "no task stops before its successor has a node");
   world.run(seconds(600));
   cr_expect(world.service.status.state == UpdateStatus::State::paused);
 }

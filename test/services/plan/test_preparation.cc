@@ -1,0 +1,68 @@
+// An update prepares each new task before it stops the old one.
+
+#include <criterion/criterion.h>
+
+#include "services/plan/plan.h"
+#include "test/services/service_stage.h"
+
+using namespace services;
+using namespace test;
+
+namespace {
+
+constexpr const char* oneReplica = R"({"Replicated":{"Replicas":1}})";
+
+ServiceWorld runningWorld(const char* mode, const std::string& more = "") {
+  ServiceWorld world(serviceOf(specJson(mode, "first", more)));
+  world.run(seconds(2));
+  return world;
+}
+
+}  // namespace
+
+Test(preparation, the_old_task_runs_during_a_slow_pull_and_stops_before_the_new_one_starts) {
+  ServiceWorld world = runningWorld(oneReplica);
+  const Task& old = world.tasks.begin()->second;
+  world.isPulling = true;
+  world.write(specJson(oneReplica, "second"));
+  world.run(seconds(120));
+  cr_expect(isLive(old));
+  world.isPulling = false;
+  for (int i = 0; i < 100; i++) {
+    world.tick();
+    cr_assert_leq(world.count(State::running), 1);
+  }
+  cr_expect(old.state == State::shutdown);
+  cr_expect(world.service.status.state == UpdateStatus::State::completed);
+}
+
+Test(preparation, a_rejected_task_stops_nothing_whatever_the_failure_action) {
+  for (const char* mode : {oneReplica, R"({"Global":{}})"}) {
+    for (const std::string action : {"pause", "rollback", "continue"}) {
+      const std::string how = R"(,"UpdateConfig":{"FailureAction":")" + action + "\"}";
+      ServiceWorld world = runningWorld(mode, how);
+      const std::map<std::string, Task> before = world.tasks;
+      world.write(specJson(mode, "missing", how));
+      world.run(seconds(60));
+      for (const auto& [id, task] : before)
+        cr_expect(isLive(world.tasks.at(id)), "%s %s", mode, action.c_str());
+      cr_expect_leq(world.made, 8 * static_cast<int>(before.size()), "attempts back off");
+    }
+  }
+}
+
+Test(preparation, constraints_that_no_node_meets_stop_nothing) {
+  ServiceWorld world = runningWorld(oneReplica);
+  const Task& old = world.tasks.begin()->second;
+  for (auto& [id, node] : world.nodes) node.keeps = node.takes = false;
+  world.tick();
+  for (auto& [id, task] : world.tasks) {
+    if (task.state == State::pending) task.error = "no suitable node";
+  }
+  world.run(seconds(60));
+  cr_expect(isLive(old));
+  for (auto& [id, node] : world.nodes) node = {};
+  world.run(seconds(5));
+  cr_expect(isLive(old));
+  cr_expect_eq(world.count(State::running), 1);
+}
