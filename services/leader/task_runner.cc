@@ -282,6 +282,10 @@ void TaskRunner::learn(const cluster::NodeId& owner, const std::string& containe
   if (isOver(task->state)) {
     if (facts.running) runAgain_.insert(*id);
     if (!facts.running) runAgain_.erase(*id);
+    // A container that was never started would keep its ports and reservations.
+    if (facts.state == "created" && task->ran.count() == 0 &&
+        (task->state == State::rejected || task->state == State::shutdown))
+      steps_.spawn(removeUnstarted(owner, container));
     return;
   }
   if (task->state == State::ready && revived_.contains(*id)) return;

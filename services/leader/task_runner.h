@@ -95,6 +95,7 @@ class TaskRunner {
   base::Task<> endAlone(std::string id);
   base::Task<> stopAgain(std::string id);
   base::Task<> lookFor(std::string id);
+  base::Task<> removeUnstarted(cluster::NodeId owner, std::string container);
   base::Task<> removeDuplicate(cluster::NodeId owner, std::string container);
 
   Parts parts_;

@@ -222,6 +222,17 @@ base::Task<> TaskRunner::end(std::string id) {
   }
 }
 
+base::Task<> TaskRunner::removeUnstarted(cluster::NodeId owner, std::string container) {
+  while (tasks_.ofContainer(container)) {
+    std::optional<cluster::Node> node = parts_.locator.node(owner);
+    if (!node) co_return;
+    const catalog::NodeReply reply =
+        co_await parts_.nodeClient.removeWithVolumes(std::move(*node), container);
+    if (reply.done) co_return parts_.index.remove(owner, container);
+    co_await base::sleepFor(parts_.loop, pauseAfterFailure);
+  }
+}
+
 // Two drivers in turn have each made a container for one task. The first that was heard of stays.
 base::Task<> TaskRunner::removeDuplicate(cluster::NodeId owner, std::string container) {
   for (;;) {
