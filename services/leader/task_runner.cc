@@ -80,7 +80,7 @@ void TaskRunner::carryOut(const Service& service, const Order& order) {
     task.service = service.id;
     task.slot = order.slot;
     task.node = order.node;
-    task.revision = service.revision;
+    task.revision = order.revision.empty() ? service.revision : order.revision;
     task.iteration = service.iteration;
     task.desired = order.waits ? Desired::ready : Desired::running;
     task.notBefore = order.notBefore;

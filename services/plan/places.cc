@@ -46,11 +46,27 @@ std::optional<Instant> restartOf(const RestartPolicy& policy, const Place& place
   return last.changed + policy.delay;
 }
 
-Instant creationTime(const Service& service, const Place& place) {
+std::string revisionToRun(const Service& service, const Places& places) {
+  // An earlier step must not run again.
+  if (!service.status.isPaused() || service.asked.isStep) return service.revision;
+  const Task* latest = nullptr;
+  for (const auto& [key, place] : places) {
+    for (const Task* each : place.tasks) {
+      if (each->revision == service.revision && !each->container.empty()) return service.revision;
+      if (each->ran.count() == 0) continue;
+      if (!latest || each->created > latest->created) latest = each;
+    }
+  }
+  const bool isKnown =
+      latest && std::ranges::count(service.templates, latest->revision, &Template::revision) > 0;
+  return isKnown ? latest->revision : service.revision;
+}
+
+Instant creationTime(const Service& service, const std::string& revision, const Place& place) {
   auto isRejected = [&](size_t age) {
     const Task* task = age < place.tasks.size() ? place.tasks[age] : nullptr;
     return task && task->state == State::rejected && isWanted(*task) &&
-           task->revision == service.revision && task->iteration == service.iteration;
+           task->revision == revision && task->iteration == service.iteration;
   };
   if (!isRejected(0)) return Instant(0);
   const Task& last = *place.tasks[0];

@@ -28,10 +28,14 @@ bool isFollowed(const RestartPolicy& policy, bool isOfJob, bool hasFailed, uint6
 // where it was the latest.
 std::optional<Instant> restartOf(const RestartPolicy& policy, const Place& place, bool isOfJob);
 
+// Returns the revision of new tasks. It is the service's own, unless its update has paused before
+// any container of it was created: a task that ends is then replaced as it was.
+std::string revisionToRun(const Service& service, const Places& places);
+
 // Returns when the next task of this revision may be created in `place`. A task is created at once
 // and only started after the restart delay, unless its predecessor was rejected: then creating it
 // is the step that fails, and the pause doubles with each rejection in a row.
-Instant creationTime(const Service& service, const Place& place);
+Instant creationTime(const Service& service, const std::string& revision, const Place& place);
 
 // Orders to forget what is too old to be shown: all but the last `kept` that ended in each place.
 void forgetOld(const Service& service, const Places& places, uint64_t kept,

@@ -35,6 +35,7 @@ class Planner {
           bool staysWithData)
       : service_(service),
         places_(std::move(places)),
+        revision_(revisionToRun(service, places_)),
         nodes_(nodes),
         now_(now),
         kept_(kept),
@@ -73,21 +74,20 @@ class Planner {
     return !task.node.empty() && (!node(task.node).keeps || isEvicted(task));
   }
   bool isEvicted(const Task& task) const { return node(task.node).evicted.contains(task.id); }
-  bool isCurrent(const Task& task) const {
-    return task.revision == service_.revision && !isLeaving(task);
-  }
+  bool isCurrent(const Task& task) const { return task.revision == revision_ && !isLeaving(task); }
   void lookAt(Instant when) {
     if (when > now_) plan_.next = std::min(plan_.next, when);
   }
   // Orders a new task, unless the pause after a rejection still lasts.
   void makeWhenDue(const PlaceKey& key, Instant notBefore, bool waits) {
-    if (const Instant due = creationTime(service_, places_.at(key)); now_ < due) return lookAt(due);
+    if (const Instant due = creationTime(service_, revision_, places_.at(key)); now_ < due)
+      return lookAt(due);
     lookAt(notBefore);
     if (const Task* kept = keptFor(places_.at(key))) {
       plan_.orders.push_back({What::revive, kept->id, key.first, key.second, notBefore, waits});
       return;
     }
-    plan_.orders.push_back({What::make, "", key.first, key.second, notBefore, waits});
+    plan_.orders.push_back({What::make, "", key.first, key.second, notBefore, waits, revision_});
   }
   void stop(const Task& task) {
     if (isWanted(task)) plan_.orders.push_back({.what = What::stop, .task = task.id});
@@ -380,6 +380,7 @@ class Planner {
 
   const Service& service_;
   Places places_;
+  const std::string revision_;  // that its tasks should have
   const PlanNodes& nodes_;
   const Instant now_;
   const uint64_t kept_;  // tasks that have ended

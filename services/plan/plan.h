@@ -43,9 +43,10 @@ struct Order {
   What what = What::make;
   std::string task = {};  // that it is about; of a new one none
   uint64_t slot = 0;
-  std::string node = {};  // of a new one: only there; empty: anywhere
-  Instant notBefore{0};   // a new one is started
-  bool waits = false;     // a new one, for a start
+  std::string node = {};      // of a new one: only there; empty: anywhere
+  Instant notBefore{0};       // a new one is started
+  bool waits = false;         // a new one, for a start
+  std::string revision = {};  // of a new one; empty: that of the service
   bool operator==(const Order&) const = default;
 };
 

@@ -53,7 +53,7 @@ Plan planJob(const Service& service, const Places& all, const PlanNodes& nodes, 
     std::optional<Instant> again = restartOf(service.asked.restart, latest, true);
     if (!again) continue;
     under++;
-    if (Instant due = creationTime(service, latest); now < due) {
+    if (Instant due = creationTime(service, service.revision, latest); now < due) {
       plan.next = std::min(plan.next, due);
       continue;
     }

@@ -75,7 +75,7 @@ struct ServiceWorld {
     task.id = id;
     task.slot = order.slot;
     task.node = order.node;
-    task.revision = service.revision;
+    task.revision = order.revision.empty() ? service.revision : order.revision;
     task.iteration = service.iteration;
     task.created = task.changed = now + Instant(made);
     task.notBefore = order.notBefore;
@@ -89,6 +89,7 @@ struct ServiceWorld {
   void enter(services::Task& task, services::State state) {
     task.state = state;
     task.changed = now;
+    if (state == services::State::ready) task.container = task.id;
     if (state == services::State::running && task.ran.count() == 0) task.ran = now;
   }
 

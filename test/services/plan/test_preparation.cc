@@ -66,3 +66,24 @@ Test(preparation, constraints_that_no_node_meets_stop_nothing) {
   cr_expect(isLive(old));
   cr_expect_eq(world.count(State::running), 1);
 }
+
+Test(preparation, after_a_rejected_update_the_previous_version_is_restarted) {
+  ServiceWorld world = runningWorld(oneReplica);
+  Task& old = world.tasks.begin()->second;
+  const std::string revision = old.revision;
+  world.write(specJson(oneReplica, "missing"));
+  world.run(seconds(5));
+  world.enter(old, State::failed);
+  world.run(seconds(10));
+  cr_assert_eq(world.count(State::running), 1);
+  cr_expect(world.tasks.rbegin()->second.revision == revision);
+  cr_expect(world.service.status.state == UpdateStatus::State::paused);
+}
+
+Test(preparation, a_version_that_has_started_is_not_replaced_with_the_previous_one) {
+  ServiceWorld world = runningWorld(oneReplica);
+  world.write(specJson(oneReplica, "bad"));
+  world.run(seconds(10));
+  cr_expect(world.service.status.state == UpdateStatus::State::paused);
+  cr_expect(world.tasks.rbegin()->second.revision == world.service.revision);
+}
