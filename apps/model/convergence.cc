@@ -17,7 +17,7 @@ constexpr std::chrono::seconds firstTasksWithin(3);
 struct TaskTally {
   uint64_t stable = 0, completed = 0, failed = 0, pending = 0;
   uint64_t starting = 0;  // live, and neither stable nor pending
-  std::string error, pendingReason;
+  std::string error, pendingReason, warning;
 };
 
 std::string whyExitIsFailure(const services::Service& service) {
@@ -33,11 +33,14 @@ TaskTally tallyTasks(const services::Service& service, std::span<const services:
   TaskTally tally;
   for (const services::Task* task : tasks) {
     if (isLive(*task) && seen.lostNodes.contains(task->node)) continue;
+    // Another node is being tried.
+    if (task->state == services::State::rejected && !isWanted(*task)) continue;
     const bool isCurrent = task->revision == service.revision;
     const bool isComplete = task->state == services::State::complete;
     const bool runs = task->state == services::State::running && isWanted(*task);
     if (runs && isCurrent && task->ran + monitor <= seen.now) {
       tally.stable++;
+      if (!task->warning.empty()) tally.warning = task->warning;
       progress.lastStart = std::max(progress.lastStart, task->ran);
     } else if (isLive(*task) && task->state == services::State::pending && !task->error.empty()) {
       tally.pending++;
@@ -88,7 +91,8 @@ ServiceProgress progressOf(const services::Service& service,
   if (status.isPaused()) return as(ProgressState::failed, "its update has paused" + cause);
   if (status.isRollback() && seen.isChanged && seen.hasDeadline)
     return as(ProgressState::failed, "it has rolled back: " + status.message);
-  if (hasConverged(service, tally, progress.desired, seen)) return as(ProgressState::ready, "");
+  if (hasConverged(service, tally, progress.desired, seen))
+    return as(ProgressState::ready, tally.warning);
   const bool isOutOfAttempts =
       tally.failed > 0 && tally.starting + tally.pending == 0 &&
       seen.now > progress.lastFailure + service.asked.restart.delay + firstTasksWithin &&

@@ -7,10 +7,15 @@
 namespace services {
 namespace {
 
+const scheduler::Rejection* rejectionOf(const std::string& node,
+                                        const scheduler::Placement& placement) {
+  auto found = std::ranges::find(placement.rejected, node, &scheduler::Rejection::id);
+  return found == placement.rejected.end() ? nullptr : &*found;
+}
+
 std::string obstacleOn(const std::string& node, const scheduler::Placement& placement) {
-  auto found = std::find_if(placement.rejected.begin(), placement.rejected.end(),
-                            [&](const scheduler::Rejection& each) { return each.id == node; });
-  if (found == placement.rejected.end()) return "has left the cluster";
+  const scheduler::Rejection* found = rejectionOf(node, placement);
+  if (!found) return "has left the cluster";
   if (found->filter == "availability") return found->message.substr(0, found->message.find(';'));
   if (found->filter == "health") return "is down";
   if (found->filter == "max-per-node") return "is full: " + std::string(perNodeLimitReached);
@@ -25,20 +30,56 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
   Choice choice;
   if (!volumes.mayStartEmpty) choice = chooseHome(service, task, policy, volumes.single);
   if (!choice.why.empty()) return choice;
-  // With a volume on each node, a slot finds what it wrote on its previous node.
-  const Task* previous = volumes.hasPerNode && task.node.empty() ? previousOf(task) : nullptr;
-  if (choice.node.empty() && previous &&
-      !placeOn(service, task, policy, previous->node).candidates.empty())
-    choice.node = previous->node;
-  if (choice.node.empty()) choice = chooseAnyNode(service, task, policy);
+  // A slot finds on its previous node what it wrote there, and clients expect its host ports there.
+  const bool prefersPrevious = volumes.hasPerNode || volumes.hasBinds ||
+                               std::ranges::any_of(service.asked.ports, &ServicePort::onHost);
+  const Task* previous = prefersPrevious && task.slot ? previousOf(task) : nullptr;
+  if (choice.node.empty() && previous && task.node.empty())
+    choice = choosePrevious(service, task, policy, *previous);
+  if (!choice.why.empty()) return choice;
+  if (choice.node.empty()) choice = chooseAnyNode(service, task, policy, volumes.hasBinds);
+  if (previous && !choice.node.empty() && choice.node != previous->node &&
+      !volumes.boundData.empty()) {
+    const std::string name = homes_.nameOf(previous->node);
+    choice.warning = "the data in " + volumes.boundData.front() + " stayed on " +
+                     (name.empty() ? "a removed node" : "node " + name) +
+                     ", because a bind mount does not follow its task";
+  }
   if (choice.node.empty() || volumes.single.empty()) return choice;
   std::erase_if(assigned_, [this](const auto& each) { return !tasks_.find(each.second); });
   for (const std::string& each : volumes.single) assigned_[each] = task.id;
   return choice;
 }
 
+// Returns neither a node nor a reason if the task has to move.
+TaskPlacement::Choice TaskPlacement::choosePrevious(const Service& service, const Task& task,
+                                                    const labels::Policy& policy,
+                                                    const Task& previous) {
+  const scheduler::Placement placement = placeOn(service, task, policy, previous.node);
+  if (!placement.candidates.empty()) return {previous.node};
+  // A task that is still wanted is on a host that responds, whose droverd or engine will be back.
+  const scheduler::Rejection* rejection = rejectionOf(previous.node, placement);
+  if (!isLive(previous) || !rejection || rejection->filter != "health") return {};
+  return {"", "waiting for node " + rejection->name + ", which runs the previous task and is down"};
+}
+
+bool TaskPlacement::triesAnotherNode(const Service& service, const Task& task,
+                                     const labels::Policy& policy, const std::string& error) {
+  if (!task.slot || error.find("bind source path does not exist") == std::string::npos)
+    return false;
+  const TaskVolumes volumes = homes_.localVolumesOf(service, task);
+  if (!volumes.hasBinds || previousOf(task)) return false;
+  auto hasHome = [this](const std::string& each) {
+    return !homes_.find(each, nullptr, {}).node.empty();
+  };
+  if (std::ranges::any_of(volumes.single, hasHome)) return false;
+  return std::ranges::any_of(placeOn(service, task, policy, {}).candidates, [&](const auto& each) {
+    return !rejections_.contains(task, each.id);
+  });
+}
+
 TaskPlacement::Choice TaskPlacement::chooseAnyNode(const Service& service, const Task& task,
-                                                   const labels::Policy& policy) {
+                                                   const labels::Policy& policy, bool hasBinds) {
   const scheduler::Placement placement = placeOn(service, task, policy, task.node);
   if (placement.candidates.empty()) {
     const Task* replaced = task.node.empty() ? replacedBy(task) : nullptr;
@@ -46,8 +87,9 @@ TaskPlacement::Choice TaskPlacement::chooseAnyNode(const Service& service, const
       return {replaced->node};
     return {"", whyNowhere(placement), task.node.empty() && !replaced};
   }
-  // The best node may hold a copy of a named volume, so the task does not avoid it.
-  if (!policy.volumes.empty()) return {placement.candidates.front().id};
+  // The best node may hold a copy of a named volume, so the task does not avoid it, unless that
+  // node may lack the source of a bind mount.
+  if (!policy.volumes.empty() && !hasBinds) return {placement.candidates.front().id};
   return {rejections_.choose(task, placement.candidates, loop_.now()).id};
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
-// Chooses the node of a task: the one that has its data, or else the scheduler's best one.
+// Chooses the node of a task: the one that has its volumes, bind mounts or host ports, or else the
+// scheduler's best one.
 
 #include <map>
 #include <string>
@@ -25,6 +26,7 @@ class TaskPlacement {
     std::string node;          // empty: the task stays pending
     std::string why = {};      // in that case
     bool holdsForAll = false;  // no other slot of the service finds a node either
+    std::string warning = {};  // names the data that stays on the slot's previous node
   };
   Choice choose(const Service& service, const Task& task, const labels::Policy& policy);
   // Returns the running task that `task` is to replace, or nullptr.
@@ -34,9 +36,16 @@ class TaskPlacement {
   labels::Policy policyOn(const Task& task, labels::Policy policy, const std::string& node) const;
   // The task's node has failed to create or start it.
   void rejected(const Task& task) { rejections_.add(task, loop_.now()); }
+  // Returns whether the task's rejection is expected on some nodes, and another node is yet to be
+  // tried: a new service does not know which node has the source of its bind mount.
+  bool triesAnotherNode(const Service& service, const Task& task, const labels::Policy& policy,
+                        const std::string& error);
 
  private:
-  Choice chooseAnyNode(const Service& service, const Task& task, const labels::Policy& policy);
+  Choice choosePrevious(const Service& service, const Task& task, const labels::Policy& policy,
+                        const Task& previous);
+  Choice chooseAnyNode(const Service& service, const Task& task, const labels::Policy& policy,
+                       bool hasBinds);
   Choice chooseHome(const Service& service, const Task& task, const labels::Policy& policy,
                     const std::vector<std::string>& volumes);
   scheduler::Placement placeOn(const Service& service, const Task& task,

@@ -244,6 +244,7 @@ bool TaskRunner::place(Task& task) {
   reserved_[task.id] =
       parts_.scheduler.reserve(choice.node, policy, nameOf(task, service->asked.name));
   task.node = std::move(choice.node);
+  task.warning = std::move(choice.warning);
   tasks_.enter(task, State::assigned);
   making_++;
   return true;

@@ -70,9 +70,13 @@ base::Task<> TaskRunner::make(std::string id) {
   if (!task) co_return;
   if (!made.isDone()) {
     if (!task->container.empty()) co_return;
-    // Another one follows at once, and to an update it is none that failed.
-    if (made.isNodesFault() && isWanted(*task)) task->desired = Desired::shutdown;
     placement_.rejected(*task);
+    service = parts_.directory.service(task->service).object;
+    const bool isExpected =
+        made.isNodesFault() ||
+        (service && placement_.triesAnotherNode(*service, *task, policyOf(*service, *task), fault));
+    // Another task follows at once, and an update does not count this one as failed.
+    if (isExpected && isWanted(*task)) task->desired = Desired::shutdown;
     tasks_.enter(*task, State::rejected, std::move(fault));
     co_return;
   }

@@ -52,6 +52,8 @@ class VolumeHomes : public orchestrator::TaskPins {
   // `previous` and `assigned` are as in VolumeEvidence.
   Home find(const std::string& volume, const Task* previous, std::string assigned) const;
 
+  // Returns an empty string for a node that has left the cluster.
+  std::string nameOf(const std::string& node) const;
   bool isStored(const std::string& volume) const { return stored_.contains(volume); }
   // Returns false if the homes could not be stored, as without a quorum.
   base::Task<bool> store(std::vector<std::string> volumes, std::string node);
@@ -61,7 +63,6 @@ class VolumeHomes : public orchestrator::TaskPins {
 
   std::vector<std::string> holdersOf(const std::string& volume) const;
   VolumeEvidence::Node stateOf(const std::string& node) const;
-  std::string nameOf(const std::string& node) const;
   base::Task<> write();
 
   Parts parts_;

@@ -17,6 +17,9 @@ namespace services {
 class Rejections {
  public:
   void add(const Task& task, base::Time now);
+  bool contains(const Task& task, const std::string& node) const {
+    return latest_.contains({{task.service, task.revision}, node});
+  }
   // Returns the best candidate that has not rejected this task's revision recently. If all have, it
   // returns the one whose rejection is oldest. `candidates` is ordered best first and not empty.
   const scheduler::Candidate& choose(const Task& task,

@@ -31,6 +31,7 @@ void visit(Each& task, Text text, Number number, Moment moment) {
   moment("NotBefore", task.notBefore);
   text("Container", task.container);
   text("Error", task.error);
+  text("Warning", task.warning);
 }
 
 template <class Kind>
@@ -83,7 +84,9 @@ std::optional<Task> decodeTask(std::string_view id, std::string_view text) {
   task.desired = *desired;
   task.state = *state;
   task.exitCode = static_cast<int>(std::min<uint64_t>(base::number(json, "ExitCode"), 255));
-  if (task.error.size() > maxError) task.error.resize(maxError);
+  for (std::string* each : {&task.error, &task.warning}) {
+    if (each->size() > maxError) each->resize(maxError);
+  }
   return task;
 }
 

@@ -64,7 +64,8 @@ struct Task {
   Instant notBefore{0};  // it is to be started
   std::string container;
   int exitCode = 0;
-  std::string error;  // as `docker service ps` shows it
+  std::string error;    // as `docker service ps` shows it
+  std::string warning;  // shown in place of an empty error
   bool operator==(const Task&) const = default;
 };
 

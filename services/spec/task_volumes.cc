@@ -8,6 +8,15 @@
 #include "services/spec/template.h"
 
 namespace services {
+namespace {
+
+bool mayHoldData(const rapidjson::Value& bind) {
+  const std::string path = std::string(base::text(bind, "Source")) + "/";
+  return !base::isTrue(bind, "ReadOnly") && !path.ends_with(".sock/") &&
+         !path.starts_with("/dev/") && !path.starts_with("/proc/") && !path.starts_with("/sys/");
+}
+
+}  // namespace
 
 VolumeScope scopeOf(const rapidjson::Value& mount, const Spec& spec) {
   const std::string_view source = base::text(mount, "Source");
@@ -29,12 +38,16 @@ VolumeScope scopeOf(const rapidjson::Value& mount, const Spec& spec) {
 TaskVolumes volumesOf(const Service& service, const Task& task) {
   TaskVolumes volumes;
   const std::string_view text = service.templateOf(task.revision);
-  if (text.find("\"volume\"") == std::string_view::npos) return volumes;
+  if (text.find("\"Mounts\"") == std::string_view::npos) return volumes;
   const rapidjson::Document json = base::parseJson(text), spec = base::parseJson(service.spec);
   const rapidjson::Value& container = part(json, "ContainerSpec");
   const TemplateValues values = valuesOf(service, task, {});
   each(container, "Mounts", [&](const rapidjson::Value& mount) {
     const VolumeScope scope = scopeOf(mount, service.asked);
+    if (base::text(mount, "Type") == "bind") {
+      volumes.hasBinds = true;
+      if (mayHoldData(mount)) volumes.boundData.emplace_back(base::text(mount, "Source"));
+    }
     volumes.hasPerNode = volumes.hasPerNode || scope == VolumeScope::perNode;
     if (scope == VolumeScope::single)
       volumes.single.push_back(expand(base::text(mount, "Source"), values).text);

@@ -24,7 +24,9 @@ VolumeScope scopeOf(const rapidjson::Value& mount, const Spec& spec);
 struct TaskVolumes {
   std::vector<std::string> single;  // their names
   bool hasPerNode = false;
-  bool mayStartEmpty = false;  // io.drover.volumes=empty
+  bool hasBinds = false;
+  std::vector<std::string> boundData;  // the sources of the bind mounts that may hold its data
+  bool mayStartEmpty = false;          // io.drover.volumes=empty
 };
 TaskVolumes volumesOf(const Service& service, const Task& task);
 

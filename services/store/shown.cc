@@ -183,7 +183,11 @@ std::string shown(const Task& task, const Service* service,
   json.object("Status").member("Timestamp", base::rfc3339(task.changed));
   json.member("State", services::nameOf(task.state));
   json.member("Message", taskMessages[static_cast<size_t>(task.state)]);
-  if (!task.error.empty()) json.member("Err", task.error);
+  if (!task.error.empty()) {
+    json.member("Err", task.error);
+  } else if (!task.warning.empty()) {
+    json.member("Err", task.warning);
+  }
   if (!task.container.empty()) {
     json.object("ContainerStatus").member("ContainerID", task.container).member("PID", pid);
     json.member("ExitCode", task.exitCode).endObject();
