@@ -114,8 +114,14 @@ VolumeHomes::Home VolumeHomes::find(const std::string& volume, const Task* previ
   }
   const scheduler::ManagedVolume* managed = parts_.scheduler.managedVolume(volume);
   const std::string node = managed ? managed->home : homeOf(evidence), name = nameOf(node);
-  return {volume, node, name.empty() ? evidence.stored.nodeName : name,
-          stateOf(node) == VolumeEvidence::Node::silent, managed && managed->isHeld};
+  return {volume,
+          node,
+          name.empty() ? evidence.stored.nodeName : name,
+          stateOf(node) == VolumeEvidence::Node::silent,
+          managed && managed->isHeld,
+          stateOf(node) == VolumeEvidence::Node::removed,
+          managed != nullptr,
+          managed ? managed->standby : std::string()};
 }
 
 std::vector<std::string> VolumeHomes::holdersOf(const std::string& volume) const {
@@ -182,9 +188,18 @@ base::Task<> VolumeHomes::write() {
 }
 
 std::string whyPendingAt(const VolumeHomes::Home& home, const std::string& obstacle) {
-  return "no suitable node (volume " + home.volume + " is on node " + home.nodeName + ", which " +
-         obstacle + "); make that node available, or set the label io.drover.volumes=empty to " +
-         "start with an empty volume";
+  const std::string why = "no suitable node (volume " + home.volume + " is on node " +
+                          home.nodeName + ", which " + obstacle + "); make that node available";
+  const bool isGone = home.isSilent || home.hasLeft;
+  if (isGone && !home.replicaNode.empty())
+    return why + ", or continue from the replica on " + home.replicaNode +
+           " with \"docker drover volume promote " + home.volume + "\"";
+  if (isGone && home.isManaged)
+    return why + ", or restore a backup with \"docker drover volume restore\"";
+  const std::string move = ", or move the data with \"docker drover volume move\"";
+  return why + (isGone ? "" : move) +
+         "; to give up the data and start with an empty volume, set the label "
+         "io.drover.volumes=empty";
 }
 
 }  // namespace services

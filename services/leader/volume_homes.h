@@ -48,6 +48,9 @@ class VolumeHomes : public orchestrator::TaskPins {
     std::string volume, node, nodeName;  // node is empty for a new volume
     bool isSilent = false;               // the node has not reported its containers
     bool isHeld = false;                 // the volume is being moved or restored
+    bool hasLeft = false;                // the node was removed from the cluster
+    bool isManaged = false;              // it has a storage policy
+    std::string replicaNode = {};        // the name of a node that has a replica
   };
   // `previous` and `assigned` are as in VolumeEvidence.
   Home find(const std::string& volume, const Task* previous, std::string assigned) const;
