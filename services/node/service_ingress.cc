@@ -5,6 +5,7 @@
 
 #include "labels/problem.h"
 #include "labels/routes.h"
+#include "services/spec/service_labels.h"
 #include "services/spec/spec_json.h"
 #include "services/store/clone.h"
 
@@ -82,26 +83,12 @@ std::vector<std::string> routeWarnings(const ServiceSpec& spec, const ingress::B
   }
 }
 
-// Returns a warning for each io.drover.publish label that a service has and its tasks lack.
-std::vector<std::string> publishLabelWarnings(const ServiceSpec& spec) {
-  const auto ofTasks =
-      base::textMap(part(part(spec.json, "TaskTemplate"), "ContainerSpec"), "Labels");
-  std::vector<std::string> warnings;
-  for (const auto& [key, value] : base::textMap(spec.json, "Labels")) {
-    if (key.starts_with("io.drover.publish") && !ofTasks.contains(key))
-      warnings.push_back(key +
-                         " has no effect as a service label; use --container-label, or labels "
-                         "instead of deploy.labels");
-  }
-  return warnings;
-}
-
 }  // namespace
 
 std::vector<std::string> ingressWarnings(const ServiceSpec& spec,
                                          const ingress::Balancer& balancer) {
   std::vector<std::string> warnings = routeWarnings(spec, balancer);
-  for (std::string& each : publishLabelWarnings(spec)) warnings.push_back(std::move(each));
+  for (std::string& each : misplacedLabelWarnings(spec)) warnings.push_back(std::move(each));
   return warnings;
 }
 

@@ -15,7 +15,7 @@ namespace services {
 void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
                    ingress::ContainerPorts& containerPorts, ingress::Balancer& balancer);
 
-// Returns warnings about the labels that the load balancer or the routing mesh would ignore.
+// Returns warnings about the labels that would be ignored, such as by the load balancer.
 std::vector<std::string> ingressWarnings(const ServiceSpec& spec,
                                          const ingress::Balancer& balancer);
 

@@ -12,6 +12,7 @@
 #include "labels/decode.h"
 #include "services/spec/predefined_networks.h"
 #include "services/spec/rpc_error.h"
+#include "services/spec/service_labels.h"
 #include "services/spec/sidekicks.h"
 #include "services/spec/spec_json.h"
 #include "services/spec/task_files.h"
@@ -30,6 +31,17 @@ void setMember(ServiceSpec& spec, const char* name, const rapidjson::Value& valu
   rapidjson::Document::AllocatorType& memory = spec.json.GetAllocator();
   spec.json.RemoveMember(name);
   spec.json.AddMember(rapidjson::StringRef(name), rapidjson::Value(value, memory), memory);
+}
+
+// An invalid label that `stored` already has does not block other changes, nor a rollback.
+void refuseInvalidLabels(const ServiceSpec& spec, const Service* stored) {
+  std::vector<std::string> errors = labelErrors(spec);
+  if (stored && !errors.empty()) {
+    for (const std::string* each : {&stored->spec, &stored->previous}) {
+      for (const std::string& known : labelErrors(ServiceSpec(*each))) std::erase(errors, known);
+    }
+  }
+  if (!errors.empty()) throw ApiError(400, errors.front());
 }
 
 }  // namespace
@@ -148,6 +160,7 @@ Service ServiceEdits::check(const ServiceSpec& spec) const {
   Service service;
   setSpec(service, normalizedSpec(spec));
   tryContainer(service);
+  refuseInvalidLabels(spec, parts_.directory.service(service.asked.name).object);
   return service;
 }
 
@@ -170,6 +183,7 @@ base::Task<std::string> ServiceEdits::createService(ServiceSpec spec, std::strin
     service.templates.front().isRestricted = true;
   }
   tryContainer(service);
+  refuseInvalidLabels(stored, nullptr);
   std::function<base::Task<>()> make = [this, &service]() -> base::Task<> {
     return makeService(service);
   };
@@ -218,6 +232,7 @@ void ServiceEdits::takeSpec(Service& service, const ServiceSpec& spec, const Upd
     if (service.status.isPaused()) service.status = {};  // it goes on
     return;
   }
+  refuseInvalidLabels(spec, &service);
   setSpec(service, spec);
   tryContainer(service);
   if (service.asked.name != name)

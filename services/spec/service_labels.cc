@@ -1,0 +1,94 @@
+#include "services/spec/service_labels.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <string_view>
+
+#include "base/spelling.h"
+#include "labels/decode.h"
+#include "labels/keys.h"
+#include "labels/routes.h"
+#include "labels/text.h"
+
+namespace services {
+namespace {
+
+using LabelMap = std::map<std::string, std::string>;
+
+constexpr std::string_view droverPrefix = "io.drover.", routePrefix = "io.drover.lb.";
+
+// validate() checks the values of these.
+constexpr auto serviceOnlyKeys = std::to_array<std::string_view>(
+    {"io.drover.route-to", "io.drover.answered-by", "io.drover.rebalance.after",
+     "io.drover.scale.min", "io.drover.stopped", "io.drover.template", "io.drover.update.deadline",
+     "io.drover.update.keep", "io.drover.upgrade.keep"});
+// Container labels that also have an effect on a service.
+constexpr auto sharedKeys = std::to_array<std::string_view>(
+    {"io.drover.clone-of", "io.drover.depends-on", "io.drover.external-dns", "io.drover.lock",
+     "io.drover.protected", "io.drover.system", "io.drover.volumes"});
+
+LabelMap taskLabelsOf(const ServiceSpec& spec) {
+  return base::textMap(part(part(spec.json, "TaskTemplate"), "ContainerSpec"), "Labels");
+}
+
+bool isContainerKey(const std::string& key) {
+  return labels::findKey(key, labels::Where::containerLabel) != nullptr;
+}
+
+std::string serviceLabelError(const std::string& key, const std::string& value) {
+  if (std::ranges::count(sharedKeys, key) > 0) {
+    const labels::Decoded decoded = labels::decode(labels::Labels{{key, value}});
+    return decoded.problem ? decoded.problem->message() : std::string();
+  }
+  const std::string lowerKey = labels::lowered(key);
+  if (!lowerKey.starts_with(droverPrefix) || isContainerKey(key) ||
+      std::ranges::count(serviceOnlyKeys, key) > 0)
+    return {};
+  std::string nearest = base::nearest(lowerKey, {serviceOnlyKeys.begin(), serviceOnlyKeys.end()});
+  if (nearest.empty())
+    nearest = labels::nearestKey(lowerKey, droverPrefix, labels::Where::containerLabel);
+  return labels::Problem{key, 0, "unknown label", nearest}.message();
+}
+
+// The labels of other load balancers only cause warnings, so they are left out.
+std::string routeLabelError(const ServiceSpec& spec) {
+  labels::RouteSource source;
+  source.name = base::text(spec.json, "Name");
+  for (const LabelMap& given : {taskLabelsOf(spec), base::textMap(spec.json, "Labels")}) {
+    for (const auto& each : given) {
+      if (each.first.starts_with(routePrefix)) source.labels.insert(each);
+    }
+  }
+  try {
+    labels::routesOf(source);
+  } catch (const labels::Problem& problem) {
+    return problem.message();
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<std::string> labelErrors(const ServiceSpec& spec) {
+  std::vector<std::string> errors{routeLabelError(spec)};
+  for (const auto& [key, value] : base::textMap(spec.json, "Labels"))
+    errors.push_back(serviceLabelError(key, value));
+  std::erase(errors, std::string());
+  return errors;
+}
+
+std::vector<std::string> misplacedLabelWarnings(const ServiceSpec& spec) {
+  const LabelMap ofTasks = taskLabelsOf(spec);
+  std::vector<std::string> warnings;
+  for (const auto& [key, value] : base::textMap(spec.json, "Labels")) {
+    if (key.starts_with(droverPrefix) && !key.starts_with(routePrefix) && isContainerKey(key) &&
+        std::ranges::count(sharedKeys, key) == 0 && !ofTasks.contains(key))
+      warnings.push_back(key +
+                         " has no effect as a service label; use --container-label, or labels "
+                         "instead of deploy.labels");
+  }
+  return warnings;
+}
+
+}  // namespace services
