@@ -54,6 +54,13 @@ void guardService(const services::Service& service, std::string_view action) {
                          docker::whyProtected(action, "service", service.asked.name, protection));
 }
 
+bool Checks::isInCluster(const std::string& image) const {
+  const catalog::Locator& locator = site_.context.locator;
+  // A reference with a tag and a digest is recorded without its tag.
+  const size_t digest = image.find('@');
+  return locator.isTag(image.substr(0, digest)) || !locator.recordedImages(image).empty();
+}
+
 base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, StackSpecs& wanted,
                                    Plan& plan) {
   std::map<std::string, catalog::NodeReply> lookups;
@@ -102,7 +109,15 @@ base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, Stack
       if (spec[platformsPath].IsNull() && running[platformsPath].IsArray())
         spec.set(platformsPath, running[platformsPath]);
     }
-    if (lookup != lookups.end() && !lookup->second.done)
+    const bool isUnresolved = lookup != lookups.end() && !lookup->second.done;
+    if (isUnresolved && running[imagePath].IsNull() && !live.services.empty() &&
+        !isInCluster(image))
+      throw base::ApiError(
+          400, "service " + name + ": no node has image " + image +
+                   ", and it could not be looked up in its registry: " + lookup->second.why() +
+                   "; correct the image's name, or let the nodes try to pull it "
+                   "with --resolve-image never");
+    if (isUnresolved)
       plan.warnings.push_back(
           "image " + image +
           " could not be looked up in its registry, so no new digest is pinned: " +

@@ -15,7 +15,8 @@ class Checks {
       : site_(site), stacks_(stacks), scheduler_(scheduler), balancer_(balancer) {}
 
   // Pins each image to the digest that its registry has. An image that is not looked up, or whose
-  // lookup fails, keeps the digest with which it runs. The arguments must outlive the task.
+  // lookup fails, keeps the digest with which it runs. Throws base::ApiError if a stack that runs
+  // would get an image that can be found nowhere. The arguments must outlive the task.
   base::Task<> resolveImages(const Stack& stack, ResolveImages mode, StackSpecs& wanted,
                              Plan& plan);
 
@@ -25,6 +26,7 @@ class Checks {
                      Plan& plan);
 
  private:
+  bool isInCluster(const std::string& image) const;
   void checkData(const StackSpecs& wanted, const StackSpecs& live) const;
   void checkReferences(const std::string& spec, const StackSpecs& wanted) const;
   void checkPorts(const StackSpecs& wanted, const StackSpecs& live) const;
