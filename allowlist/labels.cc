@@ -21,11 +21,12 @@ constexpr std::string_view hostConfigLabel = "io.drover.host-config";
 constexpr std::string_view sidekicksLabel = "io.drover.task.sidekicks";
 constexpr size_t containerIdLength = 64;
 
-// The documented labels of services, secrets, configs, networks and volumes, and one that droverd
-// adds to a stopped stack. labels/keys.h has those of containers.
+// The documented labels of services, secrets, configs, networks and volumes, and those that
+// droverd adds to a stack. labels/keys.h has those of containers.
 constexpr std::string_view labelsOfOtherObjects =
     "io.drover.answered-by io.drover.network.scope io.drover.per-node io.drover.rebalance.after "
-    "io.drover.rotate io.drover.route-to io.drover.scale.min io.drover.stopped "
+    "io.drover.rotate io.drover.route-to io.drover.scale.min io.drover.service.image-id "
+    "io.drover.stopped "
     "io.drover.update.deadline io.drover.update.keep io.drover.upgrade.keep";
 
 bool isDocumented(std::string_view key) {

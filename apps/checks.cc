@@ -17,6 +17,9 @@ namespace {
 
 constexpr const char* imagePath = "TaskTemplate.ContainerSpec.Image";
 constexpr const char* platformsPath = "TaskTemplate.Placement.Platforms";
+constexpr const char* taskLabelsPath = "TaskTemplate.ContainerSpec.Labels";
+// Tasks are replaced only if their spec changes, which an image without a digest does not cause.
+constexpr const char* imageIdLabel = "io.drover.service.image-id";
 constexpr base::milliseconds distributionTimeout(15'000);
 constexpr size_t maxDistributionBytes = size_t{256} * 1024;
 
@@ -36,6 +39,10 @@ void pinImage(JsonEdit& spec, const std::string& distribution) {
     if (!base::text(each, "os").empty()) platform.set("OS", at(each, "os"));
     spec.append(platformsPath, platform);
   }
+}
+
+std::string markedImageOf(const JsonEdit& spec) {
+  return std::string(base::text(spec[taskLabelsPath], imageIdLabel));
 }
 
 // Swarm mode's errors start with the gRPC status.
@@ -59,6 +66,39 @@ bool Checks::isInCluster(const std::string& image) const {
   // A reference with a tag and a digest is recorded without its tag.
   const size_t digest = image.find('@');
   return locator.isTag(image.substr(0, digest)) || !locator.recordedImages(image).empty();
+}
+
+bool Checks::runsOtherImage(const std::string& name, const std::string& imageId) const {
+  const services::Service* service = stacks_.service(name);
+  if (!service) return false;
+  const services::Task* latest = nullptr;
+  auto isOther = [&](const services::Task& task) {
+    const catalog::ContainerIndex::Entry* entry = site_.context.index.find(task.container).entry;
+    return entry && !entry->second.imageId.empty() &&
+           !site_.context.locator.isSameImage(entry->second.imageId, imageId);
+  };
+  for (const auto& [id, task] : site_.services.directory.tasksOf(service->id)) {
+    if (task.container.empty()) continue;
+    if (isLive(task) && isOther(task)) return true;
+    if (!latest || task.created > latest->created) latest = &task;
+  }
+  // A step or a job that has finished runs again with the new image.
+  return latest && isOther(*latest);
+}
+
+// The label is set only once the image has changed, so that other specs stay those of
+// `docker stack deploy`.
+void Checks::markRebuiltImage(const std::string& name, const JsonEdit& running, JsonEdit& spec,
+                              ResolveImages mode) const {
+  const std::string image = plainText(spec[imagePath]);
+  if (image.find('@') != image.npos) return;
+  const catalog::Locator& locator = site_.context.locator;
+  const std::string current = mode == ResolveImages::changed ? "" : locator.meaning(image);
+  std::string marked = markedImageOf(running);
+  if (!current.empty() &&
+      (marked.empty() ? runsOtherImage(name, current) : !locator.isSameImage(marked, current)))
+    marked = current;
+  if (!marked.empty()) spec.setMember(taskLabelsPath, imageIdLabel, textValue(marked));
 }
 
 base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, StackSpecs& wanted,
@@ -117,6 +157,7 @@ base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, Stack
                    ", and it could not be looked up in its registry: " + lookup->second.why() +
                    "; correct the image's name, or let the nodes try to pull it "
                    "with --resolve-image never");
+    if (!running[imagePath].IsNull()) markRebuiltImage(name, running, spec, mode);
     if (isUnresolved)
       plan.warnings.push_back(
           "image " + image +
@@ -197,6 +238,20 @@ std::string Checks::whyUnplaced(const services::Service& service, bool isNew) {
   return placement.candidates.empty() ? services::whyNowhere(placement) : "";
 }
 
+// A rollback cannot return to an image whose tag has moved, because only its name is known.
+void Checks::warnOfReplacedImage(const std::string& name, const std::string& running,
+                                 const std::string& wanted, Plan& plan) const {
+  const JsonEdit before(running), after(wanted);
+  const std::string image = plainText(after[imagePath]), marked = markedImageOf(after);
+  if (markedImageOf(before).empty() || image != plainText(before[imagePath]) ||
+      marked == markedImageOf(before) ||
+      site_.context.locator.isSameImage(marked, site_.context.locator.meaning(image)))
+    return;
+  plan.warnings.push_back("service " + name + ": image " + image +
+                          " has been rebuilt since that revision, and the tasks get the new one; "
+                          "to be able to roll back, give each build its own tag");
+}
+
 base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, bool liftsProtection,
                            Plan& plan) {
   if (!wanted.networks.empty() && !site_.overlay.isOn)
@@ -217,6 +272,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       if (change.action == Change::Action::none) continue;
       const services::Service service = site_.services.edits.check(changed.emplace_back(text));
       change.unplaced = whyUnplaced(service, !running);
+      if (running) warnOfReplacedImage(change.name, running->spec, text, plan);
       for (const auto& warnings : {services::warningsOf(service.asked),
                                    services::ingressWarnings(changed.back(), balancer_)}) {
         for (const std::string& each : warnings)

@@ -2,6 +2,7 @@
 
 // Checks the specs of a stack against the cluster, before anything is written.
 
+#include "apps/model/json_edit.h"
 #include "apps/model/request.h"
 #include "apps/stacks.h"
 
@@ -27,6 +28,11 @@ class Checks {
 
  private:
   bool isInCluster(const std::string& image) const;
+  bool runsOtherImage(const std::string& name, const std::string& imageId) const;
+  void markRebuiltImage(const std::string& name, const JsonEdit& running, JsonEdit& spec,
+                        ResolveImages mode) const;
+  void warnOfReplacedImage(const std::string& name, const std::string& running,
+                           const std::string& wanted, Plan& plan) const;
   void checkData(const StackSpecs& wanted, const StackSpecs& live) const;
   void checkReferences(const std::string& spec, const StackSpecs& wanted) const;
   void checkPorts(const StackSpecs& wanted, const StackSpecs& live) const;
