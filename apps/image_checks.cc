@@ -1,0 +1,165 @@
+// Decides which image each service of a stack runs.
+
+#include "apps/checks.h"
+
+#include "base/fault.h"
+#include "docker/pseudo_image.h"
+#include "docker/registry_auth.h"
+#include "labels/text.h"
+
+namespace apps {
+namespace {
+
+constexpr const char* imagePath = "TaskTemplate.ContainerSpec.Image";
+constexpr const char* platformsPath = "TaskTemplate.Placement.Platforms";
+constexpr const char* taskLabelsPath = "TaskTemplate.ContainerSpec.Labels";
+// Tasks are replaced only if their spec changes, which an image without a digest does not cause.
+constexpr const char* imageIdLabel = "io.drover.service.image-id";
+constexpr base::milliseconds distributionTimeout(15'000);
+constexpr size_t maxDistributionBytes = size_t{256} * 1024;
+
+// As the Docker CLI does, it leaves out the architecture "arm", whose variants nodes report
+// under other names.
+void pinImage(JsonEdit& spec, const std::string& distribution) {
+  const JsonEdit found(distribution);
+  const std::string image = plainText(spec[imagePath]);
+  if (image.find('@') == image.npos)
+    spec.setText(imagePath, image + "@" + plainText(found["Descriptor.digest"]));
+  if (!spec[platformsPath].IsNull()) return;
+  for (const Json& each : base::elements(found["Platforms"])) {
+    JsonEdit platform;
+    const std::string_view architecture = base::text(each, "architecture");
+    if (!architecture.empty() && architecture != "arm")
+      platform.setText("Architecture", architecture);
+    if (!base::text(each, "os").empty()) platform.set("OS", at(each, "os"));
+    spec.append(platformsPath, platform);
+  }
+}
+
+std::string markedImageOf(const JsonEdit& spec) {
+  return std::string(base::text(spec[taskLabelsPath], imageIdLabel));
+}
+
+}  // namespace
+
+bool Checks::isInCluster(const std::string& image) const {
+  const catalog::Locator& locator = site_.context.locator;
+  // A reference with a tag and a digest is recorded without its tag.
+  const size_t digest = image.find('@');
+  return locator.isTag(image.substr(0, digest)) || !locator.recordedImages(image).empty();
+}
+
+bool Checks::runsOtherImage(const std::string& name, const std::string& imageId) const {
+  const services::Service* service = stacks_.service(name);
+  if (!service) return false;
+  const services::Task* latest = nullptr;
+  auto isOther = [&](const services::Task& task) {
+    const catalog::ContainerIndex::Entry* entry = site_.context.index.find(task.container).entry;
+    return entry && !entry->second.imageId.empty() &&
+           !site_.context.locator.isSameImage(entry->second.imageId, imageId);
+  };
+  for (const auto& [id, task] : site_.services.directory.tasksOf(service->id)) {
+    if (task.container.empty()) continue;
+    if (isLive(task) && isOther(task)) return true;
+    if (!latest || task.created > latest->created) latest = &task;
+  }
+  // A step or a job that has finished runs again with the new image.
+  return latest && isOther(*latest);
+}
+
+// The label is set only once the image has changed, so that other specs stay those of
+// `docker stack deploy`.
+void Checks::markRebuiltImage(const std::string& name, const JsonEdit& running, JsonEdit& spec,
+                              ResolveImages mode) const {
+  const std::string image = plainText(spec[imagePath]);
+  if (image.find('@') != image.npos) return;
+  const catalog::Locator& locator = site_.context.locator;
+  const std::string current = mode == ResolveImages::changed ? "" : locator.meaning(image);
+  std::string marked = markedImageOf(running);
+  if (!current.empty() &&
+      (marked.empty() ? runsOtherImage(name, current) : !locator.isSameImage(marked, current)))
+    marked = current;
+  if (!marked.empty()) spec.setMember(taskLabelsPath, imageIdLabel, textValue(marked));
+}
+
+base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, StackSpecs& wanted,
+                                   Plan& plan) {
+  std::map<std::string, catalog::NodeReply> lookups;
+  base::Scope asking(base::tellFaults(site_.context.log, "image lookups"));
+  const StackSpecs live = stacks_.live(stack.name).specs;
+  auto runningWith = [&live](const std::string& service, const std::string& image) {
+    JsonEdit running(live.services.contains(service) ? live.services.at(service) : "");
+    const std::string pinned = plainText(running[imagePath]);
+    return pinned == image || pinned.starts_with(image + "@") ? std::move(running) : JsonEdit();
+  };
+  for (auto& [name, text] : wanted.services) {
+    JsonEdit spec(text);
+    auto reference = docker::parseImageReference(plainText(spec[imagePath]));
+    if (!reference)
+      throw base::ApiError(400, "service " + name + ": " +
+                                    labels::shown(plainText(spec[imagePath])) +
+                                    " is not a valid image reference");
+    if (!reference->namesOne()) reference->tag = "latest";
+    const std::string image = reference->familiar();
+    text = spec.setText(imagePath, image).text();
+    plan.images.insert(image);
+    if (docker::pseudoImageOf(image) != docker::PseudoImage::none) continue;  // droverd provides it
+    const bool runs = !runningWith(name, image)[imagePath].IsNull();
+    if (mode == ResolveImages::never || (mode == ResolveImages::changed && runs) ||
+        lookups.contains(image))
+      continue;
+    base::HttpCall call = base::httpGet("/distribution/" + image + "/json", distributionTimeout,
+                                        maxDistributionBytes);
+    if (const std::string auth = stack.authFor(image); !auth.empty())
+      call.headers = "X-Registry-Auth: " + auth + "\r\n";
+    call.headers = docker::withStoredAuth(site_.context.restrictions.registryAuth, image,
+                                          std::move(call.headers));
+    base::HttpClient& engine = site_.context.nodeClient.clientFor(catalog::NodeClient::here());
+    asking.spawn(catalog::receive(lookups[image], engine.call(std::move(call))));
+  }
+  while (!asking.empty()) co_await asking.taskEnded().wait();
+  for (auto& [name, text] : wanted.services) {
+    JsonEdit spec(text);
+    const std::string image = plainText(spec[imagePath]);
+    const JsonEdit running = runningWith(name, image);
+    auto lookup = lookups.find(image);
+    if (lookup != lookups.end() && lookup->second.done) {
+      pinImage(spec, lookup->second.body);
+    } else if (!running[imagePath].IsNull()) {
+      spec.set(imagePath, running[imagePath]);
+      if (spec[platformsPath].IsNull() && running[platformsPath].IsArray())
+        spec.set(platformsPath, running[platformsPath]);
+    }
+    const bool isUnresolved = lookup != lookups.end() && !lookup->second.done;
+    if (isUnresolved && running[imagePath].IsNull() && !live.services.empty() &&
+        !isInCluster(image))
+      throw base::ApiError(
+          400, "service " + name + ": no node has image " + image +
+                   ", and it could not be looked up in its registry: " + lookup->second.why() +
+                   "; correct the image's name, or let the nodes try to pull it "
+                   "with --resolve-image never");
+    if (!running[imagePath].IsNull()) markRebuiltImage(name, running, spec, mode);
+    if (isUnresolved)
+      plan.warnings.push_back(
+          "image " + image +
+          " could not be looked up in its registry, so no new digest is pinned: " +
+          lookup->second.why());
+    text = spec.text();
+  }
+}
+
+// A rollback cannot return to an image whose tag has moved, because only its name is known.
+void Checks::warnOfReplacedImage(const std::string& name, const std::string& running,
+                                 const std::string& wanted, Plan& plan) const {
+  const JsonEdit before(running), after(wanted);
+  const std::string image = plainText(after[imagePath]), marked = markedImageOf(after);
+  if (markedImageOf(before).empty() || image != plainText(before[imagePath]) ||
+      marked == markedImageOf(before) ||
+      site_.context.locator.isSameImage(marked, site_.context.locator.meaning(image)))
+    return;
+  plan.warnings.push_back("service " + name + ": image " + image +
+                          " has been rebuilt since that revision, and the tasks get the new one; "
+                          "to be able to roll back, give each build its own tag");
+}
+
+}  // namespace apps
