@@ -1,5 +1,6 @@
 #include "apps/checks.h"
 
+#include "apps/compose_overlap.h"
 #include "apps/model/json_edit.h"
 #include "base/base64.h"
 #include "services/node/service_ingress.h"
@@ -103,6 +104,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
   if (!wanted.networks.empty() && !site_.overlay.isOn)
     throw base::ApiError(400, "a stack's networks require the setting overlay_networks");
   checkData(wanted, live);
+  refuseBesideCompose(site_.context, plan.stack, wanted, live);
   std::vector<services::ServiceSpec> changed;
   for (Change& change : plan.changes) {
     if (change.kind != "service") continue;

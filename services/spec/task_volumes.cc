@@ -8,15 +8,12 @@
 #include "services/spec/template.h"
 
 namespace services {
-namespace {
 
-bool mayHoldData(const rapidjson::Value& bind) {
-  const std::string path = std::string(base::text(bind, "Source")) + "/";
-  return !base::isTrue(bind, "ReadOnly") && !path.ends_with(".sock/") &&
+bool mayHoldData(const rapidjson::Value& mount) {
+  const std::string path = std::string(base::text(mount, "Source")) + "/";
+  return !base::isTrue(mount, "ReadOnly") && !path.ends_with(".sock/") &&
          !path.starts_with("/dev/") && !path.starts_with("/proc/") && !path.starts_with("/sys/");
 }
-
-}  // namespace
 
 VolumeScope scopeOf(const rapidjson::Value& mount, const Spec& spec) {
   const std::string_view source = base::text(mount, "Source");

@@ -21,6 +21,9 @@ enum class VolumeScope : uint8_t {
 // `mount` is an element of ContainerSpec.Mounts, with its templates not expanded.
 VolumeScope scopeOf(const rapidjson::Value& mount, const Spec& spec);
 
+// Returns false for a read-only mount, and for one of a socket, a device or the kernel's files.
+bool mayHoldData(const rapidjson::Value& mount);
+
 struct TaskVolumes {
   std::vector<std::string> single;  // their names
   bool hasPerNode = false;

@@ -1,0 +1,66 @@
+#include "apps/compose_overlap.h"
+
+#include <algorithm>
+#include <set>
+
+#include "apps/model/json_edit.h"
+#include "apps/model/mapping.h"
+#include "services/spec/task_volumes.h"
+
+namespace apps {
+namespace {
+
+// Returns the names of the writable volumes and the paths of the writable bind mounts.
+std::set<std::string> writtenSources(const StackSpecs& specs) {
+  std::set<std::string> sources;
+  for (const auto& service : specs.services) {
+    const JsonEdit spec(service.second);
+    for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
+      if (services::mayHoldData(mount)) sources.emplace(base::text(mount, "Source"));
+    }
+  }
+  sources.erase("");
+  return sources;
+}
+
+// Returns "volume NAME" or "directory PATH", or an empty string if they share nothing. Projects
+// with other names often share a directory on purpose, and their stopped containers are history.
+std::string sharedData(const catalog::ContainerFacts& container, bool hasStackName,
+                       const std::set<std::string>& sources) {
+  auto isWritten = [&sources](const std::string& each) { return sources.contains(each); };
+  if (auto volume = std::ranges::find_if(container.volumes, isWritten);
+      volume != container.volumes.end() && (hasStackName || container.running))
+    return "volume " + *volume;
+  auto path = std::ranges::find_if(container.binds, isWritten);
+  return hasStackName && path != container.binds.end() ? "directory " + *path : "";
+}
+
+}  // namespace
+
+void refuseBesideCompose(const catalog::Context& context, const std::string& stack,
+                         const StackSpecs& wanted, const StackSpecs& live) {
+  std::set<std::string> sources = writtenSources(wanted);
+  for (const std::string& each : writtenSources(live)) sources.erase(each);
+  if (sources.empty()) return;
+  const std::string ownProject = projectNameOf(stack);
+  for (const cluster::Node& node : context.nodes.nodes()) {
+    for (const auto& each : context.index.of(node.id)) {
+      const catalog::ContainerFacts& container = each.second->second;
+      const std::string* project =
+          catalog::findLabel(container.labels, "com.docker.compose.project");
+      // Compose also labels the images that it builds, and tasks inherit those labels.
+      if (!project || catalog::findLabel(container.labels, services::label::taskId) ||
+          !catalog::findLabel(container.labels, "com.docker.compose.config-hash"))
+        continue;
+      const std::string data = sharedData(container, *project == ownProject, sources);
+      if (data.empty()) continue;
+      throw base::ApiError(
+          409, "the Compose project " + *project + " uses " + data + " on node " + node.name +
+                   ", and two writers would damage the data; to convert the project to a stack, "
+                   "run \"docker compose -p " +
+                   *project + " down\", which keeps its volumes, and deploy again");
+    }
+  }
+}
+
+}  // namespace apps
