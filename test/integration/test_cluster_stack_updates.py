@@ -1,0 +1,143 @@
+"""The second deploy of a stack: a mistake stops nothing, and a task stays where its data is."""
+
+import pytest
+from harness import plugin
+from harness.cluster import clustered
+from harness.engine import wait_until
+from harness.services import ask, await_running, await_update, running, tasks
+from harness.stacks import QUICK, SLEEPER, compose_option, deploy, remove_all, run_in, write
+
+# Nothing listens on port 1, so a pull fails at once.
+MISSING = "localhost:1/shop:misspelled"
+SITE = """
+services:
+  web:
+    image: ${IMAGE:-busybox}
+    init: true
+    command: sh -c 'echo ${VERSION:-1} >/home/index.html; exec httpd -f -h /home'
+    ports: ["${PORT:-5140:80}"]
+    labels: ["io.drover.lb.web.host=site.example", "${LABEL:-a=b}"]
+    deploy: {update_config: {monitor: 1ms}, restart_policy: {delay: 1ms}}
+"""
+
+
+@pytest.fixture(scope="module")
+def cluster(lab, workdir, config_dir):
+    with clustered(lab, workdir, config_dir, compose_option()) as nodes:
+        yield nodes
+
+
+@pytest.fixture(autouse=True)
+def nothing_left(cluster):
+    yield
+    remove_all(cluster[2])
+
+
+def await_page(node, text):
+    wait_until(lambda: ask(node.host, "http://127.0.0.1:5140/") == [text], 30, what=f"page {text} on {node.name}")
+
+
+def on_host(node, *command):
+    """Runs the command with the host's own /run."""
+    node.host.run(*node.host.inside("mount"), *command)
+
+
+def task_of(node, service):
+    return await_running(node, service, 1)[1]
+
+
+def test_a_mistake_leaves_the_running_task_alone(cluster, tmp_path):
+    one = cluster[0]
+    write(tmp_path, {"compose.yaml": SITE})
+    deploy(one, "site", cwd=tmp_path)
+    first = task_of(one, "site_web")
+
+    _, error = deploy(one, "site", cwd=tmp_path, env={"LABEL": "io.drover.lb.web.stiky=true"}, status=1)
+    assert "did you mean io.drover.lb.web.sticky" in error
+    error = plugin.error(one, "stack", "deploy", "site", cwd=tmp_path, env={"IMAGE": MISSING})
+    assert f"no node has image {MISSING}" in error
+    _, error = deploy(one, "site", cwd=tmp_path, env={"IMAGE": MISSING}, status=1)
+    assert "its update has paused" in error
+    assert task_of(one, "site_web")["ID"] == first["ID"]
+    await_page(one, "1")
+
+    one.docker("kill", first["Status"]["ContainerStatus"]["ContainerID"])
+    wait_until(lambda: [each for each in running(one, "site_web").values() if each["ID"] != first["ID"]], 30)
+    await_page(one, "1")
+    deploy(one, "site", cwd=tmp_path, env={"VERSION": "2"})
+    await_page(one, "2")
+
+
+def test_a_constraint_that_no_node_meets_stops_nothing(cluster, tmp_path):
+    one = cluster[0]
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": SITE}))
+    first = task_of(one, "site_web")
+    one.docker("service", "update", "--detach", "--constraint-add", "node.labels.disk==sdd", "site_web")
+    wait_until(lambda: any("no suitable node" in each["Status"].get("Err", "") for each in tasks(one, "site_web")))
+    one.docker("service", "update", "--detach", "--constraint-rm", "node.labels.disk==sdd", "site_web")
+    wait_until(lambda: all(each["Status"]["State"] != "pending" for each in tasks(one, "site_web")))
+    assert task_of(one, "site_web")["ID"] == first["ID"]
+
+
+def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):
+    one, _, home = cluster
+    on_host(home, "mkdir", "-p", "/run/bound")
+    file = f"services: {{db: {{{SLEEPER}, environment: [VERSION], volumes: ['/run/bound:/data']}}}}"
+    deploy(one, "bound", cwd=write(tmp_path, {"compose.yaml": file}))
+    run_in(one, "bound_db", "echo row >/data/table")
+    for node in cluster:
+        on_host(node, "mkdir", "-p", "/run/bound")
+    try:
+        deploy(one, "bound", cwd=tmp_path, env={"VERSION": "2"})
+        assert run_in(one, "bound_db", "cat /data/table") == "row"
+        one.docker("node", "update", "--availability", "drain", home.name)
+        warning = f"the data in /run/bound stayed on node {home.name}"
+        wait_until(lambda: warning in one.docker("service", "ps", "--no-trunc", "bound_db"), 30)
+    finally:
+        one.docker("node", "update", "--availability", "active", home.name)
+        for node in cluster:
+            on_host(node, "rm", "-r", "/run/bound")
+
+
+def test_a_step_succeeds_each_time_and_a_rebuilt_image_is_deployed(cluster, tmp_path):
+    one = cluster[0]
+    write(tmp_path, {"compose.yaml": f"""
+services:
+  web: {{image: rebuilt, init: true, command: sleep 1d, deploy: {QUICK}}}
+  seed: {{image: rebuilt, command: "true", restart: "no"}}
+"""})
+    for version in "12":
+        dockerfile = f"FROM busybox\nENV VERSION={version}\n".encode()
+        one.docker("build", "--tag", "rebuilt", "-", input=dockerfile, env={"DOCKER_BUILDKIT": "0"})
+        deploy(one, "built", cwd=tmp_path)
+        assert run_in(one, "built_web", "echo $VERSION") == version
+    assert [each["Status"]["State"] for each in tasks(one, "built_seed")] == ["complete"] * 2
+    assert "No changes" in deploy(cluster[1], "built", cwd=tmp_path)[0]
+    assert "has been rebuilt" in plugin.run(one, "stack", "rollback", "built", timeout=180)[1]
+
+
+def test_a_reservation_that_fills_the_node_passes_to_the_next_task(cluster):
+    one = cluster[0]
+    memory = one.direct.get("/info").json()["MemTotal"] * 3 // 4
+    one.docker("service", "create", "--quiet", "--init", "--no-resolve-image", "--name", "full_big",
+               "--label", "com.docker.stack.namespace=full", "--constraint", f"node.id=={one.id()}",
+               "--reserve-memory", str(memory), "--update-monitor", "1ms", "busybox", "sleep", "1d")
+    first = task_of(one, "full_big")
+    one.docker("service", "update", "--detach", "--force", "full_big")
+    await_update(one, "full_big")
+    assert task_of(one, "full_big")["ID"] != first["ID"]
+
+
+def test_a_stack_does_not_start_beside_the_compose_project_with_its_volume(cluster, tmp_path):
+    one = cluster[0]
+    file = f"services: {{db: {{{SLEEPER}, volumes: ['data:/data']}}}}\nvolumes: {{data: {{}}}}"
+    write(tmp_path, {"compose.yaml": file})
+    client = plugin.with_plugin(one.api)
+    client.docker("compose", "-p", "twin", "up", "-d", cwd=tmp_path)
+    client.docker("compose", "-p", "twin", "exec", "db", "sh", "-c", "echo row >/data/table", cwd=tmp_path)
+    _, error = deploy(cluster[1], "twin", cwd=tmp_path, status=1)
+    assert 'run "docker compose -p twin down"' in error
+    assert one.docker("service", "ls", "--quiet") == ""
+    client.docker("compose", "-p", "twin", "down", cwd=tmp_path)
+    deploy(one, "twin", cwd=tmp_path)
+    assert run_in(one, "twin_db", "cat /data/table") == "row"
