@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "apps/model/git_host.h"
+#include "apps/model/git_redirect.h"
 #include "apps/tools/git_access.h"
 #include "base/api_error.h"
 #include "base/base64.h"
@@ -19,6 +20,8 @@ namespace apps {
 namespace {
 
 constexpr const char* gitProgram = "/usr/bin/git";
+constexpr const char* gitCommitPattern = "[0-9a-f]{40}|[0-9a-f]{64}";  // SHA-1 or SHA-256
+constexpr size_t sha256Digits = 64;
 constexpr uid_t nobodyUser = 65534;  // ssh does not run as a user without an account
 constexpr size_t maxGitPack = size_t{256} << 20, maxGitRead = size_t{64} << 20;
 constexpr std::chrono::seconds gitLookupTimeout(30), gitFetchTimeout(120);
@@ -79,22 +82,28 @@ class GitSession {
   // Returns the output of a command that succeeds.
   base::Task<std::string> run(std::vector<std::string> words, std::string input,
                               std::chrono::seconds timeout) {
-    base::SandboxedCommand command{
-        .words = std::move(words),
-        .environment = environment_,
-        .readable = {"/usr", "/bin", "/etc", "/etc/resolv.conf", "/dev/urandom", keys_.path()},
-        .writesFiles = true,
-        .usesNetwork = true,
-        .input = std::move(input),
-        .timeout = timeout,
-        .maxFileBytes = maxGitPack};
-    command.words.insert(command.words.begin(), gitProgram);
-    base::CommandResult result = co_await base::runSandboxed(loop_, directory_, std::move(command));
-    if (result.status == 0) co_return std::move(result.out);
-    const std::string why = result.status == base::timedOutStatus
-                                ? "it did not finish in " + std::to_string(timeout.count()) + " s"
-                                : gitComplaint(result.err);
-    throw base::ApiError(502, "cannot read " + remote_.url + ": " + why);
+    base::CommandResult result = co_await execute(commandOf(words, std::move(input), timeout));
+    co_return outputOf(std::move(result), timeout);
+  }
+
+  // Runs a command with the remote's URL and `refs` as its last arguments. Where Git must not
+  // follow redirects, this follows those that stay on the same server.
+  base::Task<std::string> runOnRemote(std::vector<std::string> words, std::vector<std::string> refs,
+                                      std::chrono::seconds timeout) {
+    constexpr int maxRedirects = 5;
+    words.insert(words.end(), {"--", remote_.url});
+    const size_t url = words.size() - 1;
+    words.insert(words.end(), refs.begin(), refs.end());
+    for (int redirects = 0; redirects <= maxRedirects; redirects++) {
+      base::CommandResult result = co_await execute(commandOf(words, "", timeout));
+      if (result.status == 0 || !RE2::PartialMatch(result.err, "returned error: 30[12378]"))
+        co_return outputOf(std::move(result), timeout);
+      const std::string location = co_await redirectOf(words[url]);
+      base::Result<std::string> target = redirectedGitUrl(words[url], location);
+      if (!target.ok()) fail(target.why());
+      words[url] = std::move(target.value());
+    }
+    fail("the server redirects too often; check the URL");
   }
 
   std::string hostKey() const {
@@ -104,6 +113,48 @@ class GitSession {
   }
 
  private:
+  [[noreturn]] void fail(const std::string& why) const {
+    throw base::ApiError(502, "cannot read " + remote_.url + ": " + why);
+  }
+
+  base::SandboxedCommand commandOf(const std::vector<std::string>& words, std::string input,
+                                   std::chrono::seconds timeout) const {
+    base::SandboxedCommand command{
+        .words = words,
+        .environment = environment_,
+        .readable = {"/usr", "/bin", "/etc", "/etc/resolv.conf", "/dev/urandom", keys_.path()},
+        .writesFiles = true,
+        .usesNetwork = true,
+        .input = std::move(input),
+        .timeout = timeout,
+        .maxFileBytes = maxGitPack};
+    command.words.insert(command.words.begin(), gitProgram);
+    return command;
+  }
+
+  base::Task<base::CommandResult> execute(base::SandboxedCommand command) {
+    return base::runSandboxed(loop_, directory_, std::move(command));
+  }
+
+  std::string outputOf(base::CommandResult result, std::chrono::seconds timeout) const {
+    if (result.status == 0) return std::move(result.out);
+    fail(result.status == base::timedOutStatus
+             ? "it did not finish in " + std::to_string(timeout.count()) + " s"
+             : gitComplaint(result.err));
+  }
+
+  // Returns the header Location, which Git shows only in its trace. The trace may contain the
+  // token, so nothing else of it leaves this function.
+  base::Task<std::string> redirectOf(std::string url) {
+    base::SandboxedCommand command = commandOf({"ls-remote", "--", url}, "", gitLookupTimeout);
+    command.environment.insert(command.environment.end(),
+                               {"GIT_TRACE_CURL=1", "GIT_TRACE_CURL_NO_DATA=1"});
+    const base::CommandResult result = co_await execute(std::move(command));
+    std::string location;
+    RE2::PartialMatch(result.err, R"((?i)<= Recv header: location: *([!-~]+))", &location);
+    co_return location;
+  }
+
   std::string sshCommand(std::string key) const {
     if (key.find("PRIVATE KEY") == key.npos)
       throw base::ApiError(400,
@@ -190,16 +241,18 @@ base::Task<std::unique_ptr<GitSession>> Git::open(GitRemote remote) const {
 
 base::Task<Git::Head> Git::resolve(GitRemote remote) {
   const std::unique_ptr<GitSession> session = co_await open(remote);
-  const bool isCommit = RE2::FullMatch(remote.ref, "[0-9a-f]{40}");
+  const bool isCommit = RE2::FullMatch(remote.ref, gitCommitPattern);
   const std::string ref = remote.ref.empty() || isCommit ? "HEAD" : remote.ref;
-  std::vector<std::string> words{"ls-remote", "--", remote.url, ref, ref + "^{}"};
-  const std::string refs = co_await session->run(words, "", gitLookupTimeout);
+  std::vector<std::string> words{"ls-remote"}, patterns{ref, ref + "^{}"};
+  const std::string refs = co_await session->runOnRemote(words, patterns, gitLookupTimeout);
   Head head{remote.ref, session->hostKey()};
   if (isCommit) co_return head;
   // The patterns also match the ends of longer names.
   for (const std::string& name :
        {ref, "refs/heads/" + ref, "refs/tags/" + ref + "^{}", "refs/tags/" + ref}) {
-    if (RE2::PartialMatch(refs, "(?m)^([0-9a-f]{40})\t" + RE2::QuoteMeta(name) + "$", &head.commit))
+    if (RE2::PartialMatch(
+            refs, std::string("(?m)^(") + gitCommitPattern + ")\t" + RE2::QuoteMeta(name) + "$",
+            &head.commit))
       co_return head;
   }
   throw base::ApiError(400, remote.url + (remote.ref.empty() ? " has no default branch"
@@ -209,10 +262,11 @@ base::Task<Git::Head> Git::resolve(GitRemote remote) {
 base::Task<GitCommit> Git::fetch(GitRemote remote, std::string id) {
   std::unique_ptr<GitSession> session = co_await open(remote);
   GitCommit commit(std::move(session));
-  std::vector<std::string> words{"init", "--quiet", "--bare", "--template="};
+  std::vector<std::string> words{"init", "--quiet", "--bare", "--template="}, refs{id};
+  if (id.size() == sha256Digits) words.emplace_back("--object-format=sha256");
   co_await commit.session_->run(words, "", gitLookupTimeout);
-  words = {"fetch", "--quiet", "--depth=1", "--no-tags", "--", remote.url, id};
-  co_await commit.session_->run(words, "", gitFetchTimeout);
+  words = {"fetch", "--quiet", "--depth=1", "--no-tags"};
+  co_await commit.session_->runOnRemote(words, refs, gitFetchTimeout);
   words = {"ls-tree", "-r", "-l", "-z", id};
   const std::string tree = co_await commit.session_->run(words, "", gitFetchTimeout);
   const RE2 entry(R"((\d+) \w+ (\w+) +(\S+)\t([^\x00]*)\x00)", RE2::Latin1);

@@ -82,9 +82,9 @@ class GitServer:
 
 
 @contextlib.contextmanager
-def git_server(host, root):
+def git_server(host, root, port=9443):
     """Serves the repositories below `root` over HTTPS, on a host of the lab."""
-    address = f"{host.address}:9443"
+    address = f"{host.address}:{port}"
     command = [*host.inside("net"), REPOSITORY / "test/git-server", root, address]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as server:
         try:
