@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "labels/text.h"
 #include "templates/answers.h"
 #include "templates/format.h"
 #include "templates/versions.h"
@@ -9,26 +10,74 @@
 namespace apps {
 namespace {
 
-std::vector<docker::FileEntry> filesWithin(const std::vector<docker::FileEntry>& sorted,
-                                           const std::string& path) {
-  std::vector<docker::FileEntry> found;
-  for (auto each = std::ranges::lower_bound(sorted, path, {}, &docker::FileEntry::path);
-       each != sorted.end() && each->path.starts_with(path); ++each) {
-    if (docker::isWithin(each->path, path)) found.push_back(*each);
+// Returns the paths in the repository for paths below the link's directory.
+std::vector<std::string> repositoryPaths(const GitCommit& commit, const GitLink& link,
+                                         std::vector<std::string> paths) {
+  for (std::string& each : paths) {
+    std::optional<std::string> path = docker::resolvePath(link.remote.directory, each);
+    if (!path || docker::filesWithin(commit.files(), *path).empty())
+      throw base::ApiError(400, labels::shown(each) + " does not exist in " + link.remote.text() +
+                                    "; with --git, paths start at the directory in the repository");
+    each = std::move(*path);
   }
-  return found;
+  return paths;
 }
 
-std::vector<std::string> composeFilesIn(const GitCommit& commit, const GitLink& link) {
-  if (link.files.empty())
-    return docker::defaultComposeFiles(link.remote.directory, [&](const std::string& path) {
-      return !filesWithin(commit.files(), path).empty();
-    });
-  std::vector<std::string> paths;
-  paths.reserve(link.files.size());
-  for (const std::string& each : link.files)
-    paths.push_back(docker::resolvePath(link.remote.directory, each).value_or(each));
-  return paths;
+docker::ProjectSearch searchCommit(const GitCommit& commit, const GitLink& link,
+                                   const Draft& draft) {
+  docker::ProjectOptions options = optionsOf(draft.stack.name, draft.content.source);
+  options.directory = link.remote.directory;
+  options.composeFiles = repositoryPaths(commit, link, link.files);
+  options.envFiles = {};
+  if (!link.envFiles.empty()) options.envFiles.named = repositoryPaths(commit, link, link.envFiles);
+  options.extra = repositoryPaths(commit, link, link.included);
+  return {std::move(options),
+          [&commit](const std::string& path) { return docker::filesWithin(commit.files(), path); }};
+}
+
+// Gives the source of a stack that is not from a template the variables and profiles of a request.
+void applyVariables(const DeployRequest& request, Source& source) {
+  const Source& given = request.source;
+  for (const auto& [name, value] : given.environment) {
+    source.environment[name] = value;
+    source.variables.erase(name);
+  }
+  for (const auto& [name, value] : given.variables) source.variables[name] = value;
+  if (request.hasProfiles) return;
+  if (given.environment.contains("COMPOSE_PROFILES") ||
+      given.variables.contains("COMPOSE_PROFILES"))
+    source.profiles.clear();
+  // The empty profile overrides COMPOSE_PROFILES only for the files with which it was given.
+  if (!given.files.empty()) std::erase(source.profiles, "");
+}
+
+// Returns whether the variables of `after` make the files of `before` refer to other paths.
+bool selectsOtherFiles(const std::string& stack, const Source& before, const Source& after) {
+  if (before.files.empty() ||
+      (before.variables == after.variables && before.environment == after.environment))
+    return false;
+  const docker::ProjectOptions old = optionsOf(stack, before);
+  docker::ProjectOptions now = old;
+  now.variables = optionsOf(stack, after).variables;
+  for (const char* name : {"COMPOSE_ENV_FILES", "COMPOSE_DISABLE_ENV_FILE"}) {
+    if (old.variables(name) != now.variables(name)) return true;
+  }
+  const docker::ProjectSearch first = docker::searchFiles(before.files, old);
+  const docker::ProjectSearch second = docker::searchFiles(before.files, now);
+  for (const char* name : {"COMPOSE_FILE", "COMPOSE_PATH_SEPARATOR"}) {
+    if (first.valueOf(name) != second.valueOf(name)) return true;
+  }
+  return first.paths() != second.paths();
+}
+
+// Compose ignores COMPOSE_PROFILES beside --profile, which this deploy has not been given.
+void warnOfKeptProfiles(const Source& source, Draft& draft) {
+  if (source.profiles.empty()) return;
+  if (docker::searchFiles(source.files, optionsOf(draft.stack.name, source))
+          .valueOf("COMPOSE_PROFILES"))
+    draft.plan.warnings.emplace_back(
+        "COMPOSE_PROFILES has no effect, because the stack keeps the profiles of an earlier "
+        "--profile; name the profiles that you want with --profile");
 }
 
 }  // namespace
@@ -64,18 +113,17 @@ base::Task<> Sources::readGit(GitLink link, Draft& draft) {
   GitCommit commit = co_await git_.fetch(link.remote, link.commit);
   Source& source = draft.content.source;
   source.files.clear();
-  source.composeFiles = composeFilesIn(commit, link);
-  if (source.composeFiles.empty())
-    throw base::ApiError(400, link.remote.text() +
-                                  " has no compose.yaml or docker-compose.yml; name the directory "
-                                  "with URL#REF:DIR, or the file with --compose-file");
-  docker::ProjectSearch search(source.composeFiles, {}, [&commit](const std::string& path) {
-    return filesWithin(commit.files(), path);
-  });
+  docker::ProjectSearch search = searchCommit(commit, link, draft);
   for (std::vector<std::string> paths; !(paths = search.next(source.files)).empty();) {
     docker::Files files = co_await commit.read(std::move(paths));
     source.files.merge(files);
   }
+  source.composeFiles = search.composeFiles();
+  source.envFiles = search.envFiles();
+  if (source.composeFiles.empty())
+    throw base::ApiError(400, link.remote.text() +
+                                  " has no compose.yaml or docker-compose.yml; name the directory "
+                                  "with URL#REF:DIR, or the file with --file");
   // Deploying an empty volume in place of the repository's files would break the service.
   if (!search.tooLarge().empty())
     throw base::ApiError(413, "with the bind mount of /" + search.tooLarge().front() +
@@ -115,6 +163,23 @@ base::Task<> Sources::readTemplate(const DeployRequest& request, Draft& draft) {
                                   " is installed; upgrade to such a version first");
 }
 
+// Changed variables refer to files that the current revision may not have.
+base::Task<> Sources::readAgain(Draft& draft) {
+  const std::optional<GitLink> link = draft.stack.git;
+  const std::string prefix = link ? link->remote.text() + "@" : "";
+  if (!link || !draft.revision.commit.starts_with(prefix)) {
+    draft.plan.warnings.push_back(
+        "the changed variables refer to other files, but this deploy has only those of revision " +
+        std::to_string(draft.stack.version()) +
+        "; deploy from the project's directory to send them");
+    co_return;
+  }
+  GitLink current = *link;
+  current.commit = draft.revision.commit.substr(prefix.size());
+  co_await readGit(std::move(current), draft);
+  draft.stack.git = link;  // after a rollback, it has a later commit than the revision
+}
+
 base::Task<docker::ComposeProject> Sources::read(const DeployRequest& request, Draft& draft) {
   Source& source = draft.content.source;
   const Source& given = request.source;
@@ -122,6 +187,7 @@ base::Task<docker::ComposeProject> Sources::read(const DeployRequest& request, D
     source = stacks_.content(draft.stack.current()).source;
     draft.redaction = redactionFor(draft.stack.current(), source);
   }
+  const Source before = source;
   draft.redaction.add(given);
   if (request.git || request.origin || !given.files.empty()) {
     if (draft.stack.git && !request.git)
@@ -130,6 +196,22 @@ base::Task<docker::ComposeProject> Sources::read(const DeployRequest& request, D
     draft.stack.git.reset();
     source.environment.clear();
   }
+  if (request.hasProfiles) source.profiles = given.profiles;
+  for (const std::string& each : request.unset) source.variables.erase(each);
+  const bool keepsFiles = !request.git && !request.origin && given.files.empty();
+  if (keepsFiles) {
+    const Revision& current = stacks_.revision(request.stack, 0);
+    draft.revision.commit = current.commit;
+    draft.revision.origin = current.origin;
+  }
+  const bool isTemplate = request.origin || draft.revision.origin;
+  if (!isTemplate) applyVariables(request, source);
+  const std::optional<GitLink>& link = request.git ? request.git : draft.stack.git;
+  // Otherwise a variable would let a member read any file of the repository with an admin's secret.
+  if (request.isRestricted && link && !link->remote.isRestricted &&
+      selectsOtherFiles(request.stack, before, source))
+    throw base::ApiError(403, "only an admin can change a variable that selects files of " +
+                                  link->remote.text() + ", because an admin has linked the stack");
   if (request.git) {
     co_await readGit(*request.git, draft);
   } else if (request.origin) {
@@ -137,15 +219,12 @@ base::Task<docker::ComposeProject> Sources::read(const DeployRequest& request, D
   } else if (!given.files.empty()) {
     source.files = given.files;
     source.composeFiles = given.composeFiles;
-  } else {
-    const Revision& current = stacks_.revision(request.stack, 0);
-    draft.revision.commit = current.commit;
-    draft.revision.origin = current.origin;
+    source.envFiles = given.envFiles;
+  } else if (!isTemplate && selectsOtherFiles(request.stack, before, source)) {
+    co_await readAgain(draft);
   }
-  if (request.hasProfiles) source.profiles = given.profiles;
-  for (const std::string& each : request.unset) source.variables.erase(each);
   docker::ComposeProject project;
-  if (draft.revision.origin) {
+  if (isTemplate) {
     const templates::Format& format = templates::formatNamed(draft.revision.origin->format);
     // After a rollback, only a later revision has the password with which its data was created.
     for (auto each = draft.stack.revisions.rbegin(); each != draft.stack.revisions.rend(); ++each) {
@@ -159,15 +238,13 @@ base::Task<docker::ComposeProject> Sources::read(const DeployRequest& request, D
                                                   given.variables, source.variables);
     project = format.render(source.files, source.variables, request.stack);
     source.composeFiles = project.composeFiles;
+    source.envFiles = {};
     Source rendered{project.files, project.composeFiles, {}, {}, {}};
     checkFiles(rendered);
   } else {
-    for (const auto& [name, value] : given.environment) {
-      source.environment[name] = value;
-      source.variables.erase(name);
-    }
-    for (const auto& [name, value] : given.variables) source.variables[name] = value;
+    if (!request.hasProfiles && !given.files.empty()) warnOfKeptProfiles(source, draft);
     project = {source.files, source.composeFiles, source.variables, source.profiles};
+    project.envFiles = source.envFiles;
     project.variables.insert(source.environment.begin(), source.environment.end());
   }
   draft.redaction = redactionFor(draft.revision, source, std::move(draft.redaction));

@@ -29,6 +29,7 @@ class Sources {
 
  private:
   base::Task<> readGit(GitLink link, Draft& draft);
+  base::Task<> readAgain(Draft& draft);
   base::Task<> readTemplate(const DeployRequest& request, Draft& draft);
 
   const Stacks& stacks_;

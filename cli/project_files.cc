@@ -5,7 +5,7 @@
 
 #include "base/base64.h"
 #include "cli/process.h"
-#include "docker/compose_project.h"
+#include "docker/project_search.h"
 
 namespace cli {
 namespace {
@@ -34,31 +34,70 @@ std::vector<docker::FileEntry> localFilesAt(const std::string& path) {
   return files;
 }
 
-}  // namespace
-
-bool writeLocalProject(Context& context, base::JsonWriter& json) {
-  const std::string here = docker::resolvePath("", projectPath(".")).value_or("");
-  const std::string piped = *docker::resolvePath(here, "stdin.yaml");
-  docker::Files files;
-  Words composeFiles, extra;
-  for (const std::string& each : context.values("compose-file")) {
-    composeFiles.push_back(each == "-" ? piped : projectPath(each));
-    files[composeFiles.back()] = readInput(each, docker::maxProjectBytes);
+// Returns the variables of --set, of the shell, and those that the stack keeps, in the order in
+// which the server applies them.
+docker::VariableLookup localVariables(const Context& context, docker::Variables kept) {
+  docker::Variables given;
+  for (const std::string& each : context.values("set")) {
+    const auto [name, value] = splitPair(each);
+    given[name] = value;
   }
-  if (composeFiles.empty())
-    composeFiles = docker::defaultComposeFiles(
-        here, [](const std::string& path) { return std::filesystem::exists("/" + path); });
-  if (composeFiles.empty()) return false;
+  for (const std::string& each : context.values("unset")) kept.erase(each);
+  return [given = std::move(given),
+          kept = std::move(kept)](const std::string& name) -> std::optional<std::string_view> {
+    if (given.contains(name)) return given.at(name);
+    if (const char* value = std::getenv(name.c_str())) return value;
+    return docker::findVariable(kept, name);
+  };
+}
+
+// Reads the files that the flags name, because they may be pipes.
+docker::ProjectOptions readNamedFiles(const Context& context, docker::Files& files) {
+  const std::string here = docker::resolvePath("", projectPath(".")).value_or("");
+  docker::ProjectOptions options{.stack = context.operands[0], .directory = here, .isLocal = true};
+  for (const std::string& each : namedComposeFiles(context)) {
+    options.composeFiles.push_back(each == "-" ? *docker::resolvePath(here, "stdin.yaml")
+                                               : projectPath(each));
+    files[options.composeFiles.back()] = readInput(each, docker::maxProjectBytes);
+  }
+  Words envFiles;
+  for (const std::string& each : context.values("env-file")) {
+    const std::string piped = "piped-" + std::to_string(envFiles.size() + 1) + ".env";
+    envFiles.push_back(std::filesystem::is_regular_file(each) ? projectPath(each)
+                                                              : *docker::resolvePath(here, piped));
+    files[envFiles.back()] = readInput(each, docker::maxProjectBytes);
+  }
+  if (!envFiles.empty()) options.envFiles.named = std::move(envFiles);
   for (const std::string& each : context.values("include")) {
     if (!std::filesystem::exists(each)) throw std::runtime_error(each + " does not exist");
-    extra.push_back(projectPath(each));
+    options.extra.push_back(projectPath(each));
   }
-  docker::ProjectSearch search(composeFiles, extra, localFilesAt);
+  return options;
+}
+
+}  // namespace
+
+Words namedComposeFiles(const Context& context) {
+  if (context.has("file") && context.has("compose-file"))
+    throw UsageError("-f and -c mean the same; use one of them for all files");
+  return context.values(context.has("file") ? "file" : "compose-file");
+}
+
+bool writeLocalProject(Context& context, docker::Variables kept, base::JsonWriter& json) {
+  docker::Files files;
+  docker::ProjectOptions options = readNamedFiles(context, files);
+  options.variables = localVariables(context, std::move(kept));
+  docker::ProjectSearch search(std::move(options), [&files](const std::string& path) {
+    if (!files.contains(path)) return localFilesAt(path);
+    return std::vector<docker::FileEntry>{{path, files.at(path).size()}};
+  });
   for (Words paths; !(paths = search.next(files)).empty();) {
     for (const std::string& each : paths) {
       if (!files.contains(each)) files[each] = readInput("/" + each, docker::maxProjectBytes);
     }
   }
+  const Words& composeFiles = search.composeFiles();
+  if (composeFiles.empty()) return false;
   for (const std::string& each : search.tooLarge())
     printWarnings(context, {"/" + each + " is not sent, because it is unreadable or exceeds the " +
                             "limit of 512 KiB in 256 files; the service does not see its content"});
@@ -72,7 +111,16 @@ bool writeLocalProject(Context& context, base::JsonWriter& json) {
     json.member(path.substr(skipped), base::toBase64(content));
   json.endObject().list("ComposeFiles");
   for (const std::string& each : composeFiles) json.value(each.substr(skipped));
-  json.endList().object("Environment");
+  json.endList();
+  // Earlier versions of droverd reject these members, so they are sent only if they are needed.
+  if (const auto& named = search.envFiles().named) {
+    json.list("EnvFiles");
+    for (const std::string& each : *named) json.value(each.substr(skipped));
+    json.endList();
+  }
+  if (const std::string& outer = search.envFiles().outer; !outer.empty())
+    json.member("OuterEnvFile", outer.substr(skipped));
+  json.object("Environment");
   for (const std::string& name : search.variables()) {
     // On the server, PWD is the project's directory.
     if (const char* value = std::getenv(name.c_str()); value && name != "PWD")

@@ -1,22 +1,82 @@
 // stack.
 
 #include <algorithm>
+#include <cstdlib>
 #include <ctime>
 #include <ostream>
 
 #include "cli/deployment.h"
 #include "cli/process.h"
 #include "cli/project_files.h"
+#include "docker/compose_project.h"
 
 namespace cli {
 namespace {
 
+std::string shellVariable(const char* name) {
+  const char* value = std::getenv(name);
+  return value ? value : "";
+}
+
+// Returns the values of a flag, or else the entries of the shell's variable that stands for it.
+Words flagOrShell(Words values, const char* variable, const std::string& separator) {
+  return values.empty() ? docker::splitComposeList(shellVariable(variable), separator) : values;
+}
+
+// The link stores what the shell selects, because the leader reads later commits without a shell.
 void writeGitSource(Context& context, base::JsonWriter& json) {
   constexpr size_t maxCertificates = size_t{64} * 1024;
   json.object("Git").member("URL", context.value("git")).member("Secret", context.value("secret"));
-  json.member("Poll", context.value("poll")).members("Files", context.values("compose-file"));
+  json.member("Poll", context.value("poll"));
+  const std::string separator = shellVariable("COMPOSE_PATH_SEPARATOR");
+  json.members("Files", flagOrShell(namedComposeFiles(context), "COMPOSE_FILE",
+                                    separator.empty() ? ":" : separator));
+  const Words envFiles = flagOrShell(context.values("env-file"), "COMPOSE_ENV_FILES", ",");
+  if (!envFiles.empty()) json.members("EnvFiles", envFiles);
+  if (context.has("include")) json.members("Include", context.values("include"));
   if (context.has("ca")) json.member("CA", readInput(context.value("ca"), maxCertificates));
   json.endObject();
+}
+
+docker::Variables keptVariables(Context& context, const std::string& stack) {
+  try {
+    return base::textMap(context.client.get(stackPath(stack) + "/files"), "Variables");
+  } catch (const ApiError& error) {
+    // A member cannot read a revision that only an admin may deploy, but can replace it.
+    if (error.status != 403) throw;
+    return {};
+  }
+}
+
+// Returns false if the deploy uses the files of the current revision.
+bool writeLocalSource(Context& context, base::JsonWriter& json) {
+  const std::string& name = context.operands[0];
+  const Response known = context.client.send({"GET", stackPath(name)});
+  const rapidjson::Document stack = base::parseJson(known.body);
+  const bool isNew = base::number(stack, "Revision") == 0;
+  // The files of this directory replace a repository or a template only if they are named.
+  const bool hasOwnSource = base::member(stack, "Git") || base::member(stack, "Template");
+  if ((!namedComposeFiles(context).empty() || !hasOwnSource) &&
+      writeLocalProject(context, isNew ? docker::Variables() : keptVariables(context, name), json))
+    return true;
+  if (isNew)
+    throw UsageError(
+        "this directory has no compose.yaml or docker-compose.yml; name a file with -f");
+  for (const char* option : {"env-file", "include"}) {
+    if (context.has(option))
+      throw UsageError(std::string("--") + option +
+                       " needs the project's files; name them with -f or --git, or use --set");
+  }
+  context.err << "Using the files of revision " << textOf(stack, "Revision") << ".\n";
+  return false;
+}
+
+// Returns the entries of the shell's COMPOSE_PROFILES, around which Compose ignores spaces.
+Words shellProfiles() {
+  std::string text = shellVariable("COMPOSE_PROFILES");
+  std::erase(text, ' ');
+  const Words profiles = docker::splitComposeList(text, ",");
+  return profiles.empty() ? Words{""} : profiles;
 }
 
 int deployStack(Context& context) {
@@ -27,21 +87,8 @@ int deployStack(Context& context) {
     if (context.has(option) && !context.has("git"))
       throw UsageError(std::string("--") + option + " needs --git");
   }
-  if (context.has("git")) {
-    writeGitSource(context, json);
-  } else {
-    // The files of this directory replace a repository or a template only if they are named.
-    const Response known = context.client.send({"GET", stackPath(name)});
-    const rapidjson::Document stack = base::parseJson(known.body);
-    const bool hasOwnSource = base::member(stack, "Git") || base::member(stack, "Template");
-    const bool hasFiles =
-        (context.has("compose-file") || !hasOwnSource) && writeLocalProject(context, json);
-    if (!hasFiles && base::number(stack, "Revision") == 0)
-      throw UsageError(
-          "this directory has no compose.yaml or docker-compose.yml; name a file with -c");
-    if (!hasFiles)
-      context.err << "Using the files of revision " << textOf(stack, "Revision") << ".\n";
-  }
+  if (context.has("git")) writeGitSource(context, json);
+  const bool sendsShell = !context.has("git") && writeLocalSource(context, json);
   json.object("Variables");
   for (const std::string& each : context.values("set")) {
     const auto [variable, value] = splitPair(each);
@@ -49,7 +96,11 @@ int deployStack(Context& context) {
   }
   for (const std::string& each : context.values("unset")) json.raw(each, "null");
   json.endObject();
-  if (context.has("profile")) json.members("Profiles", context.values("profile"));
+  if (context.has("profile")) {
+    json.members("Profiles", context.values("profile"));
+  } else if (!sendsShell && std::getenv("COMPOSE_PROFILES")) {
+    json.members("Profiles", shellProfiles());
+  }
   return deploy(context, name, json.endObject().text());
 }
 
@@ -192,10 +243,13 @@ Commands stackCommands() {
       {"stack deploy", "STACK", "Deploy a Compose project as a new revision of a stack",
        deployOptions(
            {{"--ca", "FILE", "Certificates to trust for the Git server"},
-            {"-c,--compose-file", "FILE", "Compose file, or - for stdin (default compose.yaml)",
-             true},
+            {"-c,--compose-file", "FILE", "Same as --file", true},
+            {"--env-file", "FILE",
+             "File with variables, instead of .env (default $COMPOSE_ENV_FILES)", true},
+            {"-f,--file", "FILE",
+             "Compose file, or - for stdin (default $COMPOSE_FILE, or compose.yaml)", true},
             {"--git", "URL[#REF[:DIR]]", "Deploy from a Git repository, and follow its commits"},
-            {"--include", "PATH", "Also send this file or directory", true},
+            {"--include", "PATH", "Also store this file or directory with the revision", true},
             {"--poll", "DURATION", "How often to look for commits, or off (default 1m)"},
             {"--profile", "NAME", "Enable a Compose profile; later deploys keep it", true},
             {"--secret", "NAME", "Secret with TOKEN, USER:TOKEN or an SSH key for the repository"},

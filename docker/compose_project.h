@@ -1,24 +1,33 @@
 #pragma once
 
-// A Compose project as a set of files in memory, and the search for the files that belong to one.
-// Pure.
+// A Compose project as a set of files in memory, and the paths within one. Pure.
 
 #include <cstddef>
 #include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "docker/compose_variables.h"
 
 namespace docker {
 
 // The content of files, by relative paths without "." and "..".
 using Files = std::map<std::string, std::string>;
-using Variables = std::map<std::string, std::string>;
 
 inline constexpr size_t maxProjectBytes = size_t{512} * 1024, maxProjectFiles = 256;
+
+// The files that define the variables of a project.
+struct EnvFiles {
+  // As for `docker compose --env-file`. By default, it is the .env beside the first Compose file.
+  std::optional<std::vector<std::string>> named = {};
+  // The .env of the working directory, if COMPOSE_FILE names a project in another directory.
+  // Compose reads it first, and its variables override those of the project's own .env.
+  std::string outer = {};
+  bool operator==(const EnvFiles&) const = default;
+};
 
 struct ComposeProject {
   Files files;
@@ -29,6 +38,7 @@ struct ComposeProject {
   // The one Compose file is of Rancher 1.x, and has a rancher-compose.yml beside it.
   bool isRancher = false;
   std::vector<std::string> warnings = {};  // for the plan
+  EnvFiles envFiles = {};
 };
 
 struct FileEntry {
@@ -49,38 +59,13 @@ bool isWithin(std::string_view path, std::string_view directory);
 std::vector<std::string> defaultComposeFiles(const std::string& directory,
                                              const std::function<bool(const std::string&)>& exists);
 
-// Finds the files that Compose files refer to. The caller reads what next() returns and calls it
-// again, until it returns nothing. A path that contains a variable is not found.
-class ProjectSearch {
- public:
-  // Returns the regular file with this path, or those below it. It may stop after more than
-  // maxProjectFiles.
-  using List = std::function<std::vector<FileEntry>(const std::string& path)>;
-  // `extra` are further files and directories to include.
-  ProjectSearch(std::vector<std::string> composeFiles, std::vector<std::string> extra, List list);
+// Returns the entries of a list, sorted by path, that are `path` or are below it.
+std::vector<FileEntry> filesWithin(const std::vector<FileEntry>& sorted, const std::string& path);
 
-  // Throws base::ApiError if the project is too large.
-  std::vector<std::string> next(const Files& read);
-
-  // The variables that the files may take from the environment.
-  const std::set<std::string>& variables() const { return variables_; }
-  // The sources of bind mounts that were left out, because they exceed the limits.
-  const std::vector<std::string>& tooLarge() const { return tooLarge_; }
-
- private:
-  struct Document {
-    std::string path, directory;  // relative paths in it start at `directory`
-  };
-  void scan(const Document& document, const std::string& text);
-  void addDocument(const std::string& directory, std::string_view path, bool isIncluded);
-  bool add(const std::string& path);
-  void require(const std::string& directory, std::string_view path);
-
-  List list_;
-  std::vector<Document> unscanned_;
-  std::set<std::string> documents_, found_, variables_;
-  std::vector<std::string> binds_, unread_, tooLarge_;
-  size_t bytes_ = 0;
-};
+// Returns the name that Compose accepts for the project of a stack.
+std::string composeProjectName(std::string_view stack);
+// Splits the value of a variable such as COMPOSE_FILE at a separator that is not empty. Omits empty
+// entries.
+std::vector<std::string> splitComposeList(std::string_view text, std::string_view separator);
 
 }  // namespace docker

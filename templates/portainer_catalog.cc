@@ -7,6 +7,7 @@
 
 #include "base/api_error.h"
 #include "base/json.h"
+#include "docker/project_search.h"
 #include "labels/text.h"
 #include "templates/format.h"
 #include "templates/importing.h"
@@ -53,7 +54,7 @@ std::string ownRepository(std::span<const rapidjson::Value> entries, const docke
 }
 
 docker::Files projectFiles(const std::string& stackFile, const docker::Files& catalog) {
-  docker::ProjectSearch search({stackFile}, {}, [&](const std::string& path) {
+  docker::ProjectSearch search({.composeFiles = {stackFile}}, [&](const std::string& path) {
     std::vector<docker::FileEntry> entries;
     for (auto file = catalog.lower_bound(path);
          file != catalog.end() && file->first.starts_with(path) &&

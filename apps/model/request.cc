@@ -60,10 +60,14 @@ GitLink readGitLink(const Json& json, const std::string& author) {
                       {"CA", text},
                       {"HostKey", text},
                       {"Poll", text},
-                      {"Files", rapidjson::kArrayType}});
+                      {"Files", rapidjson::kArrayType},
+                      {"EnvFiles", rapidjson::kArrayType},
+                      {"Include", rapidjson::kArrayType}});
   GitLink link;
   link.remote = readGitRemote(json);
   link.files = base::texts(json, "Files");
+  link.envFiles = base::texts(json, "EnvFiles");
+  link.included = base::texts(json, "Include");
   link.author = author;
   if (const std::string_view poll = base::text(json, "Poll"); !poll.empty()) {
     const auto interval = labels::parseLongDuration(poll == "off" ? "0" : poll);
@@ -80,6 +84,8 @@ void readDeployBody(const Json& json, DeployRequest& request) {
   checkMembers(json, {{"Files", object},
                       {"BinaryFiles", object},
                       {"ComposeFiles", rapidjson::kArrayType},
+                      {"EnvFiles", rapidjson::kArrayType},
+                      {"OuterEnvFile", text},
                       {"Git", object},
                       {"Template", object},
                       {"Variables", object},
@@ -92,7 +98,6 @@ void readDeployBody(const Json& json, DeployRequest& request) {
   if (hasFiles + at(json, "Git").IsObject() + at(json, "Template").IsObject() > 1)
     refuseRequest("give only one of Files, Git and Template");
   request.source = readSource(json);
-  if (hasFiles) checkFiles(request.source);
   for (const auto& [name, value] : membersOf(at(json, "Variables"))) {
     if (!value->IsNull()) continue;
     request.unset.insert(name);
@@ -100,6 +105,9 @@ void readDeployBody(const Json& json, DeployRequest& request) {
   }
   checkVariables(request.source.variables, maxVariableBytes);
   checkVariables(request.source.environment, maxVariableBytes);
+  if (hasFiles) checkFiles(request.source);
+  if (!hasFiles && request.source.envFiles != docker::EnvFiles())
+    refuseRequest("EnvFiles and OuterEnvFile need Files; for a repository, use Git.EnvFiles");
   request.hasProfiles = at(json, "Profiles").IsArray();
   if (at(json, "Git").IsObject()) request.git = readGitLink(at(json, "Git"), request.author);
   if (request.git) request.git->remote.isRestricted = request.isRestricted;
@@ -155,6 +163,16 @@ DeployRequest readDeployRequest(const catalog::ApiRequest& given) {
   return request;
 }
 
+docker::ProjectOptions optionsOf(const std::string& stack, const Source& source) {
+  docker::ProjectOptions options{
+      .stack = stack, .composeFiles = source.composeFiles, .envFiles = source.envFiles};
+  options.variables = [&source](const std::string& name) {
+    const std::optional<std::string_view> value = docker::findVariable(source.variables, name);
+    return value ? value : docker::findVariable(source.environment, name);
+  };
+  return options;
+}
+
 void checkFiles(Source& source) {
   size_t bytes = 0;
   for (const auto& [path, content] : source.files) {
@@ -169,9 +187,11 @@ void checkFiles(Source& source) {
   }
   if (bytes > docker::maxProjectBytes || source.files.size() > docker::maxProjectFiles)
     throw base::ApiError(413, "the stack exceeds the limit of 512 KiB in 256 files");
-  if (source.composeFiles.empty())
-    source.composeFiles = docker::defaultComposeFiles(
-        "", [&source](const std::string& path) { return source.files.contains(path); });
+  if (source.composeFiles.empty()) {
+    const docker::ProjectSearch search = docker::searchFiles(source.files, optionsOf("", source));
+    source.composeFiles = search.composeFiles();
+    source.envFiles = search.envFiles();
+  }
   if (source.composeFiles.empty())
     refuseRequest("there is no compose.yaml or docker-compose.yml; name the Compose file");
   for (const std::string& each : source.composeFiles) {

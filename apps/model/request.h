@@ -8,6 +8,7 @@
 
 #include "apps/model/stack.h"
 #include "catalog/api_routes.h"
+#include "docker/project_search.h"
 
 namespace apps {
 
@@ -36,7 +37,10 @@ DeployRequest readDeployRequest(const catalog::ApiRequest& request);
 // Returns a parameter that names a revision.
 std::optional<uint64_t> revisionParameter(const docker::Query& query, const std::string& name);
 
-// Checks the paths and sizes of the files, and fills in the default Compose files.
+// Returns the options for a search in the source's files. The source must outlive them.
+docker::ProjectOptions optionsOf(const std::string& stack, const Source& source);
+// Checks the paths and sizes of the files. If no Compose files are named, it selects them as
+// Compose does.
 void checkFiles(Source& source);
 
 }  // namespace apps

@@ -119,12 +119,16 @@ void writeSource(base::JsonWriter& json, const Source& source) {
   json.members("Files", texts).members("BinaryFiles", binaries);
   json.members("ComposeFiles", source.composeFiles).members("Profiles", source.profiles);
   json.members("Variables", source.variables).members("Environment", source.environment);
+  if (source.envFiles.named) json.members("EnvFiles", *source.envFiles.named);
+  if (!source.envFiles.outer.empty()) json.member("OuterEnvFile", source.envFiles.outer);
 }
 
 Source readSource(const rapidjson::Value& json) {
   Source source{base::textMap(json, "Files"), base::texts(json, "ComposeFiles"),
                 base::texts(json, "Profiles"), textMembers(at(json, "Variables")),
                 textMembers(at(json, "Environment"))};
+  if (at(json, "EnvFiles").IsArray()) source.envFiles.named = base::texts(json, "EnvFiles");
+  source.envFiles.outer = base::text(json, "OuterEnvFile");
   for (const auto& [path, encoded] : base::textMap(json, "BinaryFiles")) {
     std::optional<std::string> content = base::fromBase64(encoded);
     if (!content) throw base::ApiError(400, "BinaryFiles: " + path + " is not valid base64");
@@ -133,12 +137,19 @@ Source readSource(const rapidjson::Value& json) {
   return source;
 }
 
+void writeGitFiles(base::JsonWriter& json, const GitLink& link) {
+  json.members("Files", link.files);
+  if (!link.envFiles.empty()) json.members("EnvFiles", link.envFiles);
+  if (!link.included.empty()) json.members("Include", link.included);
+}
+
 std::string encode(const Stack& stack) {
   base::JsonWriter json;
   json.object().member("Name", stack.name).members("RegistryAuth", stack.registryAuth);
   if (const auto& git = stack.git) {
     writeGitRemote(json.object("Git"), git->remote);
-    json.members("Files", git->files).member("Poll", git->poll.count());
+    writeGitFiles(json, *git);
+    json.member("Poll", git->poll.count());
     json.member("Author", git->author).member("Commit", git->commit);
     if (git->isRestricted) json.member("RestrictsCommits", true);
     json.member("Error", git->error).endObject();
@@ -163,7 +174,9 @@ std::optional<Stack> decodeStack(std::string_view id, std::string_view text) {
                  member["Author"],
                  member["Commit"],
                  member["Error"],
-                 base::isTrue(git, "RestrictsCommits")};
+                 base::isTrue(git, "RestrictsCommits"),
+                 base::texts(git, "EnvFiles"),
+                 base::texts(git, "Include")};
   }
   return stack;
 }

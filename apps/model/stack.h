@@ -23,6 +23,7 @@ struct Source {
   std::vector<std::string> composeFiles, profiles;
   docker::Variables variables;    // kept for later deploys
   docker::Variables environment;  // from the client's shell, for these files only
+  docker::EnvFiles envFiles = {};
   bool operator==(const Source&) const = default;
 };
 
@@ -62,6 +63,8 @@ struct GitLink {
   std::string error;   // of the last sync
   // A non-admin has linked the stack or set its variables, so commits get the rights of a member.
   bool isRestricted = false;
+  // Below the remote's directory, as for --env-file and --include.
+  std::vector<std::string> envFiles = {}, included = {};
 };
 
 inline constexpr size_t maxRevisions = 10;
@@ -91,10 +94,12 @@ std::string encode(const Content& content);
 std::optional<Stack> decodeStack(std::string_view id, std::string_view json);
 std::optional<Content> decodeContent(std::string_view json);
 
-// The members Files, BinaryFiles, ComposeFiles, Profiles, Variables and Environment, which requests
-// and responses share with the stored form.
+// The members Files, BinaryFiles, ComposeFiles, EnvFiles, OuterEnvFile, Profiles, Variables and
+// Environment, which requests and responses share with the stored form.
 void writeSource(base::JsonWriter& json, const Source& source);
 Source readSource(const rapidjson::Value& json);
+// Writes the members Files, EnvFiles and Include of a link.
+void writeGitFiles(base::JsonWriter& json, const GitLink& link);
 
 inline constexpr catalog::ObjectKind<Stack> stackKind{
     "stack/", [](std::string_view id, const auto& stored) { return decodeStack(id, stored.value); },

@@ -5,12 +5,14 @@
 
 #include <algorithm>
 
+#include "apps/model/compose_errors.h"
 #include "apps/model/json_edit.h"
 #include "apps/model/mapping.h"
 #include "apps/tools/shipped_files.h"
 #include "base/api_error.h"
 #include "base/sandbox.h"
 #include "base/yaml_tree.h"
+#include "docker/project_search.h"
 #include "labels/text.h"
 
 namespace apps {
@@ -69,7 +71,7 @@ std::vector<std::string> warningsOfRun(const std::string& name, const base::Comm
     throw base::ApiError(400, name + " did not finish reading the files in 10 s");
   std::vector<std::string> warnings;
   std::string error, output = result.err.substr(0, 16'000);
-  RE2::GlobalReplace(&output, RE2::QuoteMeta(directory) + "/(project/)?", "");
+  RE2::GlobalReplace(&output, RE2::QuoteMeta(directory) + "/(project/|env/)?", "");
   for (const labels::Part& each : labels::parts(output, '\n')) {
     std::string line(each.text), message;
     if (RE2::FullMatch(line, R"(time=\S+ level=\w+ msg=("(?:[^"\\]|\\.)*").*)", &message)) {
@@ -116,16 +118,58 @@ base::Task<std::vector<std::string>> convertRancherFiles(base::Loop& loop,
 }
 
 // Variables go through files, so that none of them can affect the program itself. They come both
-// before the project's .env file, which may use them, and after it, which they override.
+// before the project's env files, which may use them, and after those, which they override. Within
+// a file, Compose would use an overridden value, so it gets copies without those assignments.
 std::vector<std::string> envFileOptions(const base::SandboxDirectory& directory,
-                                        const docker::ComposeProject& project) {
+                                        const docker::ComposeProject& project,
+                                        const docker::EnvFiles& selected) {
   const std::string text = envFileOf(project.variables);
   const std::string own =
       *docker::resolvePath(docker::directoryOf(project.composeFiles.front()), ".env");
-  if (!project.files.contains(own)) directory.write("project/" + own, text);
-  const std::string variables = directory.write("variables.env", "PWD=.\n" + text);
-  return {"--env-file=" + variables, "--env-file=" + directory.path() + "/project/" + own,
-          "--env-file=" + variables};
+  if (std::ranges::none_of(project.files,
+                           [&](const auto& each) { return docker::isWithin(each.first, own); }))
+    directory.write("project/" + own, text);
+  const std::string variables = "--env-file=" + directory.write("variables.env", "PWD=.\n" + text);
+  std::vector<std::string> options{variables};
+  docker::Variables overriding = project.variables;
+  overriding.emplace("PWD", ".");
+  auto add = [&](const std::string& path) {
+    options.push_back("--env-file=" +
+                      directory.write("env/" + path,
+                                      docker::hideAssignments(project.files.at(path), overriding)));
+  };
+  if (!selected.outer.empty()) {
+    add(selected.outer);
+    // Only the names matter here, and Compose reports an invalid file.
+    static_cast<void>(docker::readEnvFile(project.files.at(selected.outer),
+                                          docker::ProjectOptions().variables, overriding));
+  }
+  for (const std::string& each : selected.named.value_or(std::vector{own})) {
+    if (project.files.contains(each)) add(each);
+  }
+  options.push_back(variables);
+  return options;
+}
+
+docker::ProjectSearch searchProject(const std::string& stack,
+                                    const docker::ComposeProject& project) {
+  docker::ProjectOptions options{
+      .stack = stack, .composeFiles = project.composeFiles, .envFiles = project.envFiles};
+  options.variables = [&project](const std::string& name) {
+    return docker::findVariable(project.variables, name);
+  };
+  return docker::searchFiles(project.files, std::move(options));
+}
+
+// Returns an empty string if Compose does not tell its version.
+base::Task<std::string> composeVersion(base::Loop& loop, const base::SandboxDirectory& directory,
+                                       std::string program) {
+  base::SandboxedCommand command{.words = {std::move(program), "version", "--short"}};
+  const base::CommandResult result =
+      co_await base::runSandboxed(loop, directory, std::move(command));
+  std::string version;
+  RE2::PartialMatch(result.out, R"(^v?([\w.+~-]{1,40}))", &version);
+  co_return version;
 }
 
 // Compose does not print the content of a secret that comes from a variable. This further Compose
@@ -152,9 +196,11 @@ std::string lookupFileOf(const docker::ComposeProject& project) {
 base::Task<LoadedProject> loadProject(base::Loop& loop, std::string program, std::string stack,
                                       const docker::ComposeProject& project) {
   refuseYamlBombs(project);
-  const std::string name = projectNameOf(stack);
+  const std::string name = docker::composeProjectName(stack);
+  const docker::ProjectSearch search = searchProject(stack, project);
+  program = findCompose(std::move(program));
   base::SandboxedCommand command{
-      .words = {findCompose(std::move(program)), "--project-name=" + name},
+      .words = {program, "--project-name=" + name},
       .environment = {"COMPOSE_EXPERIMENTAL_GIT_REMOTE=0", "COMPOSE_EXPERIMENTAL_OCI_REMOTE=0"},
       .workingDirectory = docker::directoryOf("project/" + project.composeFiles.front())};
   // In memory, because the files may contain secrets.
@@ -164,15 +210,26 @@ base::Task<LoadedProject> loadProject(base::Loop& loop, std::string program, std
   if (project.isRancher)
     loaded.warnings = co_await convertRancherFiles(loop, directory, project, name);
   std::vector<std::string>& words = command.words;
-  for (std::string& each : envFileOptions(directory, project)) words.push_back(std::move(each));
+  for (std::string& each : envFileOptions(directory, project, search.envFiles()))
+    words.push_back(std::move(each));
   for (const std::string& each : project.composeFiles)
     words.push_back("--file=" + directory.path() + "/project/" + each);
   for (const std::string& each : project.profiles) words.push_back("--profile=" + each);
   words.push_back("--file=" + directory.write("values.json", lookupFileOf(project)));
   words.insert(words.end(), {"config", "--format=json", "--no-path-resolution"});
   base::CommandResult result = co_await base::runSandboxed(loop, directory, std::move(command));
-  for (std::string& each : warningsOfRun("Compose", result, directory.path()))
-    loaded.warnings.push_back(std::move(each));
+  std::string version;
+  if (result.status != 0 && mayNeedNewerCompose(result.err))
+    version = co_await composeVersion(loop, directory, program);
+  try {
+    for (std::string& each : warningsOfRun("Compose", result, directory.path()))
+      loaded.warnings.push_back(std::move(each));
+  } catch (const base::ApiError& error) {
+    throw base::ApiError(
+        error.status(),
+        withComposeVersion(withYamlFile(error.what(), project.files, search.documents()), version));
+  }
+  loaded.warnings.insert(loaded.warnings.end(), search.warnings().begin(), search.warnings().end());
   if (!base::hasLandlock())
     loaded.warnings.emplace_back(
         "this node's kernel has no Landlock, so Compose can read its world-readable files");

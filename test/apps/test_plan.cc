@@ -105,3 +105,19 @@ Test(stack, the_stored_forms_stay_readable) {
   cr_expect(encode(decodeContent(content).value()) == content);
   cr_expect(decodeContent(content)->specs.secrets.at("s").content == "x");
 }
+
+Test(stack, the_selected_env_files_are_stored) {
+  Content content;
+  for (const docker::EnvFiles& each :
+       {docker::EnvFiles(), docker::EnvFiles{.named = std::vector<std::string>()},
+        docker::EnvFiles{.named = std::vector<std::string>{"b.env", "a.env"}},
+        docker::EnvFiles{.outer = ".env"}}) {
+    content.source.envFiles = each;
+    cr_expect(decodeContent(encode(content))->source.envFiles == each);
+  }
+  Stack stack{"id", "shop", {Revision()}, GitLink(), {}};
+  stack.git->envFiles = {"prod.env"};
+  stack.git->included = {"conf"};
+  const GitLink link = decodeStack("id", encode(stack))->git.value();
+  cr_expect(link.envFiles == stack.git->envFiles && link.included == stack.git->included);
+}

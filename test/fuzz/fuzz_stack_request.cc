@@ -11,10 +11,11 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string text(reinterpret_cast<const char*>(data), size);
   auto requireInside = [](const std::string& path) {
     fuzz::require(!path.starts_with('/') && ("/" + path + "/").find("/../") == std::string::npos);
-    return std::vector<docker::FileEntry>();
   };
-  docker::ProjectSearch({"a/compose.yaml"}, {}, requireInside).next({{"a/compose.yaml", text}});
   try {
+    const docker::Files files{{"a/compose.yaml", text}, {"a/.env", "UP=../..\nROOT=/\n"}};
+    const docker::ProjectSearch search = docker::searchFiles(files, {.directory = "a"});
+    for (const std::string& each : search.paths()) requireInside(each);
     const apps::DeployRequest request = apps::readDeployRequest({{}, "st", {}, text});
     for (const auto& each : request.source.files) requireInside(each.first);
     if (request.git) fuzz::require(!request.git->remote.url.starts_with('-'));

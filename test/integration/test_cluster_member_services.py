@@ -430,6 +430,17 @@ def test_a_members_git_stack_is_judged_at_each_commit(cluster, member, tmp_path)
         await_revision(one, "site", 2)
 
 
+def test_a_members_variable_selects_no_file_of_an_admins_repository(one, member, tmp_path):
+    with git_server(one.host, tmp_path) as git:
+        git.commit("site", {"compose.yaml": f"services: {{app: {{{SLEEPER}, env_file: '${{STAGE:-dev}}.env'}}}}",
+                            "dev.env": "A=dev", "prod.env": "A=prod", "prod.yaml": "services: {}"})
+        deploy(one, "site", "--git", git.url("site"), "--ca", git.ca, "--poll=off")
+        for variables in ({"STAGE": "prod"}, {"COMPOSE_ENV_FILES": "prod.env"}, {"COMPOSE_FILE": "prod.yaml"}):
+            for verb in ("deploy", "sync"):
+                refused(member.api.post(f"/drover/stacks/site/{verb}", {"Variables": variables}), "selects files")
+        assert plan(member, "site", {"Variables": {"OTHER": "1"}}).status == 200
+
+
 def test_a_member_restores_a_snapshot_although_the_workers_image_was_replaced(cluster, member):
     member.docker("run", "--rm", "--volume=notes:/d", "busybox", "sh", "-c", "echo kept >/d/f")
     plugin.run(member, "volume", "snapshot", "notes", timeout=240)
