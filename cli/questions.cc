@@ -33,8 +33,9 @@ std::string answerHint(const Json& question) {
 bool looksLikeAnswer(const Json& question, const std::string& answer) {
   const std::string type = textOf(question, "Type");
   if (type == "boolean")
-    return std::ranges::count(Words{"y", "n", "Y", "N", "yes", "no", "true", "false"}, answer) > 0;
-  if (type == "enum") return std::ranges::count(base::texts(question, "Options"), answer) > 0;
+    return std::ranges::count(Words{"y", "n", "yes", "no", "true", "false"}, lowerCase(answer)) > 0;
+  if (type == "enum")
+    return std::ranges::count(base::texts(question, "Options"), lowerCase(answer), lowerCase) > 0;
   if (type == "hostname") return answer.find_first_of(" ,:/") == answer.npos;
   if (type != "int") return true;
   const std::optional<int64_t> number = parseInteger(answer);

@@ -4,7 +4,6 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
 #include <set>
 #include <stdexcept>
@@ -14,6 +13,7 @@
 #include "base/spelling.h"
 #include "base/utf8.h"
 #include "base/wall_clock.h"
+#include "labels/text.h"
 
 namespace templates {
 namespace {
@@ -30,8 +30,8 @@ std::optional<int64_t> parseAnswerInteger(std::string_view text) {
   return number;
 }
 
-std::optional<bool> parseAnswerBoolean(std::string text) {
-  for (char& each : text) each = static_cast<char>(std::tolower(static_cast<unsigned char>(each)));
+std::optional<bool> parseAnswerBoolean(std::string_view answer) {
+  const std::string text = labels::lowered(answer);
   for (const char* each : {"true", "yes", "y", "on", "1"}) {
     if (text == each) return true;
   }
@@ -269,6 +269,14 @@ std::string generateAnswer(const Question& question) {
   return {};
 }
 
+// Returns the option that differs from the answer only in case, if there is exactly one.
+std::string spelledAsOption(const Question& question, const std::string& answer) {
+  const std::string wanted = labels::lowered(answer);
+  auto matches = [&wanted](const std::string& option) { return labels::lowered(option) == wanted; };
+  if (std::ranges::count_if(question.options, matches) != 1) return answer;
+  return *std::ranges::find_if(question.options, matches);
+}
+
 std::string chooseAnswer(const Question& question, const Answers& given, const Answers& previous) {
   const bool isGenerated = question.generator != Question::Generator::none;
   const auto now = given.find(question.variable), before = previous.find(question.variable);
@@ -283,6 +291,7 @@ std::string chooseAnswer(const Question& question, const Answers& given, const A
   } else {
     answer = question.defaultAnswer.empty() ? generateAnswer(question) : question.defaultAnswer;
   }
+  answer = spelledAsOption(question, answer);
   const std::string fault = answer.empty() ? "" : answerFault(question, answer);
   if (!fault.empty()) throw base::ApiError(400, subject + question.variable + " " + fault + remedy);
   if (question.type == Question::Type::boolean)

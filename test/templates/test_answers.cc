@@ -48,6 +48,10 @@ Test(answers, are_checked_by_type) {
       {"type: boolean", "0", "false"},
       {"type: boolean", "maybe", "error: the answer to A must be true or false"},
       {"type: enum, options: [x, y]", "z", "error: the answer to A must be one of x, y"},
+      {"type: enum, options: [redirect, 'true']", "True", "true"},
+      {"type: enum, options: [redirect, 'true']", "Redirect", "redirect"},
+      {"type: enum, options: [mb, MB]", "MB", "MB"},
+      {"type: enum, options: [mb, MB]", "Mb", "error: the answer to A must be one of mb, MB"},
       {"type: hostname", "a-1.example.com", "a-1.example.com"},
       {"type: hostname", "a.example,b.example", "error: the answer to A must be a host name"},
       {"required: true, default: x", "", "error: an answer is required for A"}};
