@@ -12,6 +12,8 @@
 #include <unordered_map>
 #include <utility>
 
+#include "base/text_file.h"
+
 namespace base {
 
 namespace {
@@ -247,7 +249,7 @@ class Reader {
 }  // namespace
 
 YamlFile parseYaml(std::string_view text, std::string_view file) {
-  return Reader(text, file).read();
+  return Reader(decodeTextFile(text), file).read();
 }
 
 YamlFile loadYaml(const std::string& file) {

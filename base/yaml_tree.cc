@@ -9,6 +9,8 @@
 #include <set>
 #include <utility>
 
+#include "base/text_file.h"
+
 namespace base {
 namespace {
 
@@ -191,10 +193,9 @@ std::optional<YamlNode> parseYamlTree(std::string_view text) {
 
 Result<std::vector<YamlNode>> parseYamlDocuments(std::string_view text) {
   constexpr int maxDepth = 64;
-  constexpr std::string_view byteOrderMark = "\xEF\xBB\xBF";
-  if (text.starts_with(byteOrderMark)) text.remove_prefix(byteOrderMark.size());
+  const std::string decoded = decodeTextFile(text);
   try {
-    TreeReader reader(text, maxDepth, true);
+    TreeReader reader(decoded, maxDepth, true);
     std::vector<YamlNode> documents;
     while (std::optional<YamlNode> each = reader.nextDocument())
       documents.push_back(std::move(*each));

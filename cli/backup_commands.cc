@@ -18,15 +18,8 @@ constexpr Option credentialsOption{
 constexpr Option hostKeyOption{"--host-key", "KEY",
                                "The server's public key, as from ssh-keyscan (required for SFTP)"};
 
-// Returns the text of a file without a byte order mark. Windows PowerShell redirects output as
-// UTF-16, which is ASCII with a zero byte for each character.
 std::string readBackupInput(const std::string& path, const std::string& content) {
-  std::string text = readInput(path, maxBackupInput);
-  if (text.starts_with("\xef\xbb\xbf")) {
-    text.erase(0, 3);
-  } else if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
-    std::erase(text.erase(0, 2), '\0');
-  }
+  std::string text = readTextInput(path, maxBackupInput);
   if (text.find_first_not_of(" \t\r\n") == text.npos)
     throw std::runtime_error((path == "-" ? "stdin" : path) + " is empty; expected " + content);
   return text;

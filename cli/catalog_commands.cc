@@ -35,7 +35,7 @@ int addCatalog(Context& context) {
   base::JsonWriter json;
   json.object().member("Name", context.operands[0]).member("URL", context.operands[1]);
   if (context.has("secret")) json.member("Secret", context.value("secret"));
-  if (context.has("ca")) json.member("CA", readInput(context.value("ca"), size_t{32} * 1024));
+  if (context.has("ca")) json.member("CA", readTextInput(context.value("ca"), size_t{32} * 1024));
   rapidjson::Document added;
   {
     const Progress progress(context, "Fetching the catalog");

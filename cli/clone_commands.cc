@@ -31,7 +31,7 @@ void setPath(rapidjson::Document& document, std::initializer_list<const char*> p
 
 rapidjson::Document patchOf(const Context& context, std::initializer_list<const char*> imagePath) {
   const std::string text =
-      context.has("patch") ? readInput(context.value("patch"), maxPatch) : "{}";
+      context.has("patch") ? readTextInput(context.value("patch"), maxPatch) : "{}";
   rapidjson::Document patch;
   if (patch.Parse<rapidjson::kParseIterativeFlag>(text.data(), text.size()).HasParseError() ||
       !patch.IsObject())

@@ -10,6 +10,8 @@
 #include <filesystem>
 #include <system_error>
 
+#include "base/text_file.h"
+
 namespace cli {
 namespace {
 
@@ -110,6 +112,10 @@ std::string readInput(const std::string& path, size_t limit) {
     if (got > 0) content.append(buffer, static_cast<size_t>(got));
   }
   throw std::runtime_error(path + " is larger than " + std::to_string(limit / 1024) + " KiB");
+}
+
+std::string readTextInput(const std::string& path, size_t limit) {
+  return base::decodeTextFile(readInput(path, limit));
 }
 
 }  // namespace cli

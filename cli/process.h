@@ -65,5 +65,7 @@ class TemporaryDirectory {
 
 // Returns the content of a file, or of stdin for "-". Throws if it is larger than `limit` bytes.
 std::string readInput(const std::string& path, size_t limit);
+// The same for a file that a person has written: the result is in UTF-8, without a byte order mark.
+std::string readTextInput(const std::string& path, size_t limit);
 
 }  // namespace cli

@@ -13,7 +13,7 @@ constexpr size_t maxProviderFile = 64 * 1024;  // bytes
 int postProvider(Context& context, const std::string& path) {
   base::JsonWriter json;
   json.object().member("Name", context.operands[0]);
-  json.member("File", readInput(requiredOption(context, "file"), maxProviderFile)).endObject();
+  json.member("File", readTextInput(requiredOption(context, "file"), maxProviderFile)).endObject();
   const rapidjson::Document provider = context.client.post(path, json.text());
   if (printedAsJson(context, provider)) return exitSuccess;
   context.out << printable(textOf(provider, "Name")) << "\n";

@@ -34,7 +34,7 @@ void writeGitSource(Context& context, base::JsonWriter& json) {
   const Words envFiles = flagOrShell(context.values("env-file"), "COMPOSE_ENV_FILES", ",");
   if (!envFiles.empty()) json.members("EnvFiles", envFiles);
   if (context.has("include")) json.members("Include", context.values("include"));
-  if (context.has("ca")) json.member("CA", readInput(context.value("ca"), maxCertificates));
+  if (context.has("ca")) json.member("CA", readTextInput(context.value("ca"), maxCertificates));
   json.endObject();
 }
 

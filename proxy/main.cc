@@ -12,12 +12,14 @@
 #include <iostream>
 #include <optional>
 #include <set>
+#include <sstream>
 #include <utility>
 
 #include "base/kept_sockets.h"
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/resident_memory.h"
+#include "base/text_file.h"
 #include "cli/cli.h"
 #include "cluster/agent/agent.h"
 #include "dns/redirect.h"
@@ -70,9 +72,9 @@ cluster::AgentOptions agentOptions(const Config& config) {
 
 // The token that stands in a file, without what is around it.
 std::string readToken(const std::string& path) {
-  std::ifstream file(path);
-  std::string token;
-  file >> token;
+  std::string start(4096, '\0'), token;
+  start.resize(std::ifstream(path).read(start.data(), std::ssize(start)).gcount());
+  std::istringstream(base::decodeTextFile(start)) >> token;
   if (token.empty()) throw std::runtime_error("there is no join token in " + path);
   return token;
 }

@@ -13,6 +13,7 @@
 #include "base/api_error.h"
 #include "base/base64.h"
 #include "base/sandbox.h"
+#include "base/text_file.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
 
@@ -235,8 +236,8 @@ base::Task<std::unique_ptr<GitSession>> Git::open(GitRemote remote) const {
   if (!remote.secret.empty() && !secret)
     throw base::ApiError(400, "the secret for " + remote.url +
                                   " does not exist; create it with \"docker secret create\"");
-  co_return std::make_unique<GitSession>(loop_, remote, secret ? services::dataOf(*secret) : "",
-                                         address);
+  co_return std::make_unique<GitSession>(
+      loop_, remote, secret ? base::decodeTextFile(services::dataOf(*secret)) : "", address);
 }
 
 base::Task<Git::Head> Git::resolve(GitRemote remote) {
