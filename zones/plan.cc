@@ -106,6 +106,11 @@ std::string conflictOf(const NameEntry& entry, const Existing& existing) {
   return {};
 }
 
+bool isUpToDate(const RecordSet& existing, const RecordSet& wanted) {
+  return existing.type == wanted.type && existing.values == wanted.values && !existing.isOutdated &&
+         (existing.ttl == 0 || existing.ttl == wanted.ttl);
+}
+
 RecordSets concatenated(RecordSets first, const RecordSets& second) {
   first.insert(first.end(), second.begin(), second.end());
   return first;
@@ -159,7 +164,7 @@ Plan planZone(const Zone& zone, const std::string& owner, const WantedNames& wan
     } else if (!existing.isOwned && count++ >= maxNames) {
       entry = {name, "withheld", "a zone can have at most 1000 names; use a wildcard",
                each.sources};
-    } else if (entry.records != existing.addresses) {
+    } else if (!std::ranges::equal(existing.addresses, entry.records, isUpToDate)) {
       entry.state = "pending";
       const RecordSets ownership =
           existing.isOwned ? existing.ownership

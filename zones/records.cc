@@ -14,6 +14,7 @@ void add(Listing& listing, RecordSet set) {
     sets.push_back(std::move(set));
   } else {
     same->values.merge(set.values);
+    same->isOutdated |= set.isOutdated;
   }
 }
 
@@ -30,7 +31,9 @@ void writeRecords(base::JsonWriter& json, const char* member, const RecordSets& 
   json.list(member);
   for (const RecordSet& each : sets) {
     json.object().member("Name", each.name).member("Type", each.type).member("TTL", each.ttl);
-    json.members("Values", std::vector(each.values.begin(), each.values.end())).endObject();
+    json.members("Values", std::vector(each.values.begin(), each.values.end()));
+    if (each.isOutdated) json.member("Outdated", true);
+    json.endObject();
   }
   json.endList();
 }
@@ -44,7 +47,8 @@ RecordSets readRecords(const rapidjson::Value& object) {
     RecordSet set{labels::lowered(base::text(each, "Name")),
                   std::string(base::text(each, "Type")),
                   static_cast<uint32_t>(base::number(each, "TTL")),
-                  {values.begin(), values.end()}};
+                  {values.begin(), values.end()},
+                  base::child(each, "Outdated").IsTrue()};
     if (set.name.ends_with('.')) set.name.pop_back();
     if (set.name.empty() || set.type.empty() || values.empty())
       throw base::ApiError(502, "a record of the provider lacks Name, Type or Values");

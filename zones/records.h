@@ -18,8 +18,9 @@ inline constexpr const char* foreignValue = "(foreign)";
 
 struct RecordSet {
   std::string name, type;
-  uint32_t ttl = 0;
+  uint32_t ttl = 0;  // 0 in a listing if the service chooses it or does not report it
   std::set<std::string> values = {};
+  bool isOutdated = false;  // the provider has to write it again to apply its options
   bool operator==(const RecordSet&) const = default;
 };
 using RecordSets = std::vector<RecordSet>;

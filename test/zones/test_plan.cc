@@ -31,6 +31,11 @@ Test(plan, only_free_and_owned_names_change) {
       {"192.0.2.1", {}, "pending", 1},
       {"192.0.2.1", {ours, old}, "pending", 1},
       {"192.0.2.1", {ours, current}, "published", 0},
+      {"192.0.2.1", {ours, {"a.test", "A", 1, {"192.0.2.1"}}}, "pending", 1},
+      {"192.0.2.1", {ours, {"a.test", "A", 0, {"192.0.2.1"}}}, "published", 0},
+      {"192.0.2.1", {ours, {"a.test", "A", 0, {"192.0.2.9"}}}, "pending", 1},
+      {"192.0.2.1", {ours, {"a.test", "A", 0, {"192.0.2.1"}, true}}, "pending", 1},
+      {"192.0.2.1", {{"a.test", "A", 0, {"192.0.2.1"}, true}}, "conflict", 0},
       {"192.0.2.1", {current}, "conflict", 0},
       {"192.0.2.1", {theirs}, "conflict", 0},
       {"192.0.2.1", {ours, theirs, old}, "conflict", 0},
@@ -73,6 +78,16 @@ Test(plan, the_largest_zone_fits_into_its_status_and_into_dns_messages) {
   const zones::TsigKey key = zones::parseTsigKey("k:c2VjcmV0");
   const zones::Batch batch = zones::batchesOf(plan.changes, {}).at(0);
   cr_expect_no_throw(zones::DnsExchange::update("test", batch, key), base::ApiError);
+}
+
+Test(records, a_provider_can_mark_a_set_as_outdated) {
+  const zones::RecordSets sets = zones::readRecords(base::parseJson(R"({"Records": [
+      {"Name": "a.test", "Type": "A", "Values": ["192.0.2.1"], "Outdated": true},
+      {"Name": "b.test", "Type": "A", "Values": ["192.0.2.1"], "Outdated": "no"}]})"));
+  cr_expect(sets.at(0).isOutdated && !sets.at(1).isOutdated);
+  base::JsonWriter json;
+  writeRecords(json.object(), "Records", sets);
+  cr_expect(zones::readRecords(base::parseJson(json.endObject().text())) == sets);
 }
 
 Test(batches, existing_names_go_first_and_refused_names_last_and_alone) {
