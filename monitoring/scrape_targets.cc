@@ -1,7 +1,10 @@
 #include "monitoring/scrape_targets.h"
 
+#include <set>
+
 #include "base/api_error.h"
 #include "base/json.h"
+#include "monitoring/series.h"
 
 namespace monitoring {
 namespace {
@@ -19,17 +22,29 @@ void writeTarget(base::JsonWriter& json, const std::string& address,
   json.object().list("targets").value(address).endList().members("labels", labels).endObject();
 }
 
-void writeContainerTarget(base::JsonWriter& json, const std::string& address,
-                          const std::string& node, const RunningContainer& container) {
-  if (!container.metrics) return;
-  const ContainerUsage& identity = container.identity;
-  writeTarget(json, address,
-              {{"__meta_drover_kind", "container"},
-               {"__metrics_path__", std::string(containerMetricsPath) + identity.id},
-               {"instance", identity.name},
-               {"node", node},
-               {"service", identity.service},
-               {"stack", identity.stack}});
+void writeContainerTargets(base::JsonWriter& json, const std::string& address,
+                           const std::string& node,
+                           const std::vector<RunningContainer>& containers) {
+  const std::vector<std::string> instances = instanceLabels(containers, node);
+  for (size_t i = 0; i < containers.size(); i++) {
+    const ContainerUsage& identity = containers[i].identity;
+    writeTarget(json, address,
+                {{"__meta_drover_container_name", identity.name},
+                 {"__meta_drover_kind", "container"},
+                 {"__metrics_path__", std::string(containerMetricsPath) + identity.id},
+                 {"instance", instances[i]},
+                 {"node", node},
+                 {"service", identity.service},
+                 {"stack", identity.stack}});
+  }
+}
+
+std::string stableNameOf(const ContainerUsage& container, const std::string& nodeName) {
+  const std::string prefix = container.service + ".";
+  if (container.service.empty() || !container.name.starts_with(prefix)) return container.name;
+  const std::string name(seriesNameOf(container.name));
+  const bool isGlobal = cluster::NodeId::parse(name.substr(prefix.size())).has_value();
+  return isGlobal ? prefix + nodeName : name;
 }
 
 bool isContainerId(std::string_view text) {
@@ -37,6 +52,18 @@ bool isContainerId(std::string_view text) {
 }
 
 }  // namespace
+
+std::vector<std::string> instanceLabels(const std::vector<RunningContainer>& containers,
+                                        const std::string& nodeName) {
+  std::vector<std::string> instances;
+  instances.reserve(containers.size());
+  std::set<std::string> used;
+  for (const RunningContainer& each : containers) {
+    const auto [name, isFree] = used.insert(stableNameOf(each.identity, nodeName));
+    instances.push_back(isFree ? *name : each.identity.name);
+  }
+  return instances;
+}
 
 std::string ScrapeTargets::list(const std::string& host, uint16_t port) const {
   const bool isWildcard = host.empty() || host == "0.0.0.0" || host == "::";
@@ -46,9 +73,11 @@ std::string ScrapeTargets::list(const std::string& host, uint16_t port) const {
     const std::string& nodeHost = node.address.empty() ? node.name : node.address;
     const std::string address = hostAndPort(node.self && !isWildcard ? host : nodeHost, port);
     writeTarget(json, address, {{"__meta_drover_kind", "node"}, {"node", node.name}});
+    std::vector<RunningContainer> exporters;
     if (!c_.nodes.clustered()) {
-      for (const auto& [id, container] : watch_.containers())
-        writeContainerTarget(json, address, node.name, container);
+      for (const auto& [id, container] : watch_.containers()) {
+        if (container.metrics) exporters.push_back(container);
+      }
     }
     for (const auto& [id, entry] : c_.index.of(node.id)) {
       const catalog::ContainerFacts& facts = entry->second;
@@ -56,8 +85,9 @@ std::string ScrapeTargets::list(const std::string& host, uint16_t port) const {
       RunningContainer container = fromLabels(facts.labels);
       container.identity.id = id;
       container.identity.name = facts.names.front();
-      writeContainerTarget(json, address, node.name, container);
+      if (container.metrics) exporters.push_back(std::move(container));
     }
+    writeContainerTargets(json, address, node.name, exporters);
   }
   return json.endList().text();
 }

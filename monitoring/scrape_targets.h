@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "catalog/context.h"
 #include "monitoring/container_watch.h"
@@ -12,6 +13,12 @@
 namespace monitoring {
 
 inline constexpr std::string_view containerMetricsPath = "/metrics/containers/";
+
+// Returns the label `instance` for each container of a node. For a task it is SERVICE.SLOT, or
+// SERVICE.NODE in a global service, so that the task's replacement continues its series. Other
+// containers have their names, and so does a second task of the same slot during an update.
+std::vector<std::string> instanceLabels(const std::vector<RunningContainer>& containers,
+                                        const std::string& nodeName);
 
 class ScrapeTargets {
  public:
