@@ -1,5 +1,5 @@
 x-drover:
-  version: "1.27"
+  version: "28.4"
   questions:
     - variable: HOST
       label: Host name
@@ -23,14 +23,14 @@ x-drover:
 
 services:
   gitea:
-    image: gitea/gitea:1.27
+    image: gitea/gitea:28.4
     restart: unless-stopped
     environment:
+      GITEA__actions__RUN_RETENTION_DAYS: "0" # by default, Gitea 28 deletes old runs of Actions
       GITEA__database__DB_TYPE: sqlite3
       GITEA__security__INSTALL_LOCK: "true"
       GITEA__security__SECRET_KEY: ${SECRET_KEY:?}
       GITEA__server__DISABLE_SSH: "true"
-      GITEA__server__DOMAIN: ${HOST:?}
       GITEA__server__ROOT_URL: https://${HOST:?}/
       GITEA__service__DISABLE_REGISTRATION: ${DISABLE_REGISTRATION:-true}
     volumes:
