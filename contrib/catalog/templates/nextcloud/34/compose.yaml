@@ -49,6 +49,8 @@ services:
       NEXTCLOUD_ADMIN_USER: ${ADMIN_USER:-admin}
       NEXTCLOUD_ADMIN_PASSWORD: ${ADMIN_PASSWORD:?}
       NEXTCLOUD_TRUSTED_DOMAINS: ${HOST:?}
+      # The image reads the trusted domains only at the first start. Nextcloud always trusts this host.
+      OVERWRITEHOST: ${HOST:?}
       OVERWRITEPROTOCOL: https
       OVERWRITECLIURL: https://${HOST:?}
     volumes:
