@@ -6,6 +6,7 @@ services:
     image: prom/node-exporter:v1.12.1
     restart: unless-stopped
     read_only: true
+    hostname: "{{.Node.Hostname}}" # reported as nodename
     command:
       - --path.rootfs=/host
       - --path.procfs=/host/proc

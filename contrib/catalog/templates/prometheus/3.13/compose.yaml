@@ -17,6 +17,10 @@ x-drover:
       description: Its address and the port of the setting metrics_listen, such as 10.0.0.1:9323.
       required: true
       pattern: '[A-Za-z0-9.-]+:[0-9]+'
+    - variable: METRICS_ADDRESS_2
+      label: Metrics address of a second node
+      description: Prometheus uses it to find new targets while the first node is down.
+      pattern: '[A-Za-z0-9.-]+:[0-9]+'
     - variable: RETENTION_DAYS
       label: Days to keep metrics
       type: int
@@ -57,9 +61,18 @@ services:
       io.drover.snapshot.schedule: ${SNAPSHOTS:-daily}
 
   grafana:
-    image: grafana/grafana:13.1
+    image: grafana/grafana:13.3
     restart: unless-stopped
+    # Grafana needs its public URL for links in invitations and alerts. /run.sh is the image's entrypoint.
+    entrypoint:
+      - sh
+      - -c
+      - |
+        if [ "$$TLS" = false ]; then scheme=http; else scheme=https; fi
+        export GF_SERVER_ROOT_URL="$$scheme://$$GF_SERVER_DOMAIN/"
+        exec /run.sh
     environment:
+      TLS: ${TLS:-redirect}
       GF_SECURITY_ADMIN_PASSWORD: ${ADMIN_PASSWORD:?}
       GF_SERVER_DOMAIN: ${HOST:?}
     configs:
@@ -87,6 +100,7 @@ configs:
         - job_name: drover
           http_sd_configs: &nodes
             - url: http://${METRICS_ADDRESS:?}/targets
+            - url: http://${METRICS_ADDRESS_2:-${METRICS_ADDRESS}}/targets
           relabel_configs:
             - {source_labels: [__meta_drover_kind], regex: node, action: keep}
         - job_name: containers
