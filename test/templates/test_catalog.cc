@@ -107,7 +107,9 @@ Test(native, answers_become_variables_and_profiles) {
   cr_expect(project.variables == (docker::Variables{{"ON", "true"}, {"OFF", "false"}}));
 }
 
-Test(shipped_catalog, has_complete_templates_that_publish_no_port) {
+namespace {
+
+docker::Files readShippedCatalog() {
   const std::filesystem::path root = DROVER_SOURCE_DIR "/contrib/catalog";
   docker::Files files;
   for (const auto& each : std::filesystem::recursive_directory_iterator(root)) {
@@ -115,6 +117,28 @@ Test(shipped_catalog, has_complete_templates_that_publish_no_port) {
     std::ifstream file(each.path());
     files[each.path().lexically_relative(root)].assign(std::istreambuf_iterator<char>(file), {});
   }
+  return files;
+}
+
+}  // namespace
+
+Test(shipped_catalog, the_registry_accepts_only_hashes_that_the_load_balancer_can_verify) {
+  const docker::Files files{
+      {"compose.yaml", readShippedCatalog().at("templates/registry/3/compose.yaml")}};
+  const std::vector<templates::Question> questions =
+      templates::nativeFormat.define(files).questions;
+  const auto answer = [&questions](const char* users) {
+    templates::completeAnswers(questions, {{"HOST", "a.test"}, {"USERS", users}}, {});
+  };
+  for (const char* each : {"a:$2y$05$hash", "a:$2b$05$hash, b:$6$salt$hash,c:$5$salt$hash"})
+    cr_expect_no_throw(answer(each), base::ApiError, "%s", each);
+  for (const char* each :
+       {"a:$apr1$salt$hash", "a:$2y$05$hash,b:$apr1$salt$hash", "a:{SHA}hash", "a:plain"})
+    cr_expect_throw(answer(each), base::ApiError, "%s", each);
+}
+
+Test(shipped_catalog, has_complete_templates_that_publish_no_port) {
+  const docker::Files files = readShippedCatalog();
   for (const templates::LintResult& each : templates::lintCatalog(files))
     cr_assert(each.error.empty(), "%s: %s", each.name.c_str(), each.error.c_str());
   const std::vector<templates::Template> all = templates::readCatalog(files);

@@ -8,10 +8,10 @@ x-drover:
       required: true
     - variable: USERS
       label: Users
-      description: The output of "htpasswd -nB NAME". Separate several users with commas.
+      description: The output of "htpasswd -nB NAME"; the hash that it prints without -B does not work. Separate several users with commas.
       type: password
       required: true
-      pattern: '[^:,\s]+:\$[^,\s]+(, *[^:,\s]+:\$[^,\s]+)*'
+      pattern: '[^:,\s]+:\$(2[aby]|[156])\$[^,\s]+(, *[^:,\s]+:\$(2[aby]|[156])\$[^,\s]+)*'
     - variable: HTTP_SECRET
       label: Key that signs the state of uploads
       type: password
