@@ -29,8 +29,9 @@ services:
       io.drover.lb.whoami.host: ${HOST:?}
       io.drover.lb.whoami.port: "80"
       io.drover.lb.whoami.tls: ${TLS:-false}
-      # The image has no program for a health check, so the nodes probe it.
-      io.drover.health.http: 80/health
+      # The image has no program for a health check, so the nodes probe it. They do not use /health,
+      # whose status any visitor can set.
+      io.drover.health.http: 80/
     deploy:
       replicas: ${REPLICAS:-2}
       update_config:
