@@ -12,6 +12,7 @@ x-drover:
       default: false
     - variable: ADMIN_TOKEN
       label: Token for /admin
+      description: A token, or its Argon2 hash from "vaultwarden hash". By default, a random token is generated.
       type: password
       generate: 48
     - variable: SNAPSHOTS
