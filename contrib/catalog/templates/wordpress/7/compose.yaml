@@ -3,7 +3,7 @@ x-drover:
   questions:
     - variable: HOST
       label: Host name
-      description: Point this name at your nodes.
+      description: Point this name at your nodes. To change it later, first change the addresses in the settings of WordPress.
       type: hostname
       required: true
     - variable: TLS
@@ -17,6 +17,13 @@ x-drover:
       description: Applies only at the first start.
       type: password
       generate: 32
+    - variable: UPLOAD_MB
+      label: Largest upload in MB
+      type: int
+      default: 64
+      min: 2
+      max: 1024
+      required: true
     - variable: SNAPSHOTS
       label: Snapshot schedule
       description: An interval such as 6h, cron fields, or "off".
@@ -35,12 +42,23 @@ services:
       WORDPRESS_DB_NAME: wordpress
       WORDPRESS_DB_USER: wordpress
       WORDPRESS_DB_PASSWORD: ${DB_PASSWORD:?}
+      UPLOAD_LIMIT: ${UPLOAD_MB:-64}M
+    configs:
+      - source: uploads
+        target: /usr/local/etc/php/conf.d/uploads.ini
     volumes:
       - site:/var/www/html
     healthcheck:
-      test: [CMD, curl, -fsS, -o, /dev/null, "http://127.0.0.1/wp-includes/version.php"]
+      # The site's pages respond with 503 while WordPress updates itself, so the check does not use them.
+      test:
+        - CMD-SHELL
+        - >-
+          curl -fsS -o /dev/null http://127.0.0.1/wp-includes/version.php &&
+          php -r 'new mysqli(getenv("WORDPRESS_DB_HOST"), getenv("WORDPRESS_DB_USER"),
+          getenv("WORDPRESS_DB_PASSWORD"), getenv("WORDPRESS_DB_NAME"));'
       interval: 10s
       timeout: 5s
+      retries: 9 # long enough for a restart of the database
       start_period: 2m
     labels:
       io.drover.lb.wordpress.host: ${HOST:?}
@@ -67,6 +85,10 @@ services:
       start_period: 2m
     labels:
       io.drover.snapshot.schedule: ${SNAPSHOTS:-daily}
+
+configs:
+  uploads:
+    file: ./uploads.ini
 
 volumes:
   site:
