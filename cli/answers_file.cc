@@ -4,15 +4,17 @@
 #include <charconv>
 #include <stdexcept>
 
+#include "base/text_file.h"
+
 namespace cli {
 namespace {
 
 class AnswersParser {
  public:
-  explicit AnswersParser(std::string_view text) {
-    if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  explicit AnswersParser(std::string_view file) {
+    const std::string text = base::decodeTextFile(file);
     for (size_t i = 0; i < text.size(); i++) {
-      if (text.substr(i, 2) != "\r\n") text_ += text[i];
+      if (text.compare(i, 2, "\r\n") != 0) text_ += text[i] == '\r' ? '\n' : text[i];
     }
     text_ += '\n';  // so that every search for the end of a line succeeds
   }

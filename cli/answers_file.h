@@ -11,9 +11,9 @@ namespace cli {
 
 using Answers = std::map<std::string, std::string>;
 
-// Accepts comments, "export", spaces around "=", CRLF and a byte order mark. A value in quotes may
-// span lines, and double quotes allow \n, \r, \t, \xHH, \" and \\. Throws std::runtime_error with
-// the number of the line, but not its text.
+// Accepts comments, "export", spaces around "=", any line end and a byte order mark. A value in
+// quotes may span lines, and double quotes allow \n, \r, \t, \xHH, \" and \\. Throws
+// std::runtime_error with the number of the line, but not its text.
 Answers parseAnswersFile(std::string_view text);
 // Returns text that parseAnswersFile() reads back, with one line for each answer.
 std::string formatAnswersFile(const Answers& answers);

@@ -16,6 +16,12 @@ Test(answers_file, reads_lines_as_people_type_them) {
     cr_expect_throw(cli::parseAnswersFile(each), std::runtime_error, "%s", each);
 }
 
+Test(answers_file, reads_other_line_ends_and_encodings) {
+  const cli::Answers expected{{"A", "1"}};
+  cr_expect(cli::parseAnswersFile("# comment\rA=1\r") == expected);
+  cr_expect(cli::parseAnswersFile({"\xFF\xFE\x41\0=\0\x31\0", 8}) == expected);
+}
+
 Test(answers_file, goes_round) {
   for (const char* each : {"", " a ", "a #b", "#", "'", "\"", "\\n", "a\r\nb\t\x1B\x7F", "é"}) {
     const cli::Answers answers{{"A", each}, {"export", "b"}};
