@@ -4,7 +4,6 @@ import { runContainer } from "../api/operations";
 import { useIsClustered } from "../api/queries";
 import type { Container, Placement } from "../api/types";
 import { openShell } from "../app/shells";
-import { Lines } from "../components/values";
 import { Steps, type Step } from "../components/Why";
 import { docker, option, splitWords } from "../model/commands";
 import { count, sentence } from "../model/format";
@@ -96,10 +95,12 @@ export function runCommand(container: Container): Action {
 }
 
 async function placementSteps(values: Parameters<typeof createRequest>[0]): Promise<Step[]> {
-  const { Candidates, Rejected } = await post<Placement>("/drover/placement", {
+  const { Candidates, Rejected, Warnings } = await post<Placement>("/drover/placement", {
     body: createRequest(values),
+    isPreview: true,
   });
   return [
+    ...Warnings.map((text): Step => ({ tone: "warn", name: "Warning", text })),
     ...Candidates.map(({ Node, Reason }, index): Step => ({
       tone: index === 0 ? "ok" : "off",
       name: Node,
@@ -160,10 +161,5 @@ export const newContainer = action({
       values.image.trim() || "IMAGE",
       splitWords(values.command),
     ),
-  async run(values, { progress }) {
-    const warnings = await runContainer(values.name, createRequest(values), progress);
-    return warnings.length > 0 ? (
-      <Lines lines={["The container runs, with these warnings:", ...warnings]} empty="" />
-    ) : undefined;
-  },
+  run: async (values, { progress }) => runContainer(values.name, createRequest(values), progress),
 });

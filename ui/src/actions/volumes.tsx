@@ -7,10 +7,9 @@ import { labelChanges, labelLines, lines, parseLabels } from "../model/input";
 import { action, forEach, type Action, type Context } from "./action";
 
 async function job(volume: string, verb: string, body: object, { progress }: Context) {
-  const { Result, Warnings } = await runJob(path`/drover/volumes/${volume}/${verb}`, body, progress);
+  const { Result } = await runJob(path`/drover/volumes/${volume}/${verb}`, body, progress);
   // The result of a snapshot is its ID, which the list shows.
-  const told = verb === "snapshots" ? Warnings : [Result, ...Warnings].filter(Boolean);
-  return told.length > 0 ? <Lines lines={told} empty="" /> : undefined;
+  return verb !== "snapshots" && Result ? <Lines lines={[Result]} empty="" /> : undefined;
 }
 
 export const newVolume = action({

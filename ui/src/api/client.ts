@@ -2,6 +2,7 @@
 
 import { environment, isRelayed, isSignedOut, session } from "./session";
 import { createStore } from "./store";
+import { keepWarnings } from "./warnings";
 
 export class ApiError extends Error {
   /** `status` is 0 if there was no response. */
@@ -24,6 +25,8 @@ export interface Options {
   body?: unknown;
   headers?: Record<string, string>;
   signal?: AbortSignal;
+  /** The request changes nothing, and its caller shows the warnings of the response. */
+  isPreview?: boolean;
 }
 
 /** A template tag that escapes each value as one segment of a path. */
@@ -84,7 +87,9 @@ export async function send(method: string, route: string, options: Options = {})
 
 async function json<T>(method: string, route: string, options?: Options): Promise<T> {
   const text = await (await send(method, route, options)).text();
-  return (text ? JSON.parse(text) : undefined) as T;
+  const response: unknown = text ? JSON.parse(text) : undefined;
+  if (method !== "GET" && !options?.isPreview) keepWarnings(response);
+  return response as T;
 }
 
 export function get<T>(route: string, options?: Options): Promise<T> {
@@ -96,7 +101,7 @@ export function post<T = undefined>(route: string, options?: Options): Promise<T
 }
 
 export async function remove(route: string, query?: Query): Promise<undefined> {
-  await send("DELETE", route, { query });
+  await json("DELETE", route, { query });
 }
 
 export function messageOf(error: unknown): string {

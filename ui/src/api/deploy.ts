@@ -21,7 +21,8 @@ async function request(
 ): Promise<Plan> {
   const route = path`/drover/stacks/${stack}`;
   try {
-    return await post<Plan>(`${route}/${verb}`, { query: { version, ...query, ...mode }, body, signal });
+    const options = { query: { version, ...query, ...mode }, body, signal, isPreview: "dry-run" in mode };
+    return await post<Plan>(`${route}/${verb}`, options);
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 409 || version === undefined) throw error;
     const Revision = (await get<StackRecord>(route).catch(() => undefined))?.Revision ?? version;

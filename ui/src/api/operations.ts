@@ -4,6 +4,7 @@ import { Demultiplexer, LineSplitter } from "../model/frames";
 import { ApiError, get, path, post, send } from "./client";
 import { openStream } from "./stream";
 import type { Job, Versioned } from "./types";
+import { keepWarnings } from "./warnings";
 
 export type Progress = (text: string) => void;
 
@@ -12,6 +13,7 @@ export async function runJob(route: string, body: object, progress: Progress): P
   const { ID } = await post<{ ID: string }>(route, { body });
   for (;;) {
     const job = await get<Job>(path`/drover/jobs/${ID}`);
+    if (job.State !== "running") keepWarnings(job);
     if (job.State === "done") return job;
     if (job.State !== "running") throw new Error(job.Error || "The job was canceled.");
     progress(job.Progress);
@@ -51,16 +53,14 @@ export async function runContainer(
   name: string,
   body: { Image: string },
   progress: Progress,
-): Promise<string[]> {
-  const create = () =>
-    post<{ Id: string; Warnings: string[] | null }>("/containers/create", { query: { name }, body });
+): Promise<undefined> {
+  const create = () => post<{ Id: string }>("/containers/create", { query: { name }, body });
   const created = await create().catch(async (error: unknown) => {
     if (!(error instanceof ApiError) || error.status !== 404) throw error;
     await pullImage(body.Image, progress);
     return create();
   });
   await post(path`/containers/${created.Id}/start`);
-  return created.Warnings ?? [];
 }
 
 export async function exitCodeOf(exec: string): Promise<number | null> {

@@ -106,7 +106,7 @@ export function useNetworks(): UseQueryResult<api.Network[]> {
   return useRead("network", "/networks");
 }
 
-export function useVolumes(): UseQueryResult<{ Volumes: api.Volume[] | null }> {
+export function useVolumes(): UseQueryResult<{ Volumes: api.Volume[] | null; Warnings?: string[] | null }> {
   return useRead("volume", "/volumes");
 }
 

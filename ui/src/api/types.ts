@@ -181,6 +181,7 @@ export interface Explanation {
 export interface Placement {
   Candidates: { Node: string; Reason: string }[];
   Rejected: { Node: string; Reason: string }[];
+  Warnings: string[];
 }
 
 export interface FailoverPlan {

@@ -10,6 +10,7 @@ import { isRelayed, isSignedOut } from "../api/session";
 import { useStore } from "../api/store";
 import { ActionDialog } from "../components/ActionDialog";
 import { closePanel, Forbidden, Missing, Page, PanelContext } from "../components/Page";
+import { ReceivedWarnings } from "../components/ReceivedWarnings";
 import { Boundary, Empty } from "../components/states";
 import { sentence } from "../model/format";
 import { Banners } from "./Banners";
@@ -88,6 +89,7 @@ function Workspace(): ReactElement {
       </header>
       <main>
         <Banners />
+        <ReceivedWarnings />
         <div className="content">
           <Content />
         </div>

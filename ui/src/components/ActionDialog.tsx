@@ -4,8 +4,10 @@ import { currentAction, useObstacle, type Action, type Field } from "../actions/
 import { may, shownEnvironment } from "../api/identity";
 import { refreshAfterAction } from "../api/live";
 import { useStore } from "../api/store";
+import { runTitled } from "../api/warnings";
 import { announce } from "../app/toast";
 import { Check } from "./buttons";
+import { ReceivedWarnings } from "./ReceivedWarnings";
 import { Boundary, Failure } from "./states";
 import { Command } from "./values";
 
@@ -122,10 +124,8 @@ function ActionForm({ action, close }: { action: Action; close: () => void }): R
     event.preventDefault();
     setPhase({ progress: "Working" });
     try {
-      const result = await action.run?.(values, {
-        file,
-        progress: (progress) => setPhase({ progress: progress || "Working" }),
-      });
+      const progress = (text: string) => setPhase({ progress: text || "Working" });
+      const result = await runTitled(action.title, async () => action.run?.(values, { file, progress }));
       setPhase({ result });
       if (!result) close();
       if (!result || currentAction.get() !== action) announce(`${action.title}: done`);
@@ -152,6 +152,7 @@ function ActionForm({ action, close }: { action: Action; close: () => void }): R
       <Heading slot="title">
         {action.title} {environment && <span className="tag">in {environment}</span>}
       </Heading>
+      {(result || error !== undefined) && <ReceivedWarnings />}
       <div className="dialog-body" tabIndex={fields.length === 0 || result ? 0 : undefined}>
         {result ?? (
           <>

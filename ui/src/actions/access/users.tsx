@@ -1,22 +1,16 @@
 import type { Revoked, User } from "../../api/access";
 import { path, post } from "../../api/client";
 import { endSession } from "../../api/identity";
-import { Warning } from "../../components/states";
 import { Unreachable } from "../../components/Unreachable";
 import { docker } from "../../model/commands";
-import { sentence } from "../../model/format";
 import { checkNewPassword, isLocal, passwordHint } from "../../model/roles";
 import { action, type Action } from "../action";
 import { afterRevoking, revocation, shownOnce } from "./outcomes";
 
-function passwordLink(
-  name: string,
-  { Link, Warning: warning, Unreachable: nodes }: Revoked & { Link?: string; Warning?: string },
-) {
+function passwordLink(name: string, { Link, Unreachable: nodes }: Revoked & { Link?: string }) {
   return (
     <>
       {Link && shownOnce("link", Link, `Send this link to ${name}, who chooses a password with it.`)}
-      {warning && <Warning>{sentence(warning)}</Warning>}
       <Unreachable nodes={nodes} />
     </>
   );

@@ -8,6 +8,7 @@ import { get, path } from "../../api/client";
 import { deploy, usePlan, type Deployment } from "../../api/deploy";
 import { useRead, useServices } from "../../api/queries";
 import type { Certificates } from "../../api/types";
+import { runTitled } from "../../api/warnings";
 import { goTo, linkTo, useParameter } from "../../app/location";
 import { FormField } from "../../components/ActionDialog";
 import { Body, Section } from "../../components/Page";
@@ -146,7 +147,7 @@ export function AppForm({ template, app }: { template: Template; app?: App }): R
     body: { Template: { Catalog, Name, Version }, Variables },
   };
   const submission = useMutation({
-    mutationFn: () => deploy(deployment, isForced),
+    mutationFn: () => runTitled(`Deploy ${stack}`, () => deploy(deployment, isForced)),
     networkMode: "always",
     onSuccess: () => goTo(linkTo("stacks", stack)),
   });

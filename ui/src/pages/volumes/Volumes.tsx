@@ -4,9 +4,9 @@ import { useContainers, useIsClustered, useRead, useVolumes, useVolumeStatuses }
 import type { Volume } from "../../api/types";
 import { List, stateColumn } from "../../components/List";
 import { Page } from "../../components/Page";
-import { Empty, Loaded } from "../../components/states";
+import { Empty, Loaded, Warning } from "../../components/states";
 import { Time } from "../../components/values";
-import { bytes, seconds } from "../../model/format";
+import { bytes, seconds, sentence } from "../../model/format";
 import { displayName } from "../../model/states";
 import { isPrunable, rowState, volumeRows, type VolumeRow } from "../../model/volumes";
 
@@ -34,6 +34,7 @@ function useSizeOf(): (row: VolumeRow) => number | undefined {
 export function Volumes(): ReactElement {
   const rows = useVolumeRows();
   const sizeOf = useSizeOf();
+  const volumes = useVolumes();
   // Until users and policies are known, every volume looks unused.
   const [containers, statuses, isClustered] = [useContainers(), useVolumeStatuses(), useIsClustered()];
   const isComplete = containers.isSuccess && (statuses.isSuccess || isClustered === false);
@@ -50,7 +51,10 @@ export function Volumes(): ReactElement {
       primary={newVolume}
       actions={[isComplete && pruneVolumes(rows.filter(isPrunable).map((row) => row.id))]}
     >
-      <Loaded query={useVolumes()}>
+      {volumes.data?.Warnings?.map((text) => (
+        <Warning key={text}>{sentence(text)}</Warning>
+      ))}
+      <Loaded query={volumes}>
         {() => (
           <List
             label="Volumes"
