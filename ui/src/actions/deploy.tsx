@@ -3,8 +3,10 @@
 import type { ReactElement, ReactNode } from "react";
 import type { StackRecord } from "../api/apps";
 import { deploy, usePlan, type Deployment } from "../api/deploy";
+import { Obstacle } from "../components/Obstacle";
 import { PlanView } from "../components/PlanView";
 import { docker } from "../model/commands";
+import { planObstacle } from "../model/deploy";
 import { action, type Action } from "./action";
 
 function Preview({
@@ -15,7 +17,13 @@ function Preview({
   isForced: boolean;
   setForced: (isForced: boolean) => void;
 }): ReactElement {
-  return <PlanView query={usePlan(deployment)} {...choice} />;
+  const plan = usePlan(deployment);
+  return (
+    <>
+      <PlanView query={plan} {...choice} />
+      <Obstacle reason={planObstacle(plan)} />
+    </>
+  );
 }
 
 interface Planned extends Pick<Action, "label" | "submitLabel" | "title" | "description" | "fields"> {
@@ -23,7 +31,7 @@ interface Planned extends Pick<Action, "label" | "submitLabel" | "title" | "desc
   /** What the fields add to the body. They do not change the plan. */
   bodyOf?: (values: Record<string, string>) => object;
   command: Action["command"];
-  /** Shown above the plan. */
+  /** Shown below the plan. */
   diff?: ReactNode;
   onDone?: () => void;
 }
@@ -37,12 +45,12 @@ export function planned({ deployment, bodyOf, command, diff, onDone, fields, ...
     fields: { ...fields, force: { label: "", kind: "hidden" } },
     preview: ({ force }, set) => (
       <>
-        {diff}
         <Preview
           deployment={deployment}
           isForced={!!force}
           setForced={(isOn) => set("force", isOn ? "true" : "")}
         />
+        {diff}
       </>
     ),
     command: (values) => command(values) + (values.force ? " --force" : ""),

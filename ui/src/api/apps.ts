@@ -56,6 +56,8 @@ export interface Plan {
   Version: number;
   Changes: Change[];
   Drift: Change[];
+  /** The reasons for which the deployment would be rejected. */
+  Refusals?: string[];
   Warnings: string[];
 }
 

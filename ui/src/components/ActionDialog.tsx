@@ -7,6 +7,7 @@ import { useStore } from "../api/store";
 import { runTitled } from "../api/warnings";
 import { announce } from "../app/toast";
 import { Check } from "./buttons";
+import { ObstacleContext } from "./Obstacle";
 import { ReceivedWarnings } from "./ReceivedWarnings";
 import { Boundary, Failure } from "./states";
 import { Command } from "./values";
@@ -118,7 +119,8 @@ function ActionForm({ action, close }: { action: Action; close: () => void }): R
   const [file, setFile] = useState<File>();
   const [typedName, setTypedName] = useState("");
   const [{ progress, error, result }, setPhase] = useState<Phase>({});
-  const obstacle = useObstacle()(action);
+  const [previewObstacle, setPreviewObstacle] = useState<string>();
+  const obstacle = useObstacle()(action) ?? previewObstacle;
 
   const submit = async (event: FormEvent) => {
     event.preventDefault();
@@ -174,7 +176,7 @@ function ActionForm({ action, close }: { action: Action; close: () => void }): R
                 }}
               />
             ))}
-            {action.preview?.(values, setValue)}
+            <ObstacleContext value={setPreviewObstacle}>{action.preview?.(values, setValue)}</ObstacleContext>
             {action.confirmation && (
               <FormField
                 field={{ label: `Type “${action.confirmation}” to confirm` }}
@@ -196,7 +198,7 @@ function ActionForm({ action, close }: { action: Action; close: () => void }): R
         {!isDone && (
           <button
             className={`button ${action.isDangerous ? "dangerous" : "primary"}`}
-            autoFocus={fields.length === 0 && !action.isDangerous}
+            autoFocus={fields.length === 0 && !action.isDangerous && !action.preview}
             disabled={
               !!progress ||
               !!obstacle ||

@@ -1,7 +1,7 @@
 import type { UseQueryResult } from "@tanstack/react-query";
 import { lazy, type ReactElement, type ReactNode } from "react";
 import type { Change, Plan, Texts } from "../api/apps";
-import { changedNames, fieldText, planSummary } from "../model/deploy";
+import { changedNames, fieldText, planSummary, planWarnings } from "../model/deploy";
 import { sentence } from "../model/format";
 import { Check } from "./buttons";
 import { Boundary, Failure, Skeleton, Warning } from "./states";
@@ -13,10 +13,10 @@ export function Changes({ changes }: { changes: Change[] }): ReactElement {
   return (
     <ul className="changes">
       {changes
-        .filter((each) => each.Action !== "none" || each.Unplaced)
-        .map(({ Kind, Name, Action, Unplaced, Fields }) => (
+        .filter((each) => each.Action !== "none")
+        .map(({ Kind, Name, Action, Fields }) => (
           <li key={`${Kind} ${Name}`}>
-            <span className={`verb ${Action}`}>{Action === "none" ? "Keep" : sentence(Action)}</span>
+            <span className={`verb ${Action}`}>{sentence(Action)}</span>
             <div>
               <strong>{Name}</strong> <span className="muted">{Kind}</span>
               {Fields.map((field) => (
@@ -24,7 +24,6 @@ export function Changes({ changes }: { changes: Change[] }): ReactElement {
                   <span className="muted">{field.Name}:</span> {fieldText(field)}
                 </p>
               ))}
-              {Unplaced && <Warning>No node fits: {Unplaced}</Warning>}
             </div>
           </li>
         ))}
@@ -56,13 +55,22 @@ interface PlanProps {
   setForced: (isForced: boolean) => void;
 }
 
-/** If the plan has drift, the form around it cannot be submitted until the user chooses to overwrite it. */
+/**
+ * Errors and warnings come first, where they are seen without scrolling. If the plan has drift, the form around it
+ * cannot be submitted until the user chooses to overwrite it.
+ */
 export function PlanView({ query, isForced, setForced }: PlanProps): ReactElement {
   if (query.error) return <Failure error={query.error} retry={() => query.refetch()} />;
   if (!query.data) return <Skeleton />;
-  const { Changes: changes, Drift, Warnings } = query.data;
+  const { Changes: changes, Drift, Refusals } = query.data;
   return (
     <div className="plan" role="group" aria-label="Plan" aria-busy={query.isFetching}>
+      {Refusals?.map((text) => (
+        <Failure key={text} error={text} />
+      ))}
+      {planWarnings(query.data).map((text) => (
+        <Warning key={text}>{sentence(text)}</Warning>
+      ))}
       {Drift.length > 0 && (
         <div className="drift">
           <Warning>
@@ -74,9 +82,6 @@ export function PlanView({ query, isForced, setForced }: PlanProps): ReactElemen
       )}
       <p role="status">{planSummary(changes)}</p>
       <Changes changes={changes} />
-      {Warnings.map((text) => (
-        <Warning key={text}>{sentence(text)}</Warning>
-      ))}
     </div>
   );
 }

@@ -1,7 +1,16 @@
 import { expect, test } from "vitest";
-import type { Change, Question, StackRecord, TemplateSummary } from "../api/apps";
+import type { Change, Plan, Question, StackRecord, TemplateSummary } from "../api/apps";
 import { categoriesOf, isInlineImage, isWebLink, searchTemplates } from "./catalog";
-import { answerChanges, fieldText, planSummary, unanswered, variableChanges, withVariables } from "./deploy";
+import {
+  answerChanges,
+  fieldText,
+  planObstacle,
+  planSummary,
+  planWarnings,
+  unanswered,
+  variableChanges,
+  withVariables,
+} from "./deploy";
 import { sourceOf, stacksOf, stackState } from "./stacks";
 
 const questions: Question[] = [
@@ -78,4 +87,15 @@ test("a stack with revisions is listed without services", () => {
   expect(stacksOf([], [], [record]).map((each) => [sourceOf(each), stackState(each).text])).toEqual([
     ["c/n 1", "Removed"],
   ]);
+});
+
+test("only a current plan without an error can be deployed", () => {
+  const data = { Changes: [{ Name: "db", Unplaced: "no memory" }], Warnings: ["A is not set"] } as Plan;
+  const loaded = { data, error: null, isPlaceholderData: false };
+  expect(planWarnings(data)).toEqual(["No node fits db: no memory", "A is not set"]);
+  expect(planObstacle(loaded)).toBeUndefined();
+  expect(planObstacle({ ...loaded, data: undefined })).toBe("Waiting for the plan");
+  expect(planObstacle({ ...loaded, isPlaceholderData: true })).toBe("Waiting for the plan");
+  expect(planObstacle({ ...loaded, error: new Error("no") })).toBe("The plan has an error");
+  expect(planObstacle({ ...loaded, data: { ...data, Refusals: ["no"] } })).toBe("The plan has an error");
 });

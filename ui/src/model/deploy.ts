@@ -1,6 +1,6 @@
 // Edits of a stack's files, variables and answers, and what they send.
 
-import type { Change, Question, Texts } from "../api/apps";
+import type { Change, Plan, Question, Texts } from "../api/apps";
 import { quoted } from "./commands";
 import { compareText, count } from "./format";
 
@@ -67,6 +67,22 @@ export function planSummary(changes: Change[]): string {
   if (parts.length === 0) return "No service, network, secret or config changes.";
   const restarts = changes.filter((each) => each.Restarts && each.Action !== "create").length;
   return `${parts.join(", ")}.${restarts > 0 ? ` The tasks of ${count(restarts, "service")} are replaced.` : ""}`;
+}
+
+export function planWarnings({ Warnings, Changes }: Plan): string[] {
+  const unplaced = Changes.filter((each) => each.Unplaced);
+  return [...unplaced.map(({ Name, Unplaced }) => `No node fits ${Name}: ${Unplaced}`), ...Warnings];
+}
+
+/** Says why a deployment cannot start yet: the user has to see its plan, and the plan must have no error. */
+export function planObstacle(query: {
+  data?: Plan;
+  error: unknown;
+  isPlaceholderData: boolean;
+}): string | undefined {
+  if (query.error) return "The plan has an error";
+  if (!query.data || query.isPlaceholderData) return "Waiting for the plan";
+  return query.data.Refusals?.length ? "The plan has an error" : undefined;
 }
 
 export function fieldText({ Action, Old, New }: Change["Fields"][number]): string {

@@ -17,7 +17,14 @@ import { Boundary, Failure, Loaded } from "../../components/states";
 import { Command, None } from "../../components/values";
 import { templateId } from "../../model/catalog";
 import { docker } from "../../model/commands";
-import { answerChanges, answerOf, isPassword, unanswered, withVariables } from "../../model/deploy";
+import {
+  answerChanges,
+  answerOf,
+  isPassword,
+  planObstacle,
+  unanswered,
+  withVariables,
+} from "../../model/deploy";
 import { useStacks } from "../stacks/useStacks";
 
 const Readme = lazy(() => import("./Readme"));
@@ -159,7 +166,10 @@ export function AppForm({ template, app }: { template: Template; app?: App }): R
     JSON.parse(settled) as Deployment,
     isComplete && settled === wanted && !submission.isPending,
   );
-  const obstacle = useObstacle()({ needsQuorum: true });
+  const isPlaceholderData = plan.isPlaceholderData || settled !== wanted;
+  const obstacle =
+    useObstacle()({ needsQuorum: true }) ??
+    (isComplete ? planObstacle({ ...plan, isPlaceholderData }) : undefined);
 
   const verb = !app
     ? "Install"
