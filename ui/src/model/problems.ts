@@ -25,6 +25,14 @@ export interface Inventory {
   alerts: Alert[];
 }
 
+const rulesOfListedObjects = [
+  "node-down",
+  "service-degraded",
+  "crash-loop",
+  "deploy-failed",
+  "container-unhealthy",
+];
+
 export function problemsOf(inventory: Inventory): Problem[] {
   const { nodes, services, containers, routes, volumes, pools, zones, alerts } = inventory;
   const problem = (kind: string, name: string, state: states.State, id = name, target?: string) => ({
@@ -58,7 +66,7 @@ export function problemsOf(inventory: Inventory): Problem[] {
   // One incident is one problem.
   const listed = new Set(found.map((each) => each.name));
   const isRepeated = ({ Rule, Object }: Alert) =>
-    ["node-down", "service-degraded", "crash-loop", "deploy-failed"].includes(Rule)
+    rulesOfListedObjects.includes(Rule)
       ? listed.has(Object)
       : providers.some(({ kind, name }) => Object === `${kind.toLowerCase()} ${name}`);
   for (const alert of alerts) {

@@ -77,24 +77,31 @@ export function spareNodes(nodes: ClusterNode[]): number {
 export function serviceState({ Spec, UpdateStatus, ServiceStatus }: Service): State {
   const { RunningTasks: running = 0, DesiredTasks: desired = 0 } = ServiceStatus ?? {};
   const update = UpdateStatus?.State;
+  const isJob = Spec.Mode.ReplicatedJob ?? Spec.Mode.GlobalJob;
   if (update === "updating") return { tone: "warn", text: "Updating" };
   if (update === "rollback_started") return { tone: "warn", text: "Rolling back" };
+  if (update === "paused" && !isJob && running === 0 && desired > 0)
+    return { tone: "bad", text: `Update paused, 0 of ${desired} running` };
   if (update === "paused") return { tone: "warn", text: "Update paused" };
   if (update === "rollback_paused") return { tone: "bad", text: "Rollback paused" };
-  if (Spec.Mode.ReplicatedJob ?? Spec.Mode.GlobalJob)
+  if (isJob)
     return running > 0
       ? { tone: "ok", text: "Running" }
       : { tone: "off", text: `${ServiceStatus?.CompletedTasks ?? 0} completed` };
+  if (desired === 0 && Spec.Mode.Global && Spec.Labels?.["io.drover.stopped"] === undefined)
+    return { tone: "warn", text: "No eligible node" };
   if (desired === 0) return { tone: "off", text: "Stopped" };
   if (running >= desired) return { tone: "ok", text: "Running" };
   return { tone: running === 0 ? "bad" : "warn", text: `${running} of ${desired} running` };
 }
 
-export function taskState({ Status }: Task): State {
+/** A task keeps its last known state while its node is down. */
+export function taskState({ Status }: Task, node: ClusterNode | undefined): State {
   const text = sentence(Status.State);
-  if (Status.State === "running") return { tone: "ok", text };
   if (["failed", "rejected", "orphaned"].includes(Status.State)) return { tone: "bad", text };
-  return { tone: ["complete", "shutdown", "remove"].includes(Status.State) ? "off" : "warn", text };
+  if (["complete", "shutdown", "remove"].includes(Status.State)) return { tone: "off", text };
+  if (node && !isUp(node)) return { tone: "down", text: "Host down" };
+  return { tone: Status.State === "running" ? "ok" : "warn", text };
 }
 
 export function routeState(route: Route): State {

@@ -14,9 +14,10 @@ function isCurrent(task: Task): boolean {
 }
 
 export function Tasks({ service, tasks }: { service: Service; tasks: Task[] }): ReactElement {
-  const nodes = new Map(useNodes().data?.map((node) => [node.ID, node.Description.Hostname]));
+  const nodes = new Map(useNodes().data?.map((node) => [node.ID, node]));
+  const nodeOf = (task: Task) => nodes.get(task.NodeID ?? "");
   const containers = new Set(useContainers().data?.map((each) => each.Id));
-  const nameOf = (task: Task) => `${service.Spec.Name}.${task.Slot || nodes.get(task.NodeID ?? "")}`;
+  const nameOf = (task: Task) => `${service.Spec.Name}.${task.Slot || nodeOf(task)?.Description.Hostname}`;
   const linkOf = ({ Status }: Task) => {
     const id = Status.ContainerStatus?.ContainerID ?? "";
     return containers.has(id) ? linkTo("containers", id) : undefined;
@@ -25,7 +26,7 @@ export function Tasks({ service, tasks }: { service: Service; tasks: Task[] }): 
     (a, b) => compareText(nameOf(a), nameOf(b)) || seconds(b.CreatedAt) - seconds(a.CreatedAt),
   );
   const stateOf = (task: Task) => {
-    const { tone, text } = taskState(task);
+    const { tone, text } = taskState(task, nodeOf(task));
     return { tone, text: task.Status.Err ? sentence(task.Status.Err) : text };
   };
   return (
@@ -36,7 +37,7 @@ export function Tasks({ service, tasks }: { service: Service; tasks: Task[] }): 
           .map((task) => ({
             key: task.ID,
             name: nameOf(task),
-            state: taskState(task),
+            state: taskState(task, nodeOf(task)),
             isOutdated: isOutdated(task, service),
           }))}
       />
@@ -55,7 +56,7 @@ export function Tasks({ service, tasks }: { service: Service; tasks: Task[] }): 
             render: (task) => (isCurrent(task) ? nameOf(task) : `↳ ${nameOf(task)}`),
           },
           { title: "State", width: 150, grow: 3, render: (task) => <Status state={stateOf(task)} /> },
-          { title: "Node", width: 80, grow: 1, render: (task) => nodes.get(task.NodeID ?? "") },
+          { title: "Node", width: 80, grow: 1, render: (task) => nodeOf(task)?.Description.Hostname },
           { title: "Since", width: 120, render: (task) => <Time value={task.Status.Timestamp} /> },
           {
             title: "Image",
