@@ -198,7 +198,21 @@ export interface Route {
   Rule: string;
   Entries: string[];
   Error: string;
-  Servers: { Id: string; Name: string; Weight: number; Stopping: boolean }[];
+  /** An older node reports no state. */
+  State?: "active" | "degraded" | "unavailable" | "invalid";
+  Reason?: string;
+  /** False if the route is not meant to serve, for example because its containers were stopped. */
+  Wanted?: boolean;
+  Servers: Backend[];
+}
+
+export interface Backend {
+  Id: string;
+  Name: string;
+  Weight: number;
+  Stopping: boolean;
+  State?: "serving" | "standby" | "stopping" | "starting" | "unreachable";
+  Reason?: string;
 }
 
 export interface Certificates {

@@ -12,6 +12,7 @@ export interface Problem {
   link: string;
   /** The target for /drover/why, if it can add a reason. */
   target?: string;
+  reason?: string;
 }
 
 export interface Inventory {
@@ -31,6 +32,7 @@ const rulesOfListedObjects = [
   "crash-loop",
   "deploy-failed",
   "container-unhealthy",
+  "route-down",
 ];
 
 export function problemsOf(inventory: Inventory): Problem[] {
@@ -60,7 +62,10 @@ export function problemsOf(inventory: Inventory): Problem[] {
       .map((each) =>
         problem("Container", states.displayName(each), states.containerState(each), each.Id, each.Id),
       ),
-    ...routes.map((each) => problem("Route", each.Name, states.routeState(each))),
+    ...routes.map((each) => ({
+      ...problem("Route", each.Name, states.routeState(each), states.routeId(each)),
+      reason: each.Reason,
+    })),
     ...volumes.map((each) => problem("Volume", each.Name, states.volumeState(each))),
   ].filter((each) => states.isProblem(each.state));
   // One incident is one problem.

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Alert, ClusterNode, Container, Service, Task } from "../api/types";
+import type { Alert, ClusterNode, Container, Route, Service, Task } from "../api/types";
 import { problemsOf, type Inventory } from "./problems";
 import { stacksOf, stackState } from "./stacks";
 import { serviceState, stackLabel, taskState } from "./states";
@@ -46,4 +46,25 @@ test("the overview lists an unhealthy container once, with or without its alert"
     alerts: [{ Rule: "container-unhealthy", Object: "web", State: "firing" }] as Alert[],
   });
   expect(problems.map((each) => each.link)).toEqual(["/containers/1"]);
+});
+
+test("the overview lists routes that cannot serve and invalid labels, with their reasons", () => {
+  const route = (Name: string, State: string, rest = {}) =>
+    ({ Name, State, Reason: `why ${Name}`, Servers: [], ...rest }) as unknown as Route;
+  const problems = problemsOf({
+    ...nothing,
+    routes: [
+      route("fine", "active"),
+      route("half", "degraded"),
+      route("stopped", "unavailable", { Wanted: false }),
+      route("web", "unavailable", { Wanted: true }),
+      route("web", "invalid"),
+    ],
+    alerts: [{ Rule: "route-down", Object: "web", State: "firing" }] as Alert[],
+  });
+  expect(problems.map(({ link, state, reason }) => [link, state.tone, reason])).toEqual([
+    ["/routes/web", "bad", "why web"],
+    ["/routes/web%20(labels)", "bad", "why web"],
+    ["/routes/half", "warn", "why half"],
+  ]);
 });

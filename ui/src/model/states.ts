@@ -1,6 +1,6 @@
 // The state of each kind of object, as a tone and words.
 
-import type { ClusterNode, Container, Route, Service, Task, VolumeStatus } from "../api/types";
+import type { Backend, ClusterNode, Container, Route, Service, Task, VolumeStatus } from "../api/types";
 import { seconds, sentence, shortName } from "./format";
 
 export const tones = ["bad", "down", "warn", "ok", "off"] as const;
@@ -104,9 +104,26 @@ export function taskState({ Status }: Task, node: ClusterNode | undefined): Stat
   return { tone: Status.State === "running" ? "ok" : "warn", text };
 }
 
-export function routeState(route: Route): State {
-  if (route.Error) return { tone: "bad", text: sentence(route.Error) };
-  return route.Servers.length === 0 ? { tone: "warn", text: "No backend" } : { tone: "ok", text: "Active" };
+/** Invalid labels are listed under the name of their container or service, which a route may have too. */
+export function routeId({ Name, State }: Route): string {
+  return State === "invalid" ? `${Name} (labels)` : Name;
+}
+
+export function routeState({ State, Wanted, Error, Servers }: Route): State {
+  if (State === "invalid") return { tone: "bad", text: "Invalid labels" };
+  if (State === "unavailable") return { tone: Wanted === false ? "off" : "bad", text: "Unavailable" };
+  if (State === "degraded") return { tone: "warn", text: "Degraded" };
+  if (Error) return { tone: "bad", text: sentence(Error) };
+  return Servers.length === 0 && !State
+    ? { tone: "warn", text: "No backend" }
+    : { tone: "ok", text: "Active" };
+}
+
+export function backendState({ Stopping, State = Stopping ? "stopping" : "serving" }: Backend): State {
+  const tone = (
+    { serving: "ok", starting: "warn", unreachable: "bad", standby: "off", stopping: "off" } as const
+  )[State];
+  return { tone, text: sentence(State) };
 }
 
 export function volumeState(status: VolumeStatus): State {

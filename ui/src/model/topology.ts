@@ -3,7 +3,7 @@
 import type { Route } from "../api/types";
 import { count } from "./format";
 import type { Member } from "./stacks";
-import { routeState, type State } from "./states";
+import { routeId, routeState, type State } from "./states";
 
 export interface Vertex {
   id: string;
@@ -56,7 +56,7 @@ export function topologyOf(members: Member[], routes: Route[]): Topology {
           name: route.Name,
           detail,
           state: routeState(route),
-          link: link("routes", route.Name),
+          link: link("routes", routeId(route)),
         }),
         id,
         route.Name,

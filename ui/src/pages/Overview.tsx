@@ -22,7 +22,9 @@ const maxProblems = 8;
 function ProblemRow({ problem }: { problem: Problem }): ReactElement {
   const explanation = useExplanation(problem.state.tone === "down" ? undefined : problem.target).data;
   const reason =
-    explanation?.Logs.at(-1) ?? explanation?.Steps.findLast((step) => step.Status !== "ok")?.Message;
+    problem.reason ??
+    explanation?.Logs.at(-1) ??
+    explanation?.Steps.findLast((step) => step.Status !== "ok")?.Message;
   return (
     <li>
       <Link href={problem.link}>

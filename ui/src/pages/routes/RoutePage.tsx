@@ -10,18 +10,33 @@ import { Metrics } from "../../components/Metrics";
 import { Body, Missing, Page, Section } from "../../components/Page";
 import { Loaded } from "../../components/states";
 import { Facts, None } from "../../components/values";
+import { Steps, type Step } from "../../components/Why";
 import { shortName } from "../../model/format";
-import { routeState } from "../../model/states";
+import { backendState, routeId, routeState } from "../../model/states";
+
+function reasonsOf(route: Route): Step[] {
+  const { tone, text } = routeState(route);
+  return [
+    { tone, name: "Route", text: route.Reason || (tone === "ok" ? "It serves requests." : text) },
+    ...route.Servers.filter((each) => each.Reason).map((each): Step => ({
+      tone: backendState(each).tone,
+      name: "Backend",
+      text: `${shortName(each.Name)}: ${each.Reason}`,
+    })),
+  ];
+}
 
 function Details({ route }: { route: Route }): ReactElement {
   return (
     <Page title={route.Name} state={routeState(route)}>
       <Body>
+        <Section title="Why">
+          <Steps steps={reasonsOf(route)} />
+        </Section>
         <Facts
           rows={[
-            ["Rule", <code>{route.Rule}</code>],
-            ["Entry points", route.Entries.join(", ")],
-            ["Error", route.Error || undefined],
+            ["Rule", route.Rule ? <code>{route.Rule}</code> : undefined],
+            ["Entry points", route.Entries.join(", ") || undefined],
           ]}
         />
         <Metrics selector={{ route: route.Name }} shown={["Requests", "Latency"]} />
@@ -34,9 +49,7 @@ function Details({ route }: { route: Route }): ReactElement {
             empty={<None>No container is running and healthy.</None>}
             columns={[
               { title: "Container", width: 160, grow: 2, value: (row) => shortName(row.Name) },
-              stateColumn<Route["Servers"][number]>((row) =>
-                row.Stopping ? { tone: "off", text: "Stopping" } : { tone: "ok", text: "Serving" },
-              ),
+              stateColumn(backendState),
               { title: "Weight", width: 80, isNumeric: true, value: (row) => row.Weight },
               {
                 title: "",
@@ -57,7 +70,7 @@ export function RoutePage({ id }: { id: string }): ReactElement {
   return (
     <Loaded query={useRoutes()}>
       {({ Routes }) => {
-        const route = Routes.find((each) => each.Name === id);
+        const route = Routes.find((each) => routeId(each) === id);
         return route ? <Details route={route} /> : <Missing kind="route" />;
       }}
     </Loaded>

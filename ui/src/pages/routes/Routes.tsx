@@ -12,7 +12,7 @@ import { Empty, Loaded, Warning } from "../../components/states";
 import { Time } from "../../components/values";
 import { docker } from "../../model/commands";
 import { latency, rate, sentence } from "../../model/format";
-import { routeState } from "../../model/states";
+import { routeId, routeState } from "../../model/states";
 
 function RouteList(): ReactElement {
   const usage = useUsage().routes;
@@ -42,7 +42,7 @@ function RouteList(): ReactElement {
           <List
             label="Routes"
             rows={Routes}
-            idOf={(row) => row.Name}
+            idOf={routeId}
             searchable={(row) => ({ text: `${row.Name} ${row.Rule}` })}
             empty={
               <Empty
