@@ -27,8 +27,9 @@ class RuleCheck {
       if (name_ == "quorum-lost" && facts_.isLeader) checkQuorum();
       return;
     }
-    if (!rule_.metric.empty()) checkThreshold();
+    if (!rule_.metric.empty()) return checkThreshold();
     if (name_ == "engine-down") checkEngine();
+    if (name_ == "container-unhealthy") checkHealth();
     if (name_ == "mesh-down") checkMesh();
     if (name_ == "route-errors") checkRoutes();
     if (name_ == "certificate") checkCertificates();
@@ -87,6 +88,18 @@ class RuleCheck {
     const std::string& node = facts_.self.name;
     if (!facts_.isEngineUp)
       add(true, node, node, "The Docker Engine on node " + node + " does not respond");
+  }
+
+  // A restart does not resolve the alert until the container has passed its check.
+  void checkHealth() {
+    const std::string& node = facts_.self.name;
+    if (!facts_.isEngineUp) {
+      findings_.undecidedRules.insert(name_);
+      return;
+    }
+    for (const UnhealthyFacts& each : facts_.unhealthy)
+      add(!each.isStarting, each.name, node,
+          "Container " + each.name + " on node " + node + " is unhealthy");
   }
 
   // A node that reaches none of several peers reports itself, as they do. That makes one alert.

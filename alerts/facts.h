@@ -33,6 +33,12 @@ struct CrashFacts {
   size_t failures = 0;
 };
 
+// A running container that belongs to no service, and whose health check has not passed.
+struct UnhealthyFacts {
+  std::string name;
+  bool isStarting = false;  // the check has not failed yet either
+};
+
 // Within routeWindow.
 struct RouteFacts {
   double requests = 0, errors = 0;
@@ -54,6 +60,7 @@ struct Facts {
   bool isEngineUp = true;
   std::optional<Consumer> usage;
   std::vector<Consumer> containers;
+  std::vector<UnhealthyFacts> unhealthy;
   std::map<std::string, RouteFacts> routes;
   bool isRouteWindowFull = true;
   std::map<std::string, int64_t> certificateEnds;

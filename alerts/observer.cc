@@ -80,6 +80,7 @@ Facts Observer::observe(const Rules& rules) {
   facts.certificateEnds = sources_.ingress.certificateEnds();
   addNodes(facts);
   addUsage(facts, rules);
+  addUnhealthy(facts);
   requests_.add(sources_.monitoring.latest());
   facts.routes = requests_.totals();
   facts.isRouteWindowFull = requests_.isFull();
@@ -131,6 +132,20 @@ void Observer::addUsage(Facts& facts, const Rules& rules) const {
     if (const auto* entry = sources_.context.index.find(each.id).entry)
       container.labels.insert(entry->second.labels.begin(), entry->second.labels.end());
     facts.containers.push_back(std::move(container));
+  }
+}
+
+void Observer::addUnhealthy(Facts& facts) const {
+  const catalog::Context& c = sources_.context;
+  for (const auto& [id, entry] : c.index.of(c.nodes.self())) {
+    const catalog::ContainerFacts& container = entry->second;
+    const bool isStarting = container.health == "starting";
+    if (!isStarting && container.health != "unhealthy") continue;
+    if (container.state != "running" || container.names.empty() ||
+        orchestrator::isTask(container.labels))
+      continue;
+    const std::string* hook = catalog::findLabel(container.labels, "io.drover.on.unhealthy");
+    if (!hook || *hook != "none") facts.unhealthy.push_back({container.names.front(), isStarting});
   }
 }
 

@@ -38,6 +38,7 @@ class Observer {
   void countRestart(const std::string& id, const catalog::ContainerFacts& container);
   void addNodes(Facts& facts) const;
   void addUsage(Facts& facts, const Rules& rules) const;
+  void addUnhealthy(Facts& facts) const;
   void addServices(Facts& facts) const;
   void addCrashes(Facts& facts) const;
   void addBackups(Facts& facts) const;

@@ -21,6 +21,8 @@ struct BuiltIn {
   seconds duration;
   std::string_view description;  // empty for a threshold, whose metric is the rule's name
   bool repeatsAnEvent = false;
+  // An earlier release allowed a custom rule of this name, which then replaces this one.
+  bool yieldsToCustomRule = false;
 };
 constexpr BuiltIn builtIns[] = {
     {"node-down", 30s, "A node does not respond.", true},
@@ -30,6 +32,8 @@ constexpr BuiltIn builtIns[] = {
     {"service-degraded", 5min, "A service has fewer healthy tasks than it should."},
     {"deploy-failed", 0s, "An update of a service failed, and was paused or rolled back."},
     {"crash-loop", 0s, "A service or a container failed 5 times in 10 minutes."},
+    {"container-unhealthy", 2min, "A container that belongs to no service is unhealthy.", false,
+     true},
     {"disk", 1min, {}, true},
     {"memory", 5min, {}},
     {"cpu", 15min, {}},
@@ -41,6 +45,11 @@ constexpr BuiltIn builtIns[] = {
 const BuiltIn* findBuiltIn(std::string_view name) {
   const auto* found = std::ranges::find(builtIns, name, &BuiltIn::name);
   return found == std::end(builtIns) ? nullptr : found;
+}
+
+bool isBuiltIn(std::string_view name, const Rule& rule) {
+  const BuiltIn* builtIn = findBuiltIn(name);
+  return builtIn && (!builtIn->yieldsToCustomRule || rule.metric.empty());
 }
 
 Rule defaultsOf(std::string_view name) {
@@ -65,7 +74,7 @@ void checkRuleName(const std::string& name) {
 
 void checkRule(const std::string& name, const Rule& rule) {
   checkRuleName(name);
-  const BuiltIn* builtIn = findBuiltIn(name);
+  const BuiltIn* builtIn = isBuiltIn(name, rule) ? findBuiltIn(name) : nullptr;
   if (builtIn && !builtIn->description.empty()) {
     require(rule.metric.empty() && rule.above == 0 && rule.filter.empty(),
             "rule " + name + " has no threshold; only Enabled and For can be changed");
@@ -146,7 +155,7 @@ void removeRule(Rules& stored, const std::string& name) {
 std::string shownRule(std::string_view name, const Rule& rule) {
   base::JsonWriter json;
   json.object().member("Name", name).member("Description", descriptionOf(name, rule));
-  json.member("BuiltIn", findBuiltIn(name) != nullptr);
+  json.member("BuiltIn", isBuiltIn(name, rule));
   writeRuleSettings(json, rule);
   return json.endObject().text();
 }

@@ -47,6 +47,20 @@ Test(conditions, built_in_rules) {
       {[](Facts& f) { f.isEngineUp = false; },
        "engine-down a: The Docker Engine on node a does not respond."},
       {[](Facts& f) {
+         f.unhealthy = {{"web"}};
+         f.isLeader = false;
+       },
+       "container-unhealthy web: Container web on node a is unhealthy."},
+      {[](Facts& f) {
+         f.unhealthy = {{"web", true}};
+       },
+       "container-unhealthy web?"},
+      {[](Facts& f) {
+         f.unhealthy = {{"web"}};
+         f.isEngineUp = false;
+       },
+       "engine-down a: The Docker Engine on node a does not respond."},
+      {[](Facts& f) {
          f.services = {{"web", 2, 3}, {"db", 2, 1}};
        },
        "service-degraded web: Service web has 2 of 3 healthy tasks."},

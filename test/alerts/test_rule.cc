@@ -24,7 +24,7 @@ std::string errorOfChange(Rules& stored, const std::string& name, std::string_vi
 
 Test(rule, all_built_in_rules_are_enabled) {
   const Rules all = withBuiltIns({});
-  cr_expect_eq(all.size(), 13U);
+  cr_expect_eq(all.size(), 14U);
   for (const auto& [name, rule] : all) cr_expect(rule.isEnabled, "%s", name.c_str());
   cr_expect_eq(shownRule("cpu", all.at("cpu")),
                R"({"Name":"cpu","Description":"A node uses over 90% of its CPU.","BuiltIn":true,)"
@@ -108,4 +108,19 @@ Test(rule, stored_rules_are_read_back_and_invalid_ones_are_skipped) {
 Test(rule, a_text_is_cut_between_characters) {
   cr_expect_eq(boundedText("a\nb", 3), "a b");
   cr_expect_eq(boundedText("a\xC3\xA4", 2), "a");
+}
+
+Test(rule, stored_rules_gain_the_later_built_in_ones) {
+  const Rules all = withBuiltIns(decodeRules(R"([{"Name":"cpu","Enabled":false}])"));
+  cr_expect_not(all.at("cpu").isEnabled);
+  cr_expect(all.at("container-unhealthy").isEnabled);
+}
+
+Test(rule, a_custom_rule_outlasts_a_later_built_in_one_of_its_name) {
+  const std::string stored = R"([{"Name":"container-unhealthy","Enabled":true,"Metric":"cpu",)"
+                             R"("Above":50,"For":"1m","Filter":"container=*"}])";
+  const Rules rules = decodeRules(stored);
+  cr_expect_eq(encodeRules(rules), stored);
+  const Rule rule = withBuiltIns(rules).at("container-unhealthy");
+  cr_expect(shownRule("container-unhealthy", rule).find(R"("BuiltIn":false)") != std::string::npos);
 }
