@@ -2,14 +2,21 @@
 
 // Tells one hook of one event: posts it with curl, or runs the hook's program.
 
+#include <chrono>
+
 #include "base/status.h"
 #include "hooks/event.h"
 #include "hooks/hook.h"
 
 namespace hooks {
 
+struct Outcome {
+  base::Status status;
+  std::chrono::seconds retryAfter{0};  // for which the receiver wants no further request
+};
+
 // Blocks, for 10 s at most with a URL and 35 s with a program: for base::offload. Throws nothing.
 // The reason of a failure may name the URL's host, but not its path.
-base::Status deliver(const Hook& hook, const Event& event);
+Outcome deliver(const Hook& hook, const Event& event);
 
 }  // namespace hooks

@@ -3,16 +3,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/backoff.h"
 #include "base/fault.h"
 #include "base/offload.h"
-#include "hooks/delivery.h"
 
 namespace hooks {
 namespace {
 
 constexpr size_t maxWaiting = 1'000;
-// After an attempt that failed; the pauses double.
-constexpr base::milliseconds firstPause(1'000);
+constexpr base::Backoff hookBackoff(std::chrono::seconds(1), std::chrono::seconds(16));
 constexpr int maxAttempts = 6;
 
 }  // namespace
@@ -78,35 +77,42 @@ base::Task<> Runner::deliverAll() {
 
 base::Task<> Runner::deliverFirst(Queue& queue) {
   const Event event = queue.waiting.front();
-  base::Status told = co_await attempt(queue.hook, event);
+  const Outcome outcome = co_await attempt(queue.hook, event);
+  const base::Status& told = outcome.status;
+  // The delay that the receiver has requested also holds for the next event.
+  base::milliseconds pause = outcome.retryAfter;
   if (!told.ok() && ++queue.failures < maxAttempts) {
-    queue.isPaused = true;
-    queue.pause.start(firstPause * (1 << (queue.failures - 1)), [this, &queue] {
-      queue.isPaused = false;
-      wake();
-    });
-    co_return;
+    pause = std::max(pause, hookBackoff.delayAfter(static_cast<uint64_t>(queue.failures - 1)));
+  } else {
+    if (!told.ok())
+      log_.warn("hook failed",
+                {{"hook", queue.name}, {"event", event.name}, {"reason", told.why()}});
+    queue.failures = 0;
+    queue.waiting.pop_front();
   }
-  if (!told.ok())
-    log_.warn("hook failed", {{"hook", queue.name}, {"event", event.name}, {"reason", told.why()}});
-  queue.failures = 0;
-  queue.waiting.pop_front();
+  if (pause.count() == 0) co_return;
+  queue.isPaused = true;
+  queue.pause.start(pause, [this, &queue] {
+    queue.isPaused = false;
+    wake();
+  });
 }
 
 base::Task<base::Status> Runner::test(Event event) {
   std::string why;
   const Queues all = queues_;
   for (const std::shared_ptr<Queue>& queue : all) {
-    base::Status told = co_await attempt(queue->hook, event);
+    const Outcome outcome = co_await attempt(queue->hook, event);
+    const base::Status& told = outcome.status;
     if (!told.ok())
       why += (why.empty() ? "hook " : "; hook ") + queue->name + " failed: " + told.why();
   }
   co_return why.empty() ? base::Status() : base::Status::failed(std::move(why));
 }
 
-base::Task<base::Status> Runner::attempt(const Hook& hook, const Event& event) {
+base::Task<Outcome> Runner::attempt(const Hook& hook, const Event& event) {
   auto work = [hook, event] { return deliver(hook, event); };
-  base::Status done = co_await base::offload(loop_, std::move(work));
+  Outcome done = co_await base::offload(loop_, std::move(work));
   co_return done;
 }
 

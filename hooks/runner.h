@@ -13,6 +13,7 @@
 #include "base/loop.h"
 #include "base/status.h"
 #include "base/task.h"
+#include "hooks/delivery.h"
 #include "hooks/event.h"
 #include "hooks/hook.h"
 
@@ -50,7 +51,7 @@ class Runner {
   void wake();
   base::Task<> deliverAll();
   base::Task<> deliverFirst(Queue& queue);
-  base::Task<base::Status> attempt(const Hook& hook, const Event& event);
+  base::Task<Outcome> attempt(const Hook& hook, const Event& event);
 
   base::Loop& loop_;
   base::Log& log_;
