@@ -6,6 +6,9 @@
 namespace alerts {
 namespace {
 
+// For so many seconds the end of an alert is repeated, as Prometheus does.
+constexpr int64_t resolvedRepeatTime = 15 * 60;
+
 // Firing alerts come first, and the latest first among both kinds.
 void sortForReading(Alerts& alerts) {
   std::ranges::stable_sort(alerts, std::greater(), [](const Alert& each) {
@@ -23,6 +26,7 @@ hooks::Event eventOf(const Alert& alert) {
   hooks::Event event{alert.isFiring() ? "alert-firing" : "alert-resolved",
                      (alert.isFiring() ? "" : "Resolved: ") + alert.message, alert.subject.node};
   event.time = alert.isFiring() ? alert.since : alert.resolved;
+  event.since = alert.since;
   event.alert = alert.id;
   event.rule = alert.subject.rule;
   event.object = alert.subject.object;
@@ -66,6 +70,27 @@ std::vector<hooks::Event> Outbox::takeNew(const Alerts& alerts, const std::strin
     if (isFirst && !sent_.contains(*state)) events.push_back(eventOf(alert));
   }
   sent_ = std::move(present);
+  return events;
+}
+
+std::vector<hooks::Event> eventsToRepeat(Alerts alerts, bool hasQuorum, int64_t now) {
+  sortForReading(alerts);
+  std::vector<hooks::Event> events;
+  std::set<Subject> repeated;
+  for (const Alert& alert : alerts) {
+    const Subject& subject = alert.subject;
+    // The other side of a partition may have changed all other alerts.
+    if (!hasQuorum && subject.rule != "quorum-lost") continue;
+    if (!alert.isFiring() && alert.resolved + resolvedRepeatTime < now) continue;
+    // The end of an earlier alert would resolve the present one of the same subject.
+    if (alert.sender.empty() || !repeated.insert(subject).second) continue;
+    events.push_back(eventOf(alert));
+    if (!alert.isFiring()) continue;
+    events.back().time = now;
+    // Hooks may receive these incidents as plain events instead, which expire unless repeated.
+    if (subject.rule == "node-down") events.push_back({"node-down", alert.message, subject.node});
+    if (subject.rule == "disk") events.push_back({"disk-full", alert.message, subject.node});
+  }
   return events;
 }
 

@@ -39,6 +39,10 @@ class Outbox {
   std::set<std::pair<std::string, bool>> sent_;  // the ID, and whether the alert was firing
 };
 
+// Returns the events that bring a receiver up to date that has lost or missed notifications: those
+// of the firing and the recently resolved alerts that were sent. `now`: seconds since 1970.
+std::vector<hooks::Event> eventsToRepeat(Alerts alerts, bool hasQuorum, int64_t now);
+
 // Returns the JSON of GET /drover/alerts. `silences`: the unexpired ones.
 std::string shownAlerts(Alerts alerts, const Silences& silences,
                         const std::set<std::string>& downNodes);

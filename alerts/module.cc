@@ -1,6 +1,8 @@
 #include "alerts/module.h"
 
 #include "alerts/routes.h"
+#include "alerts/stored.h"
+#include "base/wall_clock.h"
 
 namespace alerts {
 
@@ -9,7 +11,17 @@ Module::Module(catalog::Context& c, overlay::Module& overlay, ingress::Module& i
                const monitoring::Module& monitoring, const providers::Module& providers)
     : observer({c, overlay, ingress, services.directory, storage.site, monitoring, providers}),
       monitor({c, c.store, [this](const Rules& rules) { return observer.observe(rules); },
-               [&hooks](const hooks::Event& event) { hooks.runner.tell(event); }}) {
+               [&hooks](const hooks::Event& event) { hooks.runner.tell(event); }}),
+      repetition(c,
+                 {.name = "alert-repetition",
+                  .runsOn = catalog::RunsOn::leader,
+                  .resync = seconds(60),
+                  .grace = settlingTime,
+                  .wakesOnNodes = false},
+                 [&c, &hooks] {
+                   hooks.runner.repeat(eventsToRepeat(currentAlerts(c.store),
+                                                      c.leadership.hasQuorum(), base::unixTime()));
+                 }) {
   addAlertRoutes(c.routes, c.store, c.nodes);
 }
 

@@ -15,6 +15,7 @@ struct Module {
 
   Observer observer;
   Monitor monitor;
+  catalog::Controller repetition;
 };
 
 }  // namespace alerts

@@ -38,9 +38,9 @@ Outcome post(const std::string& url, const std::string& body) {
 
 }  // namespace
 
-Outcome deliver(const Hook& hook, const Event& event) {
+Outcome deliver(const Hook& hook, const Notification& notification) {
+  const auto& [event, body] = notification;
   try {
-    const std::string body = bodyFor(hook, event);
     if (!hook.url.empty()) return post(hook.url, body);
     return {exitStatusOf(base::runCommand(
         {"timeout", "--kill-after=5", "30", hook.program, event.name, event.text}, body))};

@@ -3,12 +3,18 @@
 // Tells one hook of one event: posts it with curl, or runs the hook's program.
 
 #include <chrono>
+#include <string>
 
 #include "base/status.h"
 #include "hooks/event.h"
 #include "hooks/hook.h"
 
 namespace hooks {
+
+struct Notification {
+  Event event;
+  std::string body;
+};
 
 struct Outcome {
   base::Status status;
@@ -17,6 +23,6 @@ struct Outcome {
 
 // Blocks, for 10 s at most with a URL and 35 s with a program: for base::offload. Throws nothing.
 // The reason of a failure may name the URL's host, but not its path.
-Outcome deliver(const Hook& hook, const Event& event);
+Outcome deliver(const Hook& hook, const Notification& notification);
 
 }  // namespace hooks

@@ -45,6 +45,7 @@ struct Event {
   std::string action = {};
   std::string alert = {}, rule = {}, object = {};  // of an alert; `alert` is its ID
   bool isOptIn = false;                            // only hooks that list the event receive it
+  int64_t since = 0;                               // when the alert began to fire
 };
 
 // {"Event":"node-down","Text":"node db-1 is down","Node":"db-1","Time":1797962400}, and for a

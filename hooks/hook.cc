@@ -3,16 +3,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/json.h"
-#include "base/rfc3339.h"
 #include "docker/merge_json.h"
+#include "hooks/alertmanager.h"
 
 namespace hooks {
 namespace {
-
-constexpr std::string_view alertmanagerBody =
-    R"([{"labels":{"alertname":{{event}},"instance":{{node}},)"
-    R"("container":{{container}}},"annotations":{"summary":{{text}}}}])";
 
 constexpr std::pair<std::string_view, std::string_view> formats[] = {
     {"json", ""},
@@ -25,18 +20,6 @@ constexpr std::pair<std::string_view, std::string Event::*> fields[] = {
     {"{{node}}", &Event::node},  {"{{container}}", &Event::container},
     {"{{rule}}", &Event::rule},  {"{{object}}", &Event::object},
 };
-
-// Alertmanager pairs the two events of an alert by their labels. It resolves an alert that is not
-// repeated within minutes, unless the alert states a later end.
-std::string alertmanagerAlert(const Event& event) {
-  const std::chrono::seconds end =
-      std::chrono::seconds(event.time) + std::chrono::days(event.name == "alert-firing" ? 30 : 0);
-  base::JsonWriter json;
-  json.list().object().object("labels").member("alertname", event.rule);
-  json.member("instance", event.node).member("object", event.object).endObject();
-  json.object("annotations").member("summary", event.text).endObject();
-  return json.member("endsAt", base::rfc3339(end)).endObject().endList().text();
-}
 
 // A hook that subscribes to an event by its current name receives it under that name.
 Event asSubscribed(const Hook& hook, Event event) {

@@ -6,6 +6,7 @@
 #include "base/backoff.h"
 #include "base/fault.h"
 #include "base/offload.h"
+#include "hooks/alertmanager.h"
 
 namespace hooks {
 namespace {
@@ -13,6 +14,8 @@ namespace {
 constexpr size_t maxWaiting = 1'000;
 constexpr base::Backoff hookBackoff(std::chrono::seconds(1), std::chrono::seconds(16));
 constexpr int maxAttempts = 6;
+// The name of a repetition in the log.
+constexpr const char* repetitionName = "repeated-alerts";
 
 }  // namespace
 
@@ -43,18 +46,30 @@ void Runner::setClusterHooks(const std::vector<Hook>& hooks) {
 }
 
 void Runner::tell(const Event& event) {
-  for (const std::shared_ptr<Queue>& each : queues_) {
-    Queue& queue = *each;
-    if (!hears(queue.hook, hooks_, event)) continue;
-    if (queue.waiting.size() == maxWaiting) {
-      auto oldest = queue.waiting.begin() + 1;  // the first may be under way
-      log_.warn("hook queue is full, event dropped",
-                {{"hook", queue.name}, {"event", oldest->name}});
-      queue.waiting.erase(oldest);
-    }
-    queue.waiting.push_back(event);
+  for (const std::shared_ptr<Queue>& queue : queues_) {
+    if (hears(queue->hook, hooks_, event)) enqueue(*queue, {event, bodyFor(queue->hook, event)});
   }
   wake();
+}
+
+void Runner::repeat(const std::vector<Event>& events) {
+  auto isRepetition = [](const Notification& each) { return each.event.name == repetitionName; };
+  for (const std::shared_ptr<Queue>& queue : queues_) {
+    if (std::ranges::any_of(queue->waiting, isRepetition)) continue;
+    for (std::string& body : repeatedBodies(queue->hook, events))
+      enqueue(*queue, {{repetitionName, "", ""}, std::move(body)});
+  }
+  wake();
+}
+
+void Runner::enqueue(Queue& queue, Notification notification) {
+  if (queue.waiting.size() == maxWaiting) {
+    auto oldest = queue.waiting.begin() + 1;  // the first may be under way
+    log_.warn("hook queue is full, event dropped",
+              {{"hook", queue.name}, {"event", oldest->event.name}});
+    queue.waiting.erase(oldest);
+  }
+  queue.waiting.push_back(std::move(notification));
 }
 
 void Runner::wake() {
@@ -76,8 +91,8 @@ base::Task<> Runner::deliverAll() {
 }
 
 base::Task<> Runner::deliverFirst(Queue& queue) {
-  const Event event = queue.waiting.front();
-  const Outcome outcome = co_await attempt(queue.hook, event);
+  const Notification first = queue.waiting.front();
+  const Outcome outcome = co_await attempt(queue.hook, first);
   const base::Status& told = outcome.status;
   // The delay that the receiver has requested also holds for the next event.
   base::milliseconds pause = outcome.retryAfter;
@@ -86,7 +101,7 @@ base::Task<> Runner::deliverFirst(Queue& queue) {
   } else {
     if (!told.ok())
       log_.warn("hook failed",
-                {{"hook", queue.name}, {"event", event.name}, {"reason", told.why()}});
+                {{"hook", queue.name}, {"event", first.event.name}, {"reason", told.why()}});
     queue.failures = 0;
     queue.waiting.pop_front();
   }
@@ -102,7 +117,8 @@ base::Task<base::Status> Runner::test(Event event) {
   std::string why;
   const Queues all = queues_;
   for (const std::shared_ptr<Queue>& queue : all) {
-    const Outcome outcome = co_await attempt(queue->hook, event);
+    const Notification notification{event, bodyFor(queue->hook, event)};
+    const Outcome outcome = co_await attempt(queue->hook, notification);
     const base::Status& told = outcome.status;
     if (!told.ok())
       why += (why.empty() ? "hook " : "; hook ") + queue->name + " failed: " + told.why();
@@ -110,8 +126,8 @@ base::Task<base::Status> Runner::test(Event event) {
   co_return why.empty() ? base::Status() : base::Status::failed(std::move(why));
 }
 
-base::Task<Outcome> Runner::attempt(const Hook& hook, const Event& event) {
-  auto work = [hook, event] { return deliver(hook, event); };
+base::Task<Outcome> Runner::attempt(const Hook& hook, const Notification& notification) {
+  auto work = [hook, notification] { return deliver(hook, notification); };
   Outcome done = co_await base::offload(loop_, std::move(work));
   co_return done;
 }

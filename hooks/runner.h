@@ -31,6 +31,9 @@ class Runner {
 
   // To the hooks that hear of it.
   void tell(const Event& event);
+  // Sends the events again to the hooks that expect that; see alertmanager.h. A hook is skipped
+  // while its previous repetition still waits.
+  void repeat(const std::vector<Event>& events);
   // To all hooks, now and once, whatever waits. A failure names each hook that failed.
   base::Task<base::Status> test(Event event);
   bool isOn() const { return !hooks_.empty(); }
@@ -40,7 +43,7 @@ class Runner {
     Queue(base::Loop& loop, const Hook& of, size_t number);
     const Hook hook;
     const std::string name;  // the hook's, or its number in the list
-    std::deque<Event> waiting;
+    std::deque<Notification> waiting;
     int failures = 0;  // of the first one
     bool isPaused = false;
     base::Timer pause;
@@ -48,10 +51,11 @@ class Runner {
   // Shared with the deliveries in progress, during which a hook may be removed.
   using Queues = std::vector<std::shared_ptr<Queue>>;
 
+  void enqueue(Queue& queue, Notification notification);
   void wake();
   base::Task<> deliverAll();
   base::Task<> deliverFirst(Queue& queue);
-  base::Task<Outcome> attempt(const Hook& hook, const Event& event);
+  base::Task<Outcome> attempt(const Hook& hook, const Notification& notification);
 
   base::Loop& loop_;
   base::Log& log_;

@@ -54,3 +54,25 @@ Test(ledger, formats) {
                "\n");
   for (const char* text : {"", "{}", "[1,{}]"}) cr_expect(decodeAlerts(text).empty());
 }
+
+Test(ledger, the_current_state_of_each_sent_alert_is_repeated) {
+  const Alerts ledger{{"ended", {"cpu", "a"}, "", "", 5, 1'500, "other"},
+                      {"again", {"cpu", "a"}, "", "", 1'600, 0, "other"},
+                      {"recent", {"cpu", "b"}, "", "", 5, 1'100, "other"},
+                      {"old", {"cpu", "c"}, "", "", 5, 1'099, "other"},
+                      {"silenced", {"cpu", "d"}, "", "", 5, 0, ""},
+                      {"down", {"node-down", "e", "e"}, "", "", 7, 0, "other"},
+                      {"outage", {"quorum-lost", "cluster"}, "", "", 6, 0, "other"}};
+  auto repeated = [&](bool hasQuorum) {
+    std::string text;
+    for (const hooks::Event& each : eventsToRepeat(ledger, hasQuorum, 2'000))
+      text += each.name + " " +
+              (each.alert.empty() ? each.node : each.alert + " " + std::to_string(each.time)) +
+              ", ";
+    return text;
+  };
+  cr_expect_eq(repeated(true),
+               "alert-firing again 2000, alert-firing down 2000, node-down e, "
+               "alert-firing outage 2000, alert-resolved recent 1100, ");
+  cr_expect_eq(repeated(false), "alert-firing outage 2000, ");
+}
