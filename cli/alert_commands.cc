@@ -128,6 +128,7 @@ int addNotificationTarget(Context& context) {
   base::JsonWriter json;
   json.object().member("Name", context.operands[0]).member("URL", url);
   json.member("Format", context.value("type")).members("Events", context.values("event"));
+  json.member("From", context.value("from")).members("To", context.values("to"));
   context.client.post(notificationsRoute, json.endObject().text());
   context.out << context.operands[0] << "\n";
   return exitSuccess;
@@ -139,7 +140,8 @@ int listNotificationTargets(Context& context) {
             {{"NAME", field("Name")},
              {"URL", field("URL")},
              {"TYPE", field("Format")},
-             {"EVENTS", field("Events")}});
+             {"EVENTS", field("Events")},
+             {"TO", field("To")}});
   return exitSuccess;
 }
 
@@ -192,8 +194,11 @@ Commands alertCommands() {
            "NAME",
            "Add a notification target for all nodes",
            {{"--event", "EVENT", "Event to send (default alert-firing and alert-resolved)", true},
-            {"--type", "TYPE", "Format of the body: json (default), slack or alertmanager"},
-            {"--url-file", "FILE", "File with the URL to post to, or - for stdin"}},
+            {"--from", "ADDRESS", "Sender of mail"},
+            {"--to", "ADDRESS", "Recipient of mail", true},
+            {"--type", "TYPE", "Format of the body: json (default), slack, alertmanager or mail"},
+            {"--url-file", "FILE",
+             "File with the URL to post to or of the mail server, or - for stdin"}},
            addNotificationTarget},
           {"notify ls", "", "List notification targets", listOptions(), listNotificationTargets},
           {"notify rm",

@@ -6,6 +6,7 @@
 
 #include "base/command.h"
 #include "base/wall_clock.h"
+#include "hooks/mail.h"
 #include "hooks/retry.h"
 
 namespace hooks {
@@ -36,11 +37,18 @@ Outcome post(const std::string& url, const std::string& body) {
   return {base::Status::failed("HTTP status " + code), retryAfterOf(result.out, base::unixTime())};
 }
 
+Outcome sendMail(const std::string& config) {
+  return {exitStatusOf(base::runCommand({"curl", "--disable", "--silent", "--show-error",
+                                         "--globoff", "--max-time", "30", "--config", "-"},
+                                        config))};
+}
+
 }  // namespace
 
 Outcome deliver(const Hook& hook, const Notification& notification) {
   const auto& [event, body] = notification;
   try {
+    if (isMailUrl(hook.url)) return sendMail(mailConfig(hook, event, body));
     if (!hook.url.empty()) return post(hook.url, body);
     return {exitStatusOf(base::runCommand(
         {"timeout", "--kill-after=5", "30", hook.program, event.name, event.text}, body))};

@@ -1,6 +1,6 @@
 #pragma once
 
-// Tells one hook of one event: posts it with curl, or runs the hook's program.
+// Tells one hook of one event: posts or mails it with curl, or runs the hook's program.
 
 #include <chrono>
 #include <string>
@@ -21,7 +21,7 @@ struct Outcome {
   std::chrono::seconds retryAfter{0};  // for which the receiver wants no further request
 };
 
-// Blocks, for 10 s at most with a URL and 35 s with a program: for base::offload. Throws nothing.
+// Blocks, for 10 s at most with HTTP and 35 s otherwise: for base::offload. Throws nothing.
 // The reason of a failure may name the URL's host, but not its path.
 Outcome deliver(const Hook& hook, const Notification& notification);
 

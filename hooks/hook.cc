@@ -5,6 +5,7 @@
 
 #include "docker/merge_json.h"
 #include "hooks/alertmanager.h"
+#include "hooks/mail.h"
 
 namespace hooks {
 namespace {
@@ -53,9 +54,12 @@ std::string takeFormat(Hook& hook, std::string_view name) {
 std::string flawOf(const Hook& hook) {
   if (hook.url.empty() == hook.program.empty()) return "requires either url= or exec=";
   if (hook.name == "none") return "name must not be none, which labels use to disable hooks";
+  if (std::string flaw = flawOfMail(hook); !flaw.empty()) return flaw;
   if (hook.url.empty()) return hook.program.starts_with('/') ? "" : "exec must be an absolute path";
   bool isHttp = hook.url.starts_with("http://") || hook.url.starts_with("https://");
-  return isHttp ? "" : "url must start with http:// or https://";
+  return isHttp || isMailUrl(hook.url)
+             ? ""
+             : "url must start with http://, https://, smtp://, smtps:// or plain-smtp://";
 }
 
 }  // namespace
@@ -66,10 +70,13 @@ std::string takeOption(Hook& hook, std::string_view key, std::string_view value)
   std::string* text = nullptr;
   if (key == "name") text = &hook.name;
   if (key == "url") text = &hook.url;
+  if (key == "from") text = &hook.from;
+  if (key == "to") text = &hook.recipients.emplace_back();
   if (key == "exec") text = &hook.program;
   if (key == "template") text = &hook.body;
   if (!text || value.empty())
-    return "options are url=, exec=, name=, event=, format= and template=, each with a value";
+    return "options are url=, exec=, name=, event=, from=, to=, format= and template=, "
+           "each with a value";
   if (!text->empty()) return std::string(key) + " is already set";
   *text = value;
   return {};
@@ -97,6 +104,8 @@ std::string textOf(const Hook& hook) {
   std::string text = hook.url.empty() ? "exec=" + hook.program : "url=" + hook.url;
   if (!hook.name.empty()) text += ",name=" + hook.name;
   for (const std::string& each : hook.events) text += ",event=" + each;
+  if (!hook.from.empty()) text += ",from=" + hook.from;
+  for (const std::string& each : hook.recipients) text += ",to=" + each;
   if (!hook.body.empty()) text += ",template=" + hook.body;
   return text;
 }
@@ -110,6 +119,7 @@ bool hears(const Hook& hook, const std::vector<Hook>& all, const Event& event) {
 
 std::string bodyFor(const Hook& hook, const Event& occurred) {
   const Event event = asSubscribed(hook, occurred);
+  if (isMailUrl(hook.url)) return mailText(event);
   if (hook.body.empty()) return encode(event);
   if (hook.body == alertmanagerBody && !event.alert.empty()) return alertmanagerAlert(event);
   std::string body;

@@ -14,10 +14,12 @@ namespace hooks {
 
 struct Hook {
   std::string name;                 // for labels and the log; may be empty
-  std::string url;                  // that is posted to; it may be a secret
+  std::string url;                  // that is posted to, or of a mail server; it may be a secret
   std::string program;              // that is run instead
   std::string body;                 // a template; empty: the event's JSON
   std::vector<std::string> events;  // empty: all that are not opt-in
+  std::string from = {};            // the addresses of mail
+  std::vector<std::string> recipients = {};
 
   bool operator==(const Hook&) const = default;
 };
@@ -33,7 +35,7 @@ std::string textOf(const Hook& hook);
 // is none of that name, those that ask for such events.
 bool hears(const Hook& hook, const std::vector<Hook>& all, const Event& event);
 
-// What is posted, or given to the program: in the template {{event}}, {{text}}, {{node}},
+// What is posted, mailed or given to the program: in the template {{event}}, {{text}}, {{node}},
 // {{container}}, {{rule}} and {{object}} become JSON strings.
 std::string bodyFor(const Hook& hook, const Event& event);
 

@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include "base/json.h"
+#include "hooks/mail.h"
 
 namespace hooks {
 namespace {
@@ -20,7 +21,8 @@ bool isAlphanumericOr(std::string_view text, std::string_view others) {
 std::string schemeAndHostOf(std::string_view url) {
   const bool isPrintable =
       std::ranges::all_of(url, [](char each) { return each > ' ' && each <= '~'; });
-  if (!isPrintable || !(url.starts_with("http://") || url.starts_with("https://"))) return {};
+  const bool isHttp = url.starts_with("http://") || url.starts_with("https://");
+  if (!isPrintable || !(isHttp || isMailUrl(url))) return {};
   const std::string_view scheme = url.substr(0, url.find('/') + 2);
   std::string_view host = url.substr(scheme.size());
   host = host.substr(0, host.find_first_of("/?#"));
@@ -34,22 +36,30 @@ std::string schemeAndHostOf(std::string_view url) {
 }
 
 Target readTarget(const rapidjson::Value& json) {
-  Target target{std::string(base::text(json, "Name")), std::string(base::text(json, "URL")),
-                std::string(base::text(json, "Format")), base::texts(json, "Events")};
-  if (target.format.empty()) target.format = "json";
+  Target target{std::string(base::text(json, "Name")),   std::string(base::text(json, "URL")),
+                std::string(base::text(json, "Format")), base::texts(json, "Events"),
+                std::string(base::text(json, "From")),   {}};
+  // An element that is no string stays as an invalid address.
+  for (const rapidjson::Value& each : base::elements(json, "To"))
+    target.recipients.emplace_back(each.IsString() ? base::asText(each) : "");
+  if (target.format.empty()) target.format = isMailUrl(target.url) ? "mail" : "json";
   if (target.events.empty()) target.events = {"alert-firing", "alert-resolved"};
   return target;
 }
 
-std::string flawOfNameAndUrl(const Target& target) {
+std::string flawOfNameAndDestination(const Target& target) {
   if (!isAlphanumericOr(target.name, "-._") || target.name.size() > maxTargetName ||
       !isAlphanumericOr(target.name.substr(0, 1), ""))
     return "Name must have 1 to 64 letters, digits, '-', '.' or '_', and start with a letter or "
            "digit";
   if (target.name == "none") return "Name must not be none, which labels use to disable hooks";
+  if (isMailUrl(target.url) != (target.format == "mail"))
+    return "format mail and a URL that starts with smtp://, smtps:// or plain-smtp:// require "
+           "each other";
+  if (std::string flaw = flawOfMail(hookOf(target)); !flaw.empty()) return flaw;
   if (target.url.size() > maxTargetUrl || schemeAndHostOf(target.url).empty())
-    return "URL must start with http:// or https:// and a host, and have at most 2048 ASCII "
-           "characters without spaces";
+    return "URL must start with http://, https://, smtp://, smtps:// or plain-smtp:// and a host, "
+           "and have at most 2048 ASCII characters without spaces";
   return {};
 }
 
@@ -58,15 +68,16 @@ std::string flawOfNameAndUrl(const Target& target) {
 base::Result<Target> parseTarget(std::string_view text) {
   const rapidjson::Document json = base::parseJson(text);
   Target target = readTarget(json);
-  if (std::string flaw = flawOfNameAndUrl(target); !flaw.empty()) return base::Status(400, flaw);
+  if (std::string flaw = flawOfNameAndDestination(target); !flaw.empty())
+    return base::Status(400, flaw);
   const rapidjson::Value& events = base::child(json, "Events");
   const bool areTexts = std::ranges::all_of(base::elements(events), &rapidjson::Value::IsString);
   if (!(events.IsNull() || events.IsArray()) || !areTexts || target.events.size() > maxTargetEvents)
     return base::Status(400, "Events must be a list of at most 32 event names");
   const rapidjson::Value& format = base::child(json, "Format");
   Hook hook;
-  std::string flaw =
-      takeOption(hook, "format", format.IsNull() || format.IsString() ? target.format : "");
+  const std::string named = format.IsNull() || format.IsString() ? target.format : "";
+  std::string flaw = named == "mail" ? "" : takeOption(hook, "format", named);
   for (const std::string& each : target.events) {
     if (flaw.empty()) flaw = takeOption(hook, "event", each);
   }
@@ -76,14 +87,16 @@ base::Result<Target> parseTarget(std::string_view text) {
 
 std::optional<Target> decodeTarget(std::string_view json) {
   Target target = readTarget(base::parseJson(json));
-  if (!flawOfNameAndUrl(target).empty()) return std::nullopt;
+  if (!flawOfNameAndDestination(target).empty()) return std::nullopt;
   return target;
 }
 
 std::string encodeTarget(const Target& target) {
   base::JsonWriter json;
   json.object().member("Name", target.name).member("URL", target.url);
-  return json.member("Format", target.format).members("Events", target.events).endObject().text();
+  json.member("Format", target.format);
+  if (isMailUrl(target.url)) json.member("From", target.from).members("To", target.recipients);
+  return json.members("Events", target.events).endObject().text();
 }
 
 Target redacted(Target target) {
@@ -92,7 +105,7 @@ Target redacted(Target target) {
 }
 
 Hook hookOf(const Target& target) {
-  Hook hook{target.name, target.url, {}, {}, target.events};
+  Hook hook{target.name, target.url, {}, {}, target.events, target.from, target.recipients};
   takeOption(hook, "format", target.format);  // an unknown format leaves JSON
   return hook;
 }

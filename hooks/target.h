@@ -18,11 +18,13 @@ struct Target {
   std::string url;  // a secret
   std::string format;
   std::vector<std::string> events;  // never empty
+  std::string from;                 // the addresses, with the format mail
+  std::vector<std::string> recipients;
 
   bool operator==(const Target&) const = default;
 };
 
-// Reads {"Name","URL","Format","Events"}. The reason of a failure quotes nothing of the URL.
+// Reads {"Name","URL","Format","From","To","Events"}. A failure quotes nothing of the URL.
 base::Result<Target> parseTarget(std::string_view json);
 // Unlike parseTarget(), accepts the events and formats of later releases.
 std::optional<Target> decodeTarget(std::string_view json);

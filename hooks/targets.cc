@@ -22,7 +22,7 @@ Targets::Targets(catalog::Context& c, Listener changed)
                [this](const auto&) { return list(); });
   c.routes.add({"POST", "/drover/notifications", "notification.create",
                 "Adds a notification target for all nodes. Body: `Name`, `URL`, `Format` (`json`, "
-                "`slack` or `alertmanager`), `Events`.",
+                "`slack`, `alertmanager` or `mail`), `Events`, and for mail `From` and `To`.",
                 maxTargetRequest, 201},
                [this](const auto& request) { return add(request.body); });
   c.routes.add({"DELETE", "/drover/notifications/{name}", "notification.remove",

@@ -18,6 +18,13 @@ export function createSyncWebhook(stacks: string[]): Action {
   });
 }
 
+const isMail = ({ format }: Record<string, string>) => format === "mail";
+const mailSchemes: Record<string, string> = { STARTTLS: "smtp", TLS: "smtps", "No encryption": "plain-smtp" };
+
+function addresses(text: string): string[] {
+  return text.split(/[\s,]+/).filter(Boolean);
+}
+
 export const addNotification = action({
   label: "Add target",
   permission: "admin",
@@ -26,15 +33,49 @@ export const addNotification = action({
   needsQuorum: true,
   fields: {
     name: { label: "Name", isRequired: true },
-    url: { label: "URL", kind: "password", isRequired: true, hint: "The URL is stored as a secret." },
-    format: { label: "Format", options: ["json", "slack", "alertmanager"] },
+    format: { label: "Format", options: ["json", "slack", "alertmanager", "mail"] },
+    url: {
+      label: "URL",
+      kind: "password",
+      isRequired: true,
+      hint: "The URL is stored as a secret.",
+      when: (values) => !isMail(values),
+    },
+    server: {
+      label: "Mail server",
+      placeholder: "mail.example.com:587",
+      isRequired: true,
+      isHalf: true,
+      when: isMail,
+    },
+    encryption: { label: "Encryption", options: Object.keys(mailSchemes), isHalf: true, when: isMail },
+    user: { label: "User", isHalf: true, when: isMail },
+    password: { label: "Password", kind: "password", isHalf: true, when: isMail },
+    from: { label: "From", placeholder: "drover@example.com", isRequired: true, when: isMail },
+    to: { label: "To", hint: "Separate addresses with commas.", isRequired: true, when: isMail },
   },
-  command: ({ name, format }) =>
-    `echo URL | ${docker("drover notify add --url-file -", option("--type", format), name || "NAME")}`,
-  run: ({ name, url, format }) =>
-    post("/drover/notifications", { body: { Name: name, URL: url.trim(), Format: format } }).then(
-      () => undefined,
+  command: ({ name, format, from, to }) =>
+    "echo URL | " +
+    docker(
+      "drover notify add --url-file -",
+      option("--type", format),
+      format === "mail" && option("--from", from),
+      format === "mail" && option("--to", addresses(to)),
+      name || "NAME",
     ),
+  async run({ name, format, url, server, encryption, user, password, from, to }) {
+    const credentials = user && `${encodeURIComponent(user)}:${encodeURIComponent(password)}@`;
+    const destination =
+      format === "mail"
+        ? {
+            URL: `${mailSchemes[encryption]}://${credentials}${server.trim()}`,
+            From: from.trim(),
+            To: addresses(to),
+          }
+        : { URL: url.trim() };
+    await post("/drover/notifications", { body: { Name: name, Format: format, ...destination } });
+    return undefined;
+  },
 });
 
 export const testNotifications = action({

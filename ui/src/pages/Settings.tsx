@@ -89,7 +89,7 @@ function ClusterSettings(): ReactElement {
   const gitStacks = (useStackRecords().data ?? []).flatMap((each) => (each.Git ? each.Name : []));
   return (
     <>
-      <Objects<{ Name: string; URL: string; Format: string; Events: string[] }>
+      <Objects<{ Name: string; URL: string; Format: string; Events: string[]; To?: string[] }>
         title="Notifications"
         route="/drover/notifications"
         permissions={["admin", "admin"]}
@@ -99,7 +99,12 @@ function ClusterSettings(): ReactElement {
         empty="There is no target. Alerts reach only the hooks in each node's settings."
         columns={[
           { title: "Name", width: 140, grow: 1, value: (row) => row.Name },
-          { title: "URL", width: 200, grow: 2, value: (row) => row.URL },
+          {
+            title: "URL",
+            width: 200,
+            grow: 2,
+            value: (row) => (row.To ? `${row.URL} to ${row.To.join(", ")}` : row.URL),
+          },
           { title: "Format", width: 110, value: (row) => row.Format },
           { title: "Events", width: 180, grow: 1, value: (row) => row.Events.join(", ") },
         ]}
