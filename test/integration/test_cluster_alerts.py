@@ -73,6 +73,10 @@ def alerts(node, rule):
     return [each for each in node.api.get("/drover/alerts").json()["Alerts"] if each["Rule"] == rule]
 
 
+def firing(node, rule):
+    return {each["Object"] for each in alerts(node, rule) if each["State"] == "firing"}
+
+
 def await_alerts(node, rule, *states):
     wait_until(lambda: [each["State"] for each in alerts(node, rule)] == list(states), PATIENCE, 0.2,
                what=lambda: f"{states} in {alerts(node, rule)}")  # fmt: skip
@@ -229,3 +233,26 @@ def test_a_stopped_engine_and_a_blocked_mesh_fire(nodes, target):
     finally:
         three.host.run("nft", "delete table inet broken")
     target.expect("mesh-down", three.name, "firing", "resolved")
+
+
+def test_an_unhealthy_container_and_a_service_on_a_lost_node_fire(nodes, target):
+    one, two, three = nodes
+    for rule in ("container-unhealthy", "service-degraded"):
+        drover(one, "alert", "rule", "set", rule, "--for", "1s")
+    check = {"Test": ["CMD", "test", "-e", "/ok"], "Interval": 5 * 10**8, "Retries": 1}
+    run_on(one, two, "exempt", Healthcheck=check, Labels={"io.drover.on.unhealthy": "none"})
+    run_on(one, two, "sick", Healthcheck=check)
+    for name, mode in {"db": "replicated", "agent": "global"}.items():
+        one.docker("service", "create", "--name", name, "--mode", mode, "--init", "--no-resolve-image",
+                   "--constraint", f"node.hostname=={three.name}", "busybox", "sleep", "1d")  # fmt: skip
+    target.expect("container-unhealthy", "sick", "firing")
+    wait_until(lambda: not firing(one, "service-degraded"), PATIENCE, 0.2, what="running services")
+    two.docker("exec", "sick", "touch", "/ok")
+    target.expect("container-unhealthy", "sick", "firing", "resolved")
+    assert target.states("container-unhealthy", "exempt") == []
+    three.host.cut()
+    try:
+        wait_until(lambda: firing(one, "service-degraded") == {"db", "agent"}, PATIENCE, 0.2,
+                   what=lambda: alerts(one, "service-degraded"))  # fmt: skip
+    finally:
+        three.host.mend()
