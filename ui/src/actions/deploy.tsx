@@ -4,19 +4,12 @@ import type { ReactElement, ReactNode } from "react";
 import type { StackRecord } from "../api/apps";
 import { deploy, usePlan, type Deployment } from "../api/deploy";
 import { Obstacle } from "../components/Obstacle";
-import { PlanView } from "../components/PlanView";
+import { PlanView, type ConsentProps } from "../components/PlanView";
 import { docker } from "../model/commands";
-import { planObstacle } from "../model/deploy";
+import { noConsent, planObstacle, withConsent, type Consent } from "../model/deploy";
 import { action, type Action } from "./action";
 
-function Preview({
-  deployment,
-  ...choice
-}: {
-  deployment: Deployment;
-  isForced: boolean;
-  setForced: (isForced: boolean) => void;
-}): ReactElement {
+function Preview({ deployment, ...choice }: ConsentProps & { deployment: Deployment }): ReactElement {
   const plan = usePlan(deployment);
   return (
     <>
@@ -24,6 +17,10 @@ function Preview({
       <Obstacle reason={planObstacle(plan)} />
     </>
   );
+}
+
+function consentOf({ consent }: Record<string, string>): Consent {
+  return consent ? (JSON.parse(consent) as Consent) : noConsent;
 }
 
 interface Planned extends Pick<Action, "label" | "submitLabel" | "title" | "description" | "fields"> {
@@ -42,20 +39,20 @@ export function planned({ deployment, bodyOf, command, diff, onDone, fields, ...
     permission: "deploy",
     needsQuorum: true,
     isWide: diff !== undefined,
-    fields: { ...fields, force: { label: "", kind: "hidden" } },
-    preview: ({ force }, set) => (
+    fields: { ...fields, consent: { label: "", kind: "hidden" } },
+    preview: (values, set) => (
       <>
         <Preview
           deployment={deployment}
-          isForced={!!force}
-          setForced={(isOn) => set("force", isOn ? "true" : "")}
+          consent={consentOf(values)}
+          setConsent={(consent) => set("consent", JSON.stringify(consent))}
         />
         {diff}
       </>
     ),
-    command: (values) => command(values) + (values.force ? " --force" : ""),
+    command: (values) => withConsent(command(values), consentOf(values)),
     async run(values) {
-      await deploy({ ...deployment, body: { ...deployment.body, ...bodyOf?.(values) } }, !!values.force);
+      await deploy({ ...deployment, body: { ...deployment.body, ...bodyOf?.(values) } }, consentOf(values));
       onDone?.();
       return undefined;
     },

@@ -58,6 +58,10 @@ export interface Plan {
   Drift: Change[];
   /** The reasons for which the deployment would be rejected. */
   Refusals?: string[];
+  /** The ways in which the deployment would detach or hide data. */
+  NeedsForce?: string[];
+  /** Files of mounted directories that both the stack's source and the application have changed. */
+  Conflicts?: { Path: string; Message: string }[];
   Warnings: string[];
 }
 

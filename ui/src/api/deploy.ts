@@ -1,6 +1,7 @@
 // Requests that create a revision of a stack, and their dry runs.
 
 import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { pathsKept, type Consent } from "../model/deploy";
 import type { Plan, StackFiles, StackRecord } from "./apps";
 import { ApiError, get, path, post, type Query } from "./client";
 import { queryClient } from "./queries";
@@ -33,8 +34,11 @@ async function request(
   }
 }
 
-export async function deploy(deployment: Deployment, isForced: boolean): Promise<void> {
-  await request(deployment, { force: isForced ? 1 : undefined });
+export async function deploy(deployment: Deployment, consent: Consent): Promise<void> {
+  const [KeepLive, UseLocal] = [pathsKept(consent, "live"), pathsKept(consent, "local")];
+  const body =
+    KeepLive.length + UseLocal.length > 0 ? { ...deployment.body, KeepLive, UseLocal } : deployment.body;
+  await request({ ...deployment, body }, { force: consent.isForced ? 1 : undefined });
   await queryClient.invalidateQueries({ queryKey: ["stack"] });
 }
 

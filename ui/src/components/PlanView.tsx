@@ -1,7 +1,7 @@
 import type { UseQueryResult } from "@tanstack/react-query";
 import { lazy, type ReactElement, type ReactNode } from "react";
 import type { Change, Plan, Texts } from "../api/apps";
-import { changedNames, fieldText, planSummary, planWarnings } from "../model/deploy";
+import { changedNames, fieldText, planSummary, planWarnings, type Consent } from "../model/deploy";
 import { sentence } from "../model/format";
 import { Check } from "./buttons";
 import { Boundary, Failure, Skeleton, Warning } from "./states";
@@ -49,20 +49,73 @@ export function FileChanges({ before, after }: { before: Texts; after: Texts }):
   ));
 }
 
-interface PlanProps {
-  query: UseQueryResult<Plan>;
-  isForced: boolean;
-  setForced: (isForced: boolean) => void;
+export interface ConsentProps {
+  consent: Consent;
+  setConsent: (consent: Consent) => void;
+}
+
+function Risks({ plan, consent, setConsent }: ConsentProps & { plan: Plan }): ReactNode {
+  const { Drift, NeedsForce = [], Conflicts = [] } = plan;
+  if (Drift.length + NeedsForce.length + Conflicts.length === 0) return null;
+  const overridden = [
+    Drift.length > 0 && "overwrite the manual changes",
+    NeedsForce.length > 0 && "deploy although data is detached or hidden",
+  ].filter(Boolean);
+  return (
+    <div className="drift">
+      {Conflicts.map(({ Path, Message }) => (
+        <div key={Path} className="field">
+          <Warning>{sentence(Message)}</Warning>
+          <select
+            aria-label={`Version of ${Path}`}
+            required
+            value={consent.kept[Path] ?? ""}
+            onChange={({ target }) =>
+              setConsent({
+                ...consent,
+                kept: { ...consent.kept, [Path]: target.value as Consent["kept"][string] },
+              })
+            }
+          >
+            <option value="" disabled>
+              Choose a version
+            </option>
+            <option value="live">Keep the application's version</option>
+            <option value="local">Replace it with the stack's version</option>
+          </select>
+        </div>
+      ))}
+      {NeedsForce.map((text) => (
+        <Warning key={text}>{sentence(text)}</Warning>
+      ))}
+      {Drift.length > 0 && (
+        <>
+          <Warning>
+            The stack was changed by hand after its last revision. These changes would be lost:
+          </Warning>
+          <Changes changes={Drift} />
+        </>
+      )}
+      {overridden.length > 0 && (
+        <Check
+          label={sentence(overridden.join(", and "))}
+          isRequired
+          isOn={consent.isForced}
+          onChange={(isForced) => setConsent({ ...consent, isForced })}
+        />
+      )}
+    </div>
+  );
 }
 
 /**
- * Errors and warnings come first, where they are seen without scrolling. If the plan has drift, the form around it
- * cannot be submitted until the user chooses to overwrite it.
+ * Errors and warnings come first, where they are seen without scrolling. If the plan would lose something, the form
+ * around it cannot be submitted until the user has decided about that.
  */
-export function PlanView({ query, isForced, setForced }: PlanProps): ReactElement {
+export function PlanView({ query, ...choice }: ConsentProps & { query: UseQueryResult<Plan> }): ReactElement {
   if (query.error) return <Failure error={query.error} retry={() => query.refetch()} />;
   if (!query.data) return <Skeleton />;
-  const { Changes: changes, Drift, Refusals } = query.data;
+  const { Changes: changes, Refusals } = query.data;
   return (
     <div className="plan" role="group" aria-label="Plan" aria-busy={query.isFetching}>
       {Refusals?.map((text) => (
@@ -71,15 +124,7 @@ export function PlanView({ query, isForced, setForced }: PlanProps): ReactElemen
       {planWarnings(query.data).map((text) => (
         <Warning key={text}>{sentence(text)}</Warning>
       ))}
-      {Drift.length > 0 && (
-        <div className="drift">
-          <Warning>
-            The stack was changed by hand after its last revision. These changes would be lost:
-          </Warning>
-          <Changes changes={Drift} />
-          <Check label="Overwrite the manual changes" isRequired isOn={isForced} onChange={setForced} />
-        </div>
-      )}
+      <Risks plan={query.data} {...choice} />
       <p role="status">{planSummary(changes)}</p>
       <Changes changes={changes} />
     </div>

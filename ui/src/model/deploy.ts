@@ -69,6 +69,28 @@ export function planSummary(changes: Change[]): string {
   return `${parts.join(", ")}.${restarts > 0 ? ` The tasks of ${count(restarts, "service")} are replaced.` : ""}`;
 }
 
+/** What the user has decided about the risks of a plan. */
+export interface Consent {
+  isForced: boolean;
+  /** Which version of each conflicting file stays, by its path. */
+  kept: Record<string, "live" | "local" | undefined>;
+}
+
+export const noConsent: Consent = { isForced: false, kept: {} };
+
+export function pathsKept({ kept }: Consent, version: "live" | "local"): string[] {
+  return Object.keys(kept).filter((path) => kept[path] === version);
+}
+
+export function withConsent(command: string, consent: Consent): string {
+  return [
+    command,
+    ...(consent.isForced ? ["--force"] : []),
+    ...pathsKept(consent, "live").map((path) => `--keep-live ${quoted(path)}`),
+    ...pathsKept(consent, "local").map((path) => `--use-local ${quoted(path)}`),
+  ].join(" ");
+}
+
 export function planWarnings({ Warnings, Changes }: Plan): string[] {
   const unplaced = Changes.filter((each) => each.Unplaced);
   return [...unplaced.map(({ Name, Unplaced }) => `No node fits ${Name}: ${Unplaced}`), ...Warnings];

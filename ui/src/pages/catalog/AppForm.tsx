@@ -21,7 +21,9 @@ import {
   answerChanges,
   answerOf,
   isPassword,
+  noConsent,
   planObstacle,
+  withConsent,
   unanswered,
   withVariables,
 } from "../../model/deploy";
@@ -133,7 +135,7 @@ export function AppForm({ template, app }: { template: Template; app?: App }): R
   const [wantedVersion, setVersion] = useParameter("version");
   const [newName, setNewName] = useState(Name);
   const [typed, setTyped] = useState<Texts>({});
-  const [isForced, setForced] = useState(false);
+  const [consent, setConsent] = useState(noConsent);
   const stack = app?.stack ?? newName;
   const kept = app?.saved.Variables ?? {};
   const isTaken = useStacks().some((each) => each.name === stack) && !app;
@@ -154,7 +156,7 @@ export function AppForm({ template, app }: { template: Template; app?: App }): R
     body: { Template: { Catalog, Name, Version }, Variables },
   };
   const submission = useMutation({
-    mutationFn: () => runTitled(`Deploy ${stack}`, () => deploy(deployment, isForced)),
+    mutationFn: () => runTitled(`Deploy ${stack}`, () => deploy(deployment, consent)),
     networkMode: "always",
     onSuccess: () => goTo(linkTo("stacks", stack)),
   });
@@ -180,7 +182,7 @@ export function AppForm({ template, app }: { template: Template; app?: App }): R
         ? "Downgrade"
         : "Upgrade";
   const command = app
-    ? docker("drover app upgrade", stack, "--version", Version, isForced && "--force")
+    ? withConsent(docker("drover app upgrade", stack, "--version", Version), consent)
     : docker("drover app install", `${templateId(template)}@${Version}`, stack || "STACK");
   return (
     <>
@@ -228,7 +230,7 @@ export function AppForm({ template, app }: { template: Template; app?: App }): R
           ) : missing.length > 0 ? (
             <None>The plan appears when these are filled in: {missing.join(", ")}.</None>
           ) : (
-            <PlanView query={plan} isForced={isForced} setForced={setForced} />
+            <PlanView query={plan} consent={consent} setConsent={setConsent} />
           )}
           {!template.Error && (
             <Command
