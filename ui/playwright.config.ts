@@ -19,7 +19,7 @@ export default defineConfig({
     { name: "screens", testMatch: "screens.spec.ts" },
     { name: "actions", testMatch: ["actions.spec.ts", "providers.spec.ts"] },
     { name: "catalog", testMatch: "catalog.spec.ts" },
-    { name: "faults", testMatch: "faults.spec.ts" },
+    { name: "faults", testMatch: ["faults.spec.ts", "status.spec.ts"] },
     { name: "speed", testMatch: "speed.spec.ts" },
     { name: "access", testMatch: "access.spec.ts" },
   ],
