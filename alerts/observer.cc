@@ -152,10 +152,9 @@ void Observer::addUnhealthy(Facts& facts) const {
 void Observer::addServices(Facts& facts) const {
   for (const auto& [id, service] : sources_.services.services()) {
     if (services::isJob(service.asked.mode)) continue;
-    std::vector<const services::Task*> tasks;
-    for (const auto& [taskId, task] : sources_.services.tasksOf(id)) tasks.push_back(&task);
-    const services::Progress progress = services::progressOf(service, tasks);
-    facts.services.push_back({service.asked.name, progress.running,
+    const services::Progress progress = sources_.services.progressOf(service);
+    // A step that has completed is not meant to run.
+    facts.services.push_back({service.asked.name, progress.running + progress.completed,
                               std::min(progress.desired, service.asked.leastReplicas),
                               failedUpdateOf(service, facts.now)});
   }

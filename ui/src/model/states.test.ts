@@ -24,6 +24,11 @@ test("a service without a running task is down, whatever its update does", () =>
   ]);
 });
 
+test("a step that has completed is no problem", () => {
+  const ServiceStatus = { RunningTasks: 0, DesiredTasks: 1, CompletedTasks: 1 };
+  expect(serviceState(service(0, 1, { ServiceStatus }))).toEqual({ tone: "off", text: "1 completed" });
+});
+
 test("a global service without a node is a problem, unless it was stopped", () => {
   const global = (Labels: object) => serviceState(service(0, 0, { Spec: { Mode: { Global: {} }, Labels } }));
   expect(global({})).toEqual({ tone: "warn", text: "No eligible node" });

@@ -75,7 +75,11 @@ export function spareNodes(nodes: ClusterNode[]): number {
 }
 
 export function serviceState({ Spec, UpdateStatus, ServiceStatus }: Service): State {
-  const { RunningTasks: running = 0, DesiredTasks: desired = 0 } = ServiceStatus ?? {};
+  const {
+    RunningTasks: running = 0,
+    DesiredTasks: desired = 0,
+    CompletedTasks: completed = 0,
+  } = ServiceStatus ?? {};
   const update = UpdateStatus?.State;
   const isJob = Spec.Mode.ReplicatedJob ?? Spec.Mode.GlobalJob;
   if (update === "updating") return { tone: "warn", text: "Updating" };
@@ -85,12 +89,13 @@ export function serviceState({ Spec, UpdateStatus, ServiceStatus }: Service): St
   if (update === "paused") return { tone: "warn", text: "Update paused" };
   if (update === "rollback_paused") return { tone: "bad", text: "Rollback paused" };
   if (isJob)
-    return running > 0
-      ? { tone: "ok", text: "Running" }
-      : { tone: "off", text: `${ServiceStatus?.CompletedTasks ?? 0} completed` };
+    return running > 0 ? { tone: "ok", text: "Running" } : { tone: "off", text: `${completed} completed` };
   if (desired === 0 && Spec.Mode.Global && Spec.Labels?.["io.drover.stopped"] === undefined)
     return { tone: "warn", text: "No eligible node" };
   if (desired === 0) return { tone: "off", text: "Stopped" };
+  // The task of a step, such as a migration, is not meant to keep running.
+  if (running < desired && running + completed >= desired)
+    return { tone: "off", text: `${completed} completed` };
   if (running >= desired) return { tone: "ok", text: "Running" };
   return { tone: running === 0 ? "bad" : "warn", text: `${running} of ${desired} running` };
 }
