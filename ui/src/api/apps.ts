@@ -36,7 +36,12 @@ export interface StackFiles {
   BinaryFiles?: Texts;
   ComposeFiles?: string[];
   Profiles?: string[];
+  /** An empty list means that not even .env is read. */
+  EnvFiles?: string[];
+  OuterEnvFile?: string;
   Variables: Texts;
+  /** The variables that came from the shell of the last deployment. */
+  Environment?: Texts;
   /** The names of the variables to mask. */
   Secrets?: string[];
 }

@@ -3,6 +3,7 @@ import type { Change, Plan, Question, StackRecord, TemplateSummary } from "../ap
 import { categoriesOf, isInlineImage, isWebLink, searchTemplates } from "./catalog";
 import {
   answerChanges,
+  editedSource,
   fieldText,
   planObstacle,
   planSummary,
@@ -98,4 +99,19 @@ test("only a current plan without an error can be deployed", () => {
   expect(planObstacle({ ...loaded, isPlaceholderData: true })).toBe("Waiting for the plan");
   expect(planObstacle({ ...loaded, error: new Error("no") })).toBe("The plan has an error");
   expect(planObstacle({ ...loaded, data: { ...data, Refusals: ["no"] } })).toBe("The plan has an error");
+});
+
+test("an edit keeps the variables that came from a shell, and the choice of env files", () => {
+  const saved = {
+    Revision: 1,
+    Files: {},
+    EnvFiles: [],
+    Variables: { TAG: "2" },
+    Environment: { TAG: "1", PASSWORD: "a" },
+  };
+  expect(editedSource(saved, { "compose.yaml": "" })).toEqual({
+    Files: { "compose.yaml": "" },
+    EnvFiles: [],
+    Environment: { PASSWORD: "a" },
+  });
 });

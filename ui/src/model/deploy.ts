@@ -1,6 +1,6 @@
 // Edits of a stack's files, variables and answers, and what they send.
 
-import type { Change, Plan, Question, Texts } from "../api/apps";
+import type { Change, Plan, Question, StackFiles, Texts } from "../api/apps";
 import { quoted } from "./commands";
 import { compareText, count } from "./format";
 
@@ -15,6 +15,22 @@ export function changedNames(before: Texts, after: Texts): string[] {
 
 export function variableChanges(before: Texts, after: Texts): VariableChanges {
   return Object.fromEntries(changedNames(before, after).map((name) => [name, after[name] ?? null]));
+}
+
+/** A request with files replaces the whole source, so it repeats the parts that the editor does not show. */
+export function editedSource(saved: StackFiles, Files: Texts): Partial<StackFiles> {
+  const { BinaryFiles, ComposeFiles, Profiles, EnvFiles, OuterEnvFile } = saved;
+  // Sending a name from the shell would remove the stack's variable of that name.
+  const fromShell = Object.entries(saved.Environment ?? {}).filter(([name]) => !(name in saved.Variables));
+  return {
+    Files,
+    BinaryFiles,
+    ComposeFiles,
+    Profiles,
+    EnvFiles,
+    OuterEnvFile,
+    Environment: Object.fromEntries(fromShell),
+  };
 }
 
 export function without(texts: Texts, name: string): Texts {

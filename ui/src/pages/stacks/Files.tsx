@@ -7,7 +7,7 @@ import { ActionButton } from "../../components/buttons";
 import { FileChanges } from "../../components/PlanView";
 import { Failure, Loaded, Warning } from "../../components/states";
 import { docker, option } from "../../model/commands";
-import { changedNames, variableChanges, withVariables } from "../../model/deploy";
+import { changedNames, editedSource, variableChanges, withVariables } from "../../model/deploy";
 import { AppSettings } from "../catalog/AppForm";
 import { FileSet } from "./FileSet";
 import { useDraft, type Draft } from "./useDraft";
@@ -26,9 +26,8 @@ export function review(
   isFromGit: boolean,
   onDone: () => void,
 ): Action {
-  const { BinaryFiles, ComposeFiles, Profiles } = saved;
   const Variables = variableChanges(saved.Variables, draft.variables);
-  const source = isFromGit ? {} : { Files: draft.files, BinaryFiles, ComposeFiles, Profiles };
+  const source = isFromGit ? {} : editedSource(saved, draft.files);
   const variables = Object.keys(Variables).join(", ");
   return planned({
     label: "Review",
@@ -55,7 +54,8 @@ export function review(
         docker(
           "drover stack deploy",
           name,
-          !isFromGit && option("-c", ComposeFiles ?? "compose.yaml"),
+          !isFromGit && option("-c", saved.ComposeFiles ?? "compose.yaml"),
+          !isFromGit && option("--env-file", saved.EnvFiles),
           option("-m", message),
           option("--on-failure", chosen(onFailure)),
         ),
