@@ -7,7 +7,7 @@ import { Squares } from "../../components/Squares";
 import { Status } from "../../components/Status";
 import { Middle, None, Time } from "../../components/values";
 import { compareText, imageName, seconds, sentence } from "../../model/format";
-import { isOutdated, taskState } from "../../model/states";
+import { isOutdated, taskState, type State } from "../../model/states";
 
 function isCurrent(task: Task): boolean {
   return task.DesiredState !== "shutdown" && task.DesiredState !== "remove";
@@ -25,9 +25,14 @@ export function Tasks({ service, tasks }: { service: Service; tasks: Task[] }): 
   const sorted = tasks.toSorted(
     (a, b) => compareText(nameOf(a), nameOf(b)) || seconds(b.CreatedAt) - seconds(a.CreatedAt),
   );
-  const stateOf = (task: Task) => {
-    const { tone, text } = taskState(task, nodeOf(task));
-    return { tone, text: task.Status.Err ? sentence(task.Status.Err) : text };
+  const stateOf = (task: Task): State => {
+    const state = taskState(task, nodeOf(task));
+    const { Err } = task.Status;
+    if (!Err || state.tone === "down") return state;
+    // The error of a running task is a warning.
+    return state.tone === "ok"
+      ? { tone: "warn", text: `Running: ${Err}` }
+      : { ...state, text: sentence(Err) };
   };
   return (
     <>
