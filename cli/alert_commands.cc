@@ -123,7 +123,7 @@ int removeAlertRules(Context& context) {
 
 int addNotificationTarget(Context& context) {
   if (!context.has("url-file")) throw UsageError("--url-file is required");
-  std::string url = readInput(context.value("url-file"), maxUrlFile);
+  std::string url = readTextInput(context.value("url-file"), maxUrlFile);
   url.erase(url.find_last_not_of(" \t\r\n") + 1);
   base::JsonWriter json;
   json.object().member("Name", context.operands[0]).member("URL", url);
