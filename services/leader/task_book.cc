@@ -1,5 +1,6 @@
 #include "services/leader/task_book.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/wall_clock.h"
@@ -34,6 +35,11 @@ std::vector<const Task*> TaskBook::withContainers() const {
   return all;
 }
 
+std::vector<const Task*> TaskBook::inSlotOf(const Task& task) const {
+  auto found = slots_.find({task.service, task.slot});
+  return found == slots_.end() ? std::vector<const Task*>() : found->second;
+}
+
 Task* TaskBook::find(std::string_view id) {
   auto service = serviceOf_.find(id);
   return service == serviceOf_.end() ? nullptr : &tasks_[service->second].at(service->first);
@@ -49,6 +55,8 @@ Task& TaskBook::add(Task task) {
   if (!task.container.empty()) taskOf_[task.container] = task.id;
   std::string id = task.id;
   Task& kept = tasks_[task.service][id] = std::move(task);
+  std::vector<const Task*>& slot = slots_[{kept.service, kept.slot}];
+  if (std::ranges::count(slot, &kept) == 0) slot.push_back(&kept);
   put(kept);
   return kept;
 }
@@ -72,6 +80,9 @@ void TaskBook::erase(std::string id) {
   std::string service = task->service;
   taskOf_.erase(task->container);
   serviceOf_.erase(id);
+  auto slot = slots_.find({service, task->slot});
+  std::erase(slot->second, task);
+  if (slot->second.empty()) slots_.erase(slot);
   auto tasks = tasks_.find(service);
   tasks->second.erase(id);
   if (tasks->second.empty()) tasks_.erase(tasks);
@@ -97,6 +108,7 @@ void TaskBook::clear(bool eraseRecords) {
   tasks_.clear();
   serviceOf_.clear();
   taskOf_.clear();
+  slots_.clear();
 }
 
 }  // namespace services

@@ -26,6 +26,9 @@ class TaskBook {
   std::vector<std::string> tasks() const;     // their ids
   std::vector<const Task*> withContainers() const;
 
+  // Returns the tasks of this task's slot, itself included. A global service has only one slot.
+  std::vector<const Task*> inSlotOf(const Task& task) const;
+
   // Nothing if there is none. Until it is erased.
   Task* find(std::string_view id);
   Task* ofContainer(std::string_view container);
@@ -45,9 +48,10 @@ class TaskBook {
  private:
   cluster::Records& records_;
   std::function<void(const std::string& service)> changed_;
-  std::map<std::string, ServiceDirectory::Tasks, std::less<>> tasks_;  // by service
-  std::map<std::string, std::string, std::less<>> serviceOf_;          // by task
-  std::map<std::string, std::string, std::less<>> taskOf_;             // by container
+  std::map<std::string, ServiceDirectory::Tasks, std::less<>> tasks_;           // by service
+  std::map<std::string, std::string, std::less<>> serviceOf_;                   // by task
+  std::map<std::string, std::string, std::less<>> taskOf_;                      // by container
+  std::map<std::pair<std::string, uint64_t>, std::vector<const Task*>> slots_;  // by service, slot
 };
 
 }  // namespace services

@@ -122,10 +122,9 @@ scheduler::Placement TaskPlacement::placeOn(const Service& service, const Task& 
 }
 
 const Task* TaskPlacement::replacedBy(const Task& task) const {
-  for (const auto& [id, each] : tasks_.tasksOf(task.service)) {
-    const bool sharesSlot = task.slot ? each.slot == task.slot : each.node == task.node;
-    const bool runs = each.state == State::starting || each.state == State::running;
-    if (sharesSlot && runs && id != task.id) return &each;
+  for (const Task* each : tasks_.inSlotOf(task)) {
+    const bool runs = each->state == State::starting || each->state == State::running;
+    if (runs && each->id != task.id && (task.slot || each->node == task.node)) return each;
   }
   return nullptr;
 }
@@ -139,11 +138,10 @@ labels::Policy TaskPlacement::policyOn(const Task& task, labels::Policy policy,
 
 const Task* TaskPlacement::previousOf(const Task& task) const {
   const Task* previous = nullptr;
-  for (const auto& [id, each] : tasks_.tasksOf(task.service)) {
-    const bool hasRun = each.ran.count() != 0 || each.state == State::starting ||
-                        (isOver(each.state) && !each.container.empty());
-    if (each.slot == task.slot && hasRun && (!previous || each.created > previous->created))
-      previous = &each;
+  for (const Task* each : tasks_.inSlotOf(task)) {
+    const bool hasRun = each->ran.count() != 0 || each->state == State::starting ||
+                        (isOver(each->state) && !each->container.empty());
+    if (hasRun && (!previous || each->created > previous->created)) previous = each;
   }
   return previous;
 }
