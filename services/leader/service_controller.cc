@@ -262,6 +262,7 @@ std::vector<Order> ServiceController::ordersFor(const std::string& id) {
       if (staysWithData && nodes.contains(each->node) && parts_.homes.evicts(*service, *each))
         nodes[each->node].evicted.insert(each->id);
     }
+    parts_.runner.confirmConstraints(*service, nodes);
     next = plan(*service, tasks, nodes, base::wallTime(), parts_.kept(), staysWithData);
   }
   if (next.next != Instant::max()) due_[id] = next.next;
@@ -302,9 +303,8 @@ PlanNodes ServiceController::nodesFor(const Service& service, bool staysWithData
   }
   for (const cluster::NodeView& each : parts_.nodes.nodeViews()) {
     auto node = nodes.find(std::string(each.id.text()));
-    if (node == nodes.end() || each.record.availability != "drain") continue;
-    node->second.keeps = node->second.keeps && staysWithData;
-    node->second.isDrained = !staysWithData;
+    if (node != nodes.end() && each.record.availability == "drain")
+      node->second.keeps = node->second.keeps && staysWithData;
   }
   return nodes;
 }

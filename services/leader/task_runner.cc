@@ -82,6 +82,7 @@ void TaskRunner::carryOut(const Service& service, const Order& order) {
     task.node = order.node;
     task.revision = order.revision.empty() ? service.revision : order.revision;
     task.iteration = service.iteration;
+    task.constraints = constraintsHash(service.asked);
     task.desired = order.waits ? Desired::ready : Desired::running;
     task.notBefore = order.notBefore;
     // Clients sort by it.
@@ -108,6 +109,18 @@ void TaskRunner::carryOut(const Service& service, const Order& order) {
   task->desired = wanted;
   tasks_.put(*task);
   advance(order.task);
+}
+
+void TaskRunner::confirmConstraints(const Service& service, const PlanNodes& nodes) {
+  const uint64_t hash = constraintsHash(service.asked);
+  for (const auto& [id, each] : tasks_.tasksOf(service.id)) {
+    if (each.constraints == hash || each.state != State::running) continue;
+    auto node = nodes.find(each.node);
+    if (node == nodes.end() || !node->second.keeps) continue;
+    Task& task = *tasks_.find(id);
+    task.constraints = hash;
+    tasks_.put(task);
+  }
 }
 
 void TaskRunner::forgetMissing() {

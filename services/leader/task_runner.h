@@ -59,6 +59,8 @@ class TaskRunner {
   // Records of ours of tasks that are no more.
   void eraseUnknown(const std::vector<std::string>& tasks) { tasks_.eraseUnknown(tasks); }
   void carryOut(const Service& service, const Order& order);
+  // Notes in each running task whose node meets the service's constraints that it does.
+  void confirmConstraints(const Service& service, const PlanNodes& nodes);
   // A task's container has changed, or is gone.
   void learn(const cluster::NodeId& owner, const std::string& container,
              const catalog::ContainerFacts& facts);

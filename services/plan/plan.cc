@@ -74,6 +74,11 @@ class Planner {
     return !task.node.empty() && (!node(task.node).keeps || isEvicted(task));
   }
   bool isEvicted(const Task& task) const { return node(task.node).evicted.contains(task.id); }
+  // Whether its node has changed, as by a drain, and not the service, whose new rules may be wrong.
+  bool isExpelled(const Task& task) const {
+    return isLeaving(task) && task.revision == revision_ &&
+           task.constraints == constraintsHash(service_.asked);
+  }
   bool isCurrent(const Task& task) const { return task.revision == revision_ && !isLeaving(task); }
   void lookAt(Instant when) {
     if (when > now_) plan_.next = std::min(plan_.next, when);
@@ -239,8 +244,7 @@ class Planner {
       if (each == &task || isOver(each->state) || isLost) continue;
       othersEnd = false;
       // It has to go though there is nowhere else to be.
-      const bool isStranded =
-          isEvicted(*each) || (hasNoNode && !each->node.empty() && node(each->node).isDrained);
+      const bool isStranded = isEvicted(*each) || (hasNoNode && isExpelled(*each));
       const bool givesWay = !goesFirst && (isPrepared || isDispensable);
       if (takesOver || givesWay || isStranded || each->state < State::starting) stop(*each);
     }

@@ -27,7 +27,6 @@ struct PlanNode {
   bool isLost = false;                 // with all that ran there
   bool keeps = true;                   // what is there may stay
   bool takes = true;                   // one of each global service
-  bool isDrained = false;              // its tasks stop even if no other node can take them
   std::set<std::string> evicted = {};  // tasks whose volume is being moved or restored, or has left
 };
 using PlanNodes = std::map<std::string, PlanNode>;  // by id

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/hash.h"
 #include "base/json.h"
 #include "labels/problem.h"
 #include "labels/protection_labels.h"
@@ -165,6 +166,14 @@ Spec readSpec(const ServiceSpec& document) {
           std::min(base::number(discrete, "Value"), labels::Resources::all);
   });
   return spec;
+}
+
+uint64_t constraintsHash(const Spec& spec) {
+  std::string text;
+  for (const auto* list : {&spec.constraints, &spec.platforms}) {
+    for (const std::string& each : *list) text.append(each).append("\n");
+  }
+  return text.empty() ? 0 : base::hashOf(text);
 }
 
 std::vector<std::string> warningsOf(const Spec& spec) {

@@ -122,6 +122,9 @@ ServiceSpec specWithDefaults(ServiceSpec spec);
 // Adds the defaults of its Mode, which earlier versions of droverd did not store.
 ServiceSpec specWithMode(ServiceSpec spec);
 
+// Returns a hash of the constraints and platforms, which is 0 if there are none.
+uint64_t constraintsHash(const Spec& spec);
+
 // Returns 16 hexadecimal digits that change only if the spec's tasks must be replaced.
 std::string revisionOf(const ServiceSpec& spec);
 

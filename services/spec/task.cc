@@ -25,6 +25,7 @@ void visit(Each& task, Text text, Number number, Moment moment) {
   text("Revision", task.revision);
   text("Image", task.image);
   number("Iteration", task.iteration);
+  number("Constraints", task.constraints);
   moment("Created", task.created);
   moment("Changed", task.changed);
   moment("Ran", task.ran);

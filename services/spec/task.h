@@ -56,6 +56,8 @@ struct Task {
   std::string revision;  // of the spec that it is made of (revisionOf)
   std::string image;
   uint64_t iteration = 0;  // of a job
+  // The constraints that its node was last seen to meet (constraintsHash).
+  uint64_t constraints = 0;
   Desired desired = Desired::running;
   State state = State::pending;
   Instant created{0};

@@ -149,7 +149,7 @@ Test(plan, tasks_move_to_nodes_that_join_if_that_is_asked_for) {
 Test(plan, who_has_to_leave_goes_also_if_there_is_no_other_node) {
   ServiceWorld world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
   world.run(seconds(2));
-  for (auto& [id, node] : world.nodes) node = {.keeps = false, .takes = false, .isDrained = true};
+  for (auto& [id, node] : world.nodes) node.keeps = node.takes = false;
   world.tick();
   for (auto& [id, task] : world.tasks)
     if (task.state == State::pending) task.error = "no suitable node";

@@ -54,6 +54,7 @@ Test(preparation, a_rejected_task_stops_nothing_whatever_the_failure_action) {
 Test(preparation, constraints_that_no_node_meets_stop_nothing) {
   ServiceWorld world = runningWorld(oneReplica);
   const Task& old = world.tasks.begin()->second;
+  world.service.asked.constraints = {"node.labels.disk==sdd"};
   for (auto& [id, node] : world.nodes) node.keeps = node.takes = false;
   world.tick();
   for (auto& [id, task] : world.tasks) {
