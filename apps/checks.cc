@@ -120,6 +120,12 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       if (change.action == Change::Action::none) continue;
       const services::Service service = site_.services.edits.check(changed.emplace_back(text));
       change.unplaced = whyUnplaced(service, !running);
+      // A global task stops as soon as its node is ineligible, without waiting for a successor.
+      if (running && isGlobal(service.asked.mode) && !change.unplaced.empty() &&
+          site_.services.directory.progressOf(*running).running > 0)
+        throw base::ApiError(400,
+                             "all its tasks would stop: " + change.unplaced +
+                                 "; correct its placement, or use \"docker drover stack stop\"");
       if (running) warnOfReplacedImage(change.name, running->spec, text, plan);
       for (const auto& warnings : {services::warningsOf(service.asked),
                                    services::ingressWarnings(changed.back(), balancer_)}) {
