@@ -21,6 +21,10 @@ def live_host(model):
     return [host for host in HOSTS if host != model.lost]
 
 
+def active_host(model):
+    return [host for host in live_host(model) if host != model.drained]
+
+
 def host_of_whole_cluster(model):
     """Any host, but none while a host is lost or drained."""
     return [] if model.lost or model.drained else list(HOSTS)

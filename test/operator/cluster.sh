@@ -21,8 +21,11 @@ on_engine() { DOCKER_HOST=unix://$sockets/$1/docker.sock "${@:2}"; }
 
 outside() { nsenter --target "$(<"$sockets/bridge/holder.pid")" --net "$@"; }
 
+# Containers are rebalanced only by the action, so that the observer knows when a move is allowed.
+host_options=(--dockerd "$DOCKERD" --drover-arg --rebalance-interval=0)
+
 # boot HOST: starts what is missing of the host.
-boot() { lab add "$1" --dockerd "$DOCKERD"; }
+boot() { lab add "$1" "${host_options[@]}"; }
 
 # stop_droverd HOST SIGNAL
 stop_droverd() {
@@ -47,7 +50,7 @@ END
 start_cluster() (
   set -e
   stop_cluster
-  lab up 3 --dockerd "$DOCKERD"
+  lab up 3 "${host_options[@]}"
   mkdir -p "$DOCKER_CONFIG/cli-plugins"
   ln -s "$DROVERD" "$DOCKER_CONFIG/cli-plugins/docker-drover"
   [[ -z $PLUGINS ]] || ln -s "$PLUGINS/docker-compose" "$DOCKER_CONFIG/cli-plugins/"

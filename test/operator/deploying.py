@@ -35,21 +35,19 @@ def deploy_command(name, tool, via, options=""):
 
 
 def is_on_drained_host(world, deployment):
-    """The next task of such a stack has no node, because its volume does not move."""
-    return (deployment.tool == "stack" and deployment.app.data in (Data.VOLUME, Data.RELATIVE)
-            and world.drained in world.running()[deployment.app.name])
+    """The next container of such an application may have no node, because its data does not move."""
+    return deployment.app.data is not Data.NONE and world.drained in world.running()[deployment.app.name]
 
 
 def deploy(world, deployment, release, via, may_fail=False, options=""):
     if deployment.app.is_built and deployment.build != release.image:
         build(world, deployment, release.image, via)
-    if is_on_drained_host(world, deployment):
-        write_files(world, deployment.app, replace(release, deadline="10s"))
-        may_fail = True
-    else:
-        write_files(world, deployment.app, release)
+    is_blocked = is_on_drained_host(world, deployment)
+    # A stack would wait ten minutes for a node.
+    has_deadline = is_blocked and deployment.tool == "stack"
+    write_files(world, deployment.app, replace(release, deadline="10s") if has_deadline else release)
     command = deploy_command(deployment.app.name, deployment.tool, via, options)
-    apply(world, deployment, release, command, may_fail)
+    apply(world, deployment, release, command, may_fail or is_blocked)
     deployment.matches_files = not deployment.has_failed
 
 

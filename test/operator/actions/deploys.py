@@ -3,14 +3,14 @@
 from dataclasses import replace
 
 from applications import APPLICATIONS, Data, Release
-from choices import host_of_whole_cluster, installed, live_host, not_installed
+from choices import active_host, host_of_whole_cluster, installed, live_host, not_installed
 from deploying import apply, deploy, deployment_of, is_on_drained_host, next_release
 from planning import action
 from verdicts import Skipped
 from world import HOSTS, Deployment
 
 
-@action(weight=12, app=not_installed, via=live_host,
+@action(weight=12, app=not_installed, via=active_host,
         effect=lambda model, app, via: model.tools.update({app: APPLICATIONS[app].tool}))
 def install(world, app, via):
     deployment = world.deployments[app] = Deployment(APPLICATIONS[app], APPLICATIONS[app].tool, Release())
@@ -59,14 +59,15 @@ def migrate(world, app, via):
 @action(weight=3, app=installed("stack"), via=live_host)
 def roll_back(world, app, via):
     deployment = deployment_of(world, app)
-    if len(deployment.history) < 2 or is_on_drained_host(world, deployment):
-        raise Skipped(f"{app} has no earlier revision, or no node to run it")
+    if is_on_drained_host(world, deployment):
+        raise Skipped(f"{app} has no node to run an earlier revision")
+    if len(deployment.history) < 2 or deployment.build not in (None, deployment.history[-2][1].image):
+        # There is nothing to return to yet: a rollback cannot restore an image that was rebuilt under its tag.
+        deploy(world, deployment, next_release(deployment), via)
     (revision, release), (latest, _) = deployment.history[-2:]
     is_default = revision + 1 == latest and not deployment.has_failed
     command = f"on {via} docker drover stack rollback {app}" + ("" if is_default else f" --to {revision}")
-    # A prune or a lost host may have taken the only copy of a built image, and only ten revisions are kept.
-    may_fail = (deployment.app.is_built and release.image != deployment.release.image) or not is_default
-    apply(world, deployment, release, command, may_fail)
+    apply(world, deployment, release, command, may_fail=not is_default)  # Only ten revisions are kept.
     deployment.matches_files = False
 
 
