@@ -214,6 +214,18 @@ base::Task<> Publisher::publishContainers() {
   if (own_.hasSpecs()) publishSpecs();
   if (made.sums != sums_) trail();
   sums_ = made.sums;
+  if (!listed_ && awaitDerived_) {
+    tasks_.spawn(deriveRecords());
+    co_return;
+  }
+  listed_ = true;
+  finishReload();
+}
+
+base::Task<> Publisher::deriveRecords() {
+  const uint64_t entered = entered_;
+  co_await awaitDerived_();
+  if (!nodes_.clustered() || entered_ != entered) co_return;
   listed_ = true;
   finishReload();
 }

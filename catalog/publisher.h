@@ -50,6 +50,10 @@ class Publisher {
   // Calls `listener` after this node's containers were published as the engine lists them now.
   void onPublished(std::function<void()> listener) { onPublished_ = std::move(listener); }
 
+  // Other nodes drop the records of an earlier droverd when this one has published its own. `wait`
+  // delays that until the records that follow from our containers and specs are published too.
+  void setDerivedRecords(std::function<base::Task<>()> wait) { awaitDerived_ = std::move(wait); }
+
   // One of our containers is about to be stopped: others take it for one that is not healthy until
   // a moment after stopped() was called as often.
   void stopping(const std::string& id);
@@ -80,6 +84,7 @@ class Publisher {
   void putFacts();
   void trail();
   void publishSpecs();
+  base::Task<> deriveRecords();
   void finishReload();
 
   base::Loop& loop_;
@@ -93,6 +98,7 @@ class Publisher {
   base::Log& log_;
   std::function<std::string()> loadAverage_;
   std::function<void()> onPublished_ = [] {};
+  std::function<base::Task<>()> awaitDerived_;
   FetchedImages* fetched_ = nullptr;
   catalog::LocalContainers own_;
   catalog::LocalContainers::Sums sums_;

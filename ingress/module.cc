@@ -103,6 +103,7 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
   ports.follow(c.feed);
   if (overlay.isOn) loopbackRelay.follow(c.feed);
   containerPorts.follow(c.feed);
+  c.publisher.setDerivedRecords(std::bind_front(&ContainerPorts::settled, &containerPorts));
   orders.follow(c.feed);
   balancer.follow(c.feed);
   orders.onChange([this] { balancer.changed(); });

@@ -56,6 +56,17 @@ void ContainerPorts::follow(catalog::RecordFeed& feed) {
                      }});
 }
 
+base::Task<> ContainerPorts::settled() {
+  constexpr base::milliseconds limit(3'000);
+  bool isOver = false;
+  base::Timer deadline(parts_.loop);
+  deadline.start(limit, [this, &isOver] {
+    isOver = true;
+    tasks_.taskEnded().fire();
+  });
+  while (!tasks_.empty() && !isOver) co_await tasks_.taskEnded().wait();
+}
+
 void ContainerPorts::setTargets(const std::string& container, std::vector<TargetPort> ports) {
   if (targets_.erase(container) == 0 && ports.empty()) return;
   if (!ports.empty()) targets_.emplace(container, std::move(ports));

@@ -40,6 +40,9 @@ class ContainerPorts {
   // The feed must be closed before this goes.
   void follow(catalog::RecordFeed& feed);
 
+  // Waits until the records tell where the containers known so far are reached, or a few seconds.
+  base::Task<> settled();
+
   // Ports of the tasks of services that all hosts are to reach, by service.
   void setServicePorts(std::map<std::string, std::set<uint16_t>> ports);
   // The port of this host's address in the mesh by which others reach that one of a container of
