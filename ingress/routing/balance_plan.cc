@@ -167,12 +167,14 @@ void chooseEntries(const std::vector<Entry>& configured, std::vector<Entry>& kno
     if (found != configured.end()) route.entries.push_back(*found);
     why = router.isTls ? "there is no entrypoint for https" : "there is no entrypoint for http";
   }
+  const bool hadEntries = !route.entries.empty();
   std::erase_if(route.entries, [&](const Entry& each) {
     bool isTaken = !router.isUdp && published.contains(each.port);
     if (isTaken)
       why = "port " + std::to_string(each.port) + " is published by a container or service";
     return isTaken;
   });
+  route.hasOtherProxy = hadEntries && route.entries.empty();
   if (route.entries.empty() && route.problem.empty()) route.problem = why;
 }
 
@@ -258,14 +260,16 @@ void takeService(const Services& services, Route& route) {
 void tellOfShadowed(BalancePlan& plan) {
   std::map<std::pair<std::string_view, std::string_view>, const Router*>
       first;  // by entry and rule
-  for (const Route& route : plan.routes) {
+  for (Route& route : plan.routes) {
+    size_t shadowed = 0;
     for (const Entry& entry : route.entries) {
       const Router* other =
           first.try_emplace({entry.name, route.router.rule}, &route.router).first->second;
-      if (other->any == route.router.any && other->service != route.router.service)
-        plan.conflicts.push_back("router " + route.router.name +
-                                 " receives no requests on entrypoint " + entry.name + ": router " +
-                                 other->name + " has the same rule");
+      if (other->any != route.router.any || other->service == route.router.service) continue;
+      plan.conflicts.push_back("router " + route.router.name +
+                               " receives no requests on entrypoint " + entry.name + ": router " +
+                               other->name + " has the same rule");
+      if (++shadowed == route.entries.size()) route.shadowedBy = other->name;
     }
   }
 }

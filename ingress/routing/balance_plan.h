@@ -43,6 +43,10 @@ struct Served {
   uint32_t share = 100;                    // with 0 its labels do not count either
   std::optional<uint64_t> weight = {};     // in the place of those of its labels
   std::vector<std::string> external = {};  // hosts that it stands for (io.drover.external)
+  // For the state of its routes.
+  std::string node = {}, state = {}, health = {};
+  std::string workload = {};  // the name of its service, or its own
+  std::string invalid = {};   // why its route labels cannot be read
 };
 using AllServed = std::map<std::string, Served>;  // by id
 
@@ -64,7 +68,9 @@ struct Route {
   std::vector<Server> servers;
   // No client gets there: its servers are asked whether requests of others may pass.
   bool isGuard = false;
-  std::string problem;  // why it is not served; then the answer to its requests is 503
+  std::string problem;         // why it is not served; then the answer to its requests is 503
+  bool hasOtherProxy = false;  // containers or services publish the ports of all its entries
+  std::string shadowedBy;      // the router that gets all its requests, because of the same rule
 };
 
 struct BalancePlan {

@@ -112,10 +112,15 @@ void ServedContainers::readRoutes(const std::string& id) {
     served.external = labels::givenNames(*external);
     served.external.resize(std::min(served.external.size(), maxExternal));
   }
+  const std::string* serviceName =
+      catalog::findLabel(entry->second.labels, "com.docker.swarm.service.name");
+  served.workload = serviceName ? *serviceName : served.name;
+  served.invalid.clear();
   try {
     served.routes = labels::routesOf(source);
   } catch (const labels::Problem& problem) {
     served.routes = {};
+    served.invalid = problem.message();
     served.routes.warnings.push_back("the container receives no requests: " + problem.message());
   }
   changed_();
@@ -136,23 +141,29 @@ void ServedContainers::setServices(ServiceLabels services, Answerers shares) {
 
 const AllServed& ServedContainers::all(
     const Weights& weights, const std::function<std::string(const cluster::NodeId&)>& addressOf) {
-  std::map<cluster::NodeId, std::pair<bool, std::string>> hosts;  // whether it is up, and where
-  for (const cluster::Node& each : nodes_.nodes()) hosts[each.id] = {each.up, addressOf(each.id)};
+  // Whether each node is up, its address and its name.
+  std::map<cluster::NodeId, std::tuple<bool, std::string, std::string>> hosts;
+  for (const cluster::Node& each : nodes_.nodes())
+    hosts[each.id] = {each.up, addressOf(each.id), each.name};
   for (auto& [id, served] : all_) {
     const catalog::ContainerIndex::Entry* entry = index_.find(id).entry;
     served.facts = entry ? &entry->second : nullptr;
     served.service.clear();
     served.share = entry ? 100 : 0;
     served.standing = Served::Standing::out;
+    served.state.clear();
     if (!entry) continue;
     auto share = shares_.find(serviceIdOf(entry->second));
     if (share != shares_.end()) std::tie(served.service, served.share) = *share;
-    const auto& [isUp, address] = hosts[entry->second.owner];
+    const auto& [isUp, address, node] = hosts[entry->second.owner];
     // One that stands for others need not run.
     served.standing =
         served.external.empty() ? standingOf(entry->second, isUp) : Served::Standing::ready;
     served.isHere = entry->second.owner == nodes_.self();
     served.address = address;
+    served.node = node;
+    served.state = entry->second.state;
+    served.health = entry->second.health;
     served.weight = weightOf(served, weights);
   }
   return all_;

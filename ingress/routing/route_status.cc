@@ -1,0 +1,221 @@
+#include "ingress/routing/route_status.h"
+
+#include <algorithm>
+
+namespace ingress {
+namespace {
+
+using RouteState = RouteStatus::State;
+using ServerState = ServerStatus::State;
+using Definers = std::vector<const Served*>;  // the containers whose labels define a router
+
+const Served* containerOf(const Server& server, const AllServed& all) {
+  const auto found = all.find(server.container);
+  return found == all.end() ? nullptr : &found->second;
+}
+
+std::string nodeIsDown(const Served& container) {
+  return "container " + container.name + " is on node " + container.node + ", which is down";
+}
+
+std::string whyRefused(const Server& server, const Served* container) {
+  if (!container) return "server " + server.container + " refuses connections";
+  std::string port = "the route's port";
+  for (const auto& [inner, outer] : container->reach) {
+    if (outer == server.port) port = "port " + std::to_string(inner);
+  }
+  return "nothing accepts connections on " + port + " of container " + container->name +
+         "; set the route's port label to the port that the application listens on, and let it "
+         "listen on all addresses";
+}
+
+std::string whySilent(const Server& server, const Served* container) {
+  if (!container) return "server " + server.container + " does not respond";
+  return "container " + container->name + " on node " + container->node +
+         " does not respond; run \"docker drover doctor\" to check the network between the nodes";
+}
+
+ServerStatus serverStatus(const Route& route, const Server& server, const AllServed& all,
+                          const RouteObservations& seen) {
+  if (server.isStopping) return {ServerState::stopping};
+  if (server.weight == 0) return {ServerState::standby};
+  const Served* container = containerOf(server, all);
+  const auto probe = seen.probes.find({server.container, server.address, server.port});
+  const bool isProbed = probe != seen.probes.end();
+  // Containers keep serving while only the droverd of their node is down.
+  if (!isProbed || probe->second != ProbeResult::accepted) {
+    if (container && container->standing == Served::Standing::doubtful)
+      return {ServerState::unreachable, nodeIsDown(*container)};
+    if (!isProbed) return {route.router.isUdp ? ServerState::serving : ServerState::starting};
+    const bool isRefused = probe->second == ProbeResult::refused;
+    return {ServerState::unreachable, (isRefused ? whyRefused : whySilent)(server, container)};
+  }
+  const auto check = seen.failedChecks.find({route.id, server.container});
+  if (check == seen.failedChecks.end()) return {ServerState::serving};
+  return {ServerState::unreachable,
+          (container ? "container " + container->name : server.container) +
+              " fails the health check " + route.service.check.path + ": " + check->second};
+}
+
+// A container that restarts after a crash is still meant to run.
+bool isMeantToRun(const Served& container) {
+  return container.standing != Served::Standing::stopping &&
+         (container.standing != Served::Standing::out || container.state == "running" ||
+          container.state == "restarting");
+}
+
+std::string whyNoServers(const Route& route, const Definers& definers) {
+  const labels::RoutedService& service = route.service;
+  const auto running =
+      std::ranges::find_if(definers, [](const Served* each) { return isMeantToRun(*each); });
+  if (running == definers.end()) return "none of its containers is running";
+  const Served& container = **running;
+  const std::string name = "container " + container.name;
+  if (container.standing == Served::Standing::doubtful) return nodeIsDown(container);
+  if (container.state == "restarting") return name + " is restarting; read its logs";
+  if (container.standing == Served::Standing::out)
+    return name + (container.health == "starting" ? " is not healthy yet" : " is unhealthy");
+  if (!service.host.empty() || !container.external.empty())
+    return "its external server has no usable address; check the host name";
+  if (service.locality == labels::Locality::onlyLocal)
+    return "it uses only containers of the node that is asked, and this node has none";
+  if (!service.isOwn()) return "no container of its target is running and healthy";
+  return name + " has no IPv4 address on a bridge or overlay network";
+}
+
+// Such a route responds without a server.
+bool onlyRedirects(const Route& route) {
+  auto isToHttps = [](const labels::Step& each) {
+    return each.kind == labels::Step::Kind::redirectScheme && each.words.front() == "https";
+  };
+  auto isPlain = [](const Entry& each) { return each.kind == Entry::Kind::http; };
+  return std::ranges::any_of(route.steps, isToHttps) && std::ranges::all_of(route.entries, isPlain);
+}
+
+// Keeps the worst state, and the first reason for it.
+void worsen(RouteStatus& status, RouteState state, std::string reason) {
+  if (state <= status.state) return;
+  status.state = state;
+  status.reason = std::move(reason);
+}
+
+void applyEntries(RouteStatus& status, const Route& route, const RouteObservations& seen) {
+  if (route.router.isUdp) return;
+  auto isTaken = [&](const Entry& each) { return seen.takenPorts.contains(each.port); };
+  const auto taken = std::ranges::find_if(route.entries, isTaken);
+  if (taken != route.entries.end())
+    worsen(status,
+           std::ranges::all_of(route.entries, isTaken) ? RouteState::unavailable
+                                                       : RouteState::degraded,
+           "another program listens on port " + std::to_string(taken->port) +
+               "; stop that program, or change the setting lb_entrypoints");
+  if (!seen.fault.empty())
+    worsen(status, seen.servesEarlierPlan ? RouteState::degraded : RouteState::unavailable,
+           "cannot configure HAProxy: " + seen.fault);
+}
+
+void applyServers(RouteStatus& status, const Route& route, const Definers& definers) {
+  auto first = [&](ServerState state) {
+    const auto found = std::ranges::find(status.servers, state, &ServerStatus::state);
+    return found == status.servers.end() ? nullptr : &*found;
+  };
+  const bool serves = first(ServerState::serving) != nullptr;
+  if (const ServerStatus* failing = first(ServerState::unreachable))
+    worsen(status, serves ? RouteState::degraded : RouteState::unavailable, failing->reason);
+  if (serves) return;
+  if (first(ServerState::starting))
+    worsen(status, RouteState::unavailable, "its backends have not been checked yet");
+  if (first(ServerState::standby))
+    worsen(status, RouteState::unavailable,
+           "its backends have the weight 0; set one with \"docker drover lb weight\"");
+  worsen(status, RouteState::unavailable, whyNoServers(route, definers));
+}
+
+RouteStatus routeStatus(const Route& route, const Definers& definers, const AllServed& all,
+                        const RouteObservations& seen) {
+  RouteStatus status{route.router.name};
+  status.route = &route;
+  for (const Server& each : route.servers)
+    status.servers.push_back(serverStatus(route, each, all, seen));
+  const bool isElsewhere =
+      route.service.locality == labels::Locality::onlyLocal && route.servers.empty();
+  status.isWanted =
+      !route.hasOtherProxy && !isElsewhere &&
+      std::ranges::any_of(definers, [](const Served* each) { return isMeantToRun(*each); });
+  if (!route.problem.empty()) worsen(status, RouteState::unavailable, route.problem);
+  if (const auto rejected = seen.rejected.find(route.id); rejected != seen.rejected.end())
+    worsen(status, RouteState::unavailable, rejected->second);
+  if (!route.shadowedBy.empty())
+    worsen(status, RouteState::unavailable,
+           "router " + route.shadowedBy + " has the same rule and receives its requests");
+  applyEntries(status, route, seen);
+  if (!onlyRedirects(route)) applyServers(status, route, definers);
+  return status;
+}
+
+// A route responds with 503 while the server that authenticates its requests does not respond.
+void applyGuards(std::vector<RouteStatus>& statuses) {
+  std::map<std::string_view, std::string> failing;
+  for (const RouteStatus& each : statuses) {
+    if (each.route->isGuard && each.state == RouteState::unavailable)
+      failing[each.route->id] = "forward authentication fails: " + each.reason;
+  }
+  for (RouteStatus& status : statuses) {
+    for (const labels::Step& step : status.route->steps) {
+      if (step.kind == labels::Step::Kind::forwardAuth && failing.contains(step.words.back()))
+        worsen(status, RouteState::unavailable, failing.at(step.words.back()));
+    }
+  }
+}
+
+void addInvalid(const AllServed& all, std::vector<RouteStatus>& statuses) {
+  std::map<std::string, RouteStatus> byName;
+  for (const auto& [id, container] : all) {
+    if (container.invalid.empty()) continue;
+    const RouteStatus invalid{container.workload, RouteState::invalid, container.invalid, false};
+    RouteStatus& status = byName.try_emplace(invalid.name, invalid).first->second;
+    status.isWanted = status.isWanted || isMeantToRun(container);
+  }
+  for (auto& [name, status] : byName) statuses.push_back(std::move(status));
+}
+
+}  // namespace
+
+const char* stateName(ServerStatus::State state) {
+  constexpr const char* names[] = {"serving", "standby", "stopping", "starting", "unreachable"};
+  return names[static_cast<size_t>(state)];
+}
+
+const char* stateName(RouteStatus::State state) {
+  constexpr const char* names[] = {"active", "degraded", "unavailable", "invalid"};
+  return names[static_cast<size_t>(state)];
+}
+
+std::set<ProbeTarget> probeTargets(const BalancePlan& plan) {
+  std::set<ProbeTarget> targets;
+  for (const Route& route : plan.routes) {
+    for (const Server& each : route.servers) {
+      if (!each.isStopping) targets.insert({each.container, each.address, each.port});
+    }
+  }
+  return targets;
+}
+
+std::vector<RouteStatus> routeStatuses(const BalancePlan& plan, const AllServed& all,
+                                       const RouteObservations& seen) {
+  std::map<std::string_view, Definers> definers;
+  for (const auto& [id, container] : all) {
+    for (const labels::Router& each : container.routes.routers)
+      definers[each.name].push_back(&container);
+  }
+  std::vector<RouteStatus> statuses;
+  for (const std::vector<Route>* routes : {&plan.routes, &plan.udpRoutes}) {
+    for (const Route& each : *routes)
+      statuses.push_back(routeStatus(each, definers[each.router.name], all, seen));
+  }
+  applyGuards(statuses);
+  addInvalid(all, statuses);
+  return statuses;
+}
+
+}  // namespace ingress
