@@ -15,6 +15,7 @@ struct BalanceSettings {
   std::string balanceCertificates = "/etc/drover/certificates";
   std::vector<std::string> balanceTrust;
   std::string balanceAccessLog, acmeServer, acmeEmail, acmeDnsHook;
+  std::string acmeEabKid, acmeEabKeyFile;
   bool acmeTlsAlpn = false;
 
   bool operator==(const BalanceSettings&) const = default;
@@ -61,10 +62,22 @@ struct BalanceSettings {
               .takes = "letsencrypt, or the URL of an ACME directory"},
           &BalanceSettings::acmeServer);
     visit(Key{.name = "acme_email",
-              .help = "Contact address of the ACME account, for expiry notices.",
+              .help = "Contact address of the ACME account, which some servers require. Let's "
+                      "Encrypt sends no expiry notices to it.",
               .empty = "none",
               .takes = "an email address"},
           &BalanceSettings::acmeEmail);
+    visit(Key{.name = "acme_eab_kid",
+              .help = "Key ID for external account binding, which ACME servers such as ZeroSSL "
+                      "and Google Trust Services require. Needs acme_eab_key_file.",
+              .empty = "none",
+              .takes = "the key ID that the CA issued"},
+          &BalanceSettings::acmeEabKid);
+    visit(Key{.name = "acme_eab_key_file",
+              .help = "File with the HMAC key for external account binding, in base64url as the CA "
+                      "issued it. Must exist on every node.",
+              .empty = "none"},
+          &BalanceSettings::acmeEabKeyFile);
     visit(
         Key{.name = "acme_dns_hook",
             .help = "Program that creates DNS records for the DNS-01 challenge, so that the ACME "

@@ -7,16 +7,19 @@
 #include <openssl/sha.h>
 
 #include <algorithm>
+#include <cctype>
 #include <ctime>
 #include <filesystem>
 #include <memory>
 #include <stdexcept>
 #include <vector>
 
+#include "base/base64.h"
 #include "base/command.h"
 #include "base/digest.h"
 #include "base/private_file.h"
 #include "base/response_text.h"
+#include "base/status.h"
 #include "ingress/tls/certificates.h"
 
 namespace ingress {
@@ -40,23 +43,26 @@ while [ -e challenge ]; do sleep 0.1; done
 [ ! -e abandoned ]
 )";
 
-std::string base64Url(const std::vector<unsigned char>& bytes) {
-  std::string text(4 * ((bytes.size() + 2) / 3) + 1, '\0');
-  int length = ::EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()), bytes.data(),
-                                 static_cast<int>(bytes.size()));
-  text.resize(static_cast<size_t>(length));
-  text.erase(std::find(text.begin(), text.end(), '='), text.end());
-  std::replace(text.begin(), text.end(), '+', '-');
-  std::replace(text.begin(), text.end(), '/', '_');
-  return text;
-}
+// Runs openssl for dehydrated, which makes the host name the common name of its signing request and
+// of its TLS-ALPN certificate. A common name has at most 64 characters, and ACME needs none.
+constexpr std::string_view withoutCommonName = R"(#!/bin/sh
+previous=
+for word; do
+  shift
+  [ "$previous" = -subj ] && word=/O=drover/
+  previous=$word
+  set -- "$@" "$word"
+done
+exec openssl "$@"
+)";
+constexpr size_t maxCommonName = 64;
 
 // The number as a part of a key in JSON; empty if there is none.
 std::string partOf(const EVP_PKEY* key, const char* name) {
   BIGNUM* number = nullptr;
   if (::EVP_PKEY_get_bn_param(key, name, &number) != 1) return {};
-  std::vector<unsigned char> bytes(static_cast<size_t>(BN_num_bytes(number)));
-  ::BN_bn2bin(number, bytes.data());
+  std::string bytes(static_cast<size_t>(BN_num_bytes(number)), '\0');
+  ::BN_bn2bin(number, reinterpret_cast<unsigned char*>(bytes.data()));
   ::BN_free(number);
   return base64Url(bytes);
 }
@@ -85,7 +91,58 @@ base::CommandResult runDehydrated(const std::vector<std::string>& words) {
   }
 }
 
+// Returns the lines of dehydrated's configuration for external account binding.
+base::Result<std::string> bindingSettings(const AcmeServer& server) {
+  if (server.bindingId.empty() && server.bindingKeyFile.empty()) return std::string();
+  if (server.bindingId.empty() || server.bindingKeyFile.empty())
+    return base::Status(400, "set both acme_eab_kid and acme_eab_key_file, or neither");
+  // dehydrated puts the ID into JSON without escaping it.
+  if (server.bindingId.find_first_of("\"\\") != std::string::npos)
+    return base::Status(400, "acme_eab_kid contains a quote or a backslash; copy it from the CA");
+  std::string key = fileContent(server.bindingKeyFile);
+  key.erase(key.find_last_not_of("= \r\n") + 1);
+  auto isBase64Url = [](char each) {
+    return std::isalnum(static_cast<unsigned char>(each)) || each == '-' || each == '_';
+  };
+  if (key.empty() || !std::ranges::all_of(key, isBase64Url))
+    return base::Status(400, "acme_eab_key_file " + server.bindingKeyFile +
+                                 " cannot be read, or holds no key in base64url");
+  return "EAB_KID=" + bashWord(server.bindingId) + "\nEAB_HMAC_KEY=" + bashWord(key) + "\n";
+}
+
+// Returns the path of the script.
+std::string writeScript(const std::string& path, std::string_view text) {
+  base::writePrivateFile(path, text);
+  std::filesystem::permissions(path, std::filesystem::perms::owner_all);
+  return path;
+}
+
+OrderOutcome failureOf(const base::CommandResult& result) {
+  if ((result.out + result.err).find("requires an external account") != std::string::npos)
+    return {"",
+            "the ACME server requires external account binding; set acme_eab_kid and "
+            "acme_eab_key_file"};
+  // dehydrated prints the headers of the response that made it fail.
+  return {"", lastWords(result), base::retryAfter(result.err, std::time(nullptr))};
+}
+
 }  // namespace
+
+std::string directoryUrl(const AcmeServer& server) {
+  if (server.url == "letsencrypt") return "https://acme-v02.api.letsencrypt.org/directory";
+  if (server.url == "letsencrypt-test")
+    return "https://acme-staging-v02.api.letsencrypt.org/directory";
+  if (server.url == "zerossl") return "https://acme.zerossl.com/v2/DV90";
+  return server.url;
+}
+
+std::string base64Url(std::string_view bytes) {
+  std::string text = base::toBase64(bytes);
+  text.erase(std::find(text.begin(), text.end(), '='), text.end());
+  std::replace(text.begin(), text.end(), '+', '-');
+  std::replace(text.begin(), text.end(), '/', '_');
+  return text;
+}
 
 std::string makeAccountKey() {
   base::CommandResult made = base::runCommand({"openssl", "genrsa", "2048"});
@@ -103,8 +160,9 @@ std::string thumbprintOf(const std::string& pem) {
   std::string modulus = partOf(key.get(), OSSL_PKEY_PARAM_RSA_N);
   if (exponent.empty() || modulus.empty()) return {};
   std::string json = R"({"e":")" + exponent + R"(","kty":"RSA","n":")" + modulus + R"("})";
-  std::vector<unsigned char> digest(SHA256_DIGEST_LENGTH);
-  ::SHA256(reinterpret_cast<const unsigned char*>(json.data()), json.size(), digest.data());
+  std::string digest(SHA256_DIGEST_LENGTH, '\0');
+  ::SHA256(reinterpret_cast<const unsigned char*>(json.data()), json.size(),
+           reinterpret_cast<unsigned char*>(digest.data()));
   return base64Url(digest);
 }
 
@@ -118,24 +176,27 @@ OrderOutcome orderCertificate(const AcmeServer& server, const std::string& accou
     return {"",
             "a wildcard certificate requires the DNS-01 challenge; add its zone with \"docker "
             "drover zone add\", or set acme_dns_hook"};
+  base::Result<std::string> binding = bindingSettings(server);
+  if (!binding.ok()) return {"", binding.why()};
   const std::string name = isWildcard ? "any" + host.substr(1) : host;  // of the files
   const std::string certificate = directory + "/certs/" + name;
   // What the server asks for is answered without the files that are written there.
   std::filesystem::create_directories(directory + "/asked");
   std::filesystem::create_directories(account);
   base::writePrivateFile(key, accountKey);
+  const std::string openssl = host.size() > maxCommonName
+                                  ? writeScript(directory + "/openssl", withoutCommonName)
+                                  : "openssl";
   base::writePrivateFile(
       config, "CA=" + bashWord(server.url) + "\nCONTACT_EMAIL=" + bashWord(server.email) +
                   "\nWELLKNOWN=" + bashWord(directory + "/asked") +
-                  "\nKEY_ALGO=prime256v1\nexport HANDS_OVER=" + server.challenge() + "\n");
+                  "\nKEY_ALGO=prime256v1\nexport HANDS_OVER=" + server.challenge() +
+                  "\nOPENSSL=" + bashWord(openssl) + "\n" + binding.value());
   std::vector<std::string> order{"--cron",  "--force", "--domain",    host,
                                  "--alias", name,      "--challenge", server.challenge()};
   std::string hook = server.dnsHook;
-  if (server.usesZone || (hook.empty() && server.asksByTls)) {
-    hook = directory + "/hand-over";
-    base::writePrivateFile(hook, handOver);
-    std::filesystem::permissions(hook, std::filesystem::perms::owner_all);
-  }
+  if (server.usesZone || (hook.empty() && server.asksByTls))
+    hook = writeScript(directory + "/hand-over", handOver);
   if (!hook.empty()) order.insert(order.end(), {"--hook", hook});
   const std::vector<std::string> begin = {"timeout",  orderWithin,      "dehydrated",
                                           "--config", config,           "--privkey",
@@ -144,9 +205,7 @@ OrderOutcome orderCertificate(const AcmeServer& server, const std::string& accou
     std::vector<std::string> words = begin;
     words.insert(words.end(), more.begin(), more.end());
     base::CommandResult done = runDehydrated(words);
-    // dehydrated prints the headers of the response that made it fail.
-    if (done.status != 0)
-      return {"", lastWords(done), base::retryAfter(done.err, std::time(nullptr))};
+    if (done.status != 0) return failureOf(done);
   }
   std::string pem =
       fileContent(certificate + "/fullchain.pem") + fileContent(certificate + "/privkey.pem");

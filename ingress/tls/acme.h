@@ -9,6 +9,7 @@
 #include <chrono>
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace ingress {
 
@@ -17,12 +18,20 @@ struct AcmeServer {
   std::string email;         // to whom it writes; may be empty
   std::string dnsHook = {};  // that program, a hook of dehydrated's; empty: it asks the nodes
   bool asksByTls = false;    // and not by HTTP
-  bool usesZone = false;     // DNS-01 through a zone of the cluster, instead of all these
+  // External account binding (RFC 8555, section 7.3.4): the key's ID, and the file with the key.
+  std::string bindingId = {}, bindingKeyFile = {};
+  bool usesZone = false;  // DNS-01 through a zone of the cluster, instead of all these
   // "http-01", "tls-alpn-01" or "dns-01".
   const char* challenge() const {
     return usesZone || !dnsHook.empty() ? "dns-01" : (asksByTls ? "tls-alpn-01" : "http-01");
   }
 };
+
+// Returns the URL of the server's directory, also for one of dehydrated's names.
+std::string directoryUrl(const AcmeServer& server);
+
+// Without padding (RFC 7515, section 2).
+std::string base64Url(std::string_view bytes);
 
 // PEM, RSA. Throws std::runtime_error.
 std::string makeAccountKey();

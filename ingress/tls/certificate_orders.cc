@@ -81,13 +81,16 @@ CertificateOrders::CertificateOrders(Parts parts)
           {.name = "acme",
            .runsOn = parts_.server.url.empty() ? catalog::RunsOn::demand : catalog::RunsOn::leader,
            .delay = orderDelay},
-          [this] { reconcile(); }) {}
+          [this] { reconcile(); }),
+      renewals_({parts_, parts_.server, [this] { return issuedByThisServer(); },
+                 [this] { controller_.wake(); }}) {}
 
 void CertificateOrders::follow(catalog::RecordFeed& feed) {
   if (parts_.server.url.empty()) return;
   parts_.store.watch(accountKind, [this](const auto&...) { learnAccount(); });
   parts_.store.watch(orderKind, [this](const std::string& host, std::optional<Order> order) {
     if (order) orders_[host] = std::move(*order);
+    renewals_.issuedChanged();
     if (changed_) changed_();
   });
   feed.onMembership({nullptr, [this] {
@@ -147,16 +150,37 @@ std::set<std::string> CertificateOrders::issuedByOtherServers() const {
   return hosts;
 }
 
+std::map<std::string, std::string> CertificateOrders::issuedByThisServer() const {
+  std::set<std::string> ordered;
+  for (const auto& [host, order] : orders_) {
+    if (order.issued.server == parts_.server.url) ordered.insert(host);
+  }
+  std::map<std::string, std::string> issued;
+  if (ordered.empty()) return issued;
+  // With all of them outdated, the wanted hosts are those that routes still serve.
+  const std::set<std::string> served = parts_.wanted(ordered);
+  for (const auto& [id, shared] : parts_.store.list(certificateKind)) {
+    if (ordered.contains(shared.name) && served.contains(shared.name) &&
+        isResultOf(orders_.at(shared.name).issued, shared.pem))
+      issued[shared.name] = shared.pem;
+  }
+  return issued;
+}
+
 void CertificateOrders::reconcile() {
   if (controller_.hasTasks()) return controller_.wake();
-  for (const std::string& host : parts_.wanted(issuedByOtherServers())) {
+  const std::set<std::string> due = renewals_.due();
+  std::set<std::string> outdated = issuedByOtherServers();
+  outdated.insert(due.begin(), due.end());
+  for (const std::string& host : parts_.wanted(outdated)) {
     auto last = orders_.find(host);
     // A pause applies only to the server and the challenge that caused it.
     bool isPaused = last != orders_.end() && std::time(nullptr) < last->second.notBefore &&
                     (last->second.server.empty() || last->second.server == parts_.server.url) &&
                     (last->second.state != "invalid" || !serverFor(host).usesZone ||
                      last->second.challenge == "dns-01");
-    if (isPaused) {
+    // The pause after a success only waits for the certificate, and one that is due has arrived.
+    if (isPaused && !(due.contains(host) && last->second.state == "valid")) {
       controller_.wakeAfter(std::chrono::seconds(last->second.notBefore - std::time(nullptr)));
       continue;
     }

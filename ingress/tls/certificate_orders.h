@@ -1,9 +1,10 @@
 #pragma once
 
 // Orders certificates for the hosts that containers serve by HTTPS and for which there is none, and
-// new ones when a third of their life is left. One node does it for the cluster, one after the
-// other. The last order for each host is an object of the cluster, order/<host>: so all nodes can
-// tell of it, and pauses hold whichever node comes to order next.
+// new ones when a third of their life is left, or earlier if the server asks for that. One node
+// does it for the cluster, one after the other. The last order for each host is an object of the
+// cluster, order/<host>: so all nodes can tell of it, and pauses hold whichever node comes to order
+// next.
 
 #include <cstdint>
 #include <functional>
@@ -16,6 +17,7 @@
 #include "ingress/tls/acme.h"
 #include "ingress/tls/cluster_certificates.h"
 #include "ingress/tls/dns_challenges.h"
+#include "ingress/tls/early_renewals.h"
 
 namespace ingress {
 
@@ -71,6 +73,7 @@ class CertificateOrders {
  private:
   void reconcile();
   std::set<std::string> issuedByOtherServers() const;
+  std::map<std::string, std::string> issuedByThisServer() const;
   void learnAccount();
   base::Task<> order(std::string host);
   base::Task<bool> write(std::string host, Order& order);
@@ -86,6 +89,7 @@ class CertificateOrders {
   std::function<void()> changed_;
   std::map<std::string, Order> orders_;
   catalog::Controller controller_;
+  EarlyRenewals renewals_;
 };
 
 }  // namespace ingress
