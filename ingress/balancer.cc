@@ -35,7 +35,8 @@ std::vector<const Route*> routesOf(const BalancePlan& plan) {
 
 bool isDefinedAlike(const Route& one, const Route& other) {
   const labels::ServiceOptions &its = one.service, &others = other.service;
-  return one.router == other.router && one.steps == other.steps && its == others;
+  return one.router == other.router && one.steps == other.steps && its == others &&
+         one.problem == other.problem;
 }
 
 // Of two routers at one port the first.
@@ -149,6 +150,8 @@ HaproxyOrder Balancer::order() const {
   order.trusted = parts_.settings.balanceTrust;
   order.accessLog = parts_.settings.balanceAccessLog;
   order.cookieKey = parts_.nodes.clusterId();
+  order.maxConnections = parts_.settings.balanceMaxConnections;
+  order.maxOldWorkers = parts_.settings.balanceMaxOldWorkers;
   return order;
 }
 

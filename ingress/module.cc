@@ -73,6 +73,9 @@ void addMetrics(const PortService& ports, const Balancer& balancer, base::Metric
   auto reloads = [&balancer] { return static_cast<double>(balancer.done().reloads); };
   metrics.counter("drover_balance_reloads_total", "Starts and reloads of HAProxy.", reloads);
   metrics.gauge("drover_balance_reloads", "Alias of drover_balance_reloads_total.", reloads);
+  metrics.counter("drover_balance_cut_connections_total",
+                  "Connections that were closed because of the setting lb_max_old_workers.",
+                  [&balancer] { return static_cast<double>(balancer.done().cutConnections); });
 }
 
 }  // namespace

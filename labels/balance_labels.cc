@@ -28,6 +28,7 @@ struct Asked {
   std::string told;  // the options that say which requests are meant, for people
   std::vector<std::string> prefixes;
   bool strips = false, redirects = false;
+  bool hasOnlyTimeouts = true;
   Router router;
   RoutedService service;
   Middleware middleware;
@@ -108,6 +109,14 @@ void readSticky(Asked& asked, std::string_view value) {
   asked.service.cookie.name = isOn ? "drover" : std::string(name);
 }
 
+std::chrono::milliseconds readTimeout(std::string_view value) {
+  constexpr std::chrono::hours longest(24 * 24);  // HAProxy counts milliseconds in 31 bits
+  std::optional<std::chrono::milliseconds> time = parseDuration(value);
+  if (!time || *time > longest)
+    throw BadValue{0, shown(value) + " is not a duration of at most 576h, such as 30s"};
+  return *time;
+}
+
 struct Option {
   std::string_view name, help;
   void (*read)(Asked& asked, std::string_view value);
@@ -176,6 +185,13 @@ constexpr Option options[] = {
        if (!time) throw BadValue{0, shown(value) + " is not a duration, such as 30s"};
        asked.service.slowStart = *time;
      }},
+    {"response-timeout",
+     "How long the container may take to respond, or pause within a response. Default: no limit.",
+     [](Asked& asked, std::string_view value) {
+       asked.service.responseTimeout = readTimeout(value);
+     }},
+    {"idle-timeout", "How long a WebSocket or a TCP session may carry no data. Default: no limit.",
+     [](Asked& asked, std::string_view value) { asked.service.idleTimeout = readTimeout(value); }},
     {"strip", "`true`: remove the `path` prefix from the request.",
      [](Asked& asked, std::string_view value) { asked.strips = yesOrNo(value); }},
     {"users", "Users for basic authentication, in the format of `htpasswd -nB NAME`.", readUsers},
@@ -196,6 +212,7 @@ void readOption(Asked& asked, const std::string& label, std::string_view option,
     try {
       if (hasControls(value)) throw BadValue{0, "contains control characters"};
       each.read(asked, value);
+      if (!option.ends_with("-timeout")) asked.hasOnlyTimeouts = false;
     } catch (const BadValue& bad) {
       throw Problem{label, characterAt(value, bad.at), bad.what, bad.nearest};
     }
@@ -249,6 +266,27 @@ void add(Asked asked, Routes& routes) {
   routes.services.push_back(std::move(asked.service));
 }
 
+// Traefik has no labels for timeouts, so ours also apply to its router of the same name.
+void limitTraefikRouter(const std::string& name, const std::string& label,
+                        const RoutedService& limits, Routes& routes) {
+  bool isApplied = false;
+  for (const Router& router : routes.routers) {
+    if (router.name != name && router.name != "tcp/" + name) continue;
+    for (RoutedService& service : routes.services) {
+      if (service.name != router.service) continue;
+      service.responseTimeout = limits.responseTimeout;
+      service.idleTimeout = limits.idleTimeout;
+      isApplied = true;
+    }
+  }
+  if (!isApplied)
+    throw Problem{label, 0,
+                  "no route is named " + shown(name) +
+                      "; use the name of a route, or of a Traefik router whose service these "
+                      "labels define",
+                  ""};
+}
+
 }  // namespace
 
 std::string balanceLabelRows() {
@@ -277,6 +315,11 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
                label->second);
   }
   for (auto& [name, asked] : byName) {
+    if (asked.hasOnlyTimeouts) {
+      const auto label = source.labels.lower_bound(std::string(ownPrefix) + name + ".");
+      limitTraefikRouter(name, label->first, asked.service, routes);
+      continue;
+    }
     // The same name in two projects is two things.
     std::string full = identity.project.empty() ? name : identity.project + "/" + name;
     asked.router.name = asked.router.service = asked.service.name = asked.middleware.name = full;

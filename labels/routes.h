@@ -94,6 +94,9 @@ struct ServiceOptions {
   Locality locality = Locality::any;
   uint64_t proxyProtocol = 0;  // its version, by which servers are told of clients; 0: not
   std::chrono::milliseconds slowStart{0};  // until a new server has its full weight
+  // How long a server may send nothing, and how long a WebSocket or a TCP session may carry no
+  // data. Zero means no limit.
+  std::chrono::milliseconds responseTimeout{0}, idleTimeout{0};
   StickyCookie cookie;
   ServerCheck check;
   // Other services, by name, that share its requests in proportion to these weights.

@@ -32,14 +32,52 @@ std::string signedBy(const Authority& authority, const std::string& host) {
   return made.certificate + std::string(made.key.reveal());
 }
 
-// With a comment that changes with what the files hold.
-std::string lineOf(const Certificate& certificate, const std::string& directory,
-                   const std::string& host = {}) {
-  const std::string stapled = stapledPath(certificate, directory);
-  if (!std::filesystem::exists(stapled))
-    return "# " + certificate.digest + "\n" + certificate.file + " " + host + "\n";
-  return "# " + base::sha256(fileContent(stapled + ".ocsp")) + "\n" + stapled + " " + host + "\n";
-}
+// Collects the lines of a list and the files that they name.
+class ListWriter {
+ public:
+  explicit ListWriter(const std::string& directory) : directory_(directory) {}
+
+  // Adds a certificate that `sign` creates if its file does not exist. `version` stands for it.
+  void addSigned(const std::string& version, const std::string& host,
+                 std::function<std::string()> sign) {
+    if (const std::string file = add(version + host, {host}, ""); !file.empty())
+      files_[file] = std::move(sign);
+  }
+
+  void addStored(const Certificate& certificate, const std::string& host) {
+    const std::string staple = fileContent(stapledPath(certificate, directory_) + ".ocsp");
+    const std::string file = add(certificate.digest + staple + host,
+                                 host.empty() ? certificate.hosts : std::vector{host}, host);
+    if (file.empty()) return;
+    files_[file] = [source = certificate.file] { return fileContent(source); };
+    if (!staple.empty()) files_[file + ".ocsp"] = [staple] { return std::string(staple); };
+  }
+
+  CertificateList finish() {
+    keepFiles(directory_ + "/served", std::move(files_));
+    // Earlier versions stored the certificates of the cluster's CA there.
+    std::filesystem::remove_all(directory_ + "/own");
+    return std::move(list_);
+  }
+
+ private:
+  // Returns the line's file, or an empty text if the list has the line already.
+  std::string add(std::string identity, const std::vector<std::string>& names,
+                  const std::string& host) {
+    if (!identities_.insert(identity).second) return {};
+    for (const std::string& name : names) identity += lastFileOf_[name];
+    std::string file = directory_ + "/served/" + base::sha256(identity) + ".pem";
+    for (const std::string& name : names) lastFileOf_[name] = file;
+    list_.push_back({file, host});
+    return file;
+  }
+
+  std::string directory_;
+  CertificateList list_;
+  WantedFiles files_;
+  std::set<std::string> identities_;
+  std::map<std::string, std::string> lastFileOf_;  // by host name
+};
 
 }  // namespace
 
@@ -69,26 +107,25 @@ Certificates collectCertificates(const CertificateSources& sources, const std::s
   keepFiles(directory + "/shared", std::move(files));
   Certificates found = readCertificates({sources.directory, directory + "/shared"}, before);
   for (Certificate& each : found.all) {
-    if (auto shared = sources.shared.find(each.name); shared != sources.shared.end())
-      each.name = shared->second.name;
+    const auto shared = sources.shared.find(each.name);
+    if (shared == sources.shared.end()) continue;
+    each.name = shared->second.name;
+    each.isShared = true;
   }
   return found;
 }
 
 // The first line is the default; of several for one host the first counts.
-std::string certificateList(const BalancePlan& plan, const Certificates& certificates,
-                            const Authority& authority, const std::string& directory,
-                            std::vector<std::string>& problems) {
+CertificateList certificateList(const BalancePlan& plan, const Certificates& certificates,
+                                const Authority& authority, const std::string& directory,
+                                std::vector<std::string>& problems) {
   // Files have other names, and so are made anew, with another authority and before they end.
   const std::string generation =
       base::sha256(authority.certificate) +
       std::to_string(cluster::wallNow().time_since_epoch() / (cluster::certificateLife * 2 / 3));
-  WantedFiles own;
-  std::string list;
+  ListWriter list(directory);
   auto addOwn = [&](const std::string& host) {
-    const std::string file = directory + "/own/" + base::sha256(generation + host) + ".pem";
-    if (own.try_emplace(file, [&authority, host] { return signedBy(authority, host); }).second)
-      list += file + "\n";
+    list.addSigned(generation, host, [&authority, host] { return signedBy(authority, host); });
   };
   addOwn(defaultHost);
   for (const Route& route : plan.routes) {
@@ -99,15 +136,14 @@ std::string certificateList(const BalancePlan& plan, const Certificates& certifi
       problems.push_back("there is no certificate " + asked + " for " + route.router.name);
     for (const std::string& host : certifiedHosts(route)) {
       if (named != certificates.all.end()) {
-        list += lineOf(*named, directory, host);
+        list.addStored(*named, host);
       } else if (!certificates.has(host)) {
         addOwn(host);
       }
     }
   }
-  for (const Certificate& each : certificates.all) list += lineOf(each, directory);
-  keepFiles(directory + "/own", std::move(own));
-  return list;
+  for (const Certificate& each : certificates.all) list.addStored(each, "");
+  return list.finish();
 }
 
 }  // namespace ingress

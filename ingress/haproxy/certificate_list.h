@@ -33,10 +33,20 @@ std::vector<std::string> certifiedHosts(const Route& route);
 Certificates collectCertificates(const CertificateSources& sources, const std::string& directory,
                                  const Certificates& before);
 
-// The text of the list; another one whenever HAProxy has to read it again. Has the authority sign
-// what is missing, into files below `directory`. Adds to `problems` what routes ask for in vain.
-std::string certificateList(const BalancePlan& plan, const Certificates& certificates,
-                            const Authority& authority, const std::string& directory,
-                            std::vector<std::string>& problems);
+// One line of the list. The file's name depends on its content, on `host` and on the earlier lines
+// for the same names. Appending the new lines and deleting the old ones therefore turns one list
+// into another with the same precedence.
+struct ListedCertificate {
+  std::string file;
+  std::string host;  // the only name for which it is served; empty: all of its names
+  bool operator==(const ListedCertificate&) const = default;
+};
+using CertificateList = std::vector<ListedCertificate>;
+
+// Returns the list, whose first line is the default, and writes its files below `directory`. The
+// cluster's CA signs what is missing. Adds to `problems` the certificates that do not exist.
+CertificateList certificateList(const BalancePlan& plan, const Certificates& certificates,
+                                const Authority& authority, const std::string& directory,
+                                std::vector<std::string>& problems);
 
 }  // namespace ingress

@@ -1,6 +1,7 @@
 #include "ingress/haproxy/haproxy.h"
 
 #include <pwd.h>
+#include <sched.h>
 #include <signal.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -16,10 +17,11 @@
 
 #include "base/command.h"
 #include "base/digest.h"
-#include "base/hash.h"
 #include "base/private_file.h"
 #include "ingress/haproxy/guard_script.h"
 #include "ingress/haproxy/haproxy_socket.h"
+#include "ingress/haproxy/old_workers.h"
+#include "ingress/haproxy/runtime_updates.h"
 #include "ingress/ports/host_ports.h"
 
 namespace ingress {
@@ -29,6 +31,9 @@ using std::chrono::milliseconds;
 using Clock = std::chrono::steady_clock;
 
 constexpr milliseconds reloadsWithin(10'000), reloadAgain(3'000), askEvery(5);
+// Old workers keep their threads, which count against the TasksMax of droverd's unit.
+constexpr int maxThreads = 8;
+constexpr std::string_view showBackends = "show stat -1 2 -1", showServers = "show stat -1 4 -1";
 
 struct Files {
   explicit Files(const std::string& directory)
@@ -38,8 +43,10 @@ struct Files {
         master(directory + "/master.sock"),
         challenge(directory + "/challenge.pem"),
         certificates(directory + "/certificates"),
-        script(directory + "/guard.lua") {}
-  std::string config, candidate, socket, master, challenge, certificates, script;
+        script(directory + "/guard.lua"),
+        layout(directory + "/layout.json"),
+        tables(directory + "/tables") {}
+  std::string config, candidate, socket, master, challenge, certificates, script, layout, tables;
 };
 
 // What it does by now: the structure of its configuration. Nothing if it does not run.
@@ -77,6 +84,24 @@ std::set<uint16_t> leaveTaken(BalancePlan& plan, const std::set<uint16_t>& ours)
   return taken;
 }
 
+unsigned workerThreads() {
+  cpu_set_t usable;
+  if (::sched_getaffinity(0, sizeof usable, &usable) != 0) return maxThreads;
+  return static_cast<unsigned>(std::min(CPU_COUNT(&usable), maxThreads));
+}
+
+void keepFile(const std::string& path, std::string_view content) {
+  if (fileContent(path) != content) base::writePrivateFile(path, content);
+}
+
+void writeTables(const Files& files, const RouteTables& tables) {
+  std::filesystem::create_directories(files.tables);
+  for (const auto& [name, rows] : tables) keepFile(files.tables + "/" + name, rows);
+  for (const auto& each : std::filesystem::directory_iterator(files.tables)) {
+    if (!tables.contains(each.path().filename())) std::filesystem::remove(each.path());
+  }
+}
+
 HaproxySettings settingsOf(const HaproxyOrder& order, const Files& files) {
   HaproxySettings settings;
   settings.socket = files.socket;
@@ -90,6 +115,10 @@ HaproxySettings settingsOf(const HaproxyOrder& order, const Files& files) {
   settings.accessLog = order.accessLog;
   settings.cookieKey = order.cookieKey;
   settings.script = files.script;
+  settings.challenge = files.challenge;
+  settings.tables = files.tables;
+  settings.threads = workerThreads();
+  settings.maxConnections = order.maxConnections;
   settings.hasIpv6 = std::filesystem::exists("/proc/self/net/if_inet6");
   return settings;
 }
@@ -126,14 +155,27 @@ void refuseAgain(BalancePlan& plan, const HaproxyDone& before, HaproxyDone& done
     if (!isSame) continue;
     done.refused[route.id] = last;
     refuse(route, last.why);
+    if (last.isRuleRefused) route.router.any.clear();
   }
 }
 
+AllSlots slotsIn(const Layout& layout, const BalancePlan& plan, const AllSlots& before) {
+  std::optional<AllSlots> slots = placeServers(plan.routes, layout, before);
+  if (!slots) throw std::logic_error("HAProxy's layout lacks a backend");
+  return std::move(*slots);
+}
+
 // The configuration without what HAProxy does not take: one bad label is in nobody else's way.
-HaproxyConfig soundConfig(BalancePlan& plan, const AllSlots& slots, const HaproxySettings& settings,
-                          const Files& files, HaproxyDone& done) {
+HaproxyConfig soundConfig(HaproxyOrder& order, const Layout& before,
+                          const HaproxySettings& settings, const Files& files, HaproxyDone& done) {
+  BalancePlan& plan = order.plan;
   for (;;) {
-    HaproxyConfig config = haproxyConfig(plan, slots, settings);
+    const LayoutNeeds needs = needsOf(plan, order.cookieKey, !done.challenge.empty());
+    done.layout = newLayout(needs, before);
+    done.slots = slotsIn(done.layout, plan, {});
+    done.tables = routeTables(plan, needs, done.layout);
+    writeTables(files, done.tables);
+    HaproxyConfig config = haproxyConfig(plan, done.layout, done.slots, settings);
     base::writePrivateFile(files.candidate, config.text);
     base::CommandResult checked = base::runCommand({"haproxy", "-c", "-f", files.candidate});
     if (checked.status == 0) return config;
@@ -147,6 +189,7 @@ HaproxyConfig soundConfig(BalancePlan& plan, const AllSlots& slots, const Haprox
       throw std::runtime_error("HAProxy rejected its configuration: " + why);
     done.refused.try_emplace(id, RefusedRoute{bad->router, bad->service, bad->steps, why});
     refuse(*bad, why);
+    done.refused.at(id).isRuleRefused = bad->router.any.empty();
   }
 }
 
@@ -198,18 +241,15 @@ void awaitClosed(const std::set<uint16_t>& before, const std::set<uint16_t>& kep
   }
 }
 
-void keepFile(const std::string& path, std::string_view content) {
-  if (fileContent(path) != content) base::writePrivateFile(path, content);
-}
-
 bool usesTls(const BalancePlan& plan) {
   auto hasOne = [](const std::vector<Entry>& entries) {
     return std::any_of(entries.begin(), entries.end(),
                        [](const Entry& each) { return each.kind == Entry::Kind::tls; });
   };
   return hasOne(plan.opened) ||
-         std::any_of(plan.routes.begin(), plan.routes.end(),
-                     [&](const Route& each) { return each.router.isTls || hasOne(each.entries); });
+         std::any_of(plan.routes.begin(), plan.routes.end(), [&](const Route& each) {
+           return (each.router.isTls && !each.entries.empty()) || hasOne(each.entries);
+         });
 }
 
 // The directory is droverd's own, and HAProxy's user has nothing to read there.
@@ -217,26 +257,100 @@ void writeCertificates(const HaproxyOrder& order, const Files& files, HaproxySet
                        HaproxyDone& done) {
   done.certificates = collectCertificates(order.certificates, order.directory, done.certificates);
   if (!usesTls(order.plan)) return;
-  const std::string list = certificateList(
-      order.plan, done.certificates, order.certificates.authority, order.directory, done.problems);
+  done.served = certificateList(order.plan, done.certificates, order.certificates.authority,
+                                order.directory, done.problems);
+  std::string list;
+  for (const ListedCertificate& each : done.served) list += each.file + " " + each.host + "\n";
   keepFile(files.certificates, list);
-  settings.certificateState = base::hashOf(list + order.challenge);
-  if (order.challenge.empty()) return;
-  keepFile(files.challenge, order.challenge);
-  settings.challenge = files.challenge;
+  settings.defaultCertificate = done.served.front().file;
+  done.challenge = order.challenge;
+  if (!done.challenge.empty()) keepFile(files.challenge, done.challenge);
 }
 
-void apply(HaproxyOrder& order, const HaproxyDone& before, HaproxyDone& done) {
+void setServers(const Files& files, const AllSlots* known, const AllSlots& slots) {
+  const std::string complaint = tellHaproxy(files.socket, slotCommands(known, slots));
+  if (!complaint.empty()) throw std::runtime_error("HAProxy: " + complaint);
+}
+
+// Returns `slots` with the servers that the spares of `layout` had before.
+AllSlots withFormerServers(AllSlots slots, const Layout& layout, const AllSlots& before) {
+  for (const BackendPool& pool : layout.pools) {
+    for (const Backend& each : pool.backends) {
+      const auto known = before.find(each.name);
+      if (each.route.empty() && known != before.end()) slots[each.name] = known->second;
+    }
+  }
+  return slots;
+}
+
+// Sends HAProxy the difference between `known` and `done`, or everything if nothing is known. A
+// backend gets its servers before a table names it, and loses them after no table does.
+void sendChanges(const Files& files, const HaproxyDone* known, const HaproxyDone& done,
+                 bool readsCertificates) {
+  if (readsCertificates && (!known || known->served != done.served))
+    updateCertificateList(files.socket, files.certificates, done.served);
+  if (!done.challenge.empty() && (!known || known->challenge != done.challenge))
+    reloadCertificate(files.socket, files.challenge);
+  const AllSlots meanwhile =
+      known ? withFormerServers(done.slots, done.layout, known->slots) : done.slots;
+  setServers(files, known ? &known->slots : nullptr, meanwhile);
+  for (const auto& [name, rows] : done.tables) {
+    if (!known || known->tables.at(name) != rows)
+      replaceTable(files.socket, files.tables + "/" + name, rows);
+  }
+  setServers(files, &meanwhile, done.slots);
+}
+
+// Applies the order by commands. Returns false if it takes a reload. `known` is what HAProxy has,
+// or null after a restart of droverd or an error.
+bool update(const HaproxyOrder& order, const Layout& layout, const HaproxyDone* known,
+            const HaproxySettings& settings, const Files& files, HaproxyDone& done) {
+  const BalancePlan& plan = order.plan;
+  const LayoutNeeds needs = needsOf(plan, order.cookieKey, !done.challenge.empty());
+  std::optional<Layout> fitted = fitLayout(needs, layout, [&files] {
+    const std::optional<std::string> listed = askHaproxy(files.socket, showBackends);
+    if (!listed) throw std::runtime_error("HAProxy is not responding");
+    return parseBackendCounters(*listed);
+  });
+  if (!fitted) return false;
+  done.layout = std::move(*fitted);
+  done.slots = slotsIn(done.layout, plan, known ? known->slots : AllSlots());
+  const HaproxyConfig config = haproxyConfig(plan, done.layout, done.slots, settings);
+  if (config.structure != done.structure) return false;
+  done.tables = routeTables(plan, needs, done.layout);
+  // The file comes first, so that a droverd that is killed here never gives a backend away twice.
+  if (done.layout != layout) base::writePrivateFile(files.layout, encode(done.layout));
+  try {
+    sendChanges(files, known, done, !settings.defaultCertificate.empty());
+  } catch (const std::runtime_error& error) {
+    done.problems.push_back(std::string("HAProxy is reloaded after an error: ") + error.what());
+    return false;
+  }
+  if (!known || known->tables != done.tables) writeTables(files, done.tables);
+  keepFile(files.config, config.text);
+  return true;
+}
+
+void limitOldWorkers(const HaproxyOrder& order, const Files& files, HaproxyDone& done) {
+  const size_t cut = endSurplusWorkers(files.master, static_cast<size_t>(order.maxOldWorkers));
+  if (cut == 0) return;
+  done.cutConnections += cut;
+  done.problems.push_back("closed " + std::to_string(cut) + " connections of an old HAProxy " +
+                          "worker, because " + std::to_string(order.maxOldWorkers) +
+                          " old workers were running; raise the setting lb_max_old_workers");
+}
+
+void apply(HaproxyOrder& order, HaproxyDone& before, HaproxyDone& done) {
   const Clock::time_point began = Clock::now();
   const Files files(order.directory);
   if (std::filesystem::create_directories(order.directory))
     std::filesystem::permissions(order.directory, std::filesystem::perms::owner_all);
   HaproxySettings settings = settingsOf(order, files);
-  writeCertificates(order, files, settings, done);
-  if (order.plan.hasGuards) keepFile(files.script, guardScript);
-  std::optional<std::string> running = runningStructure(files);
+  const std::optional<std::string> running = runningStructure(files);
   BalancePlan& plan = order.plan;
   done.taken = leaveTaken(plan, running ? portsIn(*running) : std::set<uint16_t>());
+  writeCertificates(order, files, settings, done);
+  if (plan.hasGuards) keepFile(files.script, guardScript);
   if (plan.ports().empty()) {
     stop(files);
     if (running) awaitClosed(portsIn(*running), {});
@@ -244,30 +358,31 @@ void apply(HaproxyOrder& order, const HaproxyDone& before, HaproxyDone& done) {
     return;
   }
   refuseAgain(plan, before, done);
-  done.slots = placeServers(plan.routes, before.slots);
-  auto setServers = [&](const AllSlots* known) {
-    std::string complaint = tellHaproxy(files.socket, slotCommands(known, done.slots));
-    if (!complaint.empty()) throw std::runtime_error("HAProxy: " + complaint);
-    done.took = Clock::now() - began;
-  };
+  const bool isKnown = running && !running->empty() && running == before.structure;
   // Servers first: with thousands of them the text takes longer than all else.
-  const bool isKnown = running == before.structure && order.hasSameRoutes &&
-                       haveSamePlaces(before.slots, done.slots);
-  if (isKnown) setServers(&before.slots);
-  HaproxyConfig config = haproxyConfig(plan, done.slots, settings);
-  if (running == config.structure) {
-    // What is there after a restart of ours may be in other places.
-    if (!isKnown) setServers(nullptr);
-    if (!isKnown || before.slots != done.slots) base::writePrivateFile(files.config, config.text);
-  } else {
-    config = soundConfig(plan, done.slots, settings, files, done);
-    base::writePrivateFile(files.config, config.text);
-    (running ? reload : start)(files, config.structure);
-    if (running) awaitClosed(portsIn(*running), plan.ports());
-    done.reloads++;
+  std::optional<AllSlots> slots;
+  if (isKnown && order.hasSameRoutes)
+    slots = placeServers(plan.routes, before.layout, before.slots);
+  if (slots) {
+    setServers(files, &before.slots, *slots);
+    before.slots = std::move(*slots);
     done.took = Clock::now() - began;
   }
-  done.structure = config.structure;
+  if (!isKnown) before.layout = running ? decodeLayout(fileContent(files.layout)) : Layout();
+  done.structure = running.value_or("");
+  const bool isUpdated =
+      running && update(order, before.layout, isKnown ? &before : nullptr, settings, files, done);
+  if (!isUpdated) {
+    const HaproxyConfig config = soundConfig(order, before.layout, settings, files, done);
+    base::writePrivateFile(files.config, config.text);
+    if (running) limitOldWorkers(order, files, done);
+    (running ? reload : start)(files, config.structure);
+    base::writePrivateFile(files.layout, encode(done.layout));
+    if (running) awaitClosed(portsIn(*running), plan.ports());
+    done.structure = config.structure;
+    done.reloads++;
+  }
+  if (!slots || !isUpdated) done.took = Clock::now() - began;
   done.isRunning = true;
 }
 
@@ -275,11 +390,13 @@ HaproxyDone carryOutOrder(HaproxyOrder order, HaproxyDone before) {
   HaproxyDone done;
   done.certificates = before.certificates;
   done.reloads = before.reloads;
+  done.cutConnections = before.cutConnections;
   try {
     apply(order, before, done);
   } catch (const std::exception& failed) {
     done.fault = failed.what();
     done.structure.clear();
+    done.servesEarlierPlan = runningStructure(Files(order.directory)).has_value();
   }
   return done;
 }
@@ -287,7 +404,15 @@ HaproxyDone carryOutOrder(HaproxyOrder order, HaproxyDone before) {
 }  // namespace
 
 std::string haproxyStatistics(const std::string& directory) {
-  return askHaproxy(Files(directory).socket, "show stat").value_or("");
+  const Files files(directory);
+  const std::optional<std::string> listed = askHaproxy(files.socket, showBackends);
+  return listed ? countersByRoute(*listed, decodeLayout(fileContent(files.layout))) : "";
+}
+
+FailedChecks haproxyFailedChecks(const std::string& directory, const Layout& layout,
+                                 const AllSlots& slots) {
+  const std::optional<std::string> listed = askHaproxy(Files(directory).socket, showServers);
+  return parseFailedChecks(listed.value_or(""), layout, slots);
 }
 
 HaproxyControl hostHaproxy() {

@@ -2,40 +2,62 @@
 
 #include <algorithm>
 #include <map>
-#include <utility>
+#include <set>
 
 #include "ingress/haproxy/haproxy_rules.h"
 #include "ingress/haproxy/haproxy_writer.h"
+#include "ingress/haproxy/route_tables.h"
 
 namespace ingress {
 namespace {
 
-using labels::Condition;
-using labels::Step;
 using namespace haproxy;
 
-void writeGlobal(Writer& out, const HaproxySettings& settings, bool hasGuards) {
+constexpr int spareDescriptors = 1'024;  // for listeners, checks and commands
+
+void writeGlobal(Writer& out, const HaproxySettings& settings, const Layout& layout) {
   out.begin("# Made by droverd of the labels of containers. It does not read changes.");
   out.line("global");
+  out.line("  # generation " + std::to_string(layout.generation));
   out.line("  stats socket " + word(settings.socket) + " mode 600 level admin expose-fd listeners");
   if (!settings.user.empty()) out.line("  user " + word(settings.user));
-  out.line("  hard-stop-after 5m");
+  out.line("  nbthread " + std::to_string(settings.threads));
+  // Each worker fills a table with one row for every descriptor that it may open.
+  out.line("  fd-hard-limit " + std::to_string(2 * settings.maxConnections + spareDescriptors));
+  // A buffer holds 64 KiB of headers, HAProxy's index of them, and the headers that it adds.
+  out.line("  tune.bufsize 81920");
+  out.line("  tune.maxrewrite 4096");
+  out.line("  tune.http.maxhdr 1024");
   if (!settings.accessLog.empty())
     out.line("  log " + word(settings.accessLog) + " len 8192 format rfc5424 local0 info");
-  out.line("  # certificates " + std::to_string(settings.certificateState));
+  // No command can replace the default certificate.
+  out.line("  # default certificate " + word(settings.defaultCertificate));
   out.line("  ssl-default-bind-options ssl-min-ver TLSv1.2 no-tls-tickets");
   // Of TLS 1.2 those with forward secrecy and AEAD (RFC 9325, section 4.2).
   out.line("  ssl-default-bind-ciphers ECDHE+AES128+AESGCM:ECDHE+AESGCM:ECDHE+CHACHA20");
-  if (hasGuards) out.line("  lua-load " + word(settings.script));
+  const bool asksGuards = std::ranges::any_of(layout.pools, [](const BackendPool& each) {
+    return each.kind.lines.find("lua.ask-guard") != std::string::npos;
+  });
+  if (asksGuards) out.line("  lua-load " + word(settings.script));
   out.line("defaults");
   out.line("  mode http");
   out.line("  timeout connect 2s");
-  out.line("  timeout client 1m");
-  out.line("  timeout server 1m");
+  // Silence ends no exchange: 24 days is HAProxy's maximum. TCP keepalive finds dead peers.
+  for (const std::string timeout : {"client", "server", "tunnel"})
+    out.line("  timeout " + timeout + " 24d");
+  for (const std::string side : {"clitcpka", "srvtcpka"}) {
+    out.line("  option " + side);
+    out.line("  " + side + "-idle 30s");
+    out.line("  " + side + "-intvl 10s");
+    out.line("  " + side + "-cnt 6");
+  }
+  out.line("  timeout client-fin 1m");
+  // A server has to learn that its HTTP client has left. HAProxy 2.6 needs this in the frontend
+  // too.
+  out.line("  option abortonclose");
   out.line("  timeout queue 10s");
   out.line("  timeout http-request 10s");
   out.line("  timeout http-keep-alive 30s");
-  out.line("  timeout tunnel 1h");
   // After a reload a kept connection ends with its next answer, not under a request on its way.
   out.line("  option idle-close-on-response");
   // Who cannot be reached is not asked twice.
@@ -63,17 +85,25 @@ void writeForwarded(Writer& out, const Entry& entry, const HaproxySettings& sett
 // One line of JSON for each request.
 void writeLog(Writer& out) {
   out.line("  log global");
-  out.line(request + "set-var(txn.path) path");
   out.line(
       "  log-format '{\"time\":\"%[date,utime(%Y-%m-%dT%H:%M:%SZ)]\",\"client\":\"%ci\","
       "\"method\":\"%HM\",\"host\":\"%[var(txn.host),json(utf8s)]\","
-      "\"path\":\"%[var(txn.path),json(utf8s)]\",\"status\":%ST,\"route\":\"%b\","
+      "\"path\":\"%[var(txn.path),json(utf8s)]\",\"status\":%ST,"
+      "\"route\":\"%[var(txn.route),field(2,/)]\","
       "\"server\":\"%si:%sp\",\"bytes\":%B,\"duration_ms\":%Ta}'");
 }
 
 const std::string isWebhook = " if { path_beg /drover/webhooks/ /drover/hooks/ }";
 
-using Routes = std::vector<const Route*>;
+// Limits the TLS handshake. Before version 2.9, only the timeout for a silent client does that, and
+// it also ends an upload that pauses or a download that is not read.
+void limitHandshake(Writer& out) {
+  out.line(".if version_atleast(2.9)");
+  out.line("  timeout client-hs 10s");
+  out.line(".else");
+  out.line("  timeout client 1h");
+  out.line(".endif");
+}
 
 // Begins the frontend at the entry's port. `tls`: options of its bind lines.
 void listenAt(Writer& out, const Entry& entry, const std::string& tls,
@@ -83,6 +113,7 @@ void listenAt(Writer& out, const Entry& entry, const std::string& tls,
   std::string port = std::to_string(entry.port);
   out.line("  bind 0.0.0.0:" + port + tls);
   if (settings.hasIpv6) out.line("  bind [::]:" + port + " v6only" + tls);
+  if (!tls.empty()) limitHandshake(out);
   if (entry.hearsProxies && !settings.trusted.empty())
     out.line("  tcp-request connection expect-proxy layer4 if { src --" +
              subnets(settings.trusted) + " }");
@@ -94,10 +125,12 @@ void listenWithin(Writer& out, const std::string& name, const std::string& tls,
                   const HaproxySettings& settings) {
   out.begin("backend to:" + name);
   out.line("  mode tcp");
+  out.line("  no option abortonclose");
   out.line("  server self " + innerSocket(name) + " send-proxy-v2 proxy-v2-options unique-id");
   out.line("frontend tls:" + name);
   out.line("  bind " + innerSocket(name) + " accept-proxy" + tls);
-  out.line("  tcp-request session reject unless { fc_pp_unique_id -m str -- " +
+  limitHandshake(out);
+  out.line("  tcp-request session reject unless { fc_pp_unique_id,field(1,/) -m str -- " +
            word(settings.innerKey) + " }");
 }
 
@@ -105,142 +138,92 @@ std::string withCertificates(const HaproxySettings& settings) {
   return " ssl crt-list " + word(settings.certificates);
 }
 
-bool endsTls(const Route& route) {
-  return route.router.isTcp && route.router.isTls && !route.router.isPassedThrough;
-}
-
-void useBackends(Writer& out, const Routes& routes) {
+// Writes the rules that set txn.route from txn.host and txn.path; see route_tables.h. `rule` begins
+// each line. An ACL's line belongs to a route that uses it, which is rejected if the ACL is
+// invalid.
+void findRoute(Writer& out, const std::string& rule, const std::vector<std::string>& acls,
+               const std::vector<const Route*>& routes, const std::string& table) {
+  std::map<std::string, std::string> users;
   for (const Route* route : routes) {
-    for (const Condition& each : route->router.any) {
-      std::string test = testOf(each);
-      out.begin((endsTls(*route) ? "  use_backend to:" : "  use_backend ") + route->id +
-                    (test.empty() ? "" : " if" + test),
-                route->id);
-    }
+    for (const std::string& each : aclsOf(route->router)) users.try_emplace(each, route->id);
   }
+  out.line(rule + "set-var(txn.acls) str(-)");
+  for (const std::string& each : acls)
+    out.begin(rule + "set-var(txn.acls) var(txn.acls),concat(" + aclId(each) + ") if " + each,
+              users[each]);
+  out.begin(rule + "set-var(txn.route) " +
+            word("var(txn.acls),concat(:,txn.host),concat(:,txn.path),map_reg(" +
+                 converterArgument(table) + ")"));
 }
 
-// Sends connections on by the name in their TLS, if at all. `http`: routes at the same port.
-void routeConnections(Writer& out, const Entry& entry, const Routes& tcp, const Routes& http,
-                      const HaproxySettings& settings) {
+const std::string useRoute = "  use_backend %[var(txn.route),field(1,/)]";
+
+std::vector<const Route*> routesOfProtocol(const BalancePlan& plan, bool isTcp) {
+  std::vector<const Route*> routes;
+  for (const Route& each : plan.routes) {
+    if (each.router.isTcp == isTcp && needsBackend(each)) routes.push_back(&each);
+  }
+  return routes;
+}
+
+// Routes connections by the server name in their TLS handshake, if any router depends on it.
+void routeConnections(Writer& out, const EntryRoutes& routes, const BalancePlan& plan,
+                      const Layout& layout, const HaproxySettings& settings) {
+  const std::string rule = "  tcp-request content ";
   out.line("  mode tcp");
-  out.line("  unique-id-format " + format(settings.innerKey));
-  const bool isHttps = entry.kind == Entry::Kind::tls;
-  Routes named, others;
-  for (const Route* route : tcp) {
-    bool isForAll = std::all_of(route->router.any.begin(), route->router.any.end(),
-                                [](const Condition& each) { return testOf(each).empty(); });
-    (isForAll ? others : named).push_back(route);
-  }
-  if (isHttps || !named.empty()) {
+  out.line("  unique-id-format " + format(settings.innerKey) + "/%[var(txn.route),field(2,/)]");
+  const bool isHttps = routes.entry.kind == Entry::Kind::tls;
+  auto takesAll = [](const Route* each) { return takesAllConnections(each->router); };
+  if (isHttps || !std::ranges::all_of(routes.tcp, takesAll)) {
     out.line("  tcp-request inspect-delay 5s");
-    out.line("  tcp-request content accept if { req.ssl_hello_type 1 }");
+    out.line(rule + "set-var(txn.host) req.ssl_sni,lower,field(1,:) if { req.ssl_hello_type 1 }");
   }
-  if (isHttps && !settings.challenge.empty())
+  findRoute(out, rule, layout.frontends.tcpAcls, routesOfProtocol(plan, true),
+            settings.tables + "/" + tableName(routes.entry, true));
+  if (isHttps && layout.frontends.answersChallenge)
     out.line("  use_backend to:acme.tls if { req.ssl_alpn -m str acme-tls/1 }");
-  useBackends(out, named);
-  // HostSNI(`*`) gets what no router for https names.
-  for (const Route* route : others.empty() ? Routes() : http) {
-    for (const Condition& each : route->router.any) {
-      if (std::string host = exactHost(each); !host.empty())
-        out.begin("  use_backend to:" + entry.name + " if { req.ssl_sni -i -- " + word(host) + " }",
-                  route->id);
-    }
-  }
-  useBackends(out, others);
-  if (isHttps) out.begin("  default_backend to:" + entry.name);
+  out.line(useRoute);
 }
 
-void routeRequests(Writer& out, const Entry& entry, const Routes& routes,
+void routeRequests(Writer& out, const Entry& entry, const BalancePlan& plan, const Layout& layout,
                    const HaproxySettings& settings) {
   out.line(request + "set-var(txn.host) req.hdr(host),field(1,:),lower,rtrim(.)");
+  out.line(request + "set-var(txn.path) path");
   if (!settings.accessLog.empty()) writeLog(out);
   if (!settings.thumbprint.empty())
     out.line(request + "return status 200 content-type text/plain lf-string '%[path,field(4,/)]." +
              settings.thumbprint +
              "' if { path -m reg '^/\\.well-known/acme-challenge/[A-Za-z0-9_-]+$' }");
   writeForwarded(out, entry, settings);
+  findRoute(out, request, layout.frontends.httpAcls, routesOfProtocol(plan, false),
+            settings.tables + "/" + tableName(entry, false));
   if (!settings.webhooks.empty()) {
     // Their tokens are in no log.
     out.line(request + "set-log-level silent" + isWebhook);
     out.line("  use_backend webhooks" + isWebhook);
   }
-  useBackends(out, routes);
-  out.begin("  default_backend none");
+  out.line(useRoute);
+  out.line("  default_backend none");
 }
 
 // An entry for https has a second stage only while it shares its port.
-void writeEntry(Writer& out, const Entry& entry, const Routes& routes,
-                const HaproxySettings& settings) {
-  Routes tcp, http;
-  for (const Route* each : routes) (each->router.isTcp ? tcp : http).push_back(each);
+void writeEntry(Writer& out, const EntryRoutes& routes, const BalancePlan& plan,
+                const Layout& layout, const HaproxySettings& settings) {
+  const Entry& entry = routes.entry;
   const bool isHttps = entry.kind == Entry::Kind::tls;
   const std::string tls = isHttps ? withCertificates(settings) + " alpn h2,http/1.1" : "";
-  if (!tcp.empty() || (isHttps && !settings.challenge.empty())) {
+  if (routesConnections(entry, layout)) {
     listenAt(out, entry, "", settings);
-    routeConnections(out, entry, tcp, http, settings);
+    routeConnections(out, routes, plan, layout, settings);
     if (!isHttps) return;
     listenWithin(out, entry.name, tls, settings);
   } else {
     listenAt(out, entry, tls, settings);
   }
-  routeRequests(out, entry, http, settings);
+  routeRequests(out, entry, plan, layout, settings);
 }
 
-std::string serverOptions(const labels::RoutedService& service) {
-  std::string options;
-  // The way to containers is the mesh; who is outside has to prove his name.
-  if (service.scheme == "https" && service.host.empty()) options += " ssl verify none";
-  if (service.scheme == "https" && !service.host.empty())
-    options += " ssl verify required ca-file @system-ca sni " + word("str(" + service.host + ")") +
-               " check-sni " + word(service.host);
-  if (service.scheme == "https") options += " alpn h2,http/1.1 check-alpn http/1.1";
-  if (service.scheme == "h2c") options += " proto h2";
-  if (service.proxyProtocol)
-    options += service.proxyProtocol == 1 ? " send-proxy" : " send-proxy-v2";
-  if (service.slowStart.count())
-    options += " slowstart " + std::to_string(service.slowStart.count()) + "ms";
-  if (!service.check.path.empty())
-    options += " check inter " + std::to_string(service.check.interval.count()) + "ms";
-  return options;
-}
-
-void writeCookie(Writer& out, const labels::StickyCookie& cookie, const HaproxySettings& settings) {
-  if (cookie.name.empty()) return;
-  std::string line = "  cookie " + word(cookie.name) + " insert indirect nocache dynamic";
-  if (cookie.isHttpOnly) line += " httponly";
-  if (cookie.isSecure) line += " secure";
-  if (!cookie.sameSite.empty()) line += " attr SameSite=" + cookie.sameSite;
-  if (!cookie.domain.empty()) line += " attr " + word("Domain=" + cookie.domain);
-  if (!cookie.path.empty()) line += " attr " + word("Path=" + cookie.path);
-  if (cookie.maxAge) line += " attr Max-Age=" + std::to_string(cookie.maxAge);
-  out.line(line);
-  out.line("  dynamic-cookie-key " + word(settings.cookieKey));
-}
-
-void writeCheck(Writer& out, const labels::ServerCheck& check) {
-  if (check.path.empty()) return;
-  out.line("  timeout check " + std::to_string(check.timeout.count()) + "ms");
-  out.line("  option httpchk");
-  std::string send = "  http-check send meth " + word(check.method) + " uri " + word(check.path);
-  for (const auto& [name, value] : check.headers)
-    send += " hdr " + word(name) + " " + format(value);
-  out.line(send);
-  out.line("  http-check expect status " +
-           (check.status ? std::to_string(check.status) : "200-399"));
-}
-
-// What servers get as Host where they are not to get the client's.
-std::string hostOf(const Route& route) {
-  const labels::RoutedService& service = route.service;
-  std::string host = service.host.empty() ? route.id : service.host;
-  if (host.find(':') != host.npos) host = "[" + host + "]";
-  bool isUsual = service.port == (service.scheme == "https" ? 443 : 80);
-  return isUsual ? host : host + ":" + std::to_string(service.port);
-}
-
-void writeServers(Writer& out, const Route& route, const Slots& slots) {
-  std::string options = serverOptions(route.service);
+void writeServers(Writer& out, const std::string& options, const Slots& slots) {
   for (size_t place = 0; place < slots.size(); place++) {
     const Server& slot = slots[place];
     std::string begin = "  server " + slotName(place) + " ";
@@ -252,50 +235,23 @@ void writeServers(Writer& out, const Route& route, const Slots& slots) {
   }
 }
 
-void writeGuard(Writer& out, const Route& route, const Slots& slots) {
-  out.begin("listen " + route.id, route.id);
-  out.line("  bind " + innerSocket(route.id));
-  out.line("  balance roundrobin");
-  writeServers(out, route, slots);
-}
-
-void writeRoute(Writer& out, const Route& route, const Slots& slots,
-                const HaproxySettings& settings) {
-  auto usersOf = [&](const Step& step) {
-    return "users_" + route.id + "_" + std::to_string(&step - route.steps.data());
-  };
-  if (endsTls(route)) {
-    listenWithin(out, route.id, withCertificates(settings), settings);
-    out.line("  mode tcp");
-    out.line("  default_backend " + route.id);
+// `written` has the user lists that other pools have written.
+void writePool(Writer& out, const BackendPool& pool, const AllSlots& slots,
+               std::set<std::string_view>& written) {
+  if (pool.backends.empty()) return;
+  for (std::string_view lists = pool.kind.userLists; !lists.empty();) {
+    const std::string_view list = lists.substr(0, std::min(lists.find("\n\n"), lists.size()) + 2);
+    lists.remove_prefix(list.size());
+    if (!written.insert(list).second) continue;
+    out.begin("", pool.backends.front().route);
+    out.lines(list);
   }
-  for (const Step& step : route.steps) {
-    if (step.kind != Step::Kind::basicAuth || !route.problem.empty()) continue;
-    out.begin("userlist " + usersOf(step), route.id);
-    for (size_t i = 3; i < step.words.size(); i++) {
-      size_t colon = step.words[i].find(':');
-      out.line("  user " + word(step.words[i].substr(0, colon)) + " password " +
-               word(step.words[i].substr(colon + 1)));
-    }
+  for (const Backend& each : pool.backends) {
+    out.begin((pool.kind.isGuard ? "listen " : "backend ") + each.name, each.route);
+    out.both("  # " + (each.route.empty() ? "spare" : each.route), "");
+    out.lines(pool.kind.lines);
+    writeServers(out, pool.kind.serverOptions, slots.at(each.name));
   }
-  out.begin("backend " + route.id, route.id);
-  if (route.router.isTcp) out.line("  mode tcp");
-  if (!route.problem.empty()) {
-    out.line(route.router.isTcp ? "  tcp-request content reject" : request + "return status 503");
-    return;
-  }
-  if (route.router.isTcp) {
-    // Its only steps are lists of allowed addresses.
-    for (const Step& step : route.steps)
-      out.line("  tcp-request content reject unless { src --" + subnets(step.words) + " }");
-  } else {
-    for (const Step& step : route.steps) write(out, step, usersOf(step));
-    if (!route.service.passesHost) out.line(request + "set-header Host " + format(hostOf(route)));
-    writeCookie(out, route.service.cookie, settings);
-  }
-  out.line(route.service.usesLeast ? "  balance leastconn" : "  balance roundrobin");
-  writeCheck(out, route.service.check);
-  writeServers(out, route, slots);
 }
 
 }  // namespace
@@ -313,21 +269,21 @@ std::string haproxyWord(std::string_view text, bool isFormat) {
   return quoted + "'";
 }
 
-HaproxyConfig haproxyConfig(const BalancePlan& plan, const AllSlots& slots,
+HaproxyConfig haproxyConfig(const BalancePlan& plan, const Layout& layout, const AllSlots& slots,
                             const HaproxySettings& settings) {
   Writer out;
-  writeGlobal(out, settings, plan.hasGuards);
-  std::map<std::string, std::pair<Entry, Routes>> entries;
-  for (const Route& route : plan.routes) {
-    for (const Entry& entry : route.entries) {
-      auto& [opened, routes] = entries[entry.name];
-      opened = entry;
-      routes.push_back(&route);
-    }
+  writeGlobal(out, settings, layout);
+  bool hasConnections = false;
+  for (const auto& [name, routes] : routesByEntry(plan)) {
+    writeEntry(out, routes, plan, layout, settings);
+    hasConnections = hasConnections || routesConnections(routes.entry, layout);
   }
-  for (const Entry& each : plan.opened) entries[each.name].first = each;
-  for (const auto& [name, opened] : entries) writeEntry(out, opened.first, opened.second, settings);
-  if (!settings.challenge.empty()) {
+  if (hasConnections && !settings.defaultCertificate.empty()) {
+    listenWithin(out, tcpTlsStage, withCertificates(settings), settings);
+    out.line("  mode tcp");
+    out.line("  use_backend %[fc_pp_unique_id,field(2,/)]");
+  }
+  if (layout.frontends.answersChallenge) {
     listenWithin(out, "acme.tls", " ssl crt " + word(settings.challenge) + " alpn acme-tls/1",
                  settings);
     out.line("  mode tcp");
@@ -338,10 +294,8 @@ HaproxyConfig haproxyConfig(const BalancePlan& plan, const AllSlots& slots,
     out.begin("backend webhooks");
     out.line("  server droverd " + settings.webhooks);
   }
-  for (const Route& route : plan.routes) {
-    if (!route.entries.empty()) writeRoute(out, route, slots.at(route.id), settings);
-    if (route.isGuard && route.problem.empty()) writeGuard(out, route, slots.at(route.id));
-  }
+  std::set<std::string_view> userLists;
+  for (const BackendPool& pool : layout.pools) writePool(out, pool, slots, userLists);
   return out.finish();
 }
 

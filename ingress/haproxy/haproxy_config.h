@@ -10,6 +10,7 @@
 
 #include "ingress/haproxy/server_slots.h"
 #include "ingress/routing/balance_plan.h"
+#include "ingress/routing/settings.h"
 
 namespace ingress {
 
@@ -17,7 +18,8 @@ struct HaproxySettings {
   std::string socket;                // for commands
   std::string user;                  // whom it becomes after its start; empty: nobody else
   std::string certificates;          // a file that lists them
-  uint64_t certificateState = 0;     // another one when any of them is
+  std::string defaultCertificate;    // the first file of that list; empty: no route uses TLS
+  std::string tables;                // the directory of the routing tables (route_tables.h)
   std::string accessLog;             // a syslog server that hears of each request; empty: none
   std::string thumbprint;            // of an ACME account (acme.h); empty: there is none
   std::string webhooks;              // where droverd takes them, ADDRESS:PORT; empty: nowhere
@@ -26,8 +28,10 @@ struct HaproxySettings {
   std::string script;                // a file with guardScript, for routes that are guards
   // By which it knows its own connections to itself from those of other processes of the host.
   std::string innerKey = "-";
-  std::string challenge;  // a file with the certificate for TLS-ALPN-01 (acme.h); empty: none
+  std::string challenge;  // a file with the certificate for TLS-ALPN-01 (acme.h)
   bool hasIpv6 = true;
+  unsigned threads = 1;
+  int maxConnections = BalanceSettings().balanceMaxConnections;
 };
 
 struct HaproxyConfig {
@@ -37,7 +41,7 @@ struct HaproxyConfig {
   std::string structure;
   std::vector<std::string> routeOfLine;  // for each line the id of its route; may be empty
 };
-HaproxyConfig haproxyConfig(const BalancePlan& plan, const AllSlots& slots,
+HaproxyConfig haproxyConfig(const BalancePlan& plan, const Layout& layout, const AllSlots& slots,
                             const HaproxySettings& settings);
 
 // One word of a configuration that means this text. `isFormat`: where % has a meaning.

@@ -2,12 +2,9 @@
 
 #include <cstdlib>
 
-#include "labels/route_rule.h"
-
 namespace ingress::haproxy {
 namespace {
 
-using labels::Condition;
 using labels::Matcher;
 using labels::Step;
 
@@ -41,8 +38,7 @@ std::string replacement(std::string_view text) {
 
 // regsub(expression,replacement) as one argument of a converter, which has quotes of its own.
 std::string regsub(std::string_view expression, std::string_view by) {
-  auto quoted = [](std::string_view text) { return "\"" + escaped(text, "\"\\", '\\') + "\""; };
-  return "regsub(" + quoted(expression) + "," + quoted(by) + ")";
+  return "regsub(" + converterArgument(expression) + "," + converterArgument(by) + ")";
 }
 
 // ---- which requests
@@ -66,23 +62,6 @@ std::string fetchOf(const Matcher& matcher) {
       return "req.ssl_sni";
   }
   return {};
-}
-
-// Empty for one that always holds.
-std::string testOf(const Matcher& matcher) {
-  using Kind = Matcher::Kind;
-  if (matcher.kind == Kind::serverName && matcher.value == "*") return {};
-  std::string how = " -m str";
-  if (matcher.isRegex) how = " -m reg";
-  if (matcher.kind == Kind::pathPrefix) how = " -m beg";
-  if (matcher.kind == Kind::client) how = "";
-  // Hosts are in lower case by then, but for what an expression says.
-  if (matcher.kind == Kind::serverName || (matcher.kind == Kind::host && matcher.isRegex))
-    how += " -i";
-  bool isPresence = matcher.kind == Kind::query && matcher.value.empty();
-  std::string value = isPresence ? "" : " -- " + word(matcher.value);
-  if (isPresence) how = " -m found";
-  return (matcher.isNot ? "!{ " : "{ ") + fetchOf(matcher) + how + value + " }";
 }
 
 // ---- what is done to them
@@ -116,16 +95,31 @@ void redirectRegex(Writer& out, const Words& words) {
            " { var(txn.url) -m reg -- " + word(words[0]) + " }");
 }
 
-// The first that fits, once.
-void stripPrefixes(Writer& out, const Words& prefixes) {
+// Returns the expression that yields `value`. A row of the routing table has room for a few short
+// values, which follow the names of the backend and the route.
+std::string parameter(const std::string& value, Words& parameters) {
+  constexpr size_t maxParameters = 8, maxLength = 256, firstField = 3;
+  if (parameters.size() == maxParameters || value.size() > maxLength)
+    return word("str(" + converterArgument(value) + ")");
+  parameters.push_back(value);
+  return "var(txn.route),field(" + std::to_string(firstField + parameters.size() - 1) +
+         ",/),url_dec";
+}
+
+// Removes the first prefix that fits. HAProxy cannot compare the start of a path with a variable,
+// so both are joined by a line feed, and a back reference compares them. In an ACL, only a named
+// group captures.
+void stripPrefixes(Writer& out, const Words& prefixes, Words& parameters) {
+  const std::string fits =
+      R"( if { var(txn.both) -m reg '^(?<p>.*)\n\k<p>' } !{ var(txn.cut) -m found })";
   for (const std::string& prefix : prefixes) {
-    std::string test = " if { path -m beg -- " + word(prefix) + " } !{ var(txn.cut) -m found }";
-    std::string expression = "^" + labels::quotedForRegex(prefix) + "/?(.*)$";
-    out.line(request + "set-header X-Forwarded-Prefix " + format(prefix) + test);
-    out.line(request + "set-var(txn.cutting) bool(1)" + test);
-    out.line(request + "replace-path " + word(expression) +
-             " '/\\1' if { var(txn.cutting) -m found } !{ var(txn.cut) -m found }");
-    out.line(request + "set-var(txn.cut) bool(1) if { var(txn.cutting) -m found }");
+    out.line(request + "set-var(txn.prefix) " + parameter(prefix, parameters));
+    out.line(request + "set-var(txn.both) path");
+    out.line(request + R"acl(set-var(txn.both) "var(txn.prefix),concat(\n,txn.both)")acl");
+    out.line(request + "set-header X-Forwarded-Prefix %[var(txn.prefix)]" + fits);
+    out.line(request + "set-path " +
+             word("%[var(txn.both)," + regsub(R"(^(.*)\n\1/?)", "/") + "]") + fits);
+    out.line(request + "set-var(txn.cut) bool(1)" + fits);
   }
 }
 
@@ -150,16 +144,26 @@ void askGuard(Writer& out, const Words& words) {
 
 }  // namespace
 
-std::string testOf(const Condition& condition) {
-  std::string text;
-  for (const Matcher& each : condition) {
-    std::string test = testOf(each);
-    if (!test.empty()) text.append(" ").append(test);
-  }
-  return text;
+std::string aclOf(const Matcher& matcher) {
+  using Kind = Matcher::Kind;
+  std::string how = " -m str";
+  if (matcher.isRegex) how = " -m reg";
+  if (matcher.kind == Kind::pathPrefix) how = " -m beg";
+  if (matcher.kind == Kind::client) how = "";
+  // Hosts are in lower case by then, but for what an expression says.
+  if (matcher.kind == Kind::serverName || (matcher.kind == Kind::host && matcher.isRegex))
+    how += " -i";
+  bool isPresence = matcher.kind == Kind::query && matcher.value.empty();
+  std::string value = isPresence ? "" : " -- " + word(matcher.value);
+  if (isPresence) how = " -m found";
+  return "{ " + fetchOf(matcher) + how + value + " }";
 }
 
-void write(Writer& out, const Step& step, const std::string& users) {
+std::string converterArgument(std::string_view text) {
+  return "\"" + escaped(text, "\"\\", '\\') + "\"";
+}
+
+void write(Writer& out, const Step& step, const std::string& users, Words& parameters) {
   using Kind = Step::Kind;
   const Words& words = step.words;
   switch (step.kind) {
@@ -168,7 +172,7 @@ void write(Writer& out, const Step& step, const std::string& users) {
     case Kind::redirectRegex:
       return redirectRegex(out, words);
     case Kind::stripPrefix:
-      return stripPrefixes(out, words);
+      return stripPrefixes(out, words, parameters);
     case Kind::addPrefix:
       return out.line(request + "replace-path '^(.*)$' " +
                       format(escaped(words[0], "\\", '\\') + "\\1"));

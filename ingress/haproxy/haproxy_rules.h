@@ -9,10 +9,14 @@
 
 namespace ingress::haproxy {
 
-// What follows "if", with a blank before it; empty for a condition that always holds.
-std::string testOf(const labels::Condition& condition);
+// Returns the ACL that tests a matcher. The caller applies `isNot`.
+std::string aclOf(const labels::Matcher& matcher);
+
+// Returns `text` as one argument of a converter, which has quotes of its own.
+std::string converterArgument(std::string_view text);
 
 // The lines of a backend that do this. `users`: the name of the userlist, for basic auth.
-void write(Writer& out, const labels::Step& step, const std::string& users);
+// Values that the lines read from the route's row are appended to `parameters`.
+void write(Writer& out, const labels::Step& step, const std::string& users, Words& parameters);
 
 }  // namespace ingress::haproxy

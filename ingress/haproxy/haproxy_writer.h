@@ -2,6 +2,7 @@
 
 // The text of HAProxy's configuration, line by line. Internal to haproxy_config.h. Pure.
 
+#include <algorithm>
 #include <cstdio>
 #include <set>
 #include <string>
@@ -46,6 +47,15 @@ class Writer {
     structure_.append(kept).append("\n");
     config_.routeOfLine.push_back(route_);
   }
+  // Writes each line of `text`.
+  void lines(std::string_view text) {
+    while (!text.empty()) {
+      const size_t end = std::min(text.find('\n'), text.size() - 1);
+      line(std::string(text.substr(0, end)));
+      text.remove_prefix(end + 1);
+    }
+  }
+  const std::string& text() const { return config_.text; }
   void opens(uint16_t port) { ports_.insert(port); }
   void begin(std::string section, std::string route = {}) {
     route_ = std::move(route);

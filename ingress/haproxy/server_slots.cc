@@ -6,8 +6,6 @@
 namespace ingress {
 namespace {
 
-constexpr size_t fewest = 4;
-
 Slots placeServers(const std::vector<Server>& servers, Slots slots) {
   std::map<std::string_view, const Server*> coming;
   for (const Server& each : servers) coming[each.container] = &each;
@@ -18,8 +16,6 @@ Slots placeServers(const std::vector<Server>& servers, Slots slots) {
       slot = found == coming.end() ? Server() : *found->second;
     if (found != coming.end()) coming.erase(found);
   }
-  size_t taken = servers.size();
-  if (slots.size() < std::max(taken, fewest)) slots.resize(std::max(taken * 2, fewest));
   auto slot = slots.begin();
   for (const auto& [id, server] : coming) {
     while (!slot->container.empty()) ++slot;
@@ -35,23 +31,28 @@ const char* stateOf(const Server& slot) {
 
 }  // namespace
 
-AllSlots placeServers(const std::vector<Route>& routes, const AllSlots& before) {
-  AllSlots all;
-  for (const Route& route : routes) {
-    auto known = before.find(route.id);
-    Slots& slots = all[route.id];
-    bool isServed = (route.isGuard || !route.entries.empty()) && route.problem.empty();
-    if (isServed)
-      slots = placeServers(route.servers, known == before.end() ? Slots() : known->second);
+std::optional<AllSlots> placeServers(const std::vector<Route>& routes, const Layout& layout,
+                                     const AllSlots& before) {
+  std::map<std::string_view, const Route*> unplaced;
+  for (const Route& each : routes) {
+    if (needsBackend(each)) unplaced[each.id] = &each;
   }
+  AllSlots all;
+  for (const BackendPool& pool : layout.pools) {
+    for (const Backend& backend : pool.backends) {
+      const auto entry = unplaced.extract(backend.route);
+      const Route* route = entry ? entry.mapped() : nullptr;
+      const auto known = before.find(backend.name);
+      Slots& slots = all[backend.name];
+      const bool isServed = route && route->problem.empty();
+      if (isServed && route->servers.size() > pool.slots) return std::nullopt;
+      if (isServed && known != before.end()) slots = known->second;
+      slots.resize(pool.slots);
+      if (isServed) slots = placeServers(route->servers, std::move(slots));
+    }
+  }
+  if (!unplaced.empty()) return std::nullopt;
   return all;
-}
-
-bool haveSamePlaces(const AllSlots& one, const AllSlots& other) {
-  return std::equal(one.begin(), one.end(), other.begin(), other.end(),
-                    [](const auto& a, const auto& b) {
-                      return a.first == b.first && a.second.size() == b.second.size();
-                    });
 }
 
 std::string slotName(size_t place) {
@@ -61,15 +62,15 @@ std::string slotName(size_t place) {
 // Who comes to a place is asked from the last of its commands on.
 std::vector<std::string> slotCommands(const AllSlots* before, const AllSlots& now) {
   std::vector<std::string> commands;
-  for (const auto& [route, slots] : now) {
+  for (const auto& [backend, slots] : now) {
     const Slots none;
-    const Slots& known = before && before->contains(route) ? before->at(route) : none;
+    const Slots& known = before && before->contains(backend) ? before->at(backend) : none;
     if (known == slots) continue;
     for (size_t place = 0; place < slots.size(); place++) {
       const Server& slot = slots[place];
       const Server last = place < known.size() ? known[place] : Server();
       if (before && slot == last) continue;
-      const std::string set = "set server " + route + "/" + slotName(place) + " ";
+      const std::string set = "set server " + backend + "/" + slotName(place) + " ";
       bool isTaken = !slot.container.empty();
       bool isElsewhere = isTaken && (slot.address != last.address || slot.port != last.port);
       if (isElsewhere && !last.container.empty()) commands.push_back(set + "state maint");

@@ -5,23 +5,23 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "ingress/haproxy/layout.h"
 #include "ingress/routing/balance_plan.h"
 
 namespace ingress {
 
-// Of one route: who is in which place; nobody where the container's id is empty.
+// Of one backend: who is in which place; nobody where the container's id is empty.
 using Slots = std::vector<Server>;
-using AllSlots = std::map<std::string, Slots>;  // by the route's id
+using AllSlots = std::map<std::string, Slots>;  // by the backend's name
 
-// Whoever has a place keeps it. There are twice as many as are needed when they do not suffice, and
-// none in a route that is not served.
-AllSlots placeServers(const std::vector<Route>& routes, const AllSlots& before);
-
-// Whoever is in them.
-bool haveSamePlaces(const AllSlots& one, const AllSlots& other);
+// Returns the slots of all backends, in which each server keeps the slot that it had. Returns
+// nothing if the layout has no backend with enough slots for one of the routes.
+std::optional<AllSlots> placeServers(const std::vector<Route>& routes, const Layout& layout,
+                                     const AllSlots& before);
 
 // The name of a place in the configuration: "s1" for the first.
 std::string slotName(size_t place);

@@ -17,6 +17,7 @@ struct BalanceSettings {
   std::string balanceAccessLog, acmeServer, acmeEmail, acmeDnsHook;
   std::string acmeEabKid, acmeEabKeyFile;
   bool acmeTlsAlpn = false;
+  int balanceMaxConnections = 32'000, balanceMaxOldWorkers = 24;
 
   bool operator==(const BalanceSettings&) const = default;
 
@@ -55,6 +56,19 @@ struct BalanceSettings {
               .empty = "none",
               .takes = "a socket path or ADDR:PORT"},
           &BalanceSettings::balanceAccessLog);
+    visit(Key{.name = "lb_max_connections",
+              .help = "Approximate number of client connections that the load balancer of a node "
+                      "accepts at the same time. Further clients wait.",
+              .min = 1'000,
+              .max = 500'000},
+          &BalanceSettings::balanceMaxConnections);
+    visit(Key{.name = "lb_max_old_workers",
+              .help = "Maximum number of HAProxy workers that finish their connections after "
+                      "reloads. Beyond it, the worker with the fewest connections is ended. Each "
+                      "has up to 8 threads, which count against TasksMax of droverd's unit.",
+              .min = 1,
+              .max = 1'000},
+          &BalanceSettings::balanceMaxOldWorkers);
     visit(Key{.name = "acme_server",
               .help = "ACME server (RFC 8555) that issues certificates for HTTPS hosts that have "
                       "none. Setting it accepts the server's terms of service.",

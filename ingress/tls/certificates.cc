@@ -100,6 +100,13 @@ Certificate parseCertificate(const std::string& pem) {
           {}};
 }
 
+int64_t warningTime(const Certificate& certificate, bool isOrdered) {
+  constexpr int64_t notice = 30 * 24 * 3'600;
+  const int64_t lifetime = certificate.until - certificate.since;
+  const bool isRenewed = certificate.isShared ? isOrdered : lifetime > notice;
+  return certificate.until - (isRenewed ? std::min(notice, lifetime / 4) : notice);
+}
+
 bool Certificates::has(const std::string& asked, bool isFresh) const {
   const std::string host = asked.starts_with("*.") ? "any" + asked.substr(1) : asked;
   int64_t now = std::time(nullptr);

@@ -19,7 +19,14 @@ struct Certificate {
   std::shared_ptr<x509_st> what, issuer;  // the first two of its chain; the second may be null
   std::string digest;                     // of its file
   std::string name;                       // that people have given it
+  bool isShared = false;                  // an object of the cluster, and not a file of this host
 };
+
+// Returns the time from which users are warned of the expiry. That is 30 days before it, unless the
+// certificate is renewed automatically, which ACME clients do when a third of its lifetime is left.
+// Then the warning waits until only a quarter is left. `isOrdered` means that drover renews it. A
+// file that is valid for more than 30 days is assumed to be renewed by another client.
+int64_t warningTime(const Certificate& certificate, bool isOrdered);
 
 // Of PEM: a chain and its key. Throws std::runtime_error with what is wrong.
 Certificate parseCertificate(const std::string& pem);

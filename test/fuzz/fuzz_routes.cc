@@ -1,10 +1,12 @@
 // What containers ask of balancing: whatever their labels say, it is refused, or becomes data in
 // HAProxy's configuration and not a line of it.
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
 #include "ingress/haproxy/haproxy_config.h"
+#include "ingress/haproxy/route_tables.h"
 #include "ingress/routing/balance_plan.h"
 #include "ingress/routing/weights.h"
 #include "labels/problem.h"
@@ -33,8 +35,15 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
                                                {"db", 1, ingress::Entry::Kind::tcp}};
   ingress::BalancePlan plan =
       ingress::balancePlan({{"a", served}}, entries, {}, [](const std::string&) { return true; });
+  const ingress::LayoutNeeds needs = ingress::needsOf(plan, "key", false);
+  const ingress::Layout layout = ingress::newLayout(needs);
+  const std::optional<ingress::AllSlots> slots = ingress::placeServers(plan.routes, layout, {});
+  fuzz::require(slots.has_value());
   ingress::HaproxyConfig config =
-      ingress::haproxyConfig(plan, ingress::placeServers(plan.routes, {}), {});
+      ingress::haproxyConfig(plan, layout, slots.value_or(ingress::AllSlots()), {});
+  // Each row of a table is one expression and one value.
+  for (const auto& [name, rows] : ingress::routeTables(plan, needs, layout))
+    fuzz::require(std::ranges::count(rows, ' ') == std::ranges::count(rows, '\n'));
   size_t lines = 0;
   for (char each : config.text) {
     lines += each == '\n';

@@ -197,3 +197,18 @@ Test(routes, servers_outside_have_a_url_without_a_path) {
   for (const char* bad : {"", "a", "ftp://a", "http://", "http://a:0", "http://a/b", "http://a)"})
     cr_expect(has(problemOf({{"io.drover.lb.a.url", bad}}), "is not a URL"), "%s", bad);
 }
+
+Test(routes, timeouts_apply_to_a_route_or_to_the_traefik_router_of_that_name) {
+  const Routes own =
+      routesOf(source({{"io.drover.lb.a.host", "x"}, {"io.drover.lb.a.response-timeout", "90s"}}));
+  cr_expect_eq(own.services.at(0).responseTimeout.count(), 90'000);
+  cr_expect_eq(own.services.at(0).idleTimeout.count(), 0);
+  const Routes traefik = routesOf(source(
+      {{"traefik.http.routers.a.rule", "Host(`x`)"}, {"io.drover.lb.a.idle-timeout", "1h"}}));
+  cr_assert_eq(traefik.routers.size(), 1);
+  cr_expect_eq(traefik.services.at(0).idleTimeout.count(), 3'600'000);
+  cr_expect(has(problemOf({{"io.drover.lb.a.idle-timeout", "1h"}}), "no route is named"));
+  for (const char* bad : {"soon", "-1s", "577h"})
+    cr_expect(has(problemOf({{"io.drover.lb.a.idle-timeout", bad}}), "is not a duration"), "%s",
+              bad);
+}

@@ -6,12 +6,15 @@
 #include <unistd.h>
 
 #include <cstdlib>
+#include <filesystem>
 #include <string>
 
 #include "base/command.h"
+#include "base/digest.h"
 #include "base/private_file.h"
 #include "ingress/haproxy/guard_script.h"
 #include "ingress/haproxy/haproxy_config.h"
+#include "ingress/haproxy/route_tables.h"
 #include "ingress/haproxy/server_slots.h"
 #include "ingress/routing/external_hosts.h"
 #include "ingress/routing/weights.h"
@@ -45,6 +48,18 @@ BalancePlan planOf(const AllServed& all, const std::set<uint16_t>& published = {
   return balancePlan(all, entries, published, [](const std::string&) { return false; });
 }
 
+std::string tableDirectory() {
+  return "/tmp/drover-tables-" + std::to_string(::getpid());
+}
+
+void removeTables() {
+  std::filesystem::remove_all(tableDirectory());
+}
+
+Layout layoutOf(const BalancePlan& plan) {
+  return newLayout(needsOf(plan, "key", false));
+}
+
 std::string configOf(const BalancePlan& plan, const std::string& script = {}) {
   HaproxySettings settings;
   settings.socket = "/tmp/s";
@@ -55,7 +70,12 @@ std::string configOf(const BalancePlan& plan, const std::string& script = {}) {
   settings.trusted = {"10.0.0.0/8"};
   settings.cookieKey = "key";
   settings.script = script;
-  return haproxyConfig(plan, placeServers(plan.routes, {}), settings).text;
+  settings.tables = tableDirectory();
+  const Layout layout = layoutOf(plan);
+  std::filesystem::create_directories(settings.tables);
+  for (const auto& [name, rows] : routeTables(plan, needsOf(plan, "key", false), layout))
+    base::writePrivateFile(settings.tables + "/" + name, rows);
+  return haproxyConfig(plan, layout, placeServers(plan.routes, layout, {}).value(), settings).text;
 }
 
 bool mentions(const std::string& text, const std::string& part) {
@@ -72,6 +92,8 @@ std::string complaintOf(const std::string& config) {
 }
 
 }  // namespace
+
+TestSuite(haproxy_config, .fini = removeTables);
 
 Test(balance_plan, containers_share_what_they_call_the_same) {
   AllServed all = {{"a", served(router("web", "Host(`x`)"), 1)},
@@ -129,25 +151,28 @@ Test(balance_plan, the_higher_priority_is_asked_first) {
 Test(balance_plan, servers_keep_their_places) {
   AllServed all = {{"b", served(router("web", "Host(`x`)"), 1)},
                    {"c", served(router("web", "Host(`x`)"), 2)}};
-  AllSlots before = placeServers(planOf(all).routes, {});
+  const Layout layout = layoutOf(planOf(all));
+  const std::string backend = layout.pools.front().backends.front().name;
+  AllSlots before = placeServers(planOf(all).routes, layout, {}).value();
   all.erase("b");
   all["a"] = served(router("web", "Host(`x`)"), 3);
-  AllSlots now = placeServers(planOf(all).routes, before);
-  const Slots& slots = now.begin()->second;
+  AllSlots now = placeServers(planOf(all).routes, layout, before).value();
+  const Slots& slots = now.at(backend);
   cr_expect(slots.size() == 4 && slots[0].container == "a" && slots[1].container == "c");
   std::vector<std::string> commands = slotCommands(&before, now);
-  std::string set = "set server " + now.begin()->first + "/s1 ";
+  std::string set = "set server " + backend + "/s1 ";
   cr_expect(commands ==
             (std::vector<std::string>{set + "state maint", set + "addr 169.254.200.2 port 61003",
                                       set + "state ready"}));
   cr_expect(slotCommands(&now, now).empty());
   // Of what was there nothing is known: all is said.
-  cr_expect_eq(slotCommands(nullptr, now).size(), 8);
+  cr_expect_eq(slotCommands(nullptr, {{backend, slots}}).size(), 8);
   for (char id = 'd'; id < 'h'; id++)
     all[std::string(1, id)] = served(router("web", "Host(`x`)"), id);
-  cr_expect_eq(placeServers(planOf(all).routes, now).begin()->second.size(), 12);
-  cr_expect(placeServers(planOf(all, {80}).routes, now).begin()->second.empty(),
-            "HAProxy has no places of what it does not serve");
+  cr_expect_not(placeServers(planOf(all).routes, layout, now).has_value());
+  cr_expect_eq(layoutOf(planOf(all)).pools.front().slots, 16);
+  cr_expect(placeServers(planOf(all, {80}).routes, layout, now)->at(backend) == Slots(4),
+            "HAProxy has no servers of what it does not serve");
 }
 
 Test(balance_plan, services_beside_each_other_get_their_parts) {
@@ -266,16 +291,22 @@ Test(haproxy_config, asks_guards_that_the_definer_knows) {
   cr_expect_eq(planOf(all).routes.back().servers.size(), 1);
 }
 
-Test(haproxy_config, its_structure_changes_with_all_but_servers) {
+Test(haproxy_config, its_structure_changes_with_ports_but_not_with_servers_or_routes) {
   AllServed all = {{"a", served(router("web", "Host(`x`)"), 1)}};
-  auto structure = [](const BalancePlan& plan) {
-    return haproxyConfig(plan, placeServers(plan.routes, {}), {}).structure;
+  const Layout first = layoutOf(planOf(all));
+  auto structure = [&](const BalancePlan& plan) {
+    const Layout layout = fitLayout(needsOf(plan, "key", false), first, [] {
+                            return std::map<std::string, BackendCounters>();
+                          }).value();
+    return haproxyConfig(plan, layout, placeServers(plan.routes, layout, {}).value(), {}).structure;
   };
   std::string one = structure(planOf(all));
   all["b"] = served(router("web", "Host(`x`)"), 2);
   cr_expect_eq(structure(planOf(all)), one);
   all["c"] = served(router("other", "Host(`y`)"), 3);
-  cr_expect_neq(structure(planOf(all)), one);
+  cr_expect_eq(structure(planOf(all)), one);
+  all["d"] = served({{"io.drover.lb.d.entry", "8080"}}, 4);
+  cr_expect(structure(planOf(all)).ends_with(" 80 8080"));
   cr_expect(one.ends_with(" 80"));
 }
 
@@ -334,7 +365,13 @@ Test(haproxy_config, keeps_the_users_of_two_middlewares_apart) {
   all["traefik.http.middlewares.m.basicauth.users"] = "ann:$5$a$b";
   all["traefik.http.middlewares.n.basicauth.users"] = "bob:$5$a$b";
   std::string config = configOf(planOf({{"a", served(all)}}));
-  cr_expect(mentions(config, "_0) }") && mentions(config, "_1) }"), "%s", config.c_str());
+  for (const std::string user : {"ann", "bob"}) {
+    const std::string line = "  user '" + user + "' password '$5$a$b'\n";
+    const std::string list = "users_" + base::sha256(line);
+    cr_expect(mentions(config, "userlist " + list + "\n" + line + "\n") &&
+                  mentions(config, "http_auth(" + list + ")"),
+              "%s", config.c_str());
+  }
 }
 
 Test(weights, are_changed_within_bounds) {
