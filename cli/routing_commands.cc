@@ -14,9 +14,16 @@ std::string backendsOf(const Json& route) {
   for (const Json& each : base::elements(route, "Servers")) {
     const std::string weight = textOf(each, "Weight");
     backends.push_back(textOf(each, "Name") + (weight == "1" ? "" : "=" + weight) +
-                       (base::isTrue(each, "Stopping") ? " (stopping)" : ""));
+                       (base::isTrue(each, "Stopping") ? " (stopping)" : "") +
+                       (textOf(each, "State") == "unreachable" ? " (unreachable)" : ""));
   }
   return joined(backends);
+}
+
+// Earlier versions of droverd report only errors of the configuration.
+std::string errorOf(const Json& route) {
+  const std::string reason = textOf(route, "Reason");
+  return reason.empty() ? textOf(route, "Problem") : reason;
 }
 
 int listRoutes(Context& context) {
@@ -26,7 +33,8 @@ int listRoutes(Context& context) {
              {"RULE", field("Rule")},
              {"ENTRYPOINTS", field("Entries")},
              {"BACKENDS", backendsOf},
-             {"ERROR", field("Problem")}});
+             {"STATE", field("State")},
+             {"ERROR", errorOf}});
   printWarnings(context, base::texts(report, "Problems"));
   return exitSuccess;
 }

@@ -16,8 +16,6 @@ namespace hooks {
 namespace {
 
 constexpr base::milliseconds nodeHookDelay(500), diskEvery(10'000), heartbeatEvery(60'000);
-// So many seconds before its end a certificate is told of.
-constexpr int64_t beforeItsEnd = 30 * 24 * 3'600;
 // Shares of the disk that are used.
 constexpr double full = 0.9, roomAgain = 0.85;
 
@@ -189,7 +187,6 @@ void Watch::lookAtCertificates() {
   std::set<std::string> ending;
   for (const auto& [name, end] : parts_.certificateEnds()) {
     Event event = made("certificate-ends", "");
-    if (end > event.time + beforeItsEnd) continue;
     int64_t days = std::max<int64_t>((end - event.time) / (24 * 3'600), 0);
     event.text = "certificate " + name + " on node " + here() + " expires in " +
                  std::to_string(days) + " days";

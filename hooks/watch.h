@@ -26,7 +26,7 @@ class Watch {
     const catalog::ContainerIndex& index;
     Runner& runner;
     std::string directory;  // on the disk that is watched
-    // When certificates end, by their names; seconds since 1970.
+    // The certificates to warn of, by name, with their expiry in seconds since 1970.
     std::function<std::map<std::string, int64_t>()> certificateEnds;
   };
   explicit Watch(Parts parts);

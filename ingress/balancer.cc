@@ -21,11 +21,6 @@ constexpr base::milliseconds syncPoll(200);
 constexpr base::milliseconds filesEvery(5'000);
 constexpr base::milliseconds staplesEvery(5 * 60'000);
 
-bool isExpiring(const Certificate& certificate) {
-  constexpr int64_t thirtyDays = 30 * 24 * 3'600;
-  return certificate.until < std::time(nullptr) + thirtyDays;
-}
-
 std::vector<const Route*> routesOf(const BalancePlan& plan) {
   std::vector<const Route*> all;
   for (const Route& each : plan.routes) all.push_back(&each);
@@ -60,6 +55,7 @@ Balancer::Balancer(Parts parts)
     : parts_(std::move(parts)),
       entries_(parseEntries(parts_.settings.balanceEntries).value_or(std::vector<Entry>())),
       containers_(parts_.nodes, parts_.index, [this] { work_.wake(); }),
+      servers_(parts_, parts_.probe),
       work_(parts_,
             {.name = "load-balancer",
              .runsOn = parts_.isOn ? catalog::RunsOn::everyHost : catalog::RunsOn::demand,
@@ -68,7 +64,9 @@ Balancer::Balancer(Parts parts)
       lookUp_(parts_, {.name = "external-servers", .runsOn = catalog::RunsOn::demand},
               [this] { return lookUp(); }),
       staple_(parts_, {.name = "ocsp-stapling", .runsOn = catalog::RunsOn::demand},
-              [this] { return staple(); }) {}
+              [this] { return staple(); }),
+      checks_(parts_, {.name = "backend-checks", .runsOn = catalog::RunsOn::demand},
+              [this] { return readChecks(); }) {}
 
 void Balancer::follow(catalog::RecordFeed& feed) {
   // Without entrypoints, a pass only stops a HAProxy that was started with earlier settings.
@@ -108,6 +106,7 @@ void Balancer::scheduleChecks() {
   if (now >= filesSeenAt_ + filesEvery) {
     filesSeenAt_ = now;
     if (!addresses_.empty()) lookUp_.wake();
+    checks_.wake();
     if (!done_.certificates.all.empty() && now >= stapledAt_ + staplesEvery) staple_.wake();
   }
   work_.wakeAt(filesSeenAt_ + filesEvery);
@@ -162,6 +161,7 @@ base::Task<> Balancer::reconcile() {
   }
   const BalancePlan before = std::exchange(plan_, plan());
   scheduleChecks();
+  servers_.setTargets(probeTargets(plan_));
   auto isKnown = [this](const std::string& host) { return addresses_.contains(host); };
   if (!std::all_of(plan_.externalHosts.begin(), plan_.externalHosts.end(), isKnown)) {
     lookUp_.wake();
@@ -206,6 +206,22 @@ base::Task<> Balancer::staple() {
   };
   unstapled_ = co_await base::offload(parts_.loop, std::move(work));
   work_.wake();
+}
+
+base::Task<> Balancer::readChecks() {
+  auto isChecked = [](const Route& each) { return !each.service.check.path.empty(); };
+  if (!done_.isRunning || std::ranges::none_of(plan_.routes, isChecked)) {
+    failedChecks_.clear();
+    co_return;
+  }
+  auto work = [directory = parts_.directory, layout = done_.layout, slots = done_.slots] {
+    return haproxyFailedChecks(directory, layout, slots);
+  };
+  failedChecks_ = co_await base::offload(parts_.loop, std::move(work));
+}
+
+bool Balancer::isExpiring(const Certificate& certificate) const {
+  return std::time(nullptr) >= warningTime(certificate, parts_.isOrdered(certificate.name));
 }
 
 base::Task<std::string> Balancer::statistics() const {
@@ -299,11 +315,19 @@ std::set<std::string> Balancer::withoutCertificate(const std::set<std::string>& 
   return lacking;
 }
 
+std::vector<RouteStatus> Balancer::routeStatuses() const {
+  RouteObservations seen{servers_.results(), failedChecks_, {},
+                         done_.taken,        done_.fault,   done_.servesEarlierPlan};
+  for (const auto& [id, refused] : done_.refused) seen.rejected[id] = refused.why;
+  return ingress::routeStatuses(plan_, containers_.known(), seen);
+}
+
 std::string Balancer::report() const {
   base::JsonWriter json;
   json.object().list("Routes");
-  for (const Route* listed : routesOf(plan_)) {
-    const Route& route = *listed;
+  const Route unreadable{};
+  for (const RouteStatus& status : routeStatuses()) {
+    const Route& route = status.route ? *status.route : unreadable;
     std::vector<std::string> entries;
     for (const Entry& each : route.entries) {
       if (opens_ && (route.router.isUdp || !done_.taken.contains(each.port)))
@@ -311,16 +335,21 @@ std::string Balancer::report() const {
     }
     auto refused = done_.refused.find(route.id);
     std::string problem = refused == done_.refused.end() ? route.problem : refused->second.why;
-    json.object().member("Name", route.router.name).member("Rule", route.router.rule);
+    if (!status.route) problem = status.reason;
+    json.object().member("Name", status.name).member("Rule", route.router.rule);
     json.member("Priority", route.router.priority).members("Entries", entries);
     json.member("Service", route.router.service).member("Error", problem);
-    json.member("Problem", problem).list("Servers");
-    for (const Server& server : route.servers) {
+    json.member("State", stateName(status.state)).member("Reason", status.reason);
+    json.member("Wanted", status.isWanted).member("Problem", problem).list("Servers");
+    for (size_t i = 0; i < route.servers.size(); i++) {
+      const Server& server = route.servers[i];
       const catalog::ContainerIndex::Entry* entry = parts_.index.find(server.container).entry;
       json.object().member("Id", server.container);
       if (entry && !entry->second.names.empty()) json.member("Name", entry->second.names.front());
       if (!entry) json.member("Name", server.container);
-      json.member("Weight", server.weight).member("Stopping", server.isStopping).endObject();
+      json.member("Weight", server.weight).member("Stopping", server.isStopping);
+      json.member("State", stateName(status.servers[i].state));
+      json.member("Reason", status.servers[i].reason).endObject();
     }
     json.endList().endObject();
   }

@@ -14,8 +14,10 @@
 #include "ingress/haproxy/haproxy.h"
 #include "ingress/ports/service_ports.h"
 #include "ingress/routing/balance_plan.h"
+#include "ingress/routing/route_status.h"
 #include "ingress/routing/served_containers.h"
 #include "ingress/routing/settings.h"
+#include "ingress/server_watch.h"
 #include "ingress/tls/cluster_certificates.h"
 
 namespace ingress {
@@ -38,6 +40,9 @@ class Balancer {
     std::function<std::string()> thumbprint;  // HaproxySettings::thumbprint
     std::string webhooks;                     // HaproxySettings::webhooks
     HaproxyControl haproxy;
+    BackendProbe probe = {};
+    // Whether the cluster orders certificates with this name from an ACME server.
+    std::function<bool(const std::string& name)> isOrdered = {};
   };
   // All must outlive it.
   explicit Balancer(Parts parts);
@@ -61,7 +66,7 @@ class Balancer {
   }
   // Calls `listener` after each pass.
   void onReconciled(std::function<void()> listener) { reconciled_ = std::move(listener); }
-  // Calls `listener` once for each certificate that expires within 30 days.
+  // Calls `listener` once for each certificate that isExpiring().
   void onExpiring(std::function<void(const Certificate&)> listener) {
     notifyExpiring_ = std::move(listener);
   }
@@ -72,6 +77,11 @@ class Balancer {
   // renewed. The certificates of the hosts in `outdated` do not count.
   std::set<std::string> withoutCertificate(const std::set<std::string>& outdated = {}) const;
 
+  // Returns whether users are to be warned that the certificate expires; see warningTime().
+  bool isExpiring(const Certificate& certificate) const;
+
+  // The result refers to the current plan.
+  std::vector<RouteStatus> routeStatuses() const;
   // GET /drover/balance: what is sent where, and why not, JSON.
   std::string report() const;
   // For `docker info`: certificates that are about to end, and ports that others have taken.
@@ -97,6 +107,7 @@ class Balancer {
   base::Task<> reconcile();
   base::Task<> lookUp();
   base::Task<> staple();
+  base::Task<> readChecks();
   void tell();
 
   Parts parts_;
@@ -110,11 +121,13 @@ class Balancer {
   HostAddresses addresses_;
   BalancePlan plan_;
   HaproxyDone done_;
+  FailedChecks failedChecks_;
   std::vector<std::string> unstapled_;  // and why
   std::set<std::string> told_, expiring_;
   base::Time filesSeenAt_, stapledAt_;
   // What waits for servers outside is done apart, so that no change of containers waits with it.
-  catalog::Controller work_, lookUp_, staple_;
+  ServerWatch servers_;
+  catalog::Controller work_, lookUp_, staple_, checks_;
 };
 
 }  // namespace ingress

@@ -99,7 +99,8 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
                 std::bind_front(&PortService::setRoutedPorts, &ports),
                 [this] { return authorityOf(c.agent.config()); },
                 [this] { return orders.challenge(); }, [this] { return orders.thumbprint(); },
-                options.webhooks, options.haproxy}),
+                options.webhooks, options.haproxy, options.probe,
+                [this](const std::string& name) { return orders.orders().contains(name); }}),
       withdrawal(
           {c, c.nodeClient, c.causality, c.index, c.publisher, [this] { return settled(); },
            clientsOf,
@@ -150,9 +151,20 @@ base::Task<> Module::changeWeights(std::string changes) {
   co_await withdrawal.tellAll();
 }
 
+std::map<std::string, std::string> Module::failingRoutes() const {
+  std::map<std::string, std::string> failing;
+  for (const RouteStatus& each : balancer.routeStatuses()) {
+    if (each.isWanted && each.state >= RouteStatus::State::unavailable)
+      failing[each.name] = each.reason;
+  }
+  return failing;
+}
+
 std::map<std::string, int64_t> Module::certificateEnds() const {
   std::map<std::string, int64_t> ends;
-  for (const Certificate& each : balancer.done().certificates.all) ends[each.name] = each.until;
+  for (const Certificate& each : balancer.done().certificates.all) {
+    if (balancer.isExpiring(each)) ends[each.name] = each.until;
+  }
   return ends;
 }
 

@@ -19,6 +19,7 @@ struct ModuleOptions {
   std::string webhooks;  // ADDRESS:PORT of the webhook listener, or empty
   PortKernel kernel = hostPortKernel();
   HaproxyControl haproxy = hostHaproxy();
+  BackendProbe probe = probeServers;
 };
 
 struct Module {
@@ -29,7 +30,10 @@ struct Module {
   base::Task<> settled();
   // Applies changes as withChanges() takes them, and waits until all nodes use the new weights.
   base::Task<> changeWeights(std::string changes);
-  // Returns when this node's certificates expire, by name, in seconds since 1970.
+  // Returns why each route cannot serve, by name, except for routes that the user has stopped.
+  std::map<std::string, std::string> failingRoutes() const;
+  // Returns when this node's certificates expire, by name, in seconds since 1970. It lists only
+  // those about which users are to be warned.
   std::map<std::string, int64_t> certificateEnds() const;
 
   catalog::Context& c;

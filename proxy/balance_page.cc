@@ -58,9 +58,13 @@ std::string serversOf(const rapidjson::Value& route) {
     uint64_t weight = base::number(server, "Weight");
     if (weight != 1) items += " <span class=dim>weight " + std::to_string(weight) + "</span>";
     if (base::isTrue(server, "Stopping")) items += " <span class=dim>stopping</span>";
+    if (base::text(server, "State") == "unreachable")
+      items += " <span class=bad>unreachable</span>";
   }
   std::string_view problem = base::text(route, "Problem");
   if (!problem.empty()) return "<span class=bad>" + escaped(problem) + "</span>";
+  const std::string_view reason = base::text(route, "Reason");
+  if (!reason.empty()) return list(items) + "<span class=bad>" + escaped(reason) + "</span>";
   return items.empty() ? "<span class=bad>no backend is ready</span>" : list(items);
 }
 

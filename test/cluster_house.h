@@ -310,6 +310,7 @@ class Droverd : catalog::Daemon, public proxy::Parts {
     options.kernel = quietKernel();
     options.ingress.kernel = quietPortKernel();
     options.ingress.haproxy = quietHaproxy();
+    options.ingress.probe = [](const auto&) { return ingress::ProbeResults(); };
     options.namePort = options.metadataPort = 0;  // whichever is free
     return options;
   }

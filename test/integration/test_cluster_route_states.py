@@ -1,0 +1,72 @@
+"""The state of a route is what a client would get, also while no client sends requests."""
+
+import pytest
+
+from harness.cluster import clustered
+from harness.engine import wait_until
+from harness.plugin import drover
+from harness.spanning import tidy
+from test_cluster_balance import ENTRIES, ask, serve, shop
+
+LB = "io.drover.lb."
+
+
+@pytest.fixture(scope="module")
+def cluster(lab, workdir, config_dir):
+    with clustered(lab, workdir, config_dir, ENTRIES) as nodes:
+        yield nodes
+
+
+@pytest.fixture(autouse=True)
+def _tidy(cluster):
+    yield
+    tidy(cluster)
+
+
+def await_route(node, name, state, reason=""):
+    def route():
+        return next((each for each in node.api.get("/drover/balance").json()["Routes"] if each["Name"] == name), {})
+
+    wait_until(lambda: (found := route()).get("State") == state and reason in found["Reason"], 30, what=route)
+    return route()
+
+
+def test_a_wrong_port_makes_a_route_unavailable(cluster):
+    one, two, _ = cluster
+    serve(one, two, "wrong", {LB + "shop.host": "shop.example", LB + "shop.port": "8080"})
+    for node in (one, two):
+        route = await_route(node, "shop", "unavailable", "port 8080 of container wrong")
+        assert route["Wanted"] and [each["State"] for each in route["Servers"]] == ["unreachable"]
+    assert ask(one, "shop.example")[0] == 503
+    listed = drover(one, "lb", "ls")
+    assert "unavailable" in listed and "wrong (unreachable)" in listed and "port 8080" in listed
+    serve(one, one, "right", {LB + "shop.host": "shop.example"})
+    await_route(one, "shop", "degraded", "container wrong")
+    assert ask(one, "shop.example")[0] == 200
+    one.docker("exec", "--detach", "wrong", "httpd", "-f", "-p", "8080")
+    assert await_route(one, "shop", "active")["Reason"] == ""
+    one.docker("stop", "wrong", "right")
+    assert not await_route(one, "shop", "unavailable", "none of its containers is running")["Wanted"]
+
+
+def test_failed_health_checks_and_invalid_labels_are_shown(cluster):
+    one, two, _ = cluster
+    check = "services.shop.loadbalancer.healthcheck."
+    serve(one, two, "shop", shop(**{check + "path": "/missing", check + "interval": "1s"}))
+    two.direct.post("/containers/create?name=typo", {"Image": "busybox", "Labels": {LB + "typo.stiky": "true"}})
+    await_route(one, "shop", "unavailable", "health check /missing: status 404")
+    assert ask(one, "shop.example")[0] == 503
+    await_route(one, "typo", "invalid", "did you mean io.drover.lb.typo.sticky")
+
+
+def test_a_route_is_unavailable_while_its_host_is_lost(cluster):
+    one, _, three = cluster
+    serve(one, three, "shop", shop())
+    await_route(one, "shop", "active")
+    three.host.cut()
+    try:
+        assert await_route(one, "shop", "unavailable", f"node {three.name}, which is down")["Wanted"]
+        assert ask(one, "shop.example", "/", "--max-time", "20")[0] == 503
+    finally:
+        three.host.mend()
+    await_route(one, "shop", "active")
