@@ -12,6 +12,10 @@ target_link_libraries(drover-bench-placement PRIVATE drover-scheduler)
 add_executable(drover-bench-balance EXCLUDE_FROM_ALL balance.cc)
 target_link_libraries(drover-bench-balance PRIVATE drover-ingress)
 
+# Route changes under open WebSockets; test/bench/balance builds and runs it.
+add_executable(drover-bench-balance-connections EXCLUDE_FROM_ALL balance_connections.cc)
+target_link_libraries(drover-bench-balance-connections PRIVATE drover-ingress)
+
 # What is next for each service; test/bench/services builds and runs it.
 add_executable(drover-bench-services EXCLUDE_FROM_ALL services.cc)
 target_include_directories(drover-bench-services SYSTEM PRIVATE ${RapidJSON_INCLUDE_DIRS})
