@@ -158,7 +158,8 @@ def test_no_request_is_lost_while_containers_are_replaced(cluster, tmp_path, not
             new = serve(one, node, f"new{node.host.number}", shop() | check)
             wait_until(lambda: new in str(one.api.get("/drover/balance").json()), 10, what="a new one")
             one.docker("stop", f"old{node.host.number}")
-        reloads = serve(one, one, "other", shop("other", "Host(`other.example`)"))
+        new_option = {"services.other.loadbalancer.sticky.cookie.name": "needs-a-reload"}
+        reloads = serve(one, one, "other", shop("other", "Host(`other.example`)", **new_option))
         wait_until(lambda: ask(one, "other.example") == (200, reloads), 10, what="after a reload")
     finally:
         answers = [each.end() for each in clients]

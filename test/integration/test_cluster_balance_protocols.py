@@ -61,7 +61,7 @@ def test_websockets_and_grpc_pass_and_outlast_a_reload(cluster):
                           text=True, bufsize=1) as client:  # fmt: skip
         client.stdin.write("before\n")
         assert client.stdout.readline() == "before\n"
-        serve(one, one, "shop", shop())
+        serve(one, one, "shop", shop(**{"services.shop.loadbalancer.sticky.cookie.name": "needs-a-reload"}))
         wait_until(lambda: answering(one, "shop.example"), 10, what="a reload")
         assert client.communicate("after\n", timeout=10)[0] == "after\n"
 
@@ -139,7 +139,7 @@ def test_hostile_requests_reach_no_container(cluster):
     began = time.monotonic()
     head = "POST / HTTP/1.1\r\nHost: shop.example\r\n"
     for lines in ("Content-Length: 1\r\nContent-Length: 2", "Transfer-Encoding : chunked", "Transfer-Encoding: chunked, identity",
-                  "Content-Length: -1", "Host: other.example", "X: " + "y" * 17_000):  # fmt: skip
+                  "Content-Length: -1", "Host: other.example", "X: " + "y" * 82_000):  # fmt: skip
         answer = raw(one, f"{head}{lines}\r\n\r\n0\r\n\r\n")
         # What is not read to its end may be reset.
         assert re.match("HTTP/1.1 (4|501)", answer) or (not answer and len(lines) > 1_000), (lines[:50], answer)
