@@ -142,7 +142,10 @@ Findings Doctor::checkDataPlane() const {
   }
   const std::optional<overlay::Address> address = overlay::Address::parse(
       catalog::nodeCalled(parts_.agent, parts_.agent.self().text())->address);
-  if (address) append(found, checkSubnets(subnets, parts_.kernel.describe(*address).routes));
+  if (address)
+    append(found,
+           checkSubnets(subnets, overlay::foreignRoutes(parts_.kernel.describe(*address).routes,
+                                                        parts_.networks)));
 
   const std::string readLog = "read \"journalctl -u droverd\" on that host";
   if (!parts_.dataPath.fault().empty())

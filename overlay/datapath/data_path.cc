@@ -129,7 +129,7 @@ void DataPath::tellFacts() {
       MeshFacts found = parts_.kernel.describe(*address);
       if (found.mtu > 0) own_.mtu = std::clamp<uint32_t>(found.mtu, leastMtu, UINT16_MAX);
       if (measuredMtu_ > 0) own_.mtu = std::min(own_.mtu, measuredMtu_);
-      own_.routes = std::move(found.routes);
+      own_.routes = foreignRoutes(std::move(found.routes), parts_.directory);
       own_.clients = std::move(found.clients);
     } catch (const std::exception& failed) {
       parts_.log.warn("cannot read this host's MTU and routes", {{"reason", failed.what()}});
@@ -414,6 +414,14 @@ KernelPlan DataPath::plan() const {
   plan.sources = sourceRules(networks, sources);
   plan.own = std::move(sources);
   return plan;
+}
+
+std::vector<MeshFacts::Route> foreignRoutes(std::vector<MeshFacts::Route> routes,
+                                            const NetworkDirectory& networks) {
+  std::set<std::string> bridges;
+  for (const auto& [id, network] : networks.all()) bridges.insert(bridgeName(network));
+  std::erase_if(routes, [&](const auto& each) { return bridges.contains(each.interface); });
+  return routes;
 }
 
 }  // namespace overlay

@@ -132,4 +132,9 @@ class DataPath {
   base::Scope watches_;
 };
 
+// Returns a host's routes without those on the bridges of overlay networks, which can have any
+// name.
+std::vector<MeshFacts::Route> foreignRoutes(std::vector<MeshFacts::Route> routes,
+                                            const NetworkDirectory& networks);
+
 }  // namespace overlay
