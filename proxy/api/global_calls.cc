@@ -3,8 +3,11 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/api_error.h"
 #include "base/json.h"
+#include "catalog/container_spec.h"
 #include "orchestrator/container_removal.h"
+#include "orchestrator/create/stack_volumes.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
@@ -25,6 +28,20 @@ std::string targetFor(const RouteMatch& match, const std::string& id) {
   return query.empty() ? target : target + "?" + query;
 }
 
+// `docker compose up` starts the stopped containers of a project without creating them.
+void guardStackVolumes(const ApiContext& context, const RouteMatch& match) {
+  const std::string_view action = match.route().action;
+  if (action != "container.start" && action != "container.restart") return;
+  const catalog::ContainerIndex::Entry* entry = context.index.find(match.object).entry;
+  if (!entry || entry->second.running || entry->second.volumes.empty()) return;
+  const cluster::Record* spec =
+      context.records.find(entry->second.owner, catalog::specRecordOf(entry->first));
+  if (!spec) return;
+  const std::string why = orchestrator::whyNotBesideStack(docker::CreateRequest(spec->value),
+                                                          context.index, context.nodes);
+  if (!why.empty()) throw base::ApiError(409, why);
+}
+
 }  // namespace
 
 base::Task<> GlobalCalls::change(Exchange& exchange, RouteMatch match) {
@@ -32,6 +49,7 @@ base::Task<> GlobalCalls::change(Exchange& exchange, RouteMatch match) {
       co_await parts_.objects.owner(exchange, match, catalog::Kind::container);
   if (!owner.node) co_return;
   guardContainer(exchange, match, owner.inspection, parts_.index, parts_.nodes);
+  guardStackVolumes(parts_, match);
   if (concerns(match)) {
     co_await handle(exchange, match, std::move(*owner.node));
   } else {
