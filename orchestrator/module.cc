@@ -63,6 +63,8 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Modul
       fencing({c, c.nodeClient, c.store, c.index, placement.scheduler, failover}),
       recovery({c, c.nodeClient, c.records, c.index, c.locator, relocation}) {
   if (overlay.isOn) placement.scheduler.enableRoutingMesh();
+  placement.scheduler.setOverlayNetworks(
+      [&overlay](std::string_view name) { return overlay.networks.countOf(name) > 0; });
   nameConflicts.follow(c.feed);
   c.publisher.setFetchedImages(images);
   localCreate.onPublished(std::bind_front(&ingress::Balancer::leavePorts, &ingress.balancer));

@@ -180,9 +180,30 @@ void Decision::addNetworks() {
   // One that is nowhere is the engine's to refuse.
   for (const std::string& network : policy.networks) {
     std::vector<uint32_t> counts = countsOf(world, labels::field::network, network);
-    if (hasAny(counts))
+    if (!hasAny(counts)) continue;
+    if (options.isOverlayNetwork(network)) {
+      addHiddenOverlay(network, std::move(counts));
+    } else {
       networks.push_back({"network " + labels::shown(network), std::move(counts)});
+    }
   }
+}
+
+// The nodes in `local` have joined with a single-host network that has an overlay network's name.
+// Their own containers stay on that network, and all other containers avoid these nodes.
+void Decision::addHiddenOverlay(const std::string& name, std::vector<uint32_t> local) {
+  if (!policy.isTask && (policy.global || labels::namesNodes(policy))) return;
+  const NodeInfo* home = world.node(replaced ? replaced->node : options.networkNode);
+  if (!policy.isTask && home && local[home->slot] > 0) {
+    std::vector<uint32_t> atHome(world.slots());
+    atHome[home->slot] = 1;
+    networks.push_back({"network " + labels::shown(name) + " of node " + home->facts.name, atHome});
+    return;
+  }
+  for (uint32_t& each : local) each = each > 0 ? 0 : 1;
+  networks.push_back(
+      {"overlay network " + labels::shown(name) + ", whose name a single-host network has here,",
+       std::move(local)});
 }
 
 // A node of which nothing is known of this kind passes.

@@ -58,6 +58,7 @@ struct Decision {
   void addSidekicks();
   void addVolumes();
   void addNetworks();
+  void addHiddenOverlay(const std::string& name, std::vector<uint32_t> local);
   void addPlugins();
   void countGroup();
   void countDomains();

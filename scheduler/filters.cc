@@ -139,6 +139,18 @@ bool hasBinds(const Decision& decision, const NodeInfo& node, std::string* why) 
                      "node; set io.drover.bind=any if the path exists on all nodes");
 }
 
+// The container's data and dependencies take precedence; the client then gets a warning.
+bool hasLoopback(const Decision& decision, const NodeInfo& node, std::string* why) {
+  const std::string& id = decision.options.loopbackNode;
+  const NodeInfo* home = id.empty() ? nullptr : decision.world.node(id);
+  if (!home || home == &node) return true;
+  for (Passes passes : {hasDependencies, hasVolumes, hasNetworks, hasBinds}) {
+    if (!passes(decision, *home, nullptr)) return true;
+  }
+  return why && no(why, "a port on a loopback address belongs to node " + home->facts.name +
+                            "; set io.drover.node to run the container on another node");
+}
+
 bool meetsAffinities(const Decision& decision, const NodeInfo& node, std::string* why) {
   if (decision.policy.global) return true;  // its nodes are chosen by themselves alone
   for (const Tally& tally : decision.affinities) {
@@ -243,6 +255,7 @@ constexpr Filter list[] = {
     {"volume", hasVolumes},
     {"network", hasNetworks},
     {"bind", hasBinds},
+    {"loopback", hasLoopback},
     {"affinity", meetsAffinities},
     {"max-per-node", isBelowMaxPerNode},
     {"slots", hasSlots},

@@ -10,11 +10,19 @@
 #include "scheduler/score.h"
 #include "scheduler/world.h"
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace scheduler {
+
+// A node that ranks first among those that pass the filters.
+struct PreferredNode {
+  std::string id = {};           // empty: none
+  std::string_view reason = {};  // a literal that continues a sentence about the node
+  bool outranksSoftRules = false;
+};
 
 struct Options {
   std::string here = {};  // where bind mounts are: mostly the node that was asked
@@ -34,6 +42,15 @@ struct Options {
   bool explain = false;                          // also say why nodes were left out
   // What an engine checks by itself (filters.h) is left to it.
   bool leaveToEngine = false;
+
+  // See homes.h.
+  std::string loopbackNode = {};  // the node whose loopback address is meant; empty: any
+  // If this node has a single-host network with the name of an overlay network, the name means it.
+  std::string networkNode = {};
+  PreferredNode preferred = {};  // takes the place of projectNode
+  std::function<bool(std::string_view name)> isOverlayNetwork = [](std::string_view) {
+    return false;
+  };
 };
 
 struct Candidate {

@@ -47,6 +47,20 @@ bool followsProject(const labels::Labels& labels) {
          std::ranges::none_of(labels, isPlacementLabel);
 }
 
+bool isPlacedByRules(const labels::Policy& policy) {
+  return policy.isTask || policy.global || !policy.node.empty() || !policy.constraints.empty() ||
+         !policy.affinities.empty() || !policy.whitelist.empty() ||
+         std::ranges::any_of(policy.labels, isPlacementLabel);
+}
+
+bool hasSamePlacementLabels(const labels::Labels& one, const labels::Labels& other) {
+  const auto placing = [](labels::Labels all) {
+    std::erase_if(all, [](const auto& each) { return !isPlacementLabel(each); });
+    return all;
+  };
+  return placing(one) == placing(other);
+}
+
 ProjectPlacement projectPlacement(const labels::Policy& policy, const World& world,
                                   const std::string& asked) {
   if (!policy.labels.contains(composeProjectLabel) || policy.isTask || policy.global) return {};

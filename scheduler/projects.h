@@ -15,6 +15,10 @@ namespace scheduler {
 // places it.
 bool followsProject(const labels::Labels& labels);
 
+// Returns whether a label, a rule in the environment or a service decides where the container runs.
+bool isPlacedByRules(const labels::Policy& policy);
+bool hasSamePlacementLabels(const labels::Labels& one, const labels::Labels& other);
+
 struct ProjectPlacement {
   std::string preferred;  // the node that ranks first, if it passes the filters; may be empty
   std::string home;       // the node whose directories bind mounts mean; may be empty

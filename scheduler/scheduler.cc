@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "scheduler/global.h"
+#include "scheduler/homes.h"
 #include "scheduler/world_facts.h"
 
 namespace scheduler {
@@ -247,6 +248,7 @@ Options Scheduler::options(const std::string& name) {
   options.overcommit = settings_.overcommitPercent / 100.0;
   options.hasRoutingMesh = hasRoutingMesh_ && nodes_.clustered();
   options.seed = ++lastReservation_;
+  if (isOverlayNetwork_) options.isOverlayNetwork = isOverlayNetwork_;
   return options;
 }
 
@@ -257,6 +259,7 @@ Placement Scheduler::place(const labels::Policy& policy, const std::string& name
   Options asked = options(name);
   asked.explain = explain;
   asked.leaveToEngine = leaveToEngine;
+  asked.networkNode = onlyNode;
   asked.onlyNode = std::move(onlyNode);
   if (std::string home = bindHome(policy, name); !home.empty()) asked.here = std::move(home);
   return scheduler::place(policy, world_, asked);
@@ -273,6 +276,7 @@ Placement Scheduler::placeForClient(const labels::Policy& policy, const std::str
   asked.projectNode = project.preferred;
   if (project.awaitsFirstReplica) asked.firstReplicaNode = project.home;
   if (!project.home.empty()) asked.here = project.home;
+  setHomes(asked, policy, world_, std::string(nodes_.self().text()), asked.here);
   if (std::string home = bindHome(policy, name); !home.empty()) asked.here = std::move(home);
   return scheduler::place(policy, world_, asked);
 }
@@ -292,13 +296,28 @@ std::string Scheduler::bindHome(const labels::Policy& policy, const std::string&
   const Container* replaced = policy.replaces.empty() ? nullptr : world_.container(policy.replaces);
   const docker::RemovedBinds::Home* removed = removedBinds_.find(name, policy.binds, loop_.now());
   if (removed) home = removed->node;
-  if (replaced && !replaced->binds.empty()) home = replaced->node;
+  if (replaced && !replaced->binds.empty()) {
+    home = replaced->node;
+    if (!policy.isTask && keepsItsContainers(*world_.node(home))) return home;
+  }
   const NodeInfo* node = home.empty() ? nullptr : world_.node(home);
   bool takes =
       node && node->facts.availability == Availability::active && node->facts.trouble.empty();
   return takes ? home : std::string();
 }
 
+std::vector<std::string> Scheduler::warningsFor(const labels::Policy& policy,
+                                                const std::string& name, const std::string& node) {
+  const NodeInfo* chosen = world_.node(node);
+  std::vector<std::string> warnings;
+  if (chosen) warnings = homeWarnings(policy, world_, options(name), *chosen);
+  if (std::string binds = otherBinds(policy, name, node); !binds.empty())
+    warnings.push_back(std::move(binds));
+  return warnings;
+}
+
+// Returns a warning if the directories on `node` are not those that a container of this name had a
+// moment ago, or not those of the node that received the request.
 std::string Scheduler::otherBinds(const labels::Policy& policy, const std::string& name,
                                   const std::string& node) const {
   const docker::RemovedBinds::Home* removed = removedBinds_.find(name, loop_.now());

@@ -135,6 +135,10 @@ class Scheduler {
   bool areShared(const std::vector<std::string>& volumes);
   // This node serves the routing mesh whenever it is in a cluster.
   void enableRoutingMesh() { hasRoutingMesh_ = true; }
+  // `lookUp` returns whether an overlay network has a name.
+  void setOverlayNetworks(std::function<bool(std::string_view name)> lookUp) {
+    isOverlayNetwork_ = std::move(lookUp);
+  }
   // See managed_volume.h. The pointers are valid until the next change.
   void setManagedVolumes(ManagedVolumes volumes);
   void onManagedVolumes(std::function<void()> listener) { onManaged_ = std::move(listener); }
@@ -163,10 +167,10 @@ class Scheduler {
     world_.eachContainer(visit);
   }
 
-  // Of a container with this policy that was made on `node`, if its directories there are others
-  // than those that it had a moment ago; or an empty text.
-  std::string otherBinds(const labels::Policy& policy, const std::string& name,
-                         const std::string& node) const;
+  // Returns the warnings for a client whose container was created on `node`, where its bind
+  // mounts, loopback ports or networks may not be the ones that the user expects.
+  std::vector<std::string> warningsFor(const labels::Policy& policy, const std::string& name,
+                                       const std::string& node);
 
   // A client was told that it is removed; its record may say so later.
   void containerRemoved(const std::string& id);
@@ -214,6 +218,8 @@ class Scheduler {
   void rememberBinds(const Container& container);
   ProjectPlacement projectOf(const labels::Policy& policy) const;
   std::string bindHome(const labels::Policy& policy, const std::string& name) const;
+  std::string otherBinds(const labels::Policy& policy, const std::string& name,
+                         const std::string& node) const;
   void dropReserved(std::string_view node, const std::string& name);
   void release(const std::string& key);
   void giveUp(const std::string& key);
@@ -230,6 +236,7 @@ class Scheduler {
   cluster::Records& records_;
   PlacementSettings settings_;
   bool hasRoutingMesh_ = false;
+  std::function<bool(std::string_view name)> isOverlayNetwork_;
   World world_;
   std::function<void()> onManaged_;
   docker::RemovedBinds removedBinds_;

@@ -61,7 +61,10 @@ Score scoreOf(const Decision& decision, const NodeInfo& node) {
     score.missedPreferences++;
     if (labels::isNegative(*wish.rule)) score.crowd += wish.counts[node.slot];
   }
-  score.leavesProject = node.facts.id != decision.options.projectNode;
+  const PreferredNode& preferred = decision.options.preferred;
+  score.leavesProject =
+      node.facts.id != (preferred.id.empty() ? decision.options.projectNode : preferred.id);
+  score.leavesBinds = preferred.outranksSoftRules && score.leavesProject;
   if (!decision.ofDomain.empty()) score.inDomain = decision.ofDomain[node.slot];
   score.ofGroup = decision.ofGroup[node.slot];
   if (node.facts.id == decision.options.firstReplicaNode) score.ofGroup++;
@@ -95,7 +98,11 @@ std::string reasonFor(const Decision& decision, const NodeInfo& node) {
   if (!decision.ofDomain.empty())
     text +=
         ", " + std::to_string(decision.ofDomain[node.slot]) + " in its " + decision.policy.spreadBy;
-  if (node.facts.id == decision.options.projectNode) text += ", keeps its project together";
+  if (node.facts.id == decision.options.projectNode) {
+    text += ", keeps its project together";
+  } else if (node.facts.id == decision.options.preferred.id) {
+    text.append(", ").append(decision.options.preferred.reason);
+  }
   text += decision.hasImage[node.slot] ? ", has the image" : ", lacks the image";
   for (const Tally& wish : decision.preferences) {
     if (!wish.holds(node.slot))

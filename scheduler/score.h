@@ -15,9 +15,10 @@ struct Decision;
 struct NodeInfo;
 
 struct Score {
+  bool leavesBinds = false;        // the directories that its predecessor had are on another node
   uint32_t missedPreferences = 0;  // soft rules that do not hold
   uint32_t crowd = 0;              // what soft rules want to keep away from, if it cannot be helped
-  bool leavesProject = false;      // it is not the node of its Compose project
+  bool leavesProject = false;      // it is not the preferred node, or that of its Compose project
   uint32_t inDomain = 0;           // containers of its group in the domain of failure (spread-by)
   uint32_t ofService = 0;          // containers of its service on the node, if they are spread
   int64_t first = 0;               // what the strategy goes by, in its order

@@ -211,8 +211,8 @@ base::Task<bool> ContainerCreate::createOnOne(std::string& upstream, Choice& cho
       std::vector<std::string> warnings = asked.warnings;
       std::string alone = usedAlone(asked.policy, index_);
       if (!alone.empty()) warnings.push_back(scheduler::whyNotEverywhere(alone));
-      std::string moved = scheduler_.otherBinds(asked.policy, order.name, candidate.id);
-      if (!moved.empty()) warnings.push_back(std::move(moved));
+      for (std::string& each : scheduler_.warningsFor(asked.policy, order.name, candidate.id))
+        warnings.push_back(std::move(each));
       std::string storage = here_.storageWarningFor(asked.policy);
       if (!storage.empty()) warnings.push_back(std::move(storage));
       if (asked.policy.explain) warnings.push_back(node->name + ": " + candidate.reason);

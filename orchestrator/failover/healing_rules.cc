@@ -11,6 +11,7 @@
 #include "labels/decode.h"
 #include "orchestrator/model/container_labels.h"
 #include "orchestrator/move/relocation.h"
+#include "scheduler/homes.h"
 
 namespace orchestrator {
 
@@ -160,7 +161,10 @@ std::string HealingRules::placeFor(const catalog::ContainerIndex::Entry& contain
   for (const scheduler::Candidate& each : placement.candidates) {
     std::optional<cluster::NodeId> id = cluster::NodeId::parse(each.id);
     std::optional<cluster::Node> node = id ? parts_.locator.node(*id) : std::nullopt;
-    if (node && node->up && *id != home) return node->name;
+    if (!node || !node->up || *id == home) continue;
+    if (const labels::PortRequest* port = scheduler::loopbackPort(asked.policy))
+      why = "its port " + labels::describe(*port) + " is then reachable only on that node";
+    return node->name;
   }
   why = placement.why.empty() ? "no other node can run it" : placement.why;
   return {};

@@ -54,13 +54,6 @@ void Draining::reconcile() {
   std::erase_if(reports_, [&](const auto& each) { return !drained_.contains(each.first); });
 }
 
-bool Draining::isDrained(const cluster::NodeId& node) const {
-  const std::vector<cluster::NodeView> views = parts_.nodes.nodeViews();
-  return std::any_of(views.begin(), views.end(), [&](const cluster::NodeView& each) {
-    return each.id == node && each.record.availability == "drain";
-  });
-}
-
 // Of containers that are gone, whose node is not drained any more, or that another node sees to.
 void Draining::forgetFailures() {
   if (!parts_.nodes.clustered()) return;
@@ -68,7 +61,8 @@ void Draining::forgetFailures() {
   std::vector<std::string> over;
   parts_.records.eachOfOurs(undrainedRecords, [&](const std::string& key, const auto&) {
     const Entry* entry = parts_.index.find(key.substr(undrainedRecords.size())).entry;
-    if (!isLeader || !entry || !isDrained(entry->second.owner)) over.push_back(key);
+    if (!isLeader || !entry || !parts_.relocation.isDrained(entry->second.owner))
+      over.push_back(key);
   });
   for (const std::string& key : over) {
     failedUntil_.erase(key.substr(undrainedRecords.size()));
@@ -89,7 +83,7 @@ base::Task<> Draining::drain(cluster::NodeId node, std::string name) {
   std::shared_ptr<void> turn = co_await parts_.relocation.turn();
   co_await parts_.moves.settle();
   for (Unit unit = next(node); !unit.empty(); unit = next(node)) {
-    if (!isDrained(node)) co_return;
+    if (!parts_.relocation.isDrained(node)) co_return;
     std::string why = "node " + name + " is drained";
     Relocation::Moved moved = co_await parts_.relocation.moveAway(unit, std::move(why));
     if (!moved.newId.empty() || !parts_.nodes.clustered()) continue;
@@ -148,7 +142,7 @@ Unit Draining::next(const cluster::NodeId& node) const {
 
 std::vector<Draining::Remaining> Draining::remaining(const cluster::NodeId& node) const {
   std::vector<Remaining> all;
-  if (!isDrained(node)) return all;
+  if (!parts_.relocation.isDrained(node)) return all;
   for (const Unit& unit : parts_.relocation.unitsOn(node)) {
     const std::string ofUnit = unit.size() > 1 ? whyAllStay(unit) : "";
     const scheduler::ManagedVolume* moving = nullptr;

@@ -58,7 +58,6 @@ class Draining {
 
   void reconcile();
   base::Task<> drain(cluster::NodeId node, std::string name);
-  bool isDrained(const cluster::NodeId& node) const;
   void forgetFailures();
   bool mayLeave(const Entry& container) const;
   // Why the others of a unit do not leave if one stays; empty if none does.

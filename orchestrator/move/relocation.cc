@@ -7,6 +7,7 @@
 #include "catalog/container_spec.h"
 #include "catalog/moving_name.h"
 #include "labels/decode.h"
+#include "scheduler/homes.h"
 
 namespace orchestrator {
 namespace {
@@ -42,7 +43,15 @@ base::Result<std::unique_ptr<labels::Policy>> Relocation::policyOf(const Entry& 
     return base::Status::failed("it has a local volume on that node");
   bool hasOwnAddress = !asked.policy.requestedIps.empty() || !fixedAddresses(spec).empty();
   if (hasOwnAddress && !mayPause) return base::Status::failed("it has a static IP address");
+  if (scheduler::loopbackPort(asked.policy) && !isDrained(facts.owner))
+    return base::Status::failed("it publishes a port on a loopback address of that node");
   return std::make_unique<labels::Policy>(std::move(asked.policy));
+}
+
+bool Relocation::isDrained(const cluster::NodeId& node) const {
+  return std::ranges::any_of(parts_.nodes.nodeViews(), [&](const cluster::NodeView& each) {
+    return each.id == node && each.record.availability == "drain";
+  });
 }
 
 std::vector<Unit> Relocation::unitsOn(const cluster::NodeId& node) const {

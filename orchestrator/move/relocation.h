@@ -45,6 +45,7 @@ class Relocation {
   // its volumes if its labels say so.
   base::Result<std::unique_ptr<labels::Policy>> policyOf(const Entry& container,
                                                          bool mayPause) const;
+  bool isDrained(const cluster::NodeId& node) const;
   // See units.h.
   std::vector<Unit> unitsOn(const cluster::NodeId& node) const;
   // Why it cannot be moved alone though its spec says nothing against it; empty if it can. Takes a
