@@ -78,17 +78,68 @@ int heal(Context& context) {
   return exitSuccess;
 }
 
-int rebalance(Context& context) {
-  rapidjson::Document result;
-  {
-    const Progress progress(context, "Moving containers");
-    result = context.client.post("/drover/rebalance");
-  }
-  printList(context, base::elements(result, "Moved"),
+void printMoves(Context& context, std::span<const Json> moves) {
+  printList(context, moves,
             {{"NAME", field("Name")},
              {"FROM", field("From")},
              {"TO", field("To")},
              {"REASON", field("Reason"), 90}});
+}
+
+// Every rebalance begins with a dry run, because an older server would ignore the query of the
+// rebalance itself and move containers without the label.
+rapidjson::Document planRebalance(Context& context, const std::string& target) {
+  try {
+    return context.client.get(target);
+  } catch (const ApiError& error) {
+    if (error.status != 404) throw;
+    throw std::runtime_error(
+        "cannot rebalance: the server is not in a cluster, or runs an older droverd that would "
+        "move containers without the label; check \"docker info\", and upgrade the node");
+  }
+}
+
+// Asks before containers without the label move. Returns the IDs of the planned containers.
+Words confirmedContainers(Context& context, std::span<const Json> planned) {
+  Words ids;
+  Rows unlabeled{{"NAME", "FROM", "TO"}};
+  for (const Json& each : planned) {
+    ids.push_back(textOf(each, "Id"));
+    if (base::child(each, "Labeled").IsTrue()) continue;
+    unlabeled.push_back({printable(textOf(each, "Name")), printable(textOf(each, "From")),
+                         printable(textOf(each, "To"))});
+  }
+  if (unlabeled.size() == 1 || context.has("force")) return ids;
+  context.err << aligned(unlabeled);
+  confirm(context,
+          "These containers do not have the label io.drover.rebalance=true. Moving recreates "
+          "them, and the files that they have written are lost. Continue?");
+  return ids;
+}
+
+int rebalance(Context& context) {
+  std::string target = context.has("all") ? "/drover/rebalance?all=1" : "/drover/rebalance";
+  const rapidjson::Document plan = planRebalance(context, target);
+  for (const Json& each : base::elements(plan, "Skipped"))
+    context.err << printable(textOf(each, "Name") + " stays on " + textOf(each, "Node") + ": " +
+                             textOf(each, "Reason"))
+                << "\n";
+  const std::span<const Json> planned = base::elements(plan, "Planned");
+  if (planned.empty() && !context.has("all"))
+    context.err << "No container labeled io.drover.rebalance=true needs to move; --all also "
+                   "considers containers without the label.\n";
+  if (context.has("dry-run")) {
+    printMoves(context, planned);
+    return exitSuccess;
+  }
+  if (context.has("all"))
+    target += "&containers=" + escaped(joined(confirmedContainers(context, planned), ","));
+  rapidjson::Document result;
+  {
+    const Progress progress(context, "Moving containers");
+    result = context.client.post(target);
+  }
+  printMoves(context, base::elements(result, "Moved"));
   for (const Json& each : base::elements(result, "Failed"))
     context.err << printable("cannot move " + textOf(each, "Name") + ": " + textOf(each, "Reason"))
                 << "\n";
@@ -108,7 +159,11 @@ Commands placementCommands() {
                         {"--node", "NODE", "Show only the containers of this node"}}),
            heal},
           {"rebalance", "", "Move containers labeled io.drover.rebalance=true to less loaded nodes",
-           listOptions(), rebalance}};
+           listOptions(
+               {{"-a,--all", "", "Also move containers without the label, after a confirmation"},
+                {"--dry-run", "", "Show the moves without making them"},
+                forceOption}),
+           rebalance}};
 }
 
 }  // namespace cli

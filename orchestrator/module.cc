@@ -75,10 +75,20 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Modul
                [this, &c](const auto& request) {
                  return forecastFailover(healing, c.nodes, request.query);
                });
+  c.routes.add({"GET", "/drover/rebalance", "cluster.rebalance",
+                "Shows the moves that a rebalance would make, and the containers that cannot "
+                "move. Query: `all`, `containers`."},
+               [this](const auto& request) {
+                 return rebalancing.plan(parseRebalanceSelection(request.query));
+               });
   c.routes.addForNodes("POST", "/drover/v1/images/fetch",
                        [this](const auto& request) { return images.fetch(request.body); });
+  // Nodes of earlier releases use this route, and promise to move only labeled containers.
   c.routes.addForNodes("POST", "/drover/v1/rebalance",
-                       [this](const auto&) { return rebalancing.runAll(); });
+                       [this](const auto&) { return rebalancing.runHere({}); });
+  c.routes.addForNodes("POST", Rebalancing::leaderRoute, [this](const auto& request) {
+    return rebalancing.runHere(parseRebalanceSelection(docker::parseQuery(request.body)));
+  });
   c.routes.addForNodes("POST", "/drover/v1/take-name",
                        [this](const auto& request) { return moves.takeName(request.body); });
   c.routes.addForNodes("GET", "/drover/v1/placements/{id}", [this](const auto& request) {

@@ -20,7 +20,9 @@ constexpr std::pair<std::string_view, std::string_view> routeHelp[] = {
      "Shows how the scheduler judges each node, and creates nothing. Query and body: as for `POST "
      "/containers/create`."},
     {"POST /drover/rebalance",
-     "Moves containers with `io.drover.rebalance=true` until the load is even."},
+     "Moves containers with `io.drover.rebalance=true` until the load is even. Query: `all` "
+     "adds containers without the label, `containers` limits the moves to these comma-separated "
+     "IDs, and `dry-run` responds as `GET` does."},
     {"DELETE /drover/volumes/{name}/snapshots/{snapshot}",
      "Removes a snapshot from the nodes. Backups stay."},
     {"GET /drover/volumes/{name}/snapshots/{snapshot}/archive",

@@ -2,6 +2,7 @@
 
 #include "scheduler/amounts.h"
 #include "scheduler/decision.h"
+#include "scheduler/homes.h"
 
 #include <algorithm>
 #include <set>
@@ -42,15 +43,37 @@ std::set<std::string> weakServices(std::span<const Movable> movables, const Worl
   return weak;
 }
 
-bool mayMove(const labels::Policy& policy, const Container& container, Movers movers) {
-  bool isAsked = policy.rebalance || movers == Movers::all;
-  return isAsked && !policy.global && !policy.isTask && container.running &&
-         container.volumes.empty() && policy.volumes.empty() && policy.binds.empty() &&
-         policy.boundVolumes.empty() && policy.containers.empty() && policy.sidekicks.empty() &&
-         policy.node.empty();
+}  // namespace
+
+AssumedMoves::AssumedMoves(World& world, std::span<const Move> moves) : world_(world) {
+  for (const Move& move : moves) {
+    const Container* known = world.container(move.container);
+    if (!known || !world.node(move.to)) continue;
+    Container moved = before_.emplace_back(*known);
+    moved.node = move.to;
+    world.putContainer(std::move(moved));
+  }
 }
 
-}  // namespace
+AssumedMoves::~AssumedMoves() {
+  for (; !before_.empty(); before_.pop_back()) world_.putContainer(std::move(before_.back()));
+}
+
+std::string whyNotRebalanced(const labels::Policy& policy, const Container& container,
+                             const World& world) {
+  if (policy.global) return "it runs on every node";
+  if (policy.isTask) return "it is a task of a service";
+  if (!container.running) return "it is not running";
+  if (!container.volumes.empty() || !policy.volumes.empty() || !policy.boundVolumes.empty())
+    return "it has a volume";
+  if (!policy.binds.empty()) return "it has a bind mount on that node";
+  if (!policy.containers.empty() || !policy.sidekicks.empty())
+    return "it must run with another container";
+  if (!policy.node.empty()) return "its label io.drover.node names that node";
+  if (!localNetworkOn(*world.node(container.node), policy, world).empty())
+    return "it is on a single-host network";
+  return {};
+}
 
 std::string serviceOf(const Container& container) {
   std::string service = labels::identityOf(container.labels).fullService();
@@ -77,7 +100,8 @@ std::optional<Move> rebalance(std::span<const Movable> movables, const World& wo
   for (const Movable& each : movables) {
     const Container* container = world.container(each.id);
     if (!container || !each.healthy || each.stays) continue;
-    if (!mayMove(*each.policy, *container, movers)) continue;
+    if (!each.policy->rebalance && movers != Movers::all) continue;
+    if (!whyNotRebalanced(*each.policy, *container, world).empty()) continue;
     if (weak.contains(serviceOf(*container))) continue;
     const NodeInfo& from = *world.node(container->node);
 

@@ -33,6 +33,24 @@ struct Move {
   std::string why;
 };
 
+// Applies moves to a world for as long as it exists, so that a dry run can plan the next one. The
+// world must not change in another way meanwhile.
+class AssumedMoves {
+ public:
+  AssumedMoves(World& world, std::span<const Move> moves);
+  AssumedMoves(const AssumedMoves&) = delete;
+  AssumedMoves& operator=(const AssumedMoves&) = delete;
+  ~AssumedMoves();
+
+ private:
+  World& world_;
+  std::vector<Container> before_;
+};
+
+// Returns why rebalancing never moves the container, or an empty string if it can.
+std::string whyNotRebalanced(const labels::Policy& policy, const Container& container,
+                             const World& world);
+
 // The nodes' ids, the fullest first: what is on these is worth looking at.
 std::vector<std::string> fullestFirst(const World& world);
 

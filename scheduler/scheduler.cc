@@ -359,11 +359,17 @@ Scheduler::Fitting Scheduler::fitting(const labels::Policy& policy) {
   return fitting;
 }
 
-std::optional<Move> Scheduler::rebalance(std::span<const Movable> movables, Movers movers) {
+std::optional<Move> Scheduler::rebalance(std::span<const Movable> movables, Movers movers,
+                                         std::span<const Move> assumed) {
   takeNodes();
   takeHoldings();
-  Options asked = options("");
-  return scheduler::rebalance(movables, world_, asked, movers);
+  const AssumedMoves applied(world_, assumed);
+  return scheduler::rebalance(movables, world_, options(""), movers);
+}
+
+std::string Scheduler::whyNotRebalanced(const labels::Policy& policy, const Container& container) {
+  takeHoldings();
+  return scheduler::whyNotRebalanced(policy, container, world_);
 }
 
 void Scheduler::setManagedVolumes(ManagedVolumes volumes) {

@@ -148,8 +148,12 @@ class Scheduler {
   // On which a node publishes ports that have no address of their own; empty: on all.
   std::vector<std::string> publishAddresses(const std::string& node);
 
-  // The move that evens the load best; see scheduler/rebalance.h.
-  std::optional<Move> rebalance(std::span<const Movable> movables, Movers movers);
+  // Returns the move that evens the load best after the moves in `assumed`, which a dry run has
+  // planned. See scheduler/rebalance.h.
+  std::optional<Move> rebalance(std::span<const Movable> movables, Movers movers,
+                                std::span<const Move> assumed);
+  // Returns why rebalancing never moves this container, or an empty string.
+  std::string whyNotRebalanced(const labels::Policy& policy, const Container& container);
   // As it is known by record or expectation; nullptr if it is not. Valid until the next change.
   const Container* container(const std::string& id) const { return world_.container(id); }
   // See scheduler/units.h; none if that one is not known.

@@ -4,7 +4,8 @@
 #include <set>
 #include <utility>
 
-#include "base/json.h"
+#include "base/api_error.h"
+#include "orchestrator/model/container_labels.h"
 
 namespace orchestrator {
 namespace {
@@ -13,6 +14,8 @@ constexpr base::milliseconds passedOnTimeout(24 * 3600 * 1000);
 // Of one call, and of one look of our own.
 constexpr size_t maxMoves = 100;
 constexpr size_t maxAttempts = 1000;
+// Containers for which a dry run looks for a reason why they cannot move.
+constexpr size_t maxExplained = 300;
 // Containers that are looked at for one move: enough to find a good one on the fullest nodes, and
 // few enough for others not to wait.
 constexpr size_t maxCandidates = 300;
@@ -39,28 +42,33 @@ base::Task<> Rebalancing::reconcile() {
     std::shared_ptr<void> turn = co_await parts_.relocation.turn();
     co_await parts_.moves.settle();
   } else {
-    co_await evenOut(scheduler::Movers::asking);
+    RebalanceSelection labeled;
+    co_await evenOut(std::move(labeled), false);
   }
 }
 
-base::Task<base::HttpReply> Rebalancing::run(std::string& upstream) {
+base::Task<base::HttpReply> Rebalancing::run(RebalanceSelection selection, std::string& upstream) {
   std::optional<cluster::Node> leader = catalog::leaderOf(parts_.nodes);
   base::HttpReply reply;
   if (!leader || leader->self) {
     reply.status = 200;
-    reply.body = co_await runAll();
+    reply.body = co_await runHere(std::move(selection));
     co_return reply;
   }
   upstream = leader->http->name();
   catalog::NodeReply told = co_await catalog::postToPeer(
-      parts_.causality, std::move(*leader), "/drover/v1/rebalance", std::string(), passedOnTimeout);
+      parts_.causality, std::move(*leader), leaderRoute, selection.query(), passedOnTimeout);
   told.throwFault();
+  if (told.status == 403 || told.status == 404)
+    throw base::ApiError(503, "cannot rebalance: the leader, node " + told.node.name +
+                                  ", runs an older droverd that would move containers without "
+                                  "the label; upgrade that node first");
   reply = {told.status, std::move(told.head), std::move(told.body)};
   co_return reply;
 }
 
-base::Task<std::string> Rebalancing::runAll() {
-  std::vector<Moved> moved = co_await evenOut(scheduler::Movers::all);
+base::Task<std::string> Rebalancing::runHere(RebalanceSelection selection) {
+  std::vector<Moved> moved = co_await evenOut(std::move(selection), true);
   base::JsonWriter json;
   json.object().list("Moved");
   for (const Moved& each : moved) {
@@ -77,34 +85,94 @@ base::Task<std::string> Rebalancing::runAll() {
   co_return json.endList().endObject().text();
 }
 
-// One after the other, until no move helps. Whoever comes meanwhile waits.
-base::Task<std::vector<Rebalancing::Moved>> Rebalancing::evenOut(scheduler::Movers movers) {
+base::Task<std::string> Rebalancing::plan(RebalanceSelection selection) {
+  Round round{std::move(selection)};
+  base::JsonWriter json;
+  json.object().list("Planned");
+  while (round.assumed.size() < maxMoves && parts_.nodes.clustered()) {
+    std::optional<scheduler::Move> move = co_await nextMove(round);
+    if (!move) break;
+    const Relocation::Entry& container = *parts_.index.find(move->container).entry;
+    json.object().member("Name", calledName(container)).member("Id", container.first);
+    json.member("From", nodeOf(move->from)->name).member("To", nodeOf(move->to)->name);
+    json.member("Reason", move->why);
+    json.member("Labeled", asksForRebalancing(container.second.labels)).endObject();
+    round.stay.insert(move->container);
+    round.assumed.push_back(std::move(*move));
+  }
+  json.endList().list("Skipped");
+  writeSkipped(json, round.selection);
+  co_return json.endList().endObject().text();
+}
+
+// Lists the selected containers that cannot move, whatever the load is.
+void Rebalancing::writeSkipped(base::JsonWriter& json, const RebalanceSelection& selection) const {
+  size_t explained = 0;
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    if (!node.up || explained >= maxExplained) continue;
+    for (const Unit& unit : parts_.relocation.unitsOn(node.id)) {
+      for (const std::string& id : unit) {
+        const Relocation::Entry& known = *parts_.index.find(id).entry;
+        const scheduler::Container* container = parts_.scheduler.container(id);
+        if (!container || !known.second.running || isTask(known.second.labels) ||
+            !selection.includes(id, known.second.labels) || ++explained > maxExplained)
+          continue;
+        base::Result<std::unique_ptr<labels::Policy>> policy =
+            parts_.relocation.policyOf(known, false);
+        std::string why = policy.ok()
+                              ? parts_.scheduler.whyNotRebalanced(*policy.value(), *container)
+                              : policy.why();
+        if (unit.size() > 1) why = "it must run with another container";
+        if (parts_.index.globals().contains(id)) why = "it runs on every node";
+        if (why.empty()) continue;
+        json.object().member("Name", calledName(known)).member("Id", id);
+        json.member("Node", node.name).member("Reason", why).endObject();
+      }
+    }
+  }
+}
+
+// Moves one container after the other until no move helps. Other callers wait meanwhile.
+base::Task<std::vector<Rebalancing::Moved>> Rebalancing::evenOut(RebalanceSelection selection,
+                                                                 bool isRequested) {
   std::shared_ptr<void> turn = co_await parts_.relocation.turn();
-  // On demand is now.
-  if (movers == scheduler::Movers::all) failedUntil_.clear();
+  // A user's request retries failed moves at once.
+  if (isRequested) failedUntil_.clear();
   std::erase_if(failedUntil_, [&](const auto& each) { return parts_.loop.now() >= each.second; });
   co_await parts_.moves.settle();
+  Round round{std::move(selection)};
+  for (const auto& [id, until] : failedUntil_) round.stay.insert(id);
   std::vector<Moved> all;
   while (all.size() < maxMoves && parts_.nodes.clustered()) {
-    std::optional<Moved> moved = co_await moveOne(movers);
-    if (!moved) break;
-    all.push_back(std::move(*moved));
+    std::optional<scheduler::Move> move = co_await nextMove(round);
+    if (!move) break;
+    Unit alone{std::move(move->container)};
+    cluster::Node to = *nodeOf(move->to);
+    Moved moved =
+        co_await parts_.relocation.move(std::move(alone), std::move(to), std::move(move->why));
+    if (moved.newId.empty()) failedUntil_[moved.id] = parts_.loop.now() + failedFor;
+    // As in a dry run, no container moves twice.
+    round.stay.insert(moved.newId.empty() ? moved.id : moved.newId);
+    all.push_back(std::move(moved));
   }
   co_return all;
 }
 
-// The move that helps most. Nothing if none does.
-base::Task<std::optional<Rebalancing::Moved>> Rebalancing::moveOne(scheduler::Movers movers) {
-  std::set<std::string> stay, unwell, well;
+// Returns the move that helps most, if any does. Its container and its nodes exist when it returns.
+base::Task<std::optional<scheduler::Move>> Rebalancing::nextMove(Round& round) {
+  const scheduler::Movers movers =
+      round.selection.all ? scheduler::Movers::all : scheduler::Movers::asking;
+  std::set<std::string> unwell, well;
   for (size_t attempt = 0; attempt < maxAttempts; attempt++) {
-    Candidates found = candidates(movers, stay);
+    Candidates found = candidates(round);
     for (scheduler::Movable& each : found.movables) each.healthy = !unwell.contains(each.id);
-    std::optional<scheduler::Move> move = parts_.scheduler.rebalance(found.movables, movers);
+    std::optional<scheduler::Move> move =
+        parts_.scheduler.rebalance(found.movables, movers, round.assumed);
     if (!move) break;
     const catalog::ContainerIndex::Entry* known = parts_.index.find(move->container).entry;
     const scheduler::Container* chosen = parts_.scheduler.container(move->container);
     if (!known || !chosen || !parts_.relocation.heldBack(*known).empty()) {
-      stay.insert(move->container);
+      round.stay.insert(move->container);
       continue;
     }
     // What records do not tell: whether all of its service are healthy.
@@ -123,40 +191,31 @@ base::Task<std::optional<Rebalancing::Moved>> Rebalancing::moveOne(scheduler::Mo
     }
     if (!allWell) continue;
 
-    known = parts_.index.find(move->container).entry;
-    std::optional<cluster::NodeId> fromId = cluster::NodeId::parse(move->from);
-    std::optional<cluster::NodeId> toId = cluster::NodeId::parse(move->to);
-    std::optional<cluster::Node> from = fromId ? parts_.locator.node(*fromId) : std::nullopt;
-    std::optional<cluster::Node> to = toId ? parts_.locator.node(*toId) : std::nullopt;
-    if (!known || !from || !to || !from->up || !to->up) {
-      stay.insert(move->container);
-      continue;
-    }
-    Unit alone{std::move(move->container)};
-    Moved moved =
-        co_await parts_.relocation.move(std::move(alone), std::move(*to), std::move(move->why));
-    if (moved.newId.empty()) failedUntil_[moved.id] = parts_.loop.now() + failedFor;
-    co_return std::optional<Moved>(std::move(moved));
+    const std::optional<cluster::Node> from = nodeOf(move->from), to = nodeOf(move->to);
+    if (parts_.index.find(move->container).entry && from && to && from->up && to->up)
+      co_return move;
+    round.stay.insert(move->container);
   }
   co_return std::nullopt;
 }
 
-// Those that may be moved, and what is of a service with one of them.
-Rebalancing::Candidates Rebalancing::candidates(scheduler::Movers movers,
-                                                const std::set<std::string>& stay) const {
+std::optional<cluster::Node> Rebalancing::nodeOf(const std::string& id) const {
+  const std::optional<cluster::NodeId> parsed = cluster::NodeId::parse(id);
+  return parsed ? parts_.locator.node(*parsed) : std::nullopt;
+}
+
+// Returns the containers that may move, and the other containers of their services.
+Rebalancing::Candidates Rebalancing::candidates(const Round& round) const {
   static const labels::Policy none;
   Candidates found;
   std::set<std::string> services, taken;
   auto take = [&](const catalog::ContainerIndex::Entry& known) {
     const auto& [id, entry] = known;
-    bool asks = catalog::findLabel(entry.labels, "io.drover.rebalance") != nullptr;
-    bool isMeant = asks || movers == scheduler::Movers::all;
-    if (!isMeant || entry.version == 0) return;
-    if (parts_.index.globals().contains(id) || stay.contains(id) || failedUntil_.contains(id))
-      return;
+    if (entry.version == 0 || !round.selection.includes(id, entry.labels)) return;
+    if (parts_.index.globals().contains(id) || round.stay.contains(id)) return;
     const scheduler::Container* container = parts_.scheduler.container(id);
     base::Result<std::unique_ptr<labels::Policy>> policy = parts_.relocation.policyOf(known, false);
-    if (!policy.ok() || !container || (asks && !policy.value()->rebalance)) return;
+    if (!policy.ok() || !container) return;
     services.insert(scheduler::serviceOf(*container));
     taken.insert(id);
     found.movables.push_back({id, policy.value().get()});

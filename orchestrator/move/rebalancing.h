@@ -1,9 +1,8 @@
 #pragma once
 
-// Moves containers when nodes are loaded unevenly (scheduler/rebalance.h says which): by itself
-// those with io.drover.rebalance=true, and on demand all that have nothing to lose. The living
-// member with the least id drives all moves, one after the other, so never two of one service at
-// once.
+// Moves containers when nodes are loaded unevenly; scheduler/rebalance.h decides which. Containers
+// labeled io.drover.rebalance=true move automatically, and others only on request. The leader makes
+// all moves, one at a time. Any node can plan a dry run.
 
 #include <cstdint>
 #include <map>
@@ -13,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "base/json.h"
 #include "catalog/container_index.h"
 #include "catalog/controller.h"
 #include "catalog/locator.h"
@@ -20,6 +20,7 @@
 #include "cluster/causality.h"
 #include "cluster/records.h"
 #include "orchestrator/move/container_move.h"
+#include "orchestrator/move/rebalance_selection.h"
 #include "orchestrator/move/relocation.h"
 #include "scheduler/rebalance.h"
 #include "scheduler/scheduler.h"
@@ -42,12 +43,17 @@ class Rebalancing {
   // either way.
   Rebalancing(Parts parts, base::milliseconds every);
 
-  // Moves until nothing is left to even, here or by way of the node that drives; the reply, of
-  // JSON, says what was moved and why. `upstream`, which must outlive the task, is set to that
-  // node's name for messages.
-  base::Task<base::HttpReply> run(std::string& upstream);
-  // The same as another node passes it on to us, who drive: the answer's body.
-  base::Task<std::string> runAll();
+  // Where the leader accepts a selection. Earlier releases do not have this route; on theirs they
+  // would ignore the selection and move every container.
+  static constexpr const char* leaderRoute = "/drover/v1/rebalance/selected";
+
+  // Has the leader move containers until the load is even. The response lists the moves.
+  // `upstream`, which must outlive the task, is set to the leader's name for error messages.
+  base::Task<base::HttpReply> run(RebalanceSelection selection, std::string& upstream);
+  // Does the same on the leader, and returns the body of the response.
+  base::Task<std::string> runHere(RebalanceSelection selection);
+  // Returns the JSON of a dry run, which assumes that each move succeeds.
+  base::Task<std::string> plan(RebalanceSelection selection);
 
  private:
   using Moved = Relocation::Moved;
@@ -58,10 +64,19 @@ class Rebalancing {
     std::vector<scheduler::Movable> movables;
   };
 
+  // The state of one rebalance or dry run.
+  struct Round {
+    RebalanceSelection selection;
+    std::set<std::string> stay = {};            // containers that are no longer considered
+    std::vector<scheduler::Move> assumed = {};  // the moves that a dry run has planned
+  };
+
   base::Task<> reconcile();
-  base::Task<std::vector<Moved>> evenOut(scheduler::Movers movers);
-  base::Task<std::optional<Moved>> moveOne(scheduler::Movers movers);
-  Candidates candidates(scheduler::Movers movers, const std::set<std::string>& stay) const;
+  base::Task<std::vector<Moved>> evenOut(RebalanceSelection selection, bool isRequested);
+  base::Task<std::optional<scheduler::Move>> nextMove(Round& round);
+  Candidates candidates(const Round& round) const;
+  void writeSkipped(base::JsonWriter& json, const RebalanceSelection& selection) const;
+  std::optional<cluster::Node> nodeOf(const std::string& id) const;
   base::Task<bool> isWell(std::string container);
 
   Parts parts_;

@@ -156,8 +156,16 @@ base::Task<> SystemCalls::pruneBuilds(Exchange& exchange, RouteMatch match) {
   return parts_.all.prune(exchange, match, "build");
 }
 
-base::Task<> SystemCalls::rebalance(Exchange& exchange, RouteMatch) {
-  base::HttpReply reply = co_await parts_.rebalancing.run(exchange.upstream);
+base::Task<> SystemCalls::rebalance(Exchange& exchange, RouteMatch match) {
+  const docker::Query query = docker::parseQuery(match.query);
+  orchestrator::RebalanceSelection selection = orchestrator::parseRebalanceSelection(query);
+  base::HttpReply reply;
+  if (query.has("dry-run")) {
+    reply.status = 200;
+    reply.body = co_await parts_.rebalancing.plan(std::move(selection));
+  } else {
+    reply = co_await parts_.rebalancing.run(std::move(selection), exchange.upstream);
+  }
   co_await sendJson(exchange, reply.status, parts_.local.commonHeaders(), reply.body);
 }
 

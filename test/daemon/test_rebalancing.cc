@@ -39,8 +39,8 @@ struct RebalancedPair {
       names.emplace(base::text(each, "Name"));
     return names;
   }
-  std::string rebalance(Host& host) {
-    base::HttpReply reply = host.ask("POST", "/drover/rebalance");
+  std::string rebalance(Host& host, const std::string& query = "?all=1") {
+    base::HttpReply reply = host.ask("POST", "/drover/rebalance" + query);
     cr_assert_eq(reply.status, 200, "%s", reply.body.c_str());
     return reply.body;
   }
@@ -66,6 +66,46 @@ Test(rebalancing, moves_half_to_the_empty_node_and_keeps_their_names) {
     for (const LivingContainers::One& container : each->all) found.insert(container.name);
   }
   cr_expect_eq(found, names);
+}
+
+Test(rebalancing, only_labeled_containers_move_unless_all_are_requested) {
+  RebalancedPair world;
+  for (const char* each : {"a", "b", "c"}) world.run(each);
+  world.run("labeled", labelled("io.drover.rebalance", "true"));
+  const std::set<std::string> labeled = {"labeled"};
+  // One of the two is not the leader, and forwards the request.
+  cr_expect_eq(world.namesIn(world.rebalance(world.hosts.two(), ""), "Moved"), labeled);
+  for (Host* each : {&world.hosts.one(), &world.hosts.two()})
+    cr_expect_eq(world.rebalance(*each, ""), R"({"Moved":[],"Failed":[]})");
+  cr_expect_eq(world.one.all.size(), 3);
+}
+
+Test(rebalancing, a_dry_run_changes_nothing_and_plans_the_moves_that_follow) {
+  RebalancedPair world;
+  for (const char* each : {"a", "b", "c", "d", "e"}) world.run(each);
+  world.run("loopback", R"("HostConfig":{"PortBindings":)"
+                        R"({"80/tcp":[{"HostIp":"::1","HostPort":"80"}]}})");
+  const std::string plan = world.hosts.two().get("/drover/rebalance?all=1");
+  cr_expect_eq(world.rebalance(world.hosts.two(), "?all=1&dry-run"), plan);
+  cr_expect(world.two.all.empty());
+  cr_expect_eq(world.namesIn(plan, "Planned").size(), 3, "%s", plan.c_str());
+  cr_expect_eq(world.namesIn(plan, "Skipped"), std::set<std::string>{"loopback"});
+  cr_expect(holds(plan, "loopback address") && holds(plan, R"("Labeled":false)"));
+  cr_expect_eq(world.namesIn(world.rebalance(world.hosts.one()), "Moved"),
+               world.namesIn(plan, "Planned"));
+}
+
+Test(rebalancing, only_the_confirmed_containers_move) {
+  RebalancedPair world;
+  for (const char* each : {"a", "b", "c", "d"}) world.run(each);
+  for (Host* each : {&world.hosts.one(), &world.hosts.two()}) {
+    cr_expect_eq(world.rebalance(*each, "?all=1&containers="), R"({"Moved":[],"Failed":[]})");
+    expectRefused(each->ask("POST", "/drover/rebalance?all=1&containers=c"), 400,
+                  "full container IDs");
+  }
+  const std::string query = "?all=1&containers=" + world.one.named("c")->id;
+  cr_expect_eq(world.namesIn(world.rebalance(world.hosts.two(), query), "Moved"),
+               std::set<std::string>{"c"});
 }
 
 Test(rebalancing, an_even_load_is_left_as_it_is_whoever_is_asked) {

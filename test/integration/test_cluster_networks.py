@@ -405,7 +405,7 @@ def test_a_container_that_moves_is_found_where_it_went(cluster):
     finally:
         for other in (two, three):
             one.docker("node", "update", "--availability", "active", other.name)
-    told = two.api.post("/drover/rebalance", timeout=120).json()
+    told = two.api.post("/drover/rebalance?all=1", timeout=120).json()
     moved = [each["Name"] for each in told["Moved"]]
     assert len(moved) >= 2 and "fixed" not in moved and not told["Failed"], told
     for name in moved:

@@ -239,7 +239,7 @@ def test_on_demand_what_has_nothing_to_lose_moves(cluster):
         crowd(name, **options)
     wait_until(lambda: len(three.containers()) == len(plain) + len(stays), what="known")
     time.sleep(1)
-    answer = three.api.post("/drover/rebalance", timeout=120)
+    answer = three.api.post("/drover/rebalance?all=1", timeout=120)
     assert answer.status == 200, answer.body
     told = answer.json()
     assert not told["Failed"], told
@@ -253,7 +253,7 @@ def test_on_demand_what_has_nothing_to_lose_moves(cluster):
         assert one.direct.get(f"/containers/{each['OldId']}/json").status == 404
     assert {name for name, node in on.items() if node is one} == set(stays)
     assert {node.name for node in on.values()} == {node.name for node in cluster}
-    again = two.api.post("/drover/rebalance", timeout=60).json()
+    again = two.api.post("/drover/rebalance?all=1", timeout=60).json()
     assert again == {"Moved": [], "Failed": []}
 
 
@@ -274,7 +274,7 @@ def test_what_does_not_become_healthy_is_undone(cluster):
     wait_until(lambda: len(two.containers()) == 3, what="known")
     time.sleep(1)
     with Watch(cluster, healthy) as watch:
-        told = two.api.post("/drover/rebalance", timeout=120).json()
+        told = two.api.post("/drover/rebalance?all=1", timeout=120).json()
     assert watch.least >= 3
     assert not told["Moved"] and len(told["Failed"]) == 3, told
     assert all("is not healthy" in each["Reason"] for each in told["Failed"]), told
@@ -290,4 +290,4 @@ def test_what_does_not_become_healthy_is_undone(cluster):
             one.direct.docker("exec", name, "touch", "/made")
     wait_until(lambda: healthy(one.direct.get("/containers/json").json()) == 2, what="two healthy")
     time.sleep(1)
-    assert two.api.post("/drover/rebalance", timeout=120).json() == {"Moved": [], "Failed": []}
+    assert two.api.post("/drover/rebalance?all=1", timeout=120).json() == {"Moved": [], "Failed": []}
