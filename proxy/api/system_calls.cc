@@ -19,6 +19,25 @@
 #include "scheduler/placement_answers.h"
 
 namespace proxy {
+namespace {
+
+// Ends in a later turn of the loop, when all modules know of the change.
+base::Task<> afterChange(base::Loop& loop, base::Event& changed) {
+  co_await changed.wait();
+  co_await loop.nextTurn();
+}
+
+base::Task<> runToEnd(base::Task<> task, bool& hasEnded) {
+  co_await task;
+  hasEnded = true;
+}
+
+}  // namespace
+
+SystemCalls::SystemCalls(Parts parts) : parts_(parts) {
+  const auto fire = [this](const auto&...) { membershipChanged_.fire(); };
+  parts_.feed.onMembership({fire, fire});
+}
 
 base::Task<> SystemCalls::ping(Exchange& exchange, RouteMatch match) {
   std::optional<catalog::ApiVersions::Range> shared = parts_.apiVersions.shared();
@@ -118,6 +137,31 @@ base::Task<> SystemCalls::version(Exchange& exchange, RouteMatch match) {
 }
 
 base::Task<> SystemCalls::events(Exchange& exchange, RouteMatch match) {
+  return untilMembershipChanges(exchange, clusterEvents(exchange, match));
+}
+
+base::Task<> SystemCalls::hostEvents(Exchange& exchange, RouteMatch match) {
+  return untilMembershipChanges(exchange, parts_.local.passThrough(exchange, match));
+}
+
+// When this host joins or leaves a cluster, a client's view of it is out of date. The stream then
+// breaks off as it does when an engine restarts, so that the client lists and subscribes again.
+base::Task<> SystemCalls::untilMembershipChanges(Exchange& exchange, base::Task<> stream) {
+  std::exception_ptr failure;
+  bool hasEnded = false;
+  base::Scope tasks([&failure](std::exception_ptr thrown) { failure = std::move(thrown); });
+  tasks.spawn(afterChange(parts_.loop, membershipChanged_));
+  tasks.spawn(runToEnd(std::move(stream), hasEnded));
+  if (!hasEnded && !failure) co_await tasks.taskEnded().wait();
+  if (failure) std::rethrow_exception(failure);
+  if (hasEnded) co_return;
+  tasks.cancelAll();
+  exchange.keepAlive = false;
+  if (exchange.status == 0)
+    throw base::ApiError(503, "this host has just joined or left a cluster; repeat the request");
+}
+
+base::Task<> SystemCalls::clusterEvents(Exchange& exchange, RouteMatch match) {
   if (std::string why = parts_.apiVersions.whyNotServed(match.version); !why.empty())
     throw base::ApiError(400, why);
   // A query that we cannot read goes to all as it is: they refuse it, or understand more than we

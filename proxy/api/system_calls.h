@@ -34,7 +34,7 @@ class SystemCalls {
     AllNodes& all;
     catalog::ApiVersions& apiVersions;
   };
-  explicit SystemCalls(Parts parts) : parts_(parts) {}
+  explicit SystemCalls(Parts parts);
 
   // GET and HEAD /_ping
   base::Task<> ping(Exchange& exchange, RouteMatch match);
@@ -44,6 +44,8 @@ class SystemCalls {
   base::Task<> version(Exchange& exchange, RouteMatch match);
   // GET /events
   base::Task<> events(Exchange& exchange, RouteMatch match);
+  // GET /events of this host's engine, outside a cluster or for another node
+  base::Task<> hostEvents(Exchange& exchange, RouteMatch match);
   // GET /system/df
   base::Task<> diskUsage(Exchange& exchange, RouteMatch match);
   // POST /build/prune
@@ -52,10 +54,13 @@ class SystemCalls {
   base::Task<> rebalance(Exchange& exchange, RouteMatch match);
 
  private:
+  base::Task<> clusterEvents(Exchange& exchange, RouteMatch match);
+  base::Task<> untilMembershipChanges(Exchange& exchange, base::Task<> stream);
   std::vector<NodeFacts> nodeFacts() const;
   ImageCounts imageCounts(const std::vector<catalog::NodeAnswer>& answers) const;
 
   Parts parts_;
+  base::Event membershipChanged_;
 };
 
 }  // namespace proxy
