@@ -1,6 +1,7 @@
 #include "monitoring/module.h"
 
 #include "monitoring/gauges.h"
+#include "overlay/shown_networks.h"
 
 namespace monitoring {
 namespace {
@@ -8,6 +9,11 @@ namespace {
 void recordEvent(Module& module, std::string_view json) {
   if (std::optional<StoredEvent> event = toStoredEvent(json, ownNode(module.c.nodes).name))
     module.history->add(std::move(*event));
+}
+
+void recordEngineEvent(Module& module, std::string_view json) {
+  const overlay::Module& overlay = module.networks;
+  recordEvent(module, shownEvents(std::string(json), overlay.networks, overlay.hostNetworks));
 }
 
 // Every node reports the events of services and nodes, so only the leader records them. The
@@ -41,9 +47,11 @@ void logTaskFailure(base::Log& log, const std::exception_ptr& failure) {
 
 }  // namespace
 
-Module::Module(catalog::Context& context, ingress::Module& ingress, services::Module& services,
-               const HistorySettings& historySettings, const std::string& stateDir)
+Module::Module(catalog::Context& context, overlay::Module& overlay, ingress::Module& ingress,
+               services::Module& services, const HistorySettings& historySettings,
+               const std::string& stateDir)
     : c(context),
+      networks(overlay),
       serviceEvents(services.events),
       settings(historySettings),
       historyPath(stateDir + "/history.db"),
@@ -68,7 +76,7 @@ void Module::start() {
   watch.follow(c.state);
   if (settings.history) {
     history.emplace(c.loop, c.log, historyPath, settings.historyMaxBytes);
-    c.state.listen({{}, [this](std::string_view event) { recordEvent(*this, event); }, {}});
+    c.state.listen({{}, [this](std::string_view event) { recordEngineEvent(*this, event); }, {}});
     tasks.spawn(recordServiceEvents(*this));
     // The history names the containers of the environment that the node was moved from.
     c.whole.feed.onNodes([this, last = std::string()]() mutable {

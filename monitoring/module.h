@@ -15,8 +15,9 @@
 namespace monitoring {
 
 struct Module {
-  Module(catalog::Context& context, ingress::Module& ingress, services::Module& services,
-         const HistorySettings& historySettings, const std::string& stateDir);
+  Module(catalog::Context& context, overlay::Module& overlay, ingress::Module& ingress,
+         services::Module& services, const HistorySettings& historySettings,
+         const std::string& stateDir);
 
   // Starts sampling and the history. Until then the module does no I/O, which keeps tests on a
   // virtual clock deterministic.
@@ -27,6 +28,7 @@ struct Module {
   const Sample& latest() const { return sample; }
 
   catalog::Context& c;
+  const overlay::Module& networks;
   services::ServiceEvents& serviceEvents;
   const HistorySettings settings;
   const std::string historyPath;

@@ -26,6 +26,7 @@ Module::Module(catalog::Context& c, const NetworkSettings& settings,
                const cluster::AgentOptions& node, const Kernel& kernel)
     : isOn(settings.spanningNetworks),
       networks(c.store),
+      hostNetworks(c.nodes, c.records, networks),
       addresses({c, c.causality, c.index, networks}),
       dataPath({c, c.records, c.index, networks, settings, node.stateDir, node.gossipPort, kernel,
                 [this] { return addresses.beingMade(); }, [this] { return sandboxes.all(); },
@@ -36,12 +37,13 @@ Module::Module(catalog::Context& c, const NetworkSettings& settings,
                    dns->sandboxesChanged();
                  },
                  isOn}),
-      localNetworks({c, c.local, c.nodeClient, networks, addresses, dataPath,
+      localNetworks({c, c.local, c.nodeClient, c.index, networks, hostNetworks, addresses, dataPath,
                      [this] { return dns->fallbackServers(); },
                      [&c] { return c.publisher.published(); }}),
       service({c, c.nodeClient, c.claims, c.store, c.objects, networks, localNetworks, dataPath,
                settings, [&c] { return c.agent.config().options; }}) {
   networks.follow(c.feed);
+  hostNetworks.follow(c.feed);
   addresses.follow(c.feed);
   sandboxes.follow(c.feed);
   dataPath.follow(c.feed);

@@ -9,6 +9,7 @@
 #include "catalog/context.h"
 #include "overlay/datapath/container_sandboxes.h"
 #include "overlay/datapath/data_path.h"
+#include "overlay/host_networks.h"
 #include "overlay/network_addresses.h"
 #include "overlay/network_parts.h"
 #include "overlay/network_service.h"
@@ -33,6 +34,7 @@ struct Module {
   const bool isOn;              // networks and published ports span nodes
   ContainerDns* dns = nullptr;  // set by dns::Module before the node enters a cluster
   NetworkDirectory networks;
+  HostNetworks hostNetworks;
   NetworkAddresses addresses;
   DataPath dataPath;
   ContainerSandboxes sandboxes;

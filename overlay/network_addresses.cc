@@ -42,7 +42,13 @@ void NetworkAddresses::follow(catalog::RecordFeed& feed) {
 }
 
 base::Task<base::Result<uint64_t>> NetworkAddresses::takeAny(std::string id,
-                                                             std::vector<std::string> wanted) {
+                                                             std::vector<std::string> wanted,
+                                                             std::optional<Address> inherited) {
+  const Network* known = parts_.directory.find(id);
+  if (known && inherited && known->ownerOf(*inherited) == parts_.nodes.self()) {
+    hold(*known, *inherited);
+    co_return known->pools.front().subnet.placeOf(*inherited);
+  }
   for (const std::string& text : wanted) {
     const Network* network = parts_.directory.find(id);
     std::optional<Address> address = Address::parse(text);

@@ -45,7 +45,9 @@ class NetworkAddresses {
   base::Task<base::Status> takeBeside(std::string network, Address v4, Address v6,
                                       std::string replaced);
   // The same of the first of `wanted` that is free, else of any: its place in the subnets.
-  base::Task<base::Result<uint64_t>> takeAny(std::string network, std::vector<std::string> wanted);
+  // `inherited` comes first, although the container of this node that is being recreated has it.
+  base::Task<base::Result<uint64_t>> takeAny(std::string network, std::vector<std::string> wanted,
+                                             std::optional<Address> inherited);
   // The address at such a place, in another subnet of the network.
   void hold(const Network& network, const Address& address);
   // {"network":<id or name>,"address":...}: notes for another node that one of its containers has

@@ -13,6 +13,7 @@
 #include "overlay/model/allocation.h"
 #include "overlay/model/endpoint_config.h"
 #include "overlay/model/engine_part.h"
+#include "overlay/model/recreation.h"
 #include "overlay/model/service_address.h"
 
 namespace overlay {
@@ -169,6 +170,10 @@ base::Task<base::Status> NetworkParts::takeBlock(std::string id) {
   co_return base::Status();
 }
 
+const Network* NetworkParts::find(std::string_view reference) const {
+  return parts_.hostNetworks.isOnThisNode(reference) ? nullptr : parts_.directory.find(reference);
+}
+
 bool NetworkParts::concern(const docker::CreateRequest& request) const {
   if (parts_.directory.all().empty()) return false;
   std::vector<std::string> names = request.networks();
@@ -179,7 +184,7 @@ bool NetworkParts::concern(const docker::CreateRequest& request) const {
 bool NetworkParts::sharesAddress(const docker::CreateRequest& request,
                                  const catalog::ContainerFacts& other) const {
   for (const auto& [name, endpoint] : request.endpoints()) {
-    const Network* network = parts_.directory.find(name);
+    const Network* network = find(name);
     const AskedAddresses asked = askedAddresses(endpoint);
     for (const catalog::Endpoint& each : other.endpoints) {
       bool isSame = (asked.v4 && asked.v4 == Address::parse(each.address)) ||
@@ -195,8 +200,8 @@ docker::CreateRequest::Endpoints NetworkParts::endpointsOf(
     const docker::CreateRequest& request) const {
   docker::CreateRequest::Endpoints endpoints = request.endpoints();
   std::string mode = request.networkMode();
-  const Network* main = parts_.directory.find(mode);
-  auto isMain = [&](const auto& each) { return parts_.directory.find(each.first) == main; };
+  const Network* main = find(mode);
+  auto isMain = [&](const auto& each) { return find(each.first) == main; };
   if (main && std::none_of(endpoints.begin(), endpoints.end(), isMain))
     endpoints.emplace_back(mode, "{}");
   return endpoints;
@@ -206,30 +211,33 @@ void NetworkParts::keepLinks(docker::CreateRequest& request) const {
   std::vector<std::string> links = request.links();
   docker::CreateRequest::Endpoints endpoints = endpointsOf(request);
   auto ours = std::find_if(endpoints.begin(), endpoints.end(),
-                           [this](const auto& each) { return parts_.directory.find(each.first); });
+                           [this](const auto& each) { return find(each.first); });
   if (links.empty() || ours == endpoints.end()) return;
   ours->second = docker::withKeptLinks(ours->second, links);
   request.setEndpoints(endpoints);
   request.dropLinks();
 }
 
-base::Task<base::Status> NetworkParts::prepare(docker::CreateRequest& request,
+base::Task<base::Status> NetworkParts::prepare(docker::CreateRequest& request, std::string name,
                                                std::vector<std::string> wanted,
                                                std::string replaced) {
-  docker::CreateRequest::Endpoints endpoints = endpointsOf(request);
-  const Network* main = parts_.directory.find(request.networkMode());
   base::Status refusal;
+  if (std::ranges::none_of(request.networks(), [this](const auto& each) { return find(each); }))
+    co_return refusal;
+  const std::string inherited = co_await networksOfPredecessor(std::move(name));
+  docker::CreateRequest::Endpoints endpoints = endpointsOf(request);
+  const Network* main = find(request.networkMode());
   if (main) request.setNetworkMode(main->name);
-  for (auto& [name, endpoint] : endpoints) {
-    const Network* network = parts_.directory.find(name);
+  for (auto& [reference, endpoint] : endpoints) {
+    const Network* network = find(reference);
     if (!network) continue;
-    name = network->name;
+    reference = network->name;
     // Which the client has chosen for the container.
     std::string mac = network == main ? request.macAddress() : std::string();
     if (!mac.empty() && takesMacs()) endpoint = docker::withMac(endpoint, mac);
-    std::vector<std::string> ours;
-    if (network == main || !main) ours = std::exchange(wanted, {});
-    refusal = co_await prepare(network->id, endpoint, std::move(ours), replaced);
+    AddressHints hints{.replaced = replaced, .inherited = inherited};
+    if (network == main || !main) hints.wanted = std::exchange(wanted, {});
+    refusal = co_await prepare(network->id, endpoint, std::move(hints));
     if (!refusal.ok()) co_return refusal;
   }
   takeNames(request, endpoints);
@@ -253,13 +261,13 @@ void NetworkParts::takeNames(docker::CreateRequest& request,
   if (!others || !std::all_of(others->begin(), others->end(), isOtherHost)) return;
   std::vector<Address> reached;
   for (const std::string& each : request.networks()) {
-    const Network* network = parts_.directory.find(each);
+    const Network* network = find(each);
     reached.push_back(network ? serviceAddressOf(*network) : serviceAddress);
   }
   auto common = std::find(reached.begin(), reached.end(), serviceAddress);
   bool hasWayOut = reached.empty() || common != reached.end();
   for (auto& [name, endpoint] : endpoints) {
-    if (parts_.directory.find(name)) endpoint = docker::withKeptNameServers(endpoint, asked);
+    if (find(name)) endpoint = docker::withKeptNameServers(endpoint, asked);
   }
   std::vector<std::string> servers{(hasWayOut ? serviceAddress : reached.front()).text()};
   if (hasWayOut) servers.insert(servers.end(), others->begin(), others->end());
@@ -271,13 +279,21 @@ void NetworkParts::takeNames(docker::CreateRequest& request,
 }
 
 base::Task<base::Status> NetworkParts::prepare(std::string id, std::string& endpoint,
-                                               std::vector<std::string> wanted,
-                                               std::string replaced) {
+                                               AddressHints hints) {
   base::Status refusal = co_await make(id);
-  if (refusal.ok())
-    refusal = co_await address(std::move(id), endpoint, std::move(wanted), std::move(replaced));
+  if (refusal.ok()) refusal = co_await address(std::move(id), endpoint, std::move(hints));
   if (parts_.nameServers()) endpoint = docker::withKeptAliases(endpoint);
   co_return refusal;
+}
+
+base::Task<std::string> NetworkParts::networksOfPredecessor(std::string name) const {
+  std::string predecessor;
+  for (const auto& [id, entry] : parts_.index.of(parts_.nodes.self())) {
+    if (recreates(name, entry->first, entry->second)) predecessor = entry->first;
+  }
+  if (predecessor.empty()) co_return std::string();
+  Joined joined = co_await joinedBy(std::move(predecessor));
+  co_return std::move(joined.networks);
 }
 
 base::Task<base::Status> NetworkParts::join(std::string id, std::string container,
@@ -290,10 +306,10 @@ base::Task<base::Status> NetworkParts::join(std::string id, std::string containe
   const bool replaces = network && network->scope == "swarm" && !joined.isRunning && endpoints &&
                         !endpoints->find(network->name).empty();
   const std::string name = replaces ? network->name : "";
-  std::vector<std::string> any;
-  std::string replaced = replaces ? joined.id : "";
-  base::Status refusal =
-      co_await prepare(std::move(id), endpoint, std::move(any), std::move(replaced));
+  AddressHints hints{.replaced = replaces ? joined.id : ""};
+  // Before API 1.44, Compose connects a container to its networks after the create.
+  if (!joined.isRunning) hints.inherited = co_await networksOfPredecessor(joined.name);
+  base::Status refusal = co_await prepare(std::move(id), endpoint, std::move(hints));
   if (refusal.ok() && replaces) refusal = co_await disconnect(name, joined.id);
   if (!refusal.ok()) co_return refusal;
   parts_.dataPath.changed();
@@ -333,14 +349,17 @@ base::Task<NetworkParts::Joined> NetworkParts::joinedBy(std::string container) c
   std::optional<docker::JsonObject> settings =
       docker::JsonObject::parse(json->find("NetworkSettings"));
   std::optional<docker::JsonObject> state = docker::JsonObject::parse(json->find("State"));
+  std::string_view name = docker::insideQuotes(json->find("Name")).value_or("");
+  if (name.starts_with('/')) name.remove_prefix(1);
   co_return Joined{std::string(docker::insideQuotes(json->find("Id")).value_or("")),
                    std::string(settings ? settings->find("Networks") : ""),
-                   state && state->find("Running") == "true"};
+                   state && state->find("Running") == "true", std::string(name)};
 }
 
 base::Task<base::Status> NetworkParts::address(std::string id, std::string& endpoint,
-                                               std::vector<std::string> wanted,
-                                               std::string replaced) {
+                                               AddressHints hints) {
+  const std::vector<std::string>& wanted = hints.wanted;
+  const std::string& replaced = hints.replaced;
   AskedAddresses asked = askedAddresses(endpoint);
   base::Status refusal;
   if (asked.isWrong) co_return refusal;  // for the engine to refuse
@@ -359,7 +378,10 @@ base::Task<base::Status> NetworkParts::address(std::string id, std::string& endp
     endpoint = docker::withDrawnV6(endpoint, v4->text(), v6->text());
   }
   if (!v4) {
-    base::Result<uint64_t> place = co_await parts_.addresses.takeAny(id, wanted);
+    const std::optional<docker::JsonObject> before = docker::JsonObject::parse(hints.inherited);
+    std::optional<Address> inherited;
+    if (before && known) inherited = inheritedAddress(before->find(known->name), wanted);
+    base::Result<uint64_t> place = co_await parts_.addresses.takeAny(id, wanted, inherited);
     const Network* network = parts_.directory.find(id);
     if (!place.ok() || !network) co_return base::Status{409, place.why()};
     const Pool* pool = network->pool(128);

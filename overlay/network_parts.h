@@ -17,6 +17,7 @@
 #include "docker/create_request.h"
 #include "docker/local_engine.h"
 #include "overlay/datapath/data_path.h"
+#include "overlay/host_networks.h"
 #include "overlay/model/network_directory.h"
 #include "overlay/network_addresses.h"
 
@@ -27,7 +28,9 @@ class NetworkParts {
   struct Parts : catalog::Runtime {
     const docker::LocalEngine& engine;
     catalog::NodeClient nodeClient;
+    const catalog::ContainerIndex& index;
     NetworkDirectory& directory;
+    const HostNetworks& hostNetworks;
     NetworkAddresses& addresses;
     DataPath& dataPath;
     // Which name servers containers may ask when droverd is away; nothing if it does not serve
@@ -40,6 +43,9 @@ class NetworkParts {
   explicit NetworkParts(Parts parts);
 
   const NetworkDirectory& directory() const { return parts_.directory; }
+  // Returns the overlay network that a container of this node means, or nullptr. The name of a
+  // single-host network that the node had before it joined continues to mean that network.
+  const Network* find(std::string_view reference) const;
   // Whether a container that is made so is to be on one of the cluster's networks.
   bool concern(const docker::CreateRequest& request) const;
   // Whether the request asks for a fixed address that `other` has on a network of the cluster.
@@ -55,9 +61,9 @@ class NetworkParts {
   // here; `request` is changed so that it gets an address of the cluster's on each: on its first
   // network the first of `wanted` that is free, if there are any. One that the request asks for is
   // its own also if `replaced` has it, a container whose node is lost. Names are ours to answer
-  // then.
-  base::Task<base::Status> prepare(docker::CreateRequest& request, std::vector<std::string> wanted,
-                                   std::string replaced);
+  // then. The container's `name` shows whether Compose recreates one (model/recreation.h).
+  base::Task<base::Status> prepare(docker::CreateRequest& request, std::string name,
+                                   std::vector<std::string> wanted, std::string replaced);
   // That container is made. When this returns it may start: it can send at once, and other hosts
   // know where the answers go.
   base::Task<> made();
@@ -71,20 +77,26 @@ class NetworkParts {
 
  private:
   docker::CreateRequest::Endpoints endpointsOf(const docker::CreateRequest& request) const;
-  base::Task<base::Status> prepare(std::string id, std::string& endpoint,
-                                   std::vector<std::string> wanted, std::string replaced);
+  // What decides the address of an endpoint that specifies none, and which ones it may specify.
+  struct AddressHints {
+    std::vector<std::string> wanted = {};
+    std::string replaced = {};
+    std::string inherited = {};  // NetworkSettings.Networks of the container that it recreates
+  };
+  base::Task<base::Status> prepare(std::string id, std::string& endpoint, AddressHints hints);
+  base::Task<std::string> networksOfPredecessor(std::string name) const;
   struct Joined {
     std::string id;        // of the container; empty if there is none
     std::string networks;  // NetworkSettings.Networks, JSON
     bool isRunning = false;
+    std::string name = {};
   };
   base::Task<base::Status> disconnect(std::string name, std::string container) const;
   base::Task<Joined> joinedBy(std::string container) const;
   void takeNames(docker::CreateRequest& request, docker::CreateRequest::Endpoints& endpoints) const;
   base::Task<base::Status> makePart(std::string id);
   base::Task<base::Status> takeBlock(std::string id);
-  base::Task<base::Status> address(std::string id, std::string& endpoint,
-                                   std::vector<std::string> wanted, std::string replaced);
+  base::Task<base::Status> address(std::string id, std::string& endpoint, AddressHints hints);
   base::Task<> tidy();
   base::Task<> tidy(Network network);
   base::Task<> removeLeft(Network network);

@@ -17,17 +17,25 @@ const Network* named(const NetworkDirectory& networks, std::string_view name) {
 }
 
 // Nothing if it is to be left out.
-std::optional<std::string> shownEvent(std::string_view line, const NetworkDirectory& networks) {
+std::optional<std::string> shownEvent(std::string_view line, const NetworkDirectory& networks,
+                                      const HostNetworks& hostNetworks) {
   std::string same = std::string(line) + "\n";
   std::optional<docker::JsonObject> event = docker::JsonObject::parse(line);
   if (!event || event->find("Type") != "\"network\"") return same;
   std::optional<docker::JsonObject> actor = docker::JsonObject::parse(event->find("Actor"));
   const rapidjson::Document json = base::parseJson(actor ? actor->find("Attributes") : "");
-  const Network* network = networks.findLately(base::text(json, "name"));
-  if (!network) return same;
   std::string_view action = event->find("Action");
-  bool isOfPart = action == "\"create\"" || action == "\"destroy\"" || action == "\"remove\"";
-  if (isOfPart && base::text(json, "node.id") != network->maker.text()) return std::nullopt;
+  // A single-host network may reuse the name of a removed one before it has a record.
+  std::chrono::nanoseconds createdAt{0};
+  if (action == "\"create\"")
+    createdAt = std::chrono::nanoseconds(base::number(base::parseJson(line), "timeNano"));
+  const Network* network = networks.findLately(base::text(json, "name"), createdAt);
+  if (!network) return same;
+  const std::string_view id = docker::insideQuotes(actor->find("ID")).value_or("");
+  const bool isOfPart = !networks.knowsId(id) && !hostNetworks.knows(id);
+  if (!isOfPart) return same;
+  if (action == "\"create\"" || action == "\"destroy\"" || action == "\"remove\"")
+    return std::nullopt;
   actor->set("ID", docker::jsonString(network->id));
   event->set("Actor", actor->text());
   return event->text() + "\n";
@@ -81,14 +89,15 @@ void showNetworkIds(std::string& entry, const NetworkDirectory& networks) {
   }
 }
 
-std::string shownEvents(std::string lines, const NetworkDirectory& networks) {
+std::string shownEvents(std::string lines, const NetworkDirectory& networks,
+                        const HostNetworks& hostNetworks) {
   bool mayHave = lines.find("\"Type\":\"network\"") != lines.npos;
   if (!mayHave) return lines;
   std::string shown;
   for (size_t at = 0; at < lines.size();) {
     size_t end = std::min(lines.find('\n', at), lines.size());
     std::optional<std::string> event =
-        shownEvent(std::string_view(lines).substr(at, end - at), networks);
+        shownEvent(std::string_view(lines).substr(at, end - at), networks, hostNetworks);
     if (event) shown.append(*event);
     at = end + 1;
   }

@@ -6,6 +6,7 @@
 
 #include <string>
 
+#include "overlay/host_networks.h"
 #include "overlay/model/network_directory.h"
 
 namespace overlay {
@@ -16,8 +17,9 @@ std::string shownInspection(std::string inspection, const NetworkDirectory& netw
 // An entry of GET /containers/json; its length stays.
 void showNetworkIds(std::string& entry, const NetworkDirectory& networks);
 
-// Whole lines of GET /events, each with its node. That a network was made or removed is told once,
-// though each node has a part of it.
-std::string shownEvents(std::string lines, const NetworkDirectory& networks);
+// Whole lines of GET /events, each with its node. The creation and the removal of an engine's part
+// of a network are omitted.
+std::string shownEvents(std::string lines, const NetworkDirectory& networks,
+                        const HostNetworks& hostNetworks);
 
 }  // namespace overlay

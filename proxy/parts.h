@@ -96,8 +96,8 @@ struct Parts : Foundation {
   storage::Module storage{context,          scheduler,        volumes,
                           orchestrator,     services,         hooks,
                           options.settings, options.settings, options.agent.stateDir};
-  monitoring::Module monitoring{context, ingress, services, options.settings,
-                                options.agent.stateDir};
+  monitoring::Module monitoring{context,  overlay,          ingress,
+                                services, options.settings, options.agent.stateDir};
   providers::Module providers{context, services, hooks, options.settings};
   pools::Module pools{context, scheduler,  orchestrator, services,
                       storage, monitoring, providers,    options.settings};

@@ -179,7 +179,7 @@ base::Task<base::HttpReply> LocalCreate::byEngine(const CreateOrder& order, Engi
   }
   if (networks_.concern(asked.request)) {
     base::Status refusal = co_await networks_.prepare(
-        asked.request, order.asked.policy.requestedIps, order.asked.policy.replaces);
+        asked.request, order.name, order.asked.policy.requestedIps, order.asked.policy.replaces);
     if (!refusal.ok()) co_return refused(refusal.code(), refusal.why());
     asked.body = asked.request.body();
   }

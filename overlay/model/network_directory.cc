@@ -4,6 +4,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/wall_clock.h"
+
 namespace overlay {
 namespace {
 
@@ -29,7 +31,7 @@ void NetworkDirectory::changed(const std::string& id, std::optional<Network> net
     for (const Listener& each : listeners_) each(now, false);
   } else if (before) {
     for (const Listener& each : listeners_) each(before.mapped(), true);
-    gone_.push_front(std::move(before.mapped()));
+    gone_.emplace_front(std::move(before.mapped()), base::wallTime());
     if (gone_.size() > keptGone) gone_.pop_back();
   }
 }
@@ -61,12 +63,19 @@ size_t NetworkDirectory::countOf(std::string_view name) const {
   return named == byName_.end() ? 0 : named->second.size();
 }
 
-const Network* NetworkDirectory::findLately(std::string_view name) const {
+const Network* NetworkDirectory::findLately(std::string_view name,
+                                            std::chrono::nanoseconds since) const {
   if (auto named = byName_.find(name); named != byName_.end())
     return &all_.find(named->second.begin()->second)->second;
-  auto gone = std::find_if(gone_.begin(), gone_.end(),
-                           [name](const Network& each) { return each.name == name; });
-  return gone == gone_.end() ? nullptr : &*gone;
+  auto gone = std::find_if(gone_.begin(), gone_.end(), [&](const auto& each) {
+    return each.first.name == name && each.second >= since;
+  });
+  return gone == gone_.end() ? nullptr : &gone->first;
+}
+
+bool NetworkDirectory::knowsId(std::string_view id) const {
+  return all_.contains(id) ||
+         std::ranges::any_of(gone_, [id](const auto& each) { return each.first.id == id; });
 }
 
 base::Task<base::Status> NetworkDirectory::edit(std::string id,

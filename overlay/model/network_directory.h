@@ -2,6 +2,7 @@
 
 // The networks of the cluster, as this node knows them.
 
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -39,7 +40,10 @@ class NetworkDirectory {
   // How many have this name: more than one if they were made on both sides of a split.
   size_t countOf(std::string_view name) const;
   // The same by name alone, also of one that was removed a moment ago: events of it come later.
-  const Network* findLately(std::string_view name) const;
+  // A network that was removed before `since`, a time of day, does not count.
+  const Network* findLately(std::string_view name, std::chrono::nanoseconds since = {}) const;
+  // Returns whether a network has this ID, or had it a moment ago.
+  bool knowsId(std::string_view id) const;
   using All = std::map<std::string, Network, std::less<>>;  // by id
   const All& all() const { return all_; }
 
@@ -55,7 +59,7 @@ class NetworkDirectory {
   All all_;
   using Named = std::set<std::pair<std::string, std::string>>;  // when each was made, and its id
   std::map<std::string, Named, std::less<>> byName_;
-  std::deque<Network> gone_;  // the last few
+  std::deque<std::pair<Network, std::chrono::nanoseconds>> gone_;  // the last few, and when
   std::vector<Listener> listeners_;
 };
 

@@ -263,9 +263,11 @@ ContainerListCalls::Body ContainerListCalls::merged(const std::string& target,
                                                                      parts_.nodes, each.node.id)));
   }
   const std::shared_ptr<const catalog::ShownImageIds> imageIds = parts_.locator.shownImageIds();
+  const overlay::ListedIds networkIds = parts_.hostNetworks.listedIds();
   auto kept = keptMerges_.find(target);
   if (down.empty() && kept != keptMerges_.end() && kept->second.parts == bodies &&
-      kept->second.images == plan.images && kept->second.shownImageIds == imageIds)
+      kept->second.images == plan.images && kept->second.shownImageIds == imageIds &&
+      kept->second.networkIds == networkIds)
     return kept->second.body;
 
   std::vector<catalog::NodeAnswer> answers;
@@ -280,6 +282,7 @@ ContainerListCalls::Body ContainerListCalls::merged(const std::string& target,
     std::string merged =
         withShownImageIds(mergeContainers(plan, sound, down, ports), "ImageID", *imageIds);
     merged = docker::withGivenPorts(docker::withGivenSockets(std::move(merged)));
+    merged = overlay::withListedNetworkIds(std::move(merged), networkIds);
     return docker::withoutProtectionMarks(std::move(merged));
   };
   auto isWrong = [&](const catalog::MergeError& wrong) {
@@ -291,7 +294,7 @@ ContainerListCalls::Body ContainerListCalls::merged(const std::string& target,
       std::make_shared<const std::string>(catalog::mergeSound(std::move(answers), merge, isWrong));
   if (!isWhole) return body;
   if (keptMerges_.size() >= maxKept) keptMerges_.clear();
-  keptMerges_[target] = {std::move(bodies), plan.images, imageIds, body};
+  keptMerges_[target] = {std::move(bodies), plan.images, imageIds, networkIds, body};
   return body;
 }
 

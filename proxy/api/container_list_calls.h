@@ -12,6 +12,7 @@
 
 #include "catalog/merge.h"
 #include "cluster/freshness.h"
+#include "overlay/host_networks.h"
 #include "proxy/api/api_context.h"
 #include "proxy/merge/merge_plan.h"
 
@@ -23,6 +24,7 @@ class ContainerListCalls {
   // `hasSharedPorts` published ports answer on every node.
   struct Parts : ApiContext {
     cluster::Freshness& freshness;
+    const overlay::HostNetworks& hostNetworks;
     bool hasSharedPorts;
   };
   explicit ContainerListCalls(Parts parts) : parts_(parts) {}
@@ -48,6 +50,7 @@ class ContainerListCalls {
     std::vector<Body> parts;
     std::optional<catalog::ImageIds> images;
     std::shared_ptr<const catalog::ShownImageIds> shownImageIds;
+    overlay::ListedIds networkIds;
     Body body;
   };
 

@@ -52,13 +52,14 @@ catalog::NodeAnswer nameOf(const cluster::Node& node) {
 
 EventStream::EventStream(base::Loop& loop, docker::Engine& engine, const cluster::Nodes& nodes,
                          const cluster::Records& records, const overlay::NetworkDirectory& networks,
-                         health::HealthEvents& health, services::ServiceEvents& services,
-                         base::Log& log)
+                         const overlay::HostNetworks& hostNetworks, health::HealthEvents& health,
+                         services::ServiceEvents& services, base::Log& log)
     : loop_(loop),
       engine_(engine),
       nodes_(nodes),
       records_(records),
       networks_(networks),
+      hostNetworks_(hostNetworks),
       health_(health),
       services_(services),
       log_(log),
@@ -242,9 +243,9 @@ base::Task<> EventStream::run(Exchange& exchange, std::string_view common, std::
     std::string lines = waits ? std::string() : merger_.take(now());
     if (nodes_.clustered()) lines = storage::withoutStorageEvents(std::move(lines), records_);
     if (!lines.empty())
-      lines = encodeEvents(
-          overlay::shownEvents(docker::withoutProtectionMarks(std::move(lines)), networks_),
-          mediaType);
+      lines = encodeEvents(overlay::shownEvents(docker::withoutProtectionMarks(std::move(lines)),
+                                                networks_, hostNetworks_),
+                           mediaType);
     if (!lines.empty() && isOld) {
       co_await exchange.stream->write(lines);
       continue;

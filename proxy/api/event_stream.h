@@ -16,6 +16,7 @@
 #include "docker/engine.h"
 #include "docker/filtered_query.h"
 #include "health/health_events.h"
+#include "overlay/host_networks.h"
 #include "overlay/model/network_directory.h"
 #include "proxy/http/exchange.h"
 #include "proxy/merge/merge_events.h"
@@ -28,7 +29,8 @@ class EventStream {
   // All must outlive it.
   EventStream(base::Loop& loop, docker::Engine& engine, const cluster::Nodes& nodes,
               const cluster::Records& records, const overlay::NetworkDirectory& networks,
-              health::HealthEvents& health, services::ServiceEvents& services, base::Log& log);
+              const overlay::HostNetworks& hostNetworks, health::HealthEvents& health,
+              services::ServiceEvents& services, base::Log& log);
 
   // Streams to the client until all nodes have said all (with `until`), or the client goes away.
   // `target`: what each node is asked; of those that `wanted` names, if it names any.
@@ -51,6 +53,7 @@ class EventStream {
   const cluster::Nodes& nodes_;
   const cluster::Records& records_;
   const overlay::NetworkDirectory& networks_;
+  const overlay::HostNetworks& hostNetworks_;
   health::HealthEvents& health_;
   services::ServiceEvents& services_;
   base::Log& log_;

@@ -1,5 +1,7 @@
 #include "proxy/api/module.h"
 
+#include "proxy/api/network_events.h"
+
 #include "proxy/api/join_token_calls.h"
 
 namespace proxy {
@@ -21,7 +23,7 @@ ApiModule::ApiModule(Foundation& host, catalog::Context& c, auth::Module& auth, 
              c.records, c.index,  c.locator,  host.maxBodyBytes, c.restrictions},
       objects({shared, orchestrator.successors}),
       allNodes({shared, c.apiVersions}),
-      containerLists({shared, c.agent, overlay.isOn}),
+      containerLists({shared, c.agent, overlay.hostNetworks, overlay.isOn}),
       creates({shared, orchestrator.creation, orchestrator.localCreate, services.directory,
                ingress.balancer, ingress.balancer.hasEntries()}),
       renames({shared, orchestrator.names, objects}),
@@ -35,8 +37,9 @@ ApiModule::ApiModule(Foundation& host, catalog::Context& c, auth::Module& auth, 
                 services.directory, services.swarmNetworks, overlay.isOn}),
       volumeCalls({shared, volumes.claims, objects, allNodes, storage.site, storage.requests}),
       swarm({shared, c.agent, orchestrator.draining, swarmApi, storage.site}),
-      system({shared, c.agent, c.objects, overlay.networks, health.events, services.events,
-              orchestrator.rebalancing, c.warnings, swarm, allNodes, c.apiVersions}),
+      system({shared, c.agent, c.objects, overlay.networks, overlay.hostNetworks, health.events,
+              services.events, orchestrator.rebalancing, c.warnings, swarm, allNodes,
+              c.apiVersions}),
       peers(c.agent),
       clientCertificates(c.agent),
       clones({shared, c.store, orchestrator.creation, ingress, services.access}),
@@ -59,6 +62,7 @@ ApiModule::ApiModule(Foundation& host, catalog::Context& c, auth::Module& auth, 
             system,        volumeCalls,    why}},
           withJoinTokens(c)) {
   for (const Route& route : api.routes()) host.metrics.addRoute(route.pattern);
+  reportNetworkEvents(overlay.networks, c.nodes, services.events);
   c.agent.answerFreshness(std::bind_front(&LocalApi::isStill, &host.local));
 }
 

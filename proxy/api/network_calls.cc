@@ -119,11 +119,8 @@ std::string NetworkCalls::withOurs(const std::string& engines, docker::FilteredQ
   std::optional<overlay::Network> ingress = parts_.swarmNetworks.ingress();
   if (ours.empty() && !ingress) return engines;
   std::vector<std::string> shown;
-  for (std::string_view each :
-       docker::jsonElements(engines).value_or(std::vector<std::string_view>())) {
-    if (each.find(catalog::networkPartLabel) == each.npos) shown.emplace_back(each);
-  }
-  docker::takeNodeFilter(query);
+  std::set<std::string, std::less<>> names;
+  const bool isOfSomeNodes = !docker::takeNodeFilter(query).empty();
   std::string dangling = query.lastValue("dangling");
   query.erase("dangling");
   auto add = [&](const overlay::Network& network) {
@@ -131,11 +128,21 @@ std::string NetworkCalls::withOurs(const std::string& engines, docker::FilteredQ
     bool isUnused = dangling == "true" || dangling == "1";
     bool isIn = catalog::matchesHeld(docker::ObjectKind::network, entry, query.filters, false) &&
                 (dangling.empty() || isUnused != isUsed(network));
-    if (isIn) shown.push_back(std::move(entry));
+    if (!isIn) return;
+    shown.push_back(std::move(entry));
+    if (!isOfSomeNodes && !network.ingress) names.insert(network.name);
   };
   for (const auto& [id, network] : ours) add(network);
   if (ingress) add(*ingress);
-  return docker::jsonList({shown.begin(), shown.end()}) + "\n";
+  std::vector<std::string_view> all =
+      docker::jsonElements(engines).value_or(std::vector<std::string_view>());
+  // Compose rejects a name that is listed twice.
+  std::erase_if(all, [&](std::string_view each) {
+    return each.find(catalog::networkPartLabel) != each.npos ||
+           names.contains(base::text(base::parseJson(each), "Name"));
+  });
+  all.insert(all.end(), shown.begin(), shown.end());
+  return docker::jsonList(all) + "\n";
 }
 
 // By a container that runs, wherever.

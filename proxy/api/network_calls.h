@@ -51,6 +51,8 @@ class NetworkCalls {
 
  private:
   const overlay::Network* find(std::string_view object) const;
+  // The same for a container of this node; see overlay::NetworkParts::find().
+  const overlay::Network* findHere(std::string_view object) const;
   std::optional<overlay::Network> findSwarmNetwork(std::string_view object,
                                                    std::string_view scope) const;
   base::Task<> sendCreated(Exchange& exchange, std::string id, std::string warning);

@@ -22,10 +22,14 @@ constexpr base::milliseconds connectCallTimeout(60'000);
 
 }  // namespace
 
+const overlay::Network* NetworkCalls::findHere(std::string_view object) const {
+  return parts_.here.find(base::decodePath(object).value_or(""));
+}
+
 // On that node, whose droverd has the network there; of ours our engine alone does not know.
 base::Task<catalog::NodeReply> NetworkCalls::joinOn(cluster::Node node, RouteMatch match,
                                                     base::HttpCall call) {
-  const overlay::Network* network = node.self ? find(match.object) : nullptr;
+  const overlay::Network* network = node.self ? findHere(match.object) : nullptr;
   catalog::NodeReply reply;
   if (network) {
     reply = co_await joinOurs(network->id, match, std::move(call));
@@ -66,7 +70,7 @@ base::Task<catalog::NodeReply> NetworkCalls::joinOurs(std::string network, Route
 }
 
 base::Task<> NetworkCalls::joinHere(Exchange& exchange, RouteMatch match) {
-  const overlay::Network* network = find(match.object);
+  const overlay::Network* network = findHere(match.object);
   if (!network) {
     co_await parts_.local.passThrough(exchange, match);
     co_return;

@@ -175,7 +175,7 @@ base::Task<> SystemCalls::clusterEvents(Exchange& exchange, RouteMatch match) {
   target += "/events";
   if (!text.empty()) target += "?" + text;
   EventStream stream(parts_.loop, parts_.engine, parts_.nodes, parts_.records, parts_.networks,
-                     parts_.healthEvents, parts_.serviceEvents, parts_.log);
+                     parts_.hostNetworks, parts_.healthEvents, parts_.serviceEvents, parts_.log);
   const std::string_view mediaType = eventMediaType(
       exchange.request().find("Accept").value_or(""),
       parts_.local.isBefore(match.version, "1.52") ? "application/json" : "application/jsonl");

@@ -10,6 +10,7 @@
 #include "cluster/agent/agent.h"
 #include "health/health_events.h"
 #include "orchestrator/move/rebalancing.h"
+#include "overlay/host_networks.h"
 #include "overlay/model/network_directory.h"
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/api_context.h"
@@ -26,6 +27,7 @@ class SystemCalls {
     cluster::Agent& agent;
     catalog::ObjectIndex& objects;
     const overlay::NetworkDirectory& networks;
+    const overlay::HostNetworks& hostNetworks;
     health::HealthEvents& healthEvents;
     services::ServiceEvents& serviceEvents;
     orchestrator::Rebalancing& rebalancing;

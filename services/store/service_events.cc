@@ -40,7 +40,7 @@ std::string shown(const ServiceEvent& event) {
   json.object().member("Type", event.type).member("Action", event.action);
   json.object("Actor").member("ID", event.id).object("Attributes");
   for (const auto& [key, value] : event.attributes) json.member(key, value);
-  json.endObject().endObject().member("scope", "swarm");
+  json.endObject().endObject().member("scope", event.scope);
   json.member("time", event.at.count() / 1'000'000'000).member("timeNano", event.at.count());
   return json.endObject().text();
 }
@@ -51,10 +51,10 @@ bool passes(const docker::FilteredQuery& query, const ServiceEvent& event) {
     std::vector<std::string> values = query.values(filter);
     return values.empty() || std::any_of(values.begin(), values.end(), fits);
   };
-  for (const char* other : {"container", "image", "network", "daemon", "plugin"}) {
+  for (const char* other : {"container", "image", "daemon", "plugin"}) {
     if (!query.values(other).empty()) return false;
   }
-  for (const char* kind : {"service", "secret", "config", "node", "volume", "pool"}) {
+  for (const char* kind : {"service", "secret", "config", "node", "volume", "pool", "network"}) {
     bool isIt = is(kind, [&](const std::string& wanted) {
       return event.type == kind && (event.id.starts_with(wanted) ||
                                     (name != event.attributes.end() && name->second == wanted));
@@ -63,7 +63,7 @@ bool passes(const docker::FilteredQuery& query, const ServiceEvent& event) {
   }
   return is("type", [&](const std::string& type) { return type == event.type; }) &&
          is("event", [&](const std::string& action) { return action == event.action; }) &&
-         is("scope", [](const std::string& scope) { return scope == "swarm"; }) &&
+         is("scope", [&](const std::string& scope) { return scope == event.scope; }) &&
          query.values("label").empty();
 }
 

@@ -21,6 +21,7 @@ struct ServiceEvent {
   std::string action;
   std::string id;
   std::map<std::string, std::string> attributes;  // name, and of an update what has changed
+  std::string scope = "swarm";
 };
 // A line of the stream, without its end.
 std::string shown(const ServiceEvent& event);
