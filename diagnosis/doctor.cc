@@ -131,7 +131,9 @@ base::Task<> Doctor::checkThisHost(Findings& found) {
 Findings Doctor::checkDataPlane() const {
   const ingress::HaproxyDone& balancer = parts_.balancer.done();
   std::map<std::string, int64_t> ends;
-  for (const ingress::Certificate& each : balancer.certificates.all) ends[each.name] = each.until;
+  for (const ingress::Certificate& each : balancer.certificates.all) {
+    if (parts_.balancer.isExpiring(each)) ends[each.name] = each.until;
+  }
   const cluster::Validity own = cluster::validityOf(parts_.agent.clientTrust()->certificate);
   Findings found = checkCertificates(own.until.time_since_epoch().count(), ends, base::unixTime());
   if (parts_.dataPath.meshPort() == 0) return found;
