@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <set>
 #include <system_error>
 #include <utility>
 
@@ -21,6 +22,8 @@ namespace services {
 namespace {
 
 constexpr base::milliseconds tidyEvery(60'000);
+// The files arrive before the image, whose pull can take long.
+constexpr int passesWithoutContainer = 120;
 
 [[noreturn]] void refuseFile(const std::string& why) {
   throw base::ApiError(500, "cannot store secrets and configs on this node: " + why);
@@ -81,19 +84,19 @@ void FileKeeper::reset() {
   unknown_.clear();
 }
 
-// Removes the files of tasks that had no container in two passes.
+// Removes the files of tasks that have had no container for two hours.
 void FileKeeper::reconcile() {
   std::set<std::string> known;
   for (const auto& [container, task] : tasks_) known.insert(task);
-  std::set<std::string> before = std::exchange(unknown_, {});
+  std::map<std::string, int> before = std::exchange(unknown_, {});
   std::error_code ignored;
   for (const auto& each : std::filesystem::directory_iterator(directory_, ignored)) {
     std::string task = each.path().filename();
     if (known.contains(task)) continue;
-    if (before.contains(task)) {
+    if (const int passes = before[task] + 1; passes > passesWithoutContainer) {
       std::filesystem::remove_all(each.path(), ignored);
     } else {
-      unknown_.insert(std::move(task));
+      unknown_.emplace(std::move(task), passes);
     }
   }
 }

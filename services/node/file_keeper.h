@@ -5,7 +5,6 @@
 
 #include <filesystem>
 #include <map>
-#include <set>
 #include <string>
 
 #include "catalog/controller.h"
@@ -30,7 +29,7 @@ class FileKeeper {
   base::Log& log_;
   const std::filesystem::path directory_;
   std::map<std::string, std::string> tasks_;  // by container of this host
-  std::set<std::string> unknown_;             // directories of tasks that had no container lately
+  std::map<std::string, int> unknown_;  // passes since a task's directory has had no container
   catalog::Controller controller_;
 };
 
