@@ -102,6 +102,14 @@ constexpr Key keyTable[] = {
      "For a service's containers: services, in the same stack or not, that must be running and "
      "healthy before the first task starts. Jobs must be complete.",
      drover::readDependsOn},
+    {drover, containerLabel, "io.drover.data-files", "comma-separated paths in the container",
+     "For a stack's services: single files among the relative bind mounts that the service may "
+     "write. Each is kept in a volume; see [stacks](../guides/stacks.md#relative-bind-mounts).",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.files", pairs,
+     "Set by `docker drover stack deploy`. It names the local files that are merged into each "
+     "volume of a relative bind mount.",
+     readElsewhere},
     {drover, containerLabel, "io.drover.autoscale", "`min=2, max=10, cpu=70`",
      "For a service's containers: scales the service between `min` and `max` tasks to keep their "
      "average `cpu` or `memory` use at this percentage; see [services](../guides/services.md).",

@@ -283,7 +283,9 @@ void TaskRunner::learn(const cluster::NodeId& owner, const std::string& containe
   if (task->container.empty()) {
     tasks_.setContainer(*task, container);
     task->node = owner.text();
-    if (task->state < State::ready) tasks_.enter(*task, State::ready);
+    // While make() is busy, the task's volumes may not be prepared yet.
+    if (task->state < State::ready && !(task->state == State::preparing && busy_.contains(*id)))
+      tasks_.enter(*task, State::ready);
     // One of which nobody heard that it was made goes with its task.
     if (isOver(task->state)) tasks_.put(*task);
   }

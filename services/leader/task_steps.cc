@@ -19,6 +19,14 @@ bool reservesOnNode(const Spec& spec) {
          spec.reserve != labels::Resources();
 }
 
+base::Task<base::Status> mergeFiles(const TaskRunner::Parts& parts, const Task* task,
+                                    cluster::Node node, std::string container, bool isEarly) {
+  const Service* service = task ? parts.directory.service(task->service).object : nullptr;
+  if (!service) co_return base::Status();
+  co_return co_await parts.files.merge(*service, *task, std::move(node), std::move(container),
+                                       isEarly);
+}
+
 }  // namespace
 
 // Its container, on the node that was found.
@@ -64,11 +72,25 @@ base::Task<> TaskRunner::make(std::string id) {
     made = co_await createContainers(parts_.creation, std::move(placed));
     if (!made.isDone()) fault = made.why();
   }
+  if (made.isDone()) {
+    const base::Status merged =
+        co_await mergeFiles(parts_, tasks_.find(id), *node, made.id(), true);
+    if (!merged.ok()) {
+      if (Task* now = tasks_.find(id); now && !isOver(now->state)) {
+        placement_.rejected(*now);
+        tasks_.enter(*now, State::rejected, merged.why());
+      }
+      co_await parts_.nodeClient.removeWithVolumes(*node, made.id());
+      co_return;
+    }
+  }
   // By then it is known if the node is down, or that there is a container after all.
   if (made.isNodesFault()) co_await base::sleepFor(parts_.loop, pauseAfterFailure);
   task = tasks_.find(id);
   if (!task) co_return;
   if (!made.isDone()) {
+    if (!task->container.empty() && task->state == State::preparing)
+      tasks_.enter(*task, State::ready);
     if (!task->container.empty()) co_return;
     placement_.rejected(*task);
     service = parts_.directory.service(task->service).object;
@@ -111,17 +133,20 @@ base::Task<> TaskRunner::start(std::string id) {
   const Service* service = parts_.directory.service(task->service).object;
   std::string asked = service ? request(*service, *task).body : "{}";
   const bool reserves = service && reservesOnNode(service->asked);
-  catalog::NodeReply reply =
-      co_await startContainers(parts_.nodeClient, *node, std::move(asked), container);
+  const base::Status merged = co_await mergeFiles(parts_, tasks_.find(id), *node, container, false);
+  catalog::NodeReply reply;
+  if (merged.ok())
+    reply = co_await startContainers(parts_.nodeClient, *node, std::move(asked), container);
   Task* now = tasks_.find(id);
   if (!now || isOver(now->state)) co_return;
   if (reply.done) {
     if (now->state == State::ready) tasks_.enter(*now, State::starting);
-  } else if (reply.status == 0 || reply.outcomeUnknown()) {
+  } else if (merged.ok() ? reply.status == 0 || reply.outcomeUnknown() : merged.code() == 503) {
     pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
   } else {
     placement_.rejected(*now);
-    tasks_.enter(*now, State::failed, "starting container failed: " + reply.why());
+    tasks_.enter(*now, State::failed,
+                 "starting container failed: " + (merged.ok() ? reply.why() : merged.why()));
     // The container stays in the state "created", in which it would keep its successor out.
     if (reserves) co_await parts_.nodeClient.removeWithVolumes(*node, container);
   }

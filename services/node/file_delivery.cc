@@ -8,6 +8,19 @@
 #include "catalog/node_client.h"
 
 namespace services {
+namespace {
+
+// Containers that are never started would otherwise be remembered for ever.
+constexpr size_t maxMergedContainers = 1000;
+
+TaskTrees treesOfTask(const Service& service, const Task& task, const rapidjson::Value& container) {
+  TaskTrees found{task.id, "", service.isRestricted(task.revision), treesOf(container)};
+  if (!found.trees.empty())
+    found.stack = base::text(base::child(container, "Labels"), "com.docker.stack.namespace");
+  return found;
+}
+
+}  // namespace
 
 TaskNode taskNode(const cluster::Nodes& nodes, const std::string& id) {
   for (const cluster::NodeView& each : nodes.nodeViews()) {
@@ -36,6 +49,11 @@ base::Task<base::Status> FileDelivery::send(const Service& service, const Task& 
     if (!content.fault.empty()) co_return base::Status::failed(std::move(content.fault));
     requests.push_back(fileRequest(task.id, file, content.text));
   }
+  if (TaskTrees mounted = treesOfTask(service, task, *container); !mounted.trees.empty()) {
+    base::Task<> delivery = trees_->deliver(std::move(mounted), node);
+    base::Status delivered = co_await base::statusOf(std::move(delivery));
+    if (!delivered.ok()) co_return delivered;
+  }
   for (std::string& request : requests) {
     if (node.self) {
       try {
@@ -48,6 +66,26 @@ base::Task<base::Status> FileDelivery::send(const Service& service, const Task& 
     catalog::NodeReply reply = co_await catalog::postToPeer(
         causality_, node, "/drover/v1/tasks/files", std::move(request));
     if (!reply.done) co_return reply.outcome();
+  }
+  co_return base::Status();
+}
+
+base::Task<base::Status> FileDelivery::merge(const Service& service, const Task& task,
+                                             cluster::Node node, std::string container,
+                                             bool isEarly) {
+  const std::string_view text = service.templateOf(task.revision);
+  if (merged_.erase(container) > 0 || text.find(volumeTreesLabel) == text.npos)
+    co_return base::Status();
+  TaskTrees mounted =
+      treesOfTask(service, task, base::child(base::parseJson(text), "ContainerSpec"));
+  if (mounted.trees.data.empty()) co_return base::Status();
+  try {
+    const bool isDone =
+        co_await trees_->merge(std::move(mounted), std::move(node), container, isEarly);
+    if (merged_.size() >= maxMergedContainers) merged_.clear();
+    if (isDone && isEarly) merged_.insert(std::move(container));
+  } catch (const base::ApiError& error) {
+    co_return base::Status(error.status(), error.what());
   }
   co_return base::Status();
 }

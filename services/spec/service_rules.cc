@@ -56,6 +56,14 @@ bool isUnset(const rapidjson::Value& json) {
          (json.IsNumber() && json.GetDouble() == 0);
 }
 
+// Their delivery checks that they are of a revision which a member may read.
+void removeContentMounts(rapidjson::Value& container) {
+  if (base::elements(container, "Mounts").empty()) return;
+  rapidjson::Value& mounts = container["Mounts"];
+  for (auto* each = mounts.Begin(); each != mounts.End();)
+    each = base::text(*each, "Type") == contentMountType ? mounts.Erase(each) : each + 1;
+}
+
 class SpecJudge {
  public:
   explicit SpecJudge(const allowlist::Rules& rules) : rules_(rules) {}
@@ -165,6 +173,7 @@ Verdict checkTask(const Service& service, const Task& task, const TaskNode& node
   if (!container.ObjectEmpty()) {
     for (const char* each : {"Secrets", "Configs", "Labels"})
       template_["ContainerSpec"].RemoveMember(each);
+    removeContentMounts(template_["ContainerSpec"]);
   }
   Service bare;
   bare.id = service.id;

@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "base/json.h"
+#include "labels/text.h"
 
 namespace services {
 namespace {
@@ -47,6 +48,35 @@ std::vector<TaskFile> filesOf(const rapidjson::Value& container) {
 
 std::string pathOf(const std::string& task, const TaskFile& file) {
   return taskDirectories + task + "/" + std::to_string(file.number);
+}
+
+MountedTrees treesOf(const rapidjson::Value& container) {
+  MountedTrees trees;
+  const std::span<const rapidjson::Value> mounts = base::elements(container, "Mounts");
+  for (const rapidjson::Value& mount : mounts) {
+    const std::string_view source = base::text(mount, "Source");
+    if (base::text(mount, "Type") == contentMountType)
+      trees.content.emplace_back(source.substr(source.rfind('@') + 1));
+  }
+  const std::string_view label = base::text(base::child(container, "Labels"), volumeTreesLabel);
+  for (const labels::Part& each : labels::parts(label)) {
+    const size_t equals = each.text.find('=');
+    DataVolume volume{std::string(each.text.substr(0, equals)),
+                      std::string(each.text.substr(equals + 1))};
+    for (const rapidjson::Value& mount : mounts) {
+      if (base::text(mount, "Type") != "volume" || base::text(mount, "Source") != volume.name)
+        continue;
+      volume.mounted.emplace_back(base::text(base::child(mount, "VolumeOptions"), "Subpath"));
+      if (!base::isTrue(mount, "ReadOnly")) volume.writable.push_back(volume.mounted.back());
+    }
+    if (!volume.mounted.empty() && trees.data.size() < maxFiles)
+      trees.data.push_back(std::move(volume));
+  }
+  return trees;
+}
+
+std::string contentPathOf(const std::string& task, size_t number) {
+  return taskDirectories + task + "/content-" + std::to_string(number);
 }
 
 }  // namespace services

@@ -116,8 +116,14 @@ void writePerNodeOptions(JsonWriter& json, const Value& options) {
 void writeMounts(JsonWriter& json, const Value& container, const Spec& asked, const Task& task,
                  Filler& fill) {
   json.list("Mounts");
+  size_t contentMounts = 0;
   each(container, "Mounts", [&](const Value& mount) {
     json.object();
+    if (text(mount, "Type") == contentMountType) {
+      json.member("Type", "bind").member("Source", contentPathOf(task.id, contentMounts++));
+      json.member("Target", text(mount, "Target")).member("ReadOnly", true).endObject();
+      return;
+    }
     const bool isPerNode = scopeOf(mount, asked) == VolumeScope::perNode;
     if (isPerNode) writePerNodeOptions(json, part(mount, "VolumeOptions"));
     for (const auto& given : mount.GetObject()) {
