@@ -214,8 +214,9 @@ drover_room(pools USES providers monitoring storage)
 drover_room(zones USES providers dns WITH PkgConfig::LDNS)
 drover_room(alerts USES monitoring storage providers)
 include(shipped_files)
-drover_room(apps USES services hooks templates WITH PkgConfig::RE2 drover-shipped-files
-            LAYERS model tools .)
+include(merge_image)
+drover_room(apps USES services hooks templates
+            WITH PkgConfig::RE2 drover-shipped-files drover-merge-image LAYERS merge model tools .)
 drover_room(diagnosis USES services WITH PkgConfig::RE2)
 drover_room(proxy USES all
             WITH prometheus-cpp::core PkgConfig::NGHTTP2 PkgConfig::SYSTEMD OpenSSL::SSL wslay

@@ -1,0 +1,183 @@
+#include "apps/merge/merge.h"
+
+#include <algorithm>
+#include <fstream>
+#include <sstream>
+#include <stdexcept>
+
+#include "apps/merge/volume_directory.h"
+
+namespace apps {
+namespace {
+
+using docker::FileTree;
+using docker::TreeEntry;
+
+std::optional<FileTree> loadTree(const std::string& objects, const std::string& name) {
+  if (!docker::isTreeName(name)) return std::nullopt;
+  std::ostringstream text;
+  text << std::ifstream(objects + "/" + name, std::ios::binary).rdbuf();
+  return docker::isNameOf(name, text.str()) ? docker::decodeTree(text.str()) : std::nullopt;
+}
+
+const TreeEntry* entryAt(const FileTree& tree, const std::string& path) {
+  const auto found = tree.find(path);
+  return found == tree.end() ? nullptr : &found->second;
+}
+
+bool isBelowAny(const std::string& path, const std::vector<std::string>& directories) {
+  return std::ranges::any_of(directories, [&](const std::string& each) {
+    return docker::pathBelow(path, each).has_value();
+  });
+}
+
+class VolumeMerge {
+ public:
+  explicit VolumeMerge(const MergeJob& job)
+      : job_(job),
+        volume_(job.volume),
+        lastName_(volume_.mergedTree()),
+        last_(loadTree(job.objects, lastName_).value_or(FileTree())) {}
+
+  MergeReport run() {
+    for (const std::string& each : job_.probes) {
+      if (hasData(each)) report_.withData.push_back(each);
+    }
+    if (job_.tree.empty()) return report_;
+    std::optional<FileTree> wanted = loadTree(job_.objects, job_.tree);
+    // A volume that is up to date does not depend on the tree, whose nodes may be down.
+    if (job_.tree != lastName_ && (!wanted || !wanted->contains("")))
+      throw std::runtime_error("no available node has the list of its local files");
+    wanted_ = std::move(wanted).value_or(FileTree());
+    report_.isDeferred = job_.isEarly && job_.tree != lastName_ && !volume_.list("").empty();
+    if (report_.isDeferred) return report_;
+    if (job_.tree != lastName_) mergeTree();
+    if (!job_.writes) return report_;
+    for (const std::string& each : job_.mounted) createDirectories(each, true);
+    for (const std::string& each : job_.writable) letUserWrite(each);
+    return report_;
+  }
+
+ private:
+  // Earlier releases mounted each local file over the volume, for which the engine created an empty
+  // file in it.
+  bool isMountPoint(const TreeEntry& present) const {
+    return lastName_.empty() && present.isFile() && present.size == 0;
+  }
+
+  bool hasData(const std::string& path) const {
+    const std::optional<TreeEntry> present = volume_.find(path);
+    if (!present || isMountPoint(*present)) return false;
+    if (present->isDirectory())
+      return std::ranges::any_of(volume_.list(path), [this](auto& each) { return hasData(each); });
+    const TreeEntry* last = entryAt(last_, path);
+    return !last || !volume_.matches(path, *last);
+  }
+
+  void mergeTree() {
+    if (job_.writes) {
+      if (lastName_.empty() && volume_.list("").empty()) {
+        volume_.setOwner("", wanted_.at("").owner, wanted_.at("").group);
+        volume_.setMode("", wanted_.at("").mode);
+      }
+      for (auto each = last_.rbegin(); each != last_.rend(); ++each) {
+        if (!wanted_.contains(each->first)) removeIfUnchanged(each->first, each->second);
+      }
+    }
+    for (const auto& [path, entry] : wanted_) {
+      if (!isBelowAny(path, report_.conflicts)) mergeEntry(path, entry);
+    }
+    if (job_.writes) volume_.setMergedTree(job_.tree);
+  }
+
+  void removeIfUnchanged(const std::string& path, const TreeEntry& last) const {
+    if (volume_.matches(path, last) && volume_.list(path).empty()) volume_.remove(path);
+  }
+
+  void mergeEntry(const std::string& path, const TreeEntry& wanted) {
+    const TreeEntry* last = entryAt(last_, path);
+    if (last && *last == wanted) return;
+    if (volume_.matches(path, wanted)) return updateAttributes(path, wanted, last);
+    if (last && last->hasSameContent(wanted)) return;
+    const std::string obstacle = obstacleTo(path, last);
+    if (obstacle.empty() || isBelowAny(obstacle, job_.useLocal)) {
+      if (!job_.writes) return;
+      createDirectories(docker::parentPath(path), false);
+      volume_.write(path, wanted, job_.objects);
+    } else {
+      report_.conflicts.push_back(obstacle);
+    }
+  }
+
+  // Returns the path of the application's change that writing `path` would undo, if there is one.
+  std::string obstacleTo(const std::string& path, const TreeEntry* last) const {
+    if (volume_.find(path)) return hasData(path) ? path : "";
+    for (std::string above = path; !(above = docker::parentPath(above)).empty();) {
+      const std::optional<TreeEntry> present = volume_.find(above);
+      if (present && !present->isDirectory() && hasData(above)) return above;
+    }
+    return last && !last->isDirectory() ? path : "";  // the application has removed it
+  }
+
+  void updateAttributes(const std::string& path, const TreeEntry& wanted,
+                        const TreeEntry* last) const {
+    if (!job_.writes || !last || last->kind != wanted.kind) return;
+    const TreeEntry present = volume_.find(path).value_or(TreeEntry());
+    if (present.owner == last->owner && present.group == last->group)
+      volume_.setOwner(path, wanted.owner, wanted.group);
+    if (present.mode == last->mode && wanted.kind != TreeEntry::Kind::link)
+      volume_.setMode(path, wanted.mode);
+  }
+
+  // Returns false if it has left a file or a link in place of a directory.
+  bool createDirectories(const std::string& path, bool keepsFiles) const {
+    if (path.empty()) return true;
+    if (!createDirectories(docker::parentPath(path), keepsFiles)) return false;
+    const std::optional<TreeEntry> present = volume_.find(path);
+    if (present && (present->isDirectory() || keepsFiles)) return present->isDirectory();
+    const TreeEntry* wanted = entryAt(wanted_, path);
+    // A new directory is for whichever user writes the one above it.
+    const TreeEntry above = volume_.find(docker::parentPath(path)).value_or(TreeEntry());
+    volume_.write(path, wanted ? *wanted : above, job_.objects);
+    return !wanted || wanted->isDirectory();
+  }
+
+  bool userCanWrite(const TreeEntry& present) const {
+    const uint32_t bit = present.owner == job_.user ? 0200 : present.group == job_.group ? 020 : 02;
+    return (present.mode & bit) != 0;
+  }
+
+  // Gives the user the mounted path and the local files in it, unless the application or another
+  // service has given them an owner.
+  void letUserWrite(const std::string& mounted) const {
+    if (job_.user == 0) return;
+    FileTree local = docker::subtree(wanted_, mounted);
+    local.try_emplace("");
+    for (const auto& [below, wanted] : local) {
+      const std::string path = docker::childPath(mounted, below);
+      const std::optional<TreeEntry> present = volume_.find(path);
+      if (!present || present->kind == TreeEntry::Kind::link || userCanWrite(*present)) continue;
+      if (present->owner == 0 || present->owner == wanted.owner) {
+        volume_.setOwner(path, job_.user, job_.group);
+      } else if (below.empty() && (present->mode & 04U) != 0) {
+        // A private directory, such as that of a database, stays private.
+        volume_.setMode(path, present->mode | 0222U);
+      }
+    }
+  }
+
+  const MergeJob& job_;
+  const VolumeDirectory volume_;
+  const std::string lastName_;
+  const FileTree last_;
+  FileTree wanted_;
+  MergeReport report_;
+};
+
+}  // namespace
+
+MergeReport runMerge(const MergeJob& job) {
+  return VolumeMerge(job).run();
+}
+
+}  // namespace apps
