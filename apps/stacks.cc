@@ -173,7 +173,9 @@ ServiceProgress Stacks::progressOf(const services::Service& service,
   std::vector<const services::Task*> tasks;
   for (const auto& each : site_.services.directory.tasksOf(service.id))
     tasks.push_back(&each.second);
-  return apps::progressOf(service, tasks, seen);
+  Observation now = seen;
+  now.lostNodes = site_.services.directory.lostNodes();
+  return apps::progressOf(service, tasks, now);
 }
 
 std::vector<ServiceProgress> Stacks::progress(
