@@ -42,7 +42,7 @@ void refuseBesideCompose(const catalog::Context& context, const std::string& sta
   std::set<std::string> sources = writtenSources(wanted);
   for (const std::string& each : writtenSources(live)) sources.erase(each);
   if (sources.empty()) return;
-  const std::string ownProject = projectNameOf(stack);
+  const std::string ownProject = docker::composeProjectName(stack);
   for (const cluster::Node& node : context.nodes.nodes()) {
     for (const auto& each : context.index.of(node.id)) {
       const catalog::ContainerFacts& container = each.second->second;

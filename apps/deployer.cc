@@ -20,10 +20,12 @@ void reportFailure(Site site, hooks::Module& hooks, const std::string& stack,
       hooks.watch.made("deploy-failed", "stack " + stack + " could not be deployed: " + error));
 }
 
-Deployer::Deployer(Site site, Stacks& stacks, StackEdits& edits, hooks::Module& hooks)
+Deployer::Deployer(Site site, Stacks& stacks, StackEdits& edits, MountDelivery& delivery,
+                   hooks::Module& hooks)
     : site_(site),
       stacks_(stacks),
       edits_(edits),
+      delivery_(delivery),
       hooks_(hooks),
       controller_(site.context, {.name = "stacks", .runsOn = catalog::RunsOn::leader},
                   [this] { reconcile(); }),
@@ -103,6 +105,9 @@ base::Task<> Deployer::finish(const Stack& stack, std::string error) {
   } else {
     error = redactionFor(revision, stacks_.content(revision).source).apply(std::move(error));
   }
+  const Revision* before = stack.find(revision.number - 1);
+  if (!error.empty() || (before && before->state != Revision::State::deployed))
+    co_await delivery_.restoreVolumes(stack.name);
   const bool hasServices = !stacks_.services(stack.name).empty();
   bool isStored = false;
   const std::function<bool(Stack&)> change = [&](Stack& now) {

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "apps/mount_delivery.h"
 #include "apps/stack_edits.h"
 #include "hooks/module.h"
 
@@ -15,7 +16,8 @@ namespace apps {
 class Deployer {
  public:
   // All must outlive it.
-  Deployer(Site site, Stacks& stacks, StackEdits& edits, hooks::Module& hooks);
+  Deployer(Site site, Stacks& stacks, StackEdits& edits, MountDelivery& delivery,
+           hooks::Module& hooks);
 
  private:
   void reconcile();
@@ -27,6 +29,7 @@ class Deployer {
   Site site_;
   Stacks& stacks_;
   StackEdits& edits_;
+  MountDelivery& delivery_;
   hooks::Module& hooks_;
   std::set<std::string> busy_;                 // names of stacks
   std::map<std::string, base::Time> orphans_;  // content of no revision, and since when

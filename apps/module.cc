@@ -12,9 +12,12 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Modul
       access(site, stacks),
       sources(stacks, git, catalogs),
       checks(site, stacks, placement.scheduler, ingress.balancer),
-      planner(site, stacks, sources, checks, access, settings.composeProgram),
+      copies(site, stacks, stateDir),
+      delivery(site, stacks, access, copies),
+      mounts(site, stacks, copies, delivery),
+      planner(site, stacks, sources, checks, access, mounts, settings.composeProgram),
       edits(site, stacks, access),
-      deployer(site, stacks, edits, hooks),
+      deployer(site, stacks, edits, delivery, hooks),
       gitSync(site, stacks, git, planner, access, hooks) {
   addStackRoutes(*this);
 }

@@ -23,6 +23,9 @@ struct Module {
   StackAccess access;
   Sources sources;
   Checks checks;
+  ContentCopies copies;
+  MountDelivery delivery;
+  MountPlanner mounts;
   Planner planner;
   StackEdits edits;
   Deployer deployer;

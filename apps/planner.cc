@@ -1,7 +1,6 @@
 #include "apps/planner.h"
 
 #include "apps/model/json_edit.h"
-#include "apps/model/mapping.h"
 #include "apps/tools/compose.h"
 #include "base/sandbox.h"
 namespace apps {
@@ -56,11 +55,10 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
   const docker::ComposeProject project = co_await sources_.read(request, draft);
   const LoadedProject loaded =
       co_await loadProject(site_.context.loop, composeProgram_, request.stack, project);
-  MappedProject mapped = mapProject(request.stack, loaded.json, project);
-  const std::vector<std::string>& ofMapping = mapped.warnings;
-  for (const auto* each : {&project.warnings, &loaded.warnings, &ofMapping})
+  for (const auto* each : {&project.warnings, &loaded.warnings})
     draft.plan.warnings.insert(draft.plan.warnings.end(), each->begin(), each->end());
-  draft.content.specs = std::move(mapped.specs);
+  co_await mounts_.map(request, project, loaded.json, draft);
+  draft.commit.reset();
   co_await checks_.resolveImages(draft.stack, request.resolve, draft.content.specs, draft.plan);
   if (draft.revision.origin && draft.stack.revisions.empty())
     warnOfExistingVolumes(site_.context.objects, draft);
@@ -105,6 +103,7 @@ base::Task<> Planner::plan(const DeployRequest& request, Draft& draft) {
   co_await checks_.check(wanted, live.specs, request.liftsProtection, draft.plan);
   if (!draft.plan.drift.empty() && !request.overwritesDrift && !request.isDryRun)
     throw base::ApiError(409, whyDriftBlocks(draft));
+  co_await mounts_.check(request, live.specs, draft);
   for (const Change& each : draft.plan.changes) {
     if (each.kind == "service" && each.action != Change::Action::none &&
         each.action != Change::Action::remove)
@@ -136,6 +135,7 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
     throw base::ApiError(503, "cannot change stack " + request.stack +
                                   ": no quorum; restore the nodes that are down, or remove them "
                                   "with \"docker node rm\"");
+  co_await mounts_.secure(draft);
   if (isNeeded && revision.content.empty()) {
     revision.content = catalog::randomId();
     co_await store.create(contentKind, revision.content, draft.content, catalog::Wait::allNodes,

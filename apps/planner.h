@@ -5,21 +5,23 @@
 // every step passes. The functions return the plan's JSON and throw base::ApiError.
 
 #include "apps/checks.h"
+#include "apps/mount_planner.h"
 #include "apps/sources.h"
-
 #include "apps/stack_access.h"
+
 namespace apps {
 
 class Planner {
  public:
   // All must outlive it.
   Planner(Site site, Stacks& stacks, Sources& sources, Checks& checks, const StackAccess& access,
-          std::string composeProgram)
+          MountPlanner& mounts, std::string composeProgram)
       : site_(site),
         stacks_(stacks),
         sources_(sources),
         checks_(checks),
         access_(access),
+        mounts_(mounts),
         composeProgram_(std::move(composeProgram)) {}
 
   base::Task<std::string> deploy(DeployRequest request);
@@ -39,6 +41,7 @@ class Planner {
   Sources& sources_;
   Checks& checks_;
   const StackAccess& access_;
+  MountPlanner& mounts_;
   const std::string composeProgram_;
 };
 

@@ -124,14 +124,10 @@ base::Task<> Sources::readGit(GitLink link, Draft& draft) {
     throw base::ApiError(400, link.remote.text() +
                                   " has no compose.yaml or docker-compose.yml; name the directory "
                                   "with URL#REF:DIR, or the file with --file");
-  // Deploying an empty volume in place of the repository's files would break the service.
-  if (!search.tooLarge().empty())
-    throw base::ApiError(413, "with the bind mount of /" + search.tooLarge().front() +
-                                  ", the stack exceeds the limit of 512 KiB in 256 files; put "
-                                  "these files in an image");
   checkFiles(source);
   draft.revision.commit = link.remote.text() + "@" + link.commit;
   draft.stack.git = std::move(link);
+  draft.commit = std::make_unique<GitCommit>(std::move(commit));
 }
 
 base::Task<> Sources::readTemplate(const DeployRequest& request, Draft& draft) {

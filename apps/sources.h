@@ -16,6 +16,7 @@ struct Draft {
   Content content = {};
   Plan plan = {};
   Redaction redaction = {};
+  std::unique_ptr<GitCommit> commit = {};  // while its mounted files have yet to be read
 };
 
 class Sources {

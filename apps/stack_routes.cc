@@ -9,7 +9,7 @@ namespace apps {
 namespace {
 
 // Files of 512 KiB can be several times as long in JSON.
-constexpr size_t maxDeployBody = size_t{4} << 20, maxMessageBody = 4096;
+constexpr size_t maxDeployBody = size_t{4} << 20, maxRollbackBody = 65'536;
 
 std::string_view stateOfStack(const Stack* stack, const std::vector<ServiceProgress>& services) {
   if (stack && stack->current().isUnderWay()) return "deploying";
@@ -43,7 +43,8 @@ void writeStack(base::JsonWriter& json, Module& module, const std::string& name,
   if (const auto& git = stack->git) {
     const int64_t poll = git->poll.count();
     writeGitRemote(json.object("Git"), git->remote);
-    json.members("Files", git->files).member("Commit", git->commit).member("Error", git->error);
+    writeGitFiles(json, *git);
+    json.member("Commit", git->commit).member("Error", git->error);
     json.member("Poll", poll == 0   ? "off"
                         : poll % 60 ? std::to_string(poll) + "s"
                                     : std::to_string(poll / 60) + "m");
@@ -145,6 +146,21 @@ base::Task<std::string> exportFile(const Module& module, const catalog::ApiReque
   co_return json.object().member("File", exportStack(name, live)).endObject().text();
 }
 
+base::Task<std::string> receiveObjects(Module& module, const catalog::ApiRequest& request) {
+  constexpr size_t maxListings = 256, maxMissingNames = 4096;
+  if (!request.principal.isAdmin()) co_await module.access.requireUnprotected(request.object);
+  Names listings;
+  for (const auto& [name, value] : request.query.parameters) {
+    if (name == "listing") listings.insert(value);
+  }
+  if (listings.size() > maxListings || !std::ranges::all_of(listings, docker::isHash))
+    throw base::ApiError(400, "listing must be a SHA-256 in hexadecimal, at most 256 times");
+  const Names missing = co_await module.copies.receive(request.object, listings, request.body);
+  std::vector<std::string> first(missing.begin(), missing.end());
+  first.resize(std::min(first.size(), maxMissingNames));
+  co_return JsonEdit().setTexts("Missing", first).text();
+}
+
 base::Task<std::string> withoutBody(base::Task<> work) {
   co_await work;
   co_return "";
@@ -174,24 +190,31 @@ void addStackRoutes(Module& m) {
   routes.add({"GET", "/drover/stacks/{name}/export", "stack.deploy",
               "Returns a Compose file that is generated from the running services."},
              [&m](const Request& request) { return exportFile(m, request); });
+  routes.add({"POST", "/drover/stacks/{name}/objects", "stack.deploy",
+              "Stores the mounted files of a deploy, and returns the hashes that are still "
+              "`Missing`. Query: `listing`, repeated. Body: a "
+              "[pack](../design/stacks.md#trees-and-objects), or nothing.",
+              docker::maxPackBytes},
+             [&m](const Request& request) { return receiveObjects(m, request); });
   routes.add({"POST", "/drover/stacks/{name}/deploy", "stack.deploy",
               "Stores a revision and returns its plan. Query: `dry-run`, `force`, `version`, "
-              "`resolve-image`. Body: at most one of `Files` (with `BinaryFiles` and "
-              "`ComposeFiles`), `Git` and `Template`; and `Variables`, `Environment`, `Profiles`, "
-              "`Message`, `OnFailure`, `RegistryAuth`.",
+              "`resolve-image`. Body: at most one of `Files` (with `BinaryFiles`, "
+              "`ComposeFiles`, `EnvFiles`, `OuterEnvFile` and `Mounts`), `Git` and `Template`; and "
+              "`Variables`, `Environment`, `Profiles`, "
+              "`Message`, `OnFailure`, `RegistryAuth`, `KeepLive`, `UseLocal`.",
               maxDeployBody},
              [&m](const Request& request) { return m.planner.deploy(readDeployRequest(request)); });
   routes.add({"POST", "/drover/stacks/{name}/rollback", "stack.deploy",
               "Stores an earlier revision as a new one, and returns its plan. Query: `to`, "
-              "`dry-run`, `force`, `version`. Body: `Message`.",
-              maxMessageBody},
+              "`dry-run`, `force`, `version`. Body: `Message`, `KeepLive`, `UseLocal`.",
+              maxRollbackBody},
              [&m](const Request& request) {
                return m.planner.rollBack(readDeployRequest(request),
                                          revisionParameter(request.query, "to"));
              });
   routes.add({"POST", "/drover/stacks/{name}/sync", "stack.deploy",
               "Deploys the latest commit of a stack from Git. Query as for a deploy. Body: "
-              "`Message`, `OnFailure`, `RegistryAuth`.",
+              "`Message`, `OnFailure`, `RegistryAuth`, `KeepLive`, `UseLocal`.",
               maxDeployBody},
              [&m](const Request& request) { return m.gitSync.sync(readDeployRequest(request)); });
   routes.add({"POST", "/drover/stacks/{name}/stop", "stack.update",

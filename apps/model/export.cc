@@ -5,6 +5,7 @@
 #include "apps/model/mapping_parts.h"
 #include "apps/model/stopping.h"
 #include "base/yaml_writer.h"
+#include "services/spec/task_files.h"
 
 namespace apps {
 namespace {
@@ -68,6 +69,8 @@ class StackExporter {
     Labels labels = textMembers(json);
     labels.erase(stackLabel);
     labels.erase(stackImageLabel);
+    labels.erase(dataFilesLabel);  // its files are exported as volumes
+    labels.erase(services::volumeTreesLabel);
     if (!labels.empty()) to.setLabels(key, labels);
   }
 
@@ -130,6 +133,8 @@ class StackExporter {
     JsonEdit entry, volume;
     exportKeys(mountKeys(), mount, entry);
     const std::string source(base::text(mount, "Source"));
+    if (base::text(mount, "Type") == services::contentMountType)
+      entry.setText("type", "bind").setText("source", source.substr(0, source.rfind('@')));
     if (base::text(mount, "Type") == "volume" && !source.empty()) {
       const Json& labels = at(mount, "VolumeOptions.Labels");
       exportKeys(volumeKeys(), mount, volume);

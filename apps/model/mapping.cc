@@ -4,7 +4,6 @@
 
 #include "apps/model/mapping_parts.h"
 #include "base/api_error.h"
-#include "labels/text.h"
 #include "overlay/model/network_request.h"
 
 namespace apps {
@@ -114,7 +113,8 @@ std::string Mapping::nameOf(const char* kind, const std::string& key) const {
   const Json& entry = declared(kind, key);
   const std::string name(base::text(entry, "name"));
   if (base::isTrue(entry, "external")) return name.empty() ? key : name;
-  return name.empty() || name == projectNameOf(stack) + "_" + key ? stack + "_" + key : name;
+  return name.empty() || name == docker::composeProjectName(stack) + "_" + key ? stack + "_" + key
+                                                                               : name;
 }
 
 Labels Mapping::labelsOf(const Json& labels) const {
@@ -127,21 +127,20 @@ std::optional<std::string> Mapping::pathOf(std::string_view relative) const {
   return docker::resolvePath(docker::directoryOf(project.composeFiles.front()), relative);
 }
 
-std::string projectNameOf(std::string_view stack) {
-  return replaced(labels::lowered(stack), ".", "_");
+// Compose doubles every dollar sign, so that its output can be loaded again.
+JsonEdit modelOf(std::string_view json) {
+  return JsonEdit(replaced(std::string(json), "$$", "$"));
 }
 
-MappedProject mapProject(const std::string& stack, std::string_view json,
-                         const docker::ComposeProject& project) {
-  // Compose doubles every dollar sign, so that its output can be loaded again.
-  const JsonEdit model(replaced(std::string(json), "$$", "$"));
-  Mapping mapping{stack, model.json(), project, {}};
+MappedProject mapProject(const std::string& stack, const Json& model,
+                         const docker::ComposeProject& project, const MountedPaths& paths) {
+  Mapping mapping{stack, model, project, paths, {}};
   for (const std::string& each : project.composeFiles) {
     auto documents = base::parseYamlDocuments(project.files.at(each));
     if (documents.ok() && !documents.value().empty())
       mapping.written.push_back(std::move(documents.value().front()));
   }
-  Section top(model.json(), "the Compose file");
+  Section top(model, "the Compose file");
   for (const char* key : {"name", "version", "volumes"}) top.take(key);
   const auto all = membersOf(top.take("services"));
   if (all.empty()) top.refuse("it has no services, or none in an enabled profile");

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "apps/model/mounted_paths.h"
 #include "apps/model/specs.h"
 #include "docker/compose_project.h"
 
@@ -15,14 +16,14 @@ namespace apps {
 struct MappedProject {
   StackSpecs specs;
   std::vector<std::string> warnings;
+  docker::Objects trees;  // the texts of those that the specs name
 };
 
-// `json` is the output of `docker compose config --format json --no-path-resolution`. Throws
-// base::ApiError with status 400.
-MappedProject mapProject(const std::string& stack, std::string_view json,
-                         const docker::ComposeProject& project);
+// `json` is the output of `docker compose config --format json --no-path-resolution`.
+JsonEdit modelOf(std::string_view json);
 
-// Returns the name under which Compose loads a stack; it allows fewer characters.
-std::string projectNameOf(std::string_view stack);
+// `paths` are those of the model, after layOut(). Throws base::ApiError with status 400.
+MappedProject mapProject(const std::string& stack, const Json& model,
+                         const docker::ComposeProject& project, const MountedPaths& paths);
 
 }  // namespace apps

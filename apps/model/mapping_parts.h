@@ -1,7 +1,7 @@
 #pragma once
 
 // What the files of the mapping share. mapping.cc maps the project, service_mapping.cc a service,
-// and mount_mapping.cc its volumes, secrets and configs.
+// mount_mapping.cc its volumes, secrets and configs, and bind_mapping.cc its relative bind mounts.
 
 #include <set>
 #include <span>
@@ -73,6 +73,7 @@ struct Mapping {
   std::string stack;
   const Json& model;
   const docker::ComposeProject& project;
+  const MountedPaths& paths;
   // The Compose files as they were written. Compose normalizes some values that `docker stack
   // deploy` does not, and a difference between the two would restart tasks.
   std::vector<base::YamlNode> written;
@@ -92,6 +93,22 @@ struct Mapping {
 
 // Returns the ServiceSpec of the service with this key.
 std::string mapService(Mapping& mapping, const std::string& key);
-void mapMounts(Mapping& mapping, Section& service, const std::string& key, JsonEdit& spec);
+// Returns the value of the label services::volumeTreesLabel.
+std::string mapMounts(Mapping& mapping, Section& service, const std::string& key, JsonEdit& spec);
+
+// What the relative bind mounts of one service become.
+struct MappedBinds {
+  struct File {  // a secret or config
+    const DataNames* names;
+    std::string name, target;
+    docker::TreeEntry entry;
+  };
+  std::vector<JsonEdit> mounts;
+  std::vector<File> files;
+  Labels volumeTrees;
+};
+// Adds one element of the service's volumes to `binds`.
+void mapRelativeBind(Mapping& mapping, const Section& service, const std::string& key,
+                     const Json& volume, MappedBinds& binds);
 
 }  // namespace apps

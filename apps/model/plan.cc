@@ -289,6 +289,19 @@ std::string encodePlan(const Plan& plan, const Redaction& redaction) {
     for (const std::string& each : plan.refusals) json.value(redaction.apply(each));
     json.endList();
   }
+  if (!plan.needsForce.empty()) {
+    json.list("NeedsForce");
+    for (const std::string& each : plan.needsForce) json.value(redaction.apply(each));
+    json.endList();
+  }
+  if (!plan.conflicts.empty()) {
+    json.list("Conflicts");
+    for (const auto& [path, message] : plan.conflicts) {
+      json.object().member("Path", redaction.apply(path));
+      json.member("Message", redaction.apply(message)).endObject();
+    }
+    json.endList();
+  }
   json.list("Warnings");
   std::set<std::string> seen;
   for (const std::string& each : plan.warnings) {

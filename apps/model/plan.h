@@ -44,6 +44,9 @@ struct Plan {
   std::vector<std::string> warnings = {};
   std::set<std::string> images = {};
   std::vector<std::string> refusals = {};  // of the parts that its author may not deploy
+  // What keeps the deploy from being done, for a dry run. The conflicts are by local path.
+  std::vector<std::string> needsForce = {};
+  std::map<std::string, std::string> conflicts = {};
   bool changesAnything() const;
 };
 

@@ -8,6 +8,7 @@
 #include "base/api_error.h"
 #include "base/spelling.h"
 #include "base/utf8.h"
+#include "docker/file_tree.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
 
@@ -78,6 +79,24 @@ GitLink readGitLink(const Json& json, const std::string& author) {
   return link;
 }
 
+ClientMounts readClientMounts(const Json& json) {
+  constexpr size_t maxDirectory = 4096, maxError = 2000;
+  checkMembers(json, {{"Directory", rapidjson::kStringType},
+                      {"Listings", rapidjson::kObjectType},
+                      {"Errors", rapidjson::kObjectType}});
+  const auto directory = docker::resolvePath("", "./" + plainText(at(json, "Directory")));
+  if (!directory || directory->size() > maxDirectory)
+    refuseRequest("Mounts.Directory must be the path of the project");
+  ClientMounts mounts{*directory, textMembers(at(json, "Listings")),
+                      textMembers(at(json, "Errors"))};
+  for (const auto& [name, hash] : mounts.listings) {
+    if (!hash.empty() && !docker::isHash(hash))
+      refuseRequest("the listing of " + labels::shown(name) + " must be a SHA-256, or empty");
+  }
+  for (auto& each : mounts.errors) each.second = each.second.substr(0, maxError);
+  return mounts;
+}
+
 void readDeployBody(const Json& json, DeployRequest& request) {
   constexpr auto text = rapidjson::kStringType, object = rapidjson::kObjectType;
   if (!json.IsObject()) refuseRequest("the body must be a JSON object");
@@ -86,6 +105,9 @@ void readDeployBody(const Json& json, DeployRequest& request) {
                       {"ComposeFiles", rapidjson::kArrayType},
                       {"EnvFiles", rapidjson::kArrayType},
                       {"OuterEnvFile", text},
+                      {"Mounts", object},
+                      {"KeepLive", rapidjson::kArrayType},
+                      {"UseLocal", rapidjson::kArrayType},
                       {"Git", object},
                       {"Template", object},
                       {"Variables", object},
@@ -108,6 +130,16 @@ void readDeployBody(const Json& json, DeployRequest& request) {
   if (hasFiles) checkFiles(request.source);
   if (!hasFiles && request.source.envFiles != docker::EnvFiles())
     refuseRequest("EnvFiles and OuterEnvFile need Files; for a repository, use Git.EnvFiles");
+  if (at(json, "Mounts").IsObject()) request.mounts = readClientMounts(at(json, "Mounts"));
+  if (request.mounts && !hasFiles) refuseRequest("Mounts needs Files");
+  request.keepLive = base::texts(json, "KeepLive");
+  request.useLocal = base::texts(json, "UseLocal");
+  for (const std::vector<std::string>* paths : {&request.keepLive, &request.useLocal}) {
+    for (const std::string& each : *paths) {
+      if (each.empty() || each.starts_with('/'))
+        refuseRequest("--keep-live and --use-local take paths that are relative to the project");
+    }
+  }
   request.hasProfiles = at(json, "Profiles").IsArray();
   if (at(json, "Git").IsObject()) request.git = readGitLink(at(json, "Git"), request.author);
   if (request.git) request.git->remote.isRestricted = request.isRestricted;

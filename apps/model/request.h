@@ -15,6 +15,13 @@ namespace apps {
 // Which images are looked up in their registries, as for `docker stack deploy --resolve-image`.
 enum class ResolveImages { always, changed, never };
 
+// The paths that a client has read for relative bind mounts, by docker::mountNameOf().
+struct ClientMounts {
+  std::string directory;                        // of the project, without the leading slash
+  std::map<std::string, std::string> listings;  // hashes; empty for a path that does not exist
+  std::map<std::string, std::string> errors;    // why a path cannot be sent
+};
+
 struct DeployRequest {
   std::string stack, author;
   std::optional<uint64_t> version;  // the revision that the client has seen
@@ -23,6 +30,8 @@ struct DeployRequest {
   ResolveImages resolve = ResolveImages::always;
 
   Source source;  // without files unless they were sent
+  std::optional<ClientMounts> mounts;
+  std::vector<std::string> keepLive, useLocal;  // paths in the project, for conflicts
   std::optional<GitLink> git;
   std::optional<TemplateOrigin> origin;
   std::set<std::string> unset;  // variables

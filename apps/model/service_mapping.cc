@@ -8,6 +8,7 @@
 #include "apps/model/mapping_parts.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
+#include "services/spec/task_files.h"
 
 namespace apps {
 namespace {
@@ -49,8 +50,7 @@ class ServiceMapper {
     mapPlacement();
     mapNetworks();
     mapPorts();
-    mapMounts(mapping_, service_, key_, spec_);
-    mapLabels();
+    mapLabels(mapMounts(mapping_, service_, key_, spec_));
     // These have done their work in Compose, or have no meaning on a network of the stack.
     for (const char* key : {"profiles", "env_file", "label_file", "extends", "expose", "attach"})
       service_.take(key);
@@ -334,7 +334,7 @@ class ServiceMapper {
     }
   }
 
-  void mapLabels() {
+  void mapLabels(const std::string& volumeTrees) {
     Labels own = mapping_.labelsOf(service_.take("deploy.labels"));
     own[stackImageLabel] = service_.text("image");
     // On the service and not on its containers, so that it does not replace tasks.
@@ -345,6 +345,8 @@ class ServiceMapper {
     }
     spec_.setLabels("Labels", own);
     Labels ofTasks = mapping_.labelsOf(service_.take("labels"));
+    ofTasks.erase(services::volumeTreesLabel);
+    if (!volumeTrees.empty()) ofTasks[services::volumeTreesLabel] = volumeTrees;
     if (!host_.json().ObjectEmpty()) {
       std::string& label = ofTasks["io.drover.host-config"];
       if (!label.empty() && !base::parseJson(label).IsObject())

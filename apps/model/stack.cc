@@ -30,6 +30,7 @@ void writeRevision(base::JsonWriter& json, const Revision& revision) {
   json.object("Replicas");
   for (const auto& [service, count] : revision.replicas) json.member(service, count);
   json.endObject().members("Changed", revision.changed);
+  if (!revision.useLocal.empty()) json.members("UseLocal", revision.useLocal);
   json.member("State", storedStates.at(static_cast<size_t>(revision.state)));
   json.member("AppliedAt", revision.appliedAt).member("Error", revision.error).endObject();
 }
@@ -52,6 +53,7 @@ Revision readRevision(const Json& json) {
     revision.replicas[service] = count->IsUint64() ? count->GetUint64() : 0;
   revision.isRestricted = base::isTrue(json, "Restricted");
   revision.changed = base::texts(json, "Changed");
+  revision.useLocal = base::texts(json, "UseLocal");
   const auto state = std::ranges::find(storedStates, text("State"));
   revision.state = state == storedStates.end()
                        ? Revision::State::failed
@@ -187,6 +189,11 @@ std::string encode(const Content& content) {
   writeSource(json.object(), content.source);
   writeSpecMap(json, "networks", content.specs.networks);
   writeSpecMap(json, "services", content.specs.services);
+  if (const StoredMounts& mounts = content.mounts; !mounts.listings.empty()) {
+    json.object("Mounts").member("Directory", mounts.directory).member("Salt", mounts.salt);
+    json.members("Listings", mounts.listings).members("Volumes", mounts.volumes);
+    json.members("Texts", mounts.texts).endObject();
+  }
   const docker::Files& files = content.source.files;
   for (const DataNames& names : dataKinds) {
     json.object(names.composeKey);
@@ -208,6 +215,9 @@ std::optional<Content> decodeContent(std::string_view text) {
   const JsonEdit json(text);
   if (!json["services"].IsObject()) return std::nullopt;
   Content content{readSource(json.json()), {}};
+  content.mounts = {plainText(json["Mounts.Directory"]), plainText(json["Mounts.Salt"]),
+                    textMembers(json["Mounts.Listings"]), textMembers(json["Mounts.Volumes"]),
+                    textMembers(json["Mounts.Texts"])};
   content.specs.networks = textMembers(json["networks"]);
   content.specs.services = textMembers(json["services"]);
   for (const DataNames& names : dataKinds) {

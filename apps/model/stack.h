@@ -27,9 +27,19 @@ struct Source {
   bool operator==(const Source&) const = default;
 };
 
+// What a revision stores of its relative bind mounts. Their files are in the nodes' content stores.
+struct StoredMounts {
+  std::string directory, salt;  // see MountedPaths
+  // The hash of each path's listing, by its name. It is empty for a path that does not exist.
+  std::map<std::string, std::string> listings;
+  std::map<std::string, std::string> volumes;  // VOLUME, or VOLUME/FILE, of each path that has one
+  std::map<std::string, std::string> texts;    // of small listings and trees, by their names
+};
+
 struct Content {
   Source source;
   StackSpecs specs;
+  StoredMounts mounts = {};
 };
 
 using ReplicaCounts = std::map<std::string, uint64_t>;  // by service
@@ -44,9 +54,10 @@ struct Revision {
   std::optional<TemplateOrigin> origin;
   uint64_t rollbackTo = 0;
   bool rollsBackOnFailure = false;
-  bool isRestricted = false;         // it is applied with the rights of a member
-  ReplicaCounts replicas;            // to set; all other services keep their count
-  std::vector<std::string> changed;  // services that the plan creates or updates
+  bool isRestricted = false;          // it is applied with the rights of a member
+  ReplicaCounts replicas;             // to set; all other services keep their count
+  std::vector<std::string> changed;   // services that the plan creates or updates
+  std::vector<std::string> useLocal;  // VOLUME/PATH of the files that overwrite the application's
   State state = State::applying;
   int64_t appliedAt = 0;  // nanoseconds since 1970
   std::string error;

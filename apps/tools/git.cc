@@ -24,7 +24,8 @@ constexpr const char* gitProgram = "/usr/bin/git";
 constexpr const char* gitCommitPattern = "[0-9a-f]{40}|[0-9a-f]{64}";  // SHA-1 or SHA-256
 constexpr size_t sha256Digits = 64;
 constexpr uid_t nobodyUser = 65534;  // ssh does not run as a user without an account
-constexpr size_t maxGitPack = size_t{256} << 20, maxGitRead = size_t{64} << 20;
+// A pack has room for the largest directory that can be mounted.
+constexpr size_t maxGitRead = size_t{256} << 20, maxGitPack = size_t{320} << 20;
 constexpr std::chrono::seconds gitLookupTimeout(30), gitFetchTimeout(120);
 
 // Git ends its errors with general advice.
@@ -206,10 +207,10 @@ base::Task<docker::Files> GitCommit::read(std::vector<std::string> paths) {
   std::string ids;
   size_t bytes = 0;
   for (const std::string& each : paths) {
-    ids += blobs_.at(each) + "\n";
-    bytes += std::ranges::lower_bound(files_, each, {}, &docker::FileEntry::path)->size;
+    ids += entries_.at(each).object + "\n";
+    bytes += entries_.at(each).size;
   }
-  if (bytes > maxGitRead) throw base::ApiError(400, "the files are larger than 64 MiB in all");
+  if (bytes > maxGitRead) throw base::ApiError(400, "the files are larger than 256 MiB in all");
   std::vector<std::string> words{"cat-file", "--batch=%(objectsize)"};
   const std::string output = co_await session_->run(words, std::move(ids), gitFetchTimeout);
   docker::Files files;
@@ -274,9 +275,15 @@ base::Task<GitCommit> Git::fetch(GitRemote remote, std::string id) {
   re2::StringPiece rest(tree);
   for (std::string mode, blob, size, path;
        RE2::Consume(&rest, entry, &mode, &blob, &size, &path);) {
-    if (!mode.starts_with("100") || docker::resolvePath("", path) != path) continue;
-    commit.files_.push_back({path, labels::parseCount(size).value_or(0)});
-    commit.blobs_.emplace(path, blob);
+    if (docker::resolvePath("", path) != path) continue;
+    using Kind = GitEntry::Kind;
+    const Kind kind = mode == "100755"   ? Kind::program
+                      : mode == "120000" ? Kind::link
+                      : mode == "160000" ? Kind::submodule
+                                         : Kind::file;
+    const size_t bytes = labels::parseCount(size).value_or(0);
+    commit.entries_[path] = {kind, blob, bytes};
+    if (kind <= Kind::program) commit.files_.push_back({path, bytes});
   }
   std::ranges::sort(commit.files_, {}, &docker::FileEntry::path);
   co_return commit;

@@ -19,6 +19,13 @@ namespace apps {
 
 class GitSession;
 
+struct GitEntry {
+  enum class Kind { file, program, link, submodule };
+  Kind kind = Kind::file;
+  std::string object;  // its ID
+  size_t size = 0;
+};
+
 // One commit in a temporary repository, which exists for as long as this object.
 class GitCommit {
  public:
@@ -27,7 +34,10 @@ class GitCommit {
 
   // The regular files of the whole repository, sorted by path.
   const std::vector<docker::FileEntry>& files() const { return files_; }
-  // `paths` are of files(), with 64 MiB in all at most.
+  // Everything but directories, by path.
+  const std::map<std::string, GitEntry>& entries() const { return entries_; }
+  // `paths` are of files or links, with 256 MiB in all at most. The content of a link is its
+  // target.
   base::Task<docker::Files> read(std::vector<std::string> paths);
 
  private:
@@ -36,7 +46,7 @@ class GitCommit {
 
   std::unique_ptr<GitSession> session_;
   std::vector<docker::FileEntry> files_;
-  std::map<std::string, std::string> blobs_;  // IDs by path
+  std::map<std::string, GitEntry> entries_;
 };
 
 class Git {

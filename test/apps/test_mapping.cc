@@ -12,10 +12,9 @@ using namespace apps;
 namespace {
 
 // `service` is the members of the service web, as `docker compose config` prints them.
-MappedProject mapWeb(const std::string& service, docker::Files files = {}) {
-  files["app/compose.yaml"] = "";
-  return mapProject("Shop", R"({"services":{"web":{"image":"x",)" + service + "}}}",
-                    {files, {"app/compose.yaml"}});
+MappedProject mapWeb(const std::string& service) {
+  const JsonEdit model = modelOf(R"({"services":{"web":{"image":"x",)" + service + "}}}");
+  return mapProject("Shop", model.json(), {{{"app/compose.yaml", ""}}, {"app/compose.yaml"}}, {});
 }
 
 std::string mappedAt(const std::string& service, const char* path) {
@@ -58,18 +57,4 @@ Test(mapping, a_key_without_a_mapping_is_refused_by_name) {
     }
     cr_expect(error.find(message) != error.npos, "%s: %s", service, error.c_str());
   }
-}
-
-Test(mapping, a_writable_directory_keeps_new_files_in_a_volume) {
-  const std::string bind = R"("volumes":[{"type":"bind","source":"../conf","target":"/c"}])";
-  const MappedProject mapped = mapWeb(bind, {{"conf/run.sh", "#!/bin/sh"}, {"conf2/x", "x"}});
-  const JsonEdit spec(mapped.specs.services.at("Shop_web"));
-  const Json& container = spec["TaskTemplate.ContainerSpec"];
-  cr_assert(mapped.specs.configs.size() == 1);
-  cr_expect(plainText(at(container["Configs"][0], "File")) ==
-            R"({"Name":"/c/run.sh","UID":"0","GID":"0","Mode":365})");
-  // The volume keeps its name when the files go.
-  const JsonEdit empty(mapWeb(bind).specs.services.at("Shop_web"));
-  cr_expect(base::text(container["Mounts"][0], "Source") ==
-            base::text(empty["TaskTemplate.ContainerSpec.Mounts"][0], "Source"));
 }

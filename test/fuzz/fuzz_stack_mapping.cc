@@ -1,6 +1,7 @@
 // Any bytes as Compose's model of a project. It is refused with 400, or its specs can be stored,
 // compared and exported.
 
+#include "apps/model/data_changes.h"
 #include "apps/model/export.h"
 #include "apps/model/mapping.h"
 #include "apps/model/plan.h"
@@ -15,7 +16,15 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       {{"compose.yaml", text}, {"conf/a.txt", "a"}, {"conf/empty", ""}}, {"compose.yaml"}};
   apps::Content content;
   try {
-    content.specs = apps::mapProject("st", text, project).specs;
+    const apps::JsonEdit model = apps::modelOf(text);
+    apps::MountedPaths paths = apps::findMountedPaths("st", model.json(), "");
+    for (auto& each : paths.byPosition)
+      each.second.files = apps::withChangedFiles(
+          {}, {}, apps::filesAt(project.files, docker::resolvePath("", each.second.name)),
+          [](auto&&...) {});
+    paths.usesConfigsOnly = size % 3 == 0;
+    apps::layOut(paths, {}, [size](const std::string&) { return size % 3 == 1; });
+    content.specs = apps::mapProject("st", model.json(), project, paths).specs;
   } catch (const base::ApiError& error) {
     fuzz::require(error.status() == 400);
     return 0;
@@ -24,6 +33,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   apps::Plan plan;
   plan.changes = apps::compareSpecs({stored}, content.specs);
   fuzz::require(!plan.changesAnything());
+  fuzz::require(apps::lostPaths("st", stored, content.specs).empty());
   apps::exportStack("st", stored);
   return 0;
 }

@@ -1,0 +1,50 @@
+#include "apps/model/image_user.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include "labels/quantity.h"
+#include "labels/text.h"
+
+namespace apps {
+namespace {
+
+std::optional<uint32_t> parseUserId(std::string_view text) {
+  const std::optional<uint64_t> number = labels::parseCount(text);
+  if (!number || *number > INT32_MAX) return std::nullopt;
+  return static_cast<uint32_t>(*number);
+}
+
+}  // namespace
+
+std::optional<UserIds> resolveUser(std::string_view given, std::string_view passwd) {
+  const std::string_view name = given.substr(0, given.find(':'));
+  std::optional<uint32_t> user = name.empty() || name == "root" ? 0 : parseUserId(name);
+  std::optional<uint32_t> group =
+      parseUserId(given.substr(std::min(name.size() + 1, given.size())));
+  for (const labels::Part& line : labels::parts(passwd, '\n')) {
+    const std::vector<labels::Part> fields = labels::parts(line.text, ':');
+    if (fields.size() < 4 || (user ? parseUserId(fields[2].text) != user : fields[0].text != name))
+      continue;
+    user = parseUserId(fields[2].text);
+    if (!group) group = parseUserId(fields[3].text);
+    break;
+  }
+  return user ? std::optional(UserIds{*user, group.value_or(0)}) : std::nullopt;
+}
+
+// The ustar format of POSIX: a header has the size in octal at byte 124, and the type at byte 156.
+std::string_view firstFileOfArchive(std::string_view archive) {
+  constexpr size_t block = 512;
+  while (archive.size() >= block) {
+    size_t size = 0;
+    std::from_chars(archive.data() + 124, archive.data() + 136, size, 8);
+    const bool isFile = archive[156] == '0';
+    archive.remove_prefix(block);
+    if (isFile) return archive.substr(0, size);
+    archive.remove_prefix(std::min(archive.size(), (size + block - 1) / block * block));
+  }
+  return {};
+}
+
+}  // namespace apps

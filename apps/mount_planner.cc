@@ -1,0 +1,247 @@
+#include "apps/mount_planner.h"
+
+#include <algorithm>
+
+#include "apps/model/mapping.h"
+#include "base/utf8.h"
+#include "labels/text.h"
+#include "services/spec/task_files.h"
+
+namespace apps {
+namespace {
+
+constexpr size_t maxNamedProblems = 10;
+
+// Returns the local path of a path in a volume, such as "./data/app.db".
+std::string localNameOf(const StoredMounts& mounts, const std::string& volume,
+                        const std::string& path) {
+  std::string name = docker::childPath(volume, path);
+  for (const auto& [mounted, root] : mounts.volumes) {
+    if (const auto below = docker::pathBelow(docker::childPath(volume, path), root))
+      name = docker::childPath(mounted, *below);
+  }
+  return base::isText(name) && !labels::hasControls(name) ? name : docker::escapeWord(name);
+}
+
+// Returns whether a service has local files at a target where it would get this path.
+bool replacesContent(const MountedPath& path, const StackSpecs& live) {
+  return std::ranges::any_of(path.targets, [&live](const auto& each) {
+    const JsonEdit spec(live.services.contains(each.first) ? live.services.at(each.first) : "");
+    const Json& container = spec["TaskTemplate.ContainerSpec"];
+    const auto isContent = [&each](const Json& mount) {
+      return base::text(mount, "Type") == services::contentMountType &&
+             base::text(mount, "Target") == each.second;
+    };
+    return std::ranges::any_of(base::elements(container, "Mounts"), isContent) ||
+           std::ranges::count(services::filesOf(container), each.second,
+                              &services::TaskFile::target) > 0;
+  });
+}
+
+// Returns the longest of the given paths that is the file or a directory above it.
+std::optional<std::string> choiceFor(const std::string& file,
+                                     const std::vector<std::string>& given) {
+  const MountedPaths project{};
+  std::optional<std::string> longest;
+  for (const std::string& each : given) {
+    const std::string position = project.positionOf(each);
+    if (docker::isWithin(project.positionOf(file), position))
+      longest = std::max(longest, {position});
+  }
+  return longest;
+}
+
+std::string whyLost(const LostPath& lost, const std::string& doubt) {
+  const std::string data = (lost.path.empty() ? "" : lost.path + " in ") + "volume " + lost.volume;
+  return "service " + lost.service +
+         (lost.isHidden ? " would mount " + lost.target + " over " + data
+                        : " would no longer have " + data + " at " + lost.target) +
+         (doubt.empty() ? ", which has data" : ", which may have data (" + doubt + ")") +
+         "; restore the mount, or give --force to leave the data unused in the volume";
+}
+
+std::string whyConflict(const std::string& file, const std::string& volume) {
+  return file + " is new or has changed, and the application has its own version in volume " +
+         volume + "; keep that with --keep-live " + file + ", or overwrite it with --use-local " +
+         file;
+}
+
+std::string joinedProblems(const std::vector<std::string>& problems) {
+  std::string text;
+  for (size_t i = 0; i < std::min(problems.size(), maxNamedProblems); i++)
+    text.append(text.empty() ? "" : "\n").append(problems[i]);
+  if (problems.size() <= maxNamedProblems) return text;
+  return text + "\nand " + std::to_string(problems.size() - maxNamedProblems) +
+         " more; --dry-run lists them, and both options also take a directory";
+}
+
+}  // namespace
+
+// A volume that does not exist yet can be created on any node.
+bool MountPlanner::hasSubpaths(const std::string& volume) const {
+  std::vector<cluster::NodeId> nodes =
+      site_.context.objects.holders(docker::ObjectKind::volume, volume);
+  if (nodes.empty()) {
+    for (const cluster::Node& each : site_.context.nodes.nodes()) nodes.push_back(each.id);
+  }
+  return std::ranges::all_of(nodes,
+                             [this](const auto& each) { return delivery_.hasSubpaths(each); });
+}
+
+// A stack that has trees already does not go back to configs, which would hide its data.
+void MountPlanner::chooseConfigs(const docker::ComposeProject& project, MountedPaths& paths,
+                                 Draft& draft) const {
+  const std::vector<std::string> earlier = copies_.earlierNodes();
+  if (earlier.empty() || !treesIn(stacks_.live(draft.stack.name).specs).empty()) return;
+  const std::string cause = "node " + earlier.front() + " runs an earlier release of drover";
+  const std::string directory = docker::directoryOf(project.composeFiles.front());
+  for (const auto& each : paths.byPosition) {
+    const MountedPath& path = each.second;
+    const docker::Files sent = filesAt(project.files, docker::resolvePath(directory, path.name));
+    const bool isSent = std::ranges::all_of(path.files, [&sent](const auto& entry) {
+      return entry.second.isDirectory() || sent.contains(entry.first);
+    });
+    if (!isSent || (path.isLabeled && path.isFile()))
+      throw base::ApiError(409, "cannot mount " + path.name + ": " + cause +
+                                    ", which mounts only 512 KiB in 256 read-only files, and no "
+                                    "links; upgrade that node first");
+    if (!path.isFile() && !sent.empty())
+      draft.plan.warnings.push_back(cause + ", so each file of " + path.name +
+                                    " is mounted by itself, and other mounts of it are not shared");
+  }
+  paths.usesConfigsOnly = true;
+}
+
+// Returns the volumes of nested paths that are in use as such, or that have data.
+base::Task<Names> MountPlanner::separateVolumes(const std::string& stack,
+                                                const MountedPaths& paths) {
+  const auto inUse = volumeTreesIn(stacks_.live(stack).specs);
+  Names separate;
+  for (const auto& each : paths.byPosition) {
+    const MountedPath& path = each.second;
+    if (path.form != MountedPath::Form::subpath) continue;
+    MergeJob job{path.ownVolume, ""};
+    job.probes = {""};
+    MergeReport report;
+    if (!inUse.contains(path.ownVolume)) report = co_await delivery_.examine(stack, std::move(job));
+    if (inUse.contains(path.ownVolume) || !report.withData.empty()) separate.insert(path.ownVolume);
+  }
+  co_return separate;
+}
+
+base::Task<> MountPlanner::map(const DeployRequest& request, const docker::ComposeProject& project,
+                               const std::string& json, Draft& draft) {
+  const JsonEdit model = modelOf(json);
+  std::shared_ptr<void> held = co_await copies_.lock(request.stack);
+  MountedPaths paths = co_await sources_.read(request, project, model.json(), draft);
+  held.reset();
+  chooseConfigs(project, paths, draft);
+  layOut(paths, {}, [&paths](const std::string&) { return !paths.usesConfigsOnly; });
+  const Names separate = co_await separateVolumes(request.stack, paths);
+  layOut(paths, separate,
+         [&](const std::string& volume) { return !paths.usesConfigsOnly && hasSubpaths(volume); });
+  const StackSpecs live = stacks_.live(request.stack).specs;
+  const bool hasRecentEngine =
+      std::ranges::any_of(site_.context.nodes.nodes(),
+                          [this](const auto& each) { return delivery_.hasSubpaths(each.id); });
+  for (const auto& each : paths.byPosition) {
+    const MountedPath& path = each.second;
+    if (path.form != MountedPath::Form::volume) continue;
+    if (path.isFile() && !hasRecentEngine)
+      throw base::ApiError(409, "the label " + std::string(dataFilesLabel) + " for " + path.name +
+                                    " needs a node with Docker Engine 26 or later; mount the "
+                                    "file's directory instead");
+    draft.content.mounts.volumes[path.name] = docker::childPath(path.volume, path.subpath);
+    if (path.hasVanished || (path.files.empty() && replacesContent(path, live)))
+      draft.plan.needsForce.push_back(
+          path.name + " does not exist or was not sent, and would replace files of revision " +
+          std::to_string(draft.stack.version()) +
+          "; deploy with its files, or give --force to mount an empty directory");
+  }
+  MappedProject mapped = mapProject(request.stack, model.json(), project, paths);
+  for (const auto& each : mapped.trees) {
+    if (!docker::decodeTree(each.second))
+      throw base::ApiError(413,
+                           "a mounted directory has too many files, or a mount in it has an "
+                           "invalid path; put these files in an image");
+  }
+  draft.content.specs = std::move(mapped.specs);
+  std::ranges::move(mapped.warnings, std::back_inserter(draft.plan.warnings));
+  held = co_await copies_.lock(request.stack);
+  co_await sources_.keep(std::move(mapped.trees), docker::Objects(), draft);
+}
+
+base::Task<> MountPlanner::checkVolume(const DeployRequest& request, MergeJob job,
+                                       std::vector<LostPath> lost, Draft& draft) {
+  for (const LostPath& each : lost) job.probes.push_back(each.path);
+  MergeReport report;
+  std::string doubt;
+  try {
+    report = co_await delivery_.examine(request.stack, job);
+  } catch (const base::ApiError& error) {
+    doubt = error.what();
+  }
+  if (!doubt.empty() && !job.tree.empty())
+    draft.plan.needsForce.push_back(
+        "cannot compare the local files with volume " + job.volume + ": " + doubt +
+        "; try again, or give --force to keep each file that the application has changed");
+  for (const LostPath& each : lost) {
+    if (!doubt.empty() || std::ranges::count(report.withData, each.path) > 0)
+      draft.plan.needsForce.push_back(whyLost(each, doubt));
+  }
+  for (const std::string& path : report.conflicts) {
+    const std::string file = localNameOf(draft.content.mounts, job.volume, path);
+    const auto keeps = choiceFor(file, request.keepLive), uses = choiceFor(file, request.useLocal);
+    if (uses > keeps) {
+      draft.revision.useLocal.push_back(docker::childPath(job.volume, path));
+      draft.plan.warnings.push_back(file + " overwrites the application's version in volume " +
+                                    job.volume);
+    } else if (keeps > uses) {
+      draft.plan.warnings.push_back(file + " is not deployed; volume " + job.volume +
+                                    " keeps the application's version");
+    } else {
+      draft.plan.conflicts[file] = whyConflict(file, job.volume);
+    }
+  }
+}
+
+base::Task<> MountPlanner::check(const DeployRequest& request, const StackSpecs& live,
+                                 Draft& draft) {
+  const StackSpecs& wanted = draft.content.specs;
+  if (const auto earlier = copies_.earlierNodes(); !earlier.empty() && !treesIn(wanted).empty())
+    throw base::ApiError(409, "node " + earlier.front() +
+                                  " runs an earlier release of drover, which cannot mount the "
+                                  "files of this revision; upgrade that node first");
+  std::map<std::string, std::pair<MergeJob, std::vector<LostPath>>> volumes;
+  for (const LostPath& each : lostPaths(request.stack, live, wanted))
+    volumes[each.volume].second.push_back(each);
+  // After a revision that has failed, the specs may have files that were never merged.
+  const bool isSettled =
+      !draft.stack.revisions.empty() && draft.stack.current().state == Revision::State::deployed;
+  auto running = volumeTreesIn(live);
+  for (const auto& [volume, trees] : volumeTreesIn(wanted)) {
+    if (!isSettled || running[volume] != trees) volumes[volume].first.tree = *trees.begin();
+  }
+  for (auto& each : volumes) {
+    each.second.first.volume = each.first;
+    co_await checkVolume(request, each.second.first, each.second.second, draft);
+  }
+  Plan& plan = draft.plan;
+  if (request.overwritesDrift) {
+    for (const std::string& each : std::exchange(plan.needsForce, {}))
+      plan.warnings.push_back(each.substr(0, each.rfind("; ")));
+  }
+  std::vector<std::string> problems = plan.needsForce;
+  for (const auto& each : plan.conflicts) problems.push_back(each.second);
+  if (!problems.empty() && !request.isDryRun) throw base::ApiError(409, joinedProblems(problems));
+}
+
+base::Task<> MountPlanner::secure(const Draft& draft) {
+  Names trees = treesIn(draft.content.specs);
+  if (trees.empty()) co_return;
+  for (const auto& each : draft.content.mounts.listings) trees.insert(each.second);
+  trees.erase("");
+  co_await copies_.secure(draft.stack.name, std::move(trees));
+}
+
+}  // namespace apps

@@ -1,0 +1,39 @@
+#pragma once
+
+// Runs drover-merge on this node. It works in a container of its own, because droverd has no access
+// to the files of volumes, and so that a link in a volume has no meaning on the host. The functions
+// throw base::ApiError.
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "apps/merge/merge.h"
+#include "apps/model/image_user.h"
+#include "apps/tools/content_store.h"
+#include "catalog/node_client.h"
+
+namespace apps {
+
+class MergeRunner {
+ public:
+  explicit MergeRunner(catalog::NodeClient client) : client_(client) {}
+
+  // `job.volume` is the name of a volume. One that does not exist has an empty report. Only one job
+  // may run for a store at a time.
+  base::Task<MergeReport> run(ContentStore store, MergeJob job);
+  // Returns nothing if the container's image does not know its user.
+  base::Task<std::optional<UserIds>> userOf(std::string container);
+
+ private:
+  base::Task<> ensureImage();
+  base::Task<std::string> readPasswd(std::string image);
+  base::Task<catalog::NodeReply> call(const char* method, std::string target,
+                                      std::string body = {}) const;
+
+  catalog::NodeClient client_;
+  std::string image_;                          // its ID
+  std::map<std::string, std::string> passwd_;  // by the ID of an image
+};
+
+}  // namespace apps

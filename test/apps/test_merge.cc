@@ -1,0 +1,149 @@
+// The merge of local files into a directory of this machine.
+
+#include "apps/merge/merge.h"
+
+#include <criterion/criterion.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "apps/merge/volume_directory.h"
+#include "apps/tools/content_store.h"
+
+namespace {
+
+using Texts = std::map<std::string, std::string>;
+using Paths = std::vector<std::string>;
+
+class MergeStage {
+ public:
+  MergeStage() { std::filesystem::create_directories(volume); }
+  ~MergeStage() { std::filesystem::remove_all(root); }
+
+  apps::MergeJob jobFor(const Texts& files) const {
+    docker::FileTree tree{{"", {}}};
+    docker::Objects objects;
+    for (const auto& [path, text] : files)
+      docker::addEntry(tree, path, docker::fileEntry(text, 0644, [&](auto& name, auto bytes) {
+                         objects[name] = bytes;
+                       }));
+    for (auto& each : tree) {
+      each.second.owner = ::geteuid();
+      each.second.group = ::getegid();
+    }
+    const std::string text = docker::encodeTree(tree);
+    objects[docker::treeNameOf(text)] = text;
+    store.put(objects);
+    return {volume, store.objectsDirectory(), docker::treeNameOf(text), true};
+  }
+
+  Paths merge(const Texts& files, Paths useLocal = {}) const {
+    apps::MergeJob job = jobFor(files);
+    job.useLocal = std::move(useLocal);
+    const Texts before = read();
+    job.writes = false;
+    Paths predicted = apps::runMerge(job).conflicts;
+    cr_expect(read() == before);
+    job.writes = true;
+    cr_expect(apps::runMerge(job).conflicts == predicted);
+    if (apps::VolumeDirectory(volume).mergedTree().empty())
+      cr_skip_test("the file system has no extended attributes");
+    return predicted;
+  }
+
+  void write(const std::string& path, const std::string& text) const {
+    std::filesystem::create_directories((volume / path).parent_path());
+    std::ofstream(volume / path) << text;
+  }
+
+  Texts read() const {
+    Texts files;
+    for (const auto& each : std::filesystem::recursive_directory_iterator(volume)) {
+      if (each.is_regular_file())
+        std::getline(std::ifstream(each.path()), files[each.path().lexically_relative(volume)]);
+    }
+    return files;
+  }
+
+  static std::filesystem::path temporaryDirectory() {
+    std::string path = "/var/tmp/drover-merge-XXXXXX";
+    cr_assert(::mkdtemp(path.data()));
+    return path;
+  }
+
+  const std::filesystem::path root = temporaryDirectory(), volume = root / "volume";
+  const apps::ContentStore store{root / "store", "stack"};
+};
+
+}  // namespace
+
+Test(merge, follows_the_rules_of_a_package_manager) {
+  struct Case {
+    const char *before, *application, *local, *result;  // nullptr: there is no file
+    bool isConflict;
+  };
+  const Case cases[] = {
+      {nullptr, nullptr, "new", "new", false}, {"old", "old", "new", "new", false},
+      {"old", "old", nullptr, nullptr, false}, {"old", "own", "old", "own", false},
+      {"old", nullptr, "old", nullptr, false}, {"old", "own", nullptr, "own", false},
+      {"old", "new", "new", "new", false},     {nullptr, "own", "new", "own", true},
+      {nullptr, "", "new", "", true},          {"old", "own", "new", "own", true},
+      {"old", nullptr, "new", nullptr, true}};
+  const auto with = [](const char* text) { return text ? Texts{{"d/f", text}} : Texts(); };
+  for (const Case& each : cases) {
+    for (const bool usesLocal : {false, true}) {
+      const MergeStage stage;
+      stage.merge(with(each.before));
+      std::filesystem::remove(stage.volume / "d/f");
+      if (each.application) stage.write("d/f", each.application);
+      const Paths conflicts = stage.merge(with(each.local), usesLocal ? Paths{"d"} : Paths());
+      const auto number = static_cast<int>(&each - cases);
+      cr_expect(conflicts == (each.isConflict && !usesLocal ? Paths{"d/f"} : Paths()), "%d",
+                number);
+      cr_expect(stage.read() == with(each.isConflict && usesLocal ? each.local : each.result), "%d",
+                number);
+    }
+  }
+}
+
+Test(merge, a_file_and_a_directory_replace_each_other_unless_the_application_has_written) {
+  const MergeStage stage;
+  stage.merge({{"a", "1"}, {"b/x", "1"}, {"c/x", "1"}});
+  stage.write("c/own", "data");
+  cr_expect(stage.merge({{"a/x", "2"}, {"b", "2"}, {"c", "2"}}) == Paths{"c"});
+  cr_expect(stage.read() == (Texts{{"a/x", "2"}, {"b", "2"}, {"c/own", "data"}}));
+}
+
+Test(merge, an_early_job_changes_no_file_that_a_running_task_may_read) {
+  const MergeStage stage;
+  for (const char* text : {"1", "1", "2"}) {
+    apps::MergeJob job = stage.jobFor({{"f", text}});
+    job.isEarly = true;
+    cr_expect(apps::runMerge(job).isDeferred == (*text == '2'));
+    cr_expect(stage.read() == (Texts{{"f", "1"}}));
+  }
+}
+
+Test(merge, a_link_in_the_volume_is_never_followed) {
+  const MergeStage stage;
+  stage.merge({{"d/f", "1"}, {"d/gone", "1"}});
+  std::filesystem::rename(stage.volume / "d", stage.root / "outside");
+  std::filesystem::create_symlink(stage.root / "outside", stage.volume / "d");
+  cr_expect(stage.merge({{"d/f", "2"}}) == Paths{"d"});
+  cr_expect(stage.merge({{"d/f", "3"}}, {"d"}).empty());
+  cr_expect(stage.read() == (Texts{{"d/f", "3"}}));
+  std::string outside;
+  std::ifstream(stage.root / "outside/f") >> outside;
+  cr_expect(outside == "1" && std::filesystem::exists(stage.root / "outside/gone"));
+}
+
+Test(merge, the_mount_points_of_an_earlier_release_are_no_data) {
+  const MergeStage stage;
+  stage.write("conf/app.ini", "");
+  stage.write("app.db", "live");
+  cr_expect(stage.merge({{"conf/app.ini", "local"}, {"app.db", "test"}}) == Paths{"app.db"});
+  cr_expect(stage.read() == (Texts{{"app.db", "live"}, {"conf/app.ini", "local"}}));
+  apps::MergeJob job{stage.volume, stage.store.objectsDirectory()};
+  job.probes = {"", "conf", "missing"};
+  cr_expect(apps::runMerge(job).withData == Paths{""});
+}
