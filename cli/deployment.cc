@@ -85,6 +85,9 @@ std::string deployBody(Context& context, const std::string& source,
   json.object();
   for (const auto& each : given.GetObject()) json.member(base::asText(each.name), each.value);
   json.member("Message", context.value("message")).member("OnFailure", context.value("on-failure"));
+  // An earlier release rejects members that it does not know.
+  if (context.has("keep-live")) json.members("KeepLive", context.values("keep-live"));
+  if (context.has("use-local")) json.members("UseLocal", context.values("use-local"));
   return json.members("RegistryAuth", auth).endObject().text();
 }
 
@@ -98,7 +101,10 @@ std::vector<Option> planOptions(std::initializer_list<Option> more) {
   std::vector<Option> options{
       {"-d,--detach", "", "Do not wait for the services"},
       {"--dry-run", "", "Show the plan, and change nothing"},
-      {"--force", "", "Overwrite manual changes"},
+      {"--force", "", "Overwrite manual changes, and allow detaching or hiding data"},
+      {"--keep-live", "PATH", "In a conflict at or below this path, keep the volume's file", true},
+      {"--use-local", "PATH", "In a conflict at or below this path, overwrite the volume's file",
+       true},
       formatOption,
       {"-m,--message", "TEXT", "Describe the revision in the stack's history"}};
   options.insert(options.end(), more);
@@ -146,7 +152,10 @@ int followPlan(Context& context, const Json& plan) {
     }
   }
   context.out.flush();
-  const std::vector<std::string> refusals = base::texts(plan, "Refusals");
+  std::vector<std::string> refusals = base::texts(plan, "Refusals");
+  std::ranges::copy(base::texts(plan, "NeedsForce"), std::back_inserter(refusals));
+  for (const Json& each : base::elements(plan, "Conflicts"))
+    refusals.push_back(textOf(each, "Message"));
   for (const std::string& each : refusals) context.err << "Refused: " << printable(each) << "\n";
   if (revision == 0) return refusals.empty() ? exitSuccess : exitFailure;
   if (!context.has("detach")) return followRevision(context, textOf(plan, "Stack"), revision);

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "base/base64.h"
+#include "cli/local_mounts.h"
 #include "cli/process.h"
 #include "docker/project_search.h"
 
@@ -98,9 +99,16 @@ bool writeLocalProject(Context& context, docker::Variables kept, base::JsonWrite
   }
   const Words& composeFiles = search.composeFiles();
   if (composeFiles.empty()) return false;
-  for (const std::string& each : search.tooLarge())
-    printWarnings(context, {"/" + each + " is not sent, because it is unreadable or exceeds the " +
-                            "limit of 512 KiB in 256 files; the service does not see its content"});
+  Words mounted;
+  for (const std::string& each : search.binds()) mounted.push_back("/" + each);
+  for (const std::string& each : context.values("include"))
+    mounted.push_back("/" + docker::resolvePath("", projectPath(each)).value_or(""));
+  const bool areMountsSent = writeLocalMounts(
+      context, context.operands[0], "/" + docker::directoryOf(composeFiles.front()), mounted, json);
+  if (!areMountsSent && !search.tooLarge().empty())
+    throw std::runtime_error("/" + search.tooLarge().front() +
+                             " is unreadable or exceeds 512 KiB in 256 files, which is all that "
+                             "this release of droverd can mount; upgrade the cluster");
   std::string root = docker::directoryOf(composeFiles.front());
   for (const auto& each : files) {
     while (!docker::isWithin(each.first, root)) root = docker::directoryOf(root);

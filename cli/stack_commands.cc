@@ -62,7 +62,7 @@ bool writeLocalSource(Context& context, base::JsonWriter& json) {
   if (isNew)
     throw UsageError(
         "this directory has no compose.yaml or docker-compose.yml; name a file with -f");
-  for (const char* option : {"env-file", "include"}) {
+  for (const char* option : {"env-file", "exclude", "include"}) {
     if (context.has(option))
       throw UsageError(std::string("--") + option +
                        " needs the project's files; name them with -f or --git, or use --set");
@@ -87,6 +87,8 @@ int deployStack(Context& context) {
     if (context.has(option) && !context.has("git"))
       throw UsageError(std::string("--") + option + " needs --git");
   }
+  if (context.has("git") && context.has("exclude"))
+    throw UsageError("--exclude is for local files, and cannot be combined with --git");
   if (context.has("git")) writeGitSource(context, json);
   const bool sendsShell = !context.has("git") && writeLocalSource(context, json);
   json.object("Variables");
@@ -248,6 +250,7 @@ Commands stackCommands() {
              "File with variables, instead of .env (default $COMPOSE_ENV_FILES)", true},
             {"-f,--file", "FILE",
              "Compose file, or - for stdin (default $COMPOSE_FILE, or compose.yaml)", true},
+            {"--exclude", "PATH", "Treat this path in a bind mount as if it did not exist", true},
             {"--git", "URL[#REF[:DIR]]", "Deploy from a Git repository, and follow its commits"},
             {"--include", "PATH", "Also store this file or directory with the revision", true},
             {"--poll", "DURATION", "How often to look for commits, or off (default 1m)"},

@@ -1,0 +1,19 @@
+#pragma once
+
+// Sends the files of a project's relative bind mounts to droverd, as far as it does not have them.
+
+#include <string>
+#include <vector>
+
+#include "cli/output.h"
+
+namespace cli {
+
+// Writes the member Mounts into the open object. `directory` is the project's, and `paths` are
+// those that its Compose files mount; all are absolute. No other file is read, whatever the server
+// asks for. Returns false, and writes nothing, if the server is of a release that cannot receive
+// them.
+bool writeLocalMounts(Context& context, const std::string& stack, const std::string& directory,
+                      const std::vector<std::string>& paths, base::JsonWriter& json);
+
+}  // namespace cli
