@@ -376,8 +376,9 @@ void apply(HaproxyOrder& order, HaproxyDone& before, HaproxyDone& done) {
     const HaproxyConfig config = soundConfig(order, before.layout, settings, files, done);
     base::writePrivateFile(files.config, config.text);
     if (running) limitOldWorkers(order, files, done);
-    (running ? reload : start)(files, config.structure);
+    // The file comes first, so that no generation is used twice if droverd is killed here.
     base::writePrivateFile(files.layout, encode(done.layout));
+    (running ? reload : start)(files, config.structure);
     if (running) awaitClosed(portsIn(*running), plan.ports());
     done.structure = config.structure;
     done.reloads++;
