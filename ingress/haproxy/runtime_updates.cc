@@ -25,6 +25,8 @@ std::string commandWord(std::string_view text) {
 // empty. An error never quotes the payload, which may be a private key.
 std::string runHaproxyCommand(const std::string& socket, const std::string& command,
                               std::string_view success, std::string_view payload = {}) {
+  if (payload.size() > 2 * maxPayload)
+    throw std::runtime_error("the data for \"" + command + "\" is too large for a command");
   const std::optional<std::string> response =
       askHaproxy(socket, payload.empty() ? command : command + " <<\n" + std::string(payload));
   if (!response) throw std::runtime_error("HAProxy is not responding");
