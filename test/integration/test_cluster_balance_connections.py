@@ -91,6 +91,8 @@ def test_routes_and_certificates_change_without_a_reload(cluster, tmp_path):
     with (upgraded(one, "OPENSSL:127.0.0.1:443,verify=0") as socket, Connection(one, path="/stream") as download,
           Connection(one, "TCP:127.0.0.1:5432") as session):  # fmt: skip
         assert socket.echoes() and session.echoes() and download.read() == "begin"
+        sockets = one.host.run("ss", "-Htnop", "state", "established").splitlines()
+        assert sum('"haproxy"' in each and "timer:(keepalive" in each for each in sockets) >= 4, sockets
         shop = serve(one, two, "shop", {LB + "shop.host": "shop.example,*.shop.example", LB + "shop.tls": "redirect"})
         api = serve(one, two, "api", {LB + "api.host": "quiet.example", LB + "api.path": "/a.pi",
                                       LB + "api.strip": "true"})  # fmt: skip
