@@ -210,6 +210,7 @@ services:
   everywhere: {{image: busybox, init: true, command: sleep 1d, deploy: {{mode: global}}}}
 secrets: {{token: {{environment: TOKEN}}}}
 """})
+    (tmp_path / "run.sh").chmod(0o755)
     answer = "a\"b'c $HOME \\n\nprivileged: false # {{.Task.ID}}"
     _, err = deploy(one, "app", "--set", f"ANSWER={answer}", cwd=tmp_path)
     assert "volume app_dir-data" in err
