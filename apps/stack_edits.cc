@@ -15,7 +15,8 @@
 namespace apps {
 namespace {
 
-constexpr base::milliseconds tasksLeaveWithin(60'000), tasksPoll(200);
+constexpr base::milliseconds tasksLeaveWithin(60'000), tasksPoll(200), taskStartsWithin(1000);
+constexpr int networkRemovalAttempts = 5;
 
 services::Rights rightsFor(const Stack& stack) {
   return stack.current().isRestricted ? services::Rights::member : services::Rights::admin;
@@ -176,10 +177,15 @@ base::Task<> StackEdits::removeNetwork(std::string name, services::Rights rights
     }
     return false;
   };
-  while (hasTasks() && site_.context.loop.now() < deadline)
-    co_await base::sleepFor(site_.context.loop, tasksPoll);
-  const base::Status removed = co_await site_.overlay.service.remove(id);
-  removed.throwIfFailed();
+  for (int attempt = 1;; attempt++) {
+    while (hasTasks() && site_.context.loop.now() < deadline)
+      co_await base::sleepFor(site_.context.loop, tasksPoll);
+    const base::Status removed = co_await site_.overlay.service.remove(id);
+    // A task that is just starting has an endpoint before its record says that it runs.
+    if (removed.code() != 403 || attempt == networkRemovalAttempts)
+      co_return removed.throwIfFailed();
+    co_await base::sleepFor(site_.context.loop, taskStartsWithin);
+  }
 }
 
 base::Task<> StackEdits::removeData(services::DataKind kind, std::string name,
