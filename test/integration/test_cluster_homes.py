@@ -115,6 +115,17 @@ networks: {{back: {{enable_ipv6: true}}}}
     assert moved.returncode == 0 and "the files of its bind mounts stay there" in moved.stderr, moved.stderr
 
 
+@pytest.mark.parametrize("program", ["docker-compose", "docker compose"])
+def test_addresses_are_kept_if_compose_connects_after_the_create(one, compose_v2, tmp_path, program):
+    file = tmp_path / "compose.yml"
+    file.write_text(f"services: {{api: {{{SLEEP}, container_name: api, networks: [a, b]}}}}\nnetworks: {{a: , b: }}")
+    seen = []
+    for version in ("1", "2"):
+        Project(program.split(), one.api, "app", file, VERSION=version, DOCKER_API_VERSION="1.41").run("up", "-d")
+        seen.append((one.containers()["api"][0], address(one, "api", "app_a"), address(one, "api", "app_b")))
+    assert seen[0][0] != seen[1][0] and seen[0][1:] == seen[1][1:]
+
+
 @pytest.mark.parametrize("has_overlay", [False, True])
 def test_projects_on_networks_of_the_same_name_keep_working(cluster, one, two, third, project, has_overlay):
     # The projects are on engines with the same image store; another image ID would make Compose recreate one.
