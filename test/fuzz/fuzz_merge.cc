@@ -9,6 +9,7 @@
 
 #include "docker/heads.h"
 #include "docker/joined_ports.h"
+#include "overlay/model/listed_ids.h"
 #include "proxy/merge/merge_containers.h"
 #include "proxy/merge/merge_events.h"
 #include "proxy/merge/merge_info.h"
@@ -85,6 +86,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
 
   const std::string shown = docker::withGivenPorts(std::string(body));
   fuzz::require(!accepted || docker::jsonElements(shown) || docker::jsonMembers(shown));
+
+  const overlay::ListedIds listed = {{"b", {"a", "edge"}}};
+  fuzz::require(overlay::withListedNetworkIds(std::string(body), listed).size() == body.size());
 
   switch (data[0] % 10) {
     case 0:
