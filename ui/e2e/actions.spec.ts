@@ -169,14 +169,38 @@ test("a node is labeled, drained and activated, and a token is created", async (
   await fromMenu(page, "Activate");
   await complete(page, "Activate");
   await page.goto("nodes");
-  await fromMenu(page, "Rebalance");
-  await submit(page, "Rebalance");
-  await expect(dialogOf(page)).toContainText("No container had to move");
-  await button(page, "Close").click();
+  await expect(await fromMenu(page, "Rebalance")).toContainText("No container would move");
+  await expect(button(dialogOf(page), "Rebalance")).toBeDisabled();
+  await button(page, "Cancel").click();
   await button(page, "Add node").click();
   await submit(page, "Create token");
   await expect(dialogOf(page)).toContainText("docker swarm join --token");
   await docker("rm", "-f", "pinned");
+});
+
+test("a rebalance shows its moves, and needs a confirmation for containers without the label", async ({
+  page,
+}) => {
+  const names = Array.from({ length: 6 }, (_, index) => `crowded-${index}`);
+  const others = [nodeName(2), nodeName(3)];
+  const containers = () => docker("ps", "--quiet", "--filter", "name=crowded-");
+  for (const node of others) await docker("node", "update", "--availability=pause", node);
+  for (const name of names) await sleeper(name);
+  for (const node of others) await docker("node", "update", "--availability=active", node);
+  const before = await containers();
+  await page.goto("nodes");
+  const dialog = await fromMenu(page, "Rebalance");
+  await expect(dialog).toContainText("No container would move");
+  await dialog.getByLabel("Also move containers without the label").check();
+  await expect(dialog).toContainText(new RegExp(`crowded-\\dMoves from ${nodeName(1)}`));
+  await page.screenshot({ path: "test-results/screens/rebalance.png" });
+  await submit(page, "Rebalance");
+  await expect(dialog.getByLabel(/^Recreate/)).toBeFocused();
+  expect(await containers()).toBe(before);
+  await dialog.getByLabel(/^Recreate/).check();
+  await submit(page, "Rebalance");
+  await expect(dialog).toContainText(/crowded-\dMoved to/);
+  await docker("rm", "-f", ...names);
 });
 
 test("a network is created, joined, queried and removed", async ({ page }) => {

@@ -203,24 +203,6 @@ export function addNode(address: string): Action {
   });
 }
 
-export const rebalance = action({
-  label: "Rebalance",
-  permission: "manage",
-  title: "Rebalance the cluster",
-  description: "Containers with the label io.drover.rebalance=true move until the load is even.",
-  needsQuorum: true,
-  command: () => docker("drover rebalance"),
-  async run() {
-    type Move = { Name: string; To: string; Reason: string };
-    const { Moved, Failed } = await post<{ Moved: Move[]; Failed: Move[] }>("/drover/rebalance");
-    const steps = [
-      ...Moved.map(({ Name, To }): Step => ({ tone: "ok", name: Name, text: `Moved to ${To}` })),
-      ...Failed.map(({ Name, Reason }): Step => ({ tone: "bad", name: Name, text: Reason })),
-    ];
-    return steps.length > 0 ? <Steps steps={steps} /> : <p>No container had to move.</p>;
-  },
-});
-
 const listenAddress = "0.0.0.0:2377";
 
 export const createCluster = action({

@@ -1,5 +1,6 @@
 import type { ReactElement, ReactNode } from "react";
-import { addNode, rebalance } from "../../actions/nodes";
+import { addNode } from "../../actions/nodes";
+import { rebalance } from "../../actions/rebalance";
 import { useContainers, useInfo, useNodes, useUsage } from "../../api/queries";
 import type { ClusterNode, Container } from "../../api/types";
 import { linkTo, openPanel, useParameter } from "../../app/location";
