@@ -175,7 +175,7 @@ test("a wrong secret gets no session", async ({ browser, session }) => {
 });
 
 test("a host outside a cluster shows its containers, and creates a cluster", async ({ page }) => {
-  await labUp(4);
+  await labUp(5);
   await dockerAt(
     4,
     "run",
@@ -203,6 +203,16 @@ test("a host outside a cluster shows its containers, and creates a cluster", asy
     await page.getByRole("link", { name: "Services" }).click();
     await expect(page.getByText("There are no services yet")).toBeVisible();
     await page.screenshot({ path: "test-results/screens/empty.png" });
+
+    // The page's event stream was opened outside the cluster, and has to include the new node.
+    await page.getByRole("link", { name: "Containers" }).click();
+    const token = await dockerAt(4, "swarm", "join-token", "--quiet", "worker");
+    const address = await dockerAt(4, "info", "--format", "{{.Swarm.NodeAddr}}");
+    await dockerAt(5, "swarm", "join", "--token", token, address);
+    await dockerAt(4, "create", "--name=elsewhere", "-l", `io.drover.node=${nodeName(5)}`, "busybox");
+    await expect(row(page, "elsewhere")).toContainText(nodeName(5));
+    await dockerAt(5, "rm", "elsewhere");
+    await expect(row(page, "elsewhere")).toBeHidden();
   } finally {
     relay.kill();
   }
