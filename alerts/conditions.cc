@@ -39,6 +39,7 @@ class RuleCheck {
     if (name_ == "service-degraded") checkTasks();
     if (name_ == "deploy-failed") checkUpdates();
     if (name_ == "crash-loop") checkCrashes();
+    if (name_ == "route-down") checkFailingRoutes();
     if (name_ == "sync-failed") checkSyncs();
   }
 
@@ -176,6 +177,11 @@ class RuleCheck {
                              : "Container " + each.name + " on node " + each.node) +
               " failed " + std::to_string(each.failures) + " times in 10 minutes");
     }
+  }
+
+  void checkFailingRoutes() {
+    for (const auto& [name, reason] : facts_.failingRoutes)
+      add(true, name, "", std::string("Route ").append(name).append(" cannot serve: ") + reason);
   }
 
   // A restart clears the error, so a backup that is still due keeps the alert firing.

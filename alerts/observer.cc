@@ -90,6 +90,7 @@ Facts Observer::observe(const Rules& rules) {
   addServices(facts);
   addCrashes(facts);
   addBackups(facts);
+  facts.failingRoutes = sources_.ingress.failingRoutes();
   for (const providers::Failure& each : sources_.providers.failures())
     facts.providerErrors.emplace(each.kind + " " + each.name, each.error);
   return facts;

@@ -37,6 +37,7 @@ constexpr BuiltIn builtIns[] = {
     {"disk", 1min, {}, true},
     {"memory", 5min, {}},
     {"cpu", 15min, {}},
+    {"route-down", 1min, "A route cannot serve requests, or its labels are invalid.", false, true},
     {"route-errors", 0s, "Over 5% of at least 100 requests to a route failed in 5 minutes."},
     {"certificate", 0s, "An HTTPS certificate expires within 14 days.", true},
     {"sync-failed", 10min, "The backups of a volume, a node pool or a DNS zone keep failing.",

@@ -60,6 +60,8 @@ Test(conditions, built_in_rules) {
          f.isEngineUp = false;
        },
        "engine-down a: The Docker Engine on node a does not respond."},
+      {[](Facts& f) { f.failingRoutes["shop"] = "no backend"; },
+       "route-down shop: Route shop cannot serve: no backend."},
       {[](Facts& f) {
          f.services = {{"web", 2, 3}, {"db", 2, 1}};
        },

@@ -256,3 +256,12 @@ def test_an_unhealthy_container_and_a_service_on_a_lost_node_fire(nodes, target)
                    what=lambda: alerts(one, "service-degraded"))  # fmt: skip
     finally:
         three.host.mend()
+
+
+def test_a_route_with_the_wrong_port_fires_without_requests(nodes, target):
+    one, two, _ = nodes
+    drover(one, "alert", "rule", "set", "route-down", "--for", "1s")
+    run_on(one, two, "shop", Labels={"io.drover.lb.shop.host": "shop.example", "io.drover.lb.shop.port": "81"})
+    [route] = wait_until(lambda: firing(one, "route-down"), PATIENCE, 0.2, what="route-down")
+    two.docker("exec", "shop", "httpd", "-p", "81")
+    target.expect("route-down", route, "firing", "resolved")
