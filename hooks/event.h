@@ -20,7 +20,7 @@ inline constexpr EventKind eventKinds[] = {
     {"container-healed", "A container was rescheduled on another node after its node was lost."},
     {"node-down", "A node stopped responding."},
     {"node-up", "A node that was down responds again."},
-    {"certificate-expiring", "An HTTPS certificate expires in less than 30 days.",
+    {"certificate-expiring", "An HTTPS certificate expires soon, and has not been renewed.",
      "certificate-ends"},
     {"disk-full", "The disk that holds `state_dir` is 90% full."},
     {"snapshot-failed", "A snapshot of a volume, or the verification of its snapshots, failed."},
