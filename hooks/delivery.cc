@@ -5,14 +5,15 @@
 #include <sstream>
 
 #include "base/command.h"
+#include "base/response_text.h"
 #include "base/wall_clock.h"
 #include "hooks/mail.h"
-#include "hooks/retry.h"
 
 namespace hooks {
 namespace {
 
 constexpr size_t maxComplaint = 300;  // bytes of it in the log
+constexpr std::chrono::seconds maxRetryAfter = std::chrono::hours(1);
 
 // Its complaint, if it fails.
 base::Status exitStatusOf(const base::CommandResult& result) {
@@ -34,7 +35,9 @@ Outcome post(const std::string& url, const std::string& body) {
                        config.str());
   const std::string code = result.out.substr(result.out.rfind('\n') + 1);
   if (result.status != 0 || code.starts_with('2')) return {exitStatusOf(result)};
-  return {base::Status::failed("HTTP status " + code), retryAfterOf(result.out, base::unixTime())};
+  const std::chrono::seconds delay =
+      base::retryAfter(result.out, base::unixTime()).value_or(std::chrono::seconds(0));
+  return {base::Status::failed("HTTP status " + code), std::min(delay, maxRetryAfter)};
 }
 
 Outcome sendMail(const std::string& config) {

@@ -1,8 +1,6 @@
-// Any bytes as a notification target, as the text of an event that is mailed, or as the headers of
-// a hook's response.
+// Any bytes as a notification target, or as the text of an event that is mailed.
 
 #include "hooks/mail.h"
-#include "hooks/retry.h"
 #include "hooks/target.h"
 #include "test/fuzz/feed.h"
 
@@ -26,8 +24,6 @@ void checkMail(const hooks::Hook& hook, const std::string& text) {
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string text(reinterpret_cast<const char*>(data), size);
-  const std::chrono::seconds delay = hooks::retryAfterOf(text, 1'800'000'000);
-  fuzz::require(delay.count() >= 0 && delay <= hooks::maxRetryAfter);
   checkMail(hooks::parseHook("url=smtp://host,from=a@b,to=c@d").value(), text);
   const base::Result<hooks::Target> target = hooks::parseTarget(text);
   if (!target.ok()) return 0;
