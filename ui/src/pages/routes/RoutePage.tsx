@@ -18,7 +18,7 @@ function reasonsOf(route: Route): Step[] {
   const { tone, text } = routeState(route);
   return [
     { tone, name: "Route", text: route.Reason || (tone === "ok" ? "It serves requests." : text) },
-    ...route.Servers.filter((each) => each.Reason).map((each): Step => ({
+    ...route.Servers.filter((each) => each.Reason && each.Reason !== route.Reason).map((each): Step => ({
       tone: backendState(each).tone,
       name: "Backend",
       text: `${shortName(each.Name)}: ${each.Reason}`,
