@@ -1,7 +1,10 @@
 """The same project under `docker compose up` on a plain engine and under `docker drover stack deploy`, over a first
-deploy and a changed one. What the containers see under Compose is the expected value."""
+deploy and a changed one. What the containers see under Compose is the expected value, except where a test
+names a difference that docs/guides/stacks.md describes."""
 
 import dataclasses
+import os
+import random
 import types
 
 import pytest
@@ -53,6 +56,29 @@ class Both:
         for side in (self.compose, self.stack):
             write(side.folder, files)
 
+    def paths(self, path):
+        """Returns the path in each side's directory."""
+        return [side.folder / path for side in (self.compose, self.stack)]
+
+    def chmod(self, modes):
+        for path, bits in modes.items():
+            for each in self.paths(path):
+                each.chmod(bits)
+
+    def chown(self, user, *paths):
+        for path in paths:
+            for each in self.paths(path):
+                os.chown(each, user, user)
+
+    def link(self, path, target):
+        for each in self.paths(path):
+            each.unlink(missing_ok=True)
+            each.symlink_to(target)
+
+    def remove(self, path):
+        for each in self.paths(path):
+            each.unlink()
+
     def up(self, flags=(), shell=None):
         # A stack removes the services of a profile that is no longer enabled, and Compose leaves them running.
         self.compose.endpoint.cli("compose", "--project-name", NAME, "down")
@@ -66,6 +92,15 @@ class Both:
         expected = self.compose.run(service, command)
         assert self.stack.run(service, command) == expected, f"{service}: {command}"
         return expected[1]
+
+    def can(self, service, command):
+        """Returns whether a command succeeds, which must be so on both sides or on neither."""
+        return self.same(service, f"if ({command}) >/dev/null; then echo yes; fi") == "yes\n"
+
+    def tree(self, service, directory):
+        """Returns the names, types, modes, link targets and checksums below a directory."""
+        return self.same(service, f"cd {directory} && find . -mindepth 1 -exec stat -c '%N %F %a' {{}} + | sort && "
+                                  "find . -type f -exec md5sum {} + | sort")
 
 
 @pytest.fixture
@@ -148,3 +183,121 @@ def test_a_stack_has_the_variables_of_compose(both, case):
         both.up(step.flags, step.shell)
         for service in both.compose.containers():
             assert "PATH=" in both.same(service, "env | grep -v ^HOSTNAME= | sort; grep -rs . /run/secrets | sort")
+
+
+def test_read_only_content_has_the_same_files_modes_and_links(both):
+    both.write({"compose.yaml": services(web="volumes: ['./www:/www:ro', './www/css:/etc/css:ro']"),
+                "www/index.html": "first", "www/old.html": "old", "www/empty": "", "www/.gitkeep": "",
+                "www/a name with spaces é": "1", "www/css/site.css": "css", "www/program": "echo ran",
+                "www/disabled.sh": "#!/bin/sh", "www/private/key": "key",
+                "www/photo": random.Random(1).randbytes(700_000)} | {f"www/many/{i}": str(i) for i in range(300)})
+    for each in both.paths("www/nothing"):
+        each.mkdir()
+    both.chmod({"www/program": 0o755, "www/private": 0o750, "www/private/key": 0o600})
+    both.link("www/current", "index.html")
+    both.link("www/styles", "css")
+    both.link("www/dangling", "missing")
+    both.up()
+    assert "./many/299" in both.tree("web", "/www") and "site.css" in both.tree("web", "/etc/css")
+    assert both.can("web", "/www/program") and not both.can("web", "/www/disabled.sh")
+    for command in ("touch /www/new", "echo >>/www/index.html", "rm /www/old.html", "touch /etc/css/new"):
+        assert not both.can("web", command)
+
+    both.write({"www/index.html": "second", "www/css/new.css": "new"})
+    both.remove("www/old.html")
+    both.link("www/current", "css/new.css")
+    both.chmod({"www/program": 0o644, "www/disabled.sh": 0o755})
+    both.up()
+    assert "old.html" not in both.tree("web", "/www") and "new.css" in both.tree("web", "/etc/css")
+    assert both.same("web", "cat /www/index.html /www/current") == "secondnew"
+    assert both.can("web", "/www/disabled.sh") and not both.can("web", "/www/program")
+
+
+def test_a_reader_sees_what_a_writer_writes(both):
+    both.write({"compose.yaml": services(app="volumes: ['./static:/static']", web="volumes: ['./static:/www:ro']",
+                                         nested="volumes: ['./static/live:/live:ro']"),
+                "static/.gitignore": "*", "static/logo": "first", "static/old": "old", "static/edited": "shipped",
+                "static/live/tool": "echo ran"})
+    both.chmod({"static/live/tool": 0o750})
+    both.link("static/current", "logo")
+    both.up()
+    assert both.can("app", "cd /static && echo upload >new && echo app >>edited && echo certificate >live/pem")
+    assert both.same("web", "cat /www/new") == "upload\n" and both.same("nested", "cat /live/pem") == "certificate\n"
+    assert both.tree("app", "/static") == both.tree("web", "/www")
+    assert not both.can("web", "touch /www/x") and not both.can("nested", "touch /live/x")
+
+    both.write({"static/logo": "second", "static/live/added": "added"})
+    both.remove("static/old")
+    both.up()
+    assert both.tree("app", "/static") == both.tree("web", "/www")
+    assert "added" in both.tree("nested", "/live")
+    assert both.same("web", "cd /www && cat current edited new") == "secondshippedapp\nupload\n"
+
+
+def test_a_user_other_than_root_has_the_same_access(both):
+    both.write({"compose.yaml": services(app="user: '1000:1000', volumes: ['./data:/data', './conf:/conf:ro', "
+                                             "'./uploads:/uploads', './token:/token:ro']"),
+                "data/state": "shipped\n", "data/cache/.gitignore": "", "conf/private": "private", "token": "token"})
+    for each in both.paths("uploads"):
+        each.mkdir()
+    both.chown(1000, "data", "data/state", "data/cache", "data/cache/.gitignore", "uploads", "conf/private", "token")
+    both.chmod({"conf/private": 0o600, "token": 0o600})
+    both.up()
+    assert both.same("app", "id -u; cat /conf/private /token") == "1000\nprivatetoken"
+    assert both.can("app", "cd /data && echo app >>state && mkdir made && echo 1 >cache/entry && echo 1 >/uploads/a")
+    assert not both.can("app", "touch /conf/new")
+
+    both.write({"data/later/file": "later\n", "token": "changed"})
+    both.chown(1000, "data/later", "data/later/file")
+    both.up()
+    assert both.can("app", "cd /data && echo app >>later/file && touch later/new made/new && rm cache/entry")
+    assert "./later/new" in both.tree("app", "/data") and "./a" in both.tree("app", "/uploads")
+    assert both.same("app", "cat /data/state /token") == "shipped\napp\nchanged"
+
+
+def test_a_single_file_is_read_only_in_a_stack(both):
+    both.write({"compose.yaml": services(app="volumes: ['./start:/start', './empty:/empty']"),
+                "start": "echo first", "empty": ""})
+    both.chmod({"start": 0o755})
+    both.up()
+    assert both.same("app", "/start; stat -c '%F %a %s' /start /empty").startswith("first\n")
+    both.write({"start": "echo second"})
+    both.up()
+    assert both.same("app", "/start") == "second\n"
+    assert both.compose.run("app", "echo >>/start")[0] == 0 and both.stack.run("app", "echo >>/start")[0] != 0
+
+
+def test_a_single_file_that_is_labeled_as_data_can_be_written(both):
+    def project(version):
+        return {"compose.yaml": services(app=f"environment: [VERSION={version}], volumes: ['./state:/state'], "
+                                             "labels: [io.drover.data-files=/state]")}
+
+    both.write(project(1) | {"state": "shipped\n"})
+    both.up()
+    assert both.can("app", "echo app >>/state")
+    both.write(project(2))
+    both.up()
+    assert both.same("app", "echo $VERSION; cat /state") == "2\nshipped\napp\n"
+
+
+def test_a_missing_directory_starts_empty_and_keeps_its_data(both):
+    def project(version):
+        return {"compose.yaml": services(app=f"environment: [VERSION={version}], volumes: ['./data:/data']")}
+
+    both.write(project(1))
+    both.up()
+    assert both.tree("app", "/data") == "" and both.can("app", "echo row >/data/db")
+    both.write(project(2))
+    both.up()
+    assert both.same("app", "echo $VERSION; cat /data/db") == "2\nrow\n"
+
+
+def test_a_local_file_overwrites_live_data_in_a_stack_only_on_request(both):
+    both.write({"compose.yaml": services(app="volumes: ['./data:/data']"), "data/.gitkeep": ""})
+    both.up()
+    assert both.can("app", "echo live >/data/app.db")
+    both.write({"data/app.db": "local"})
+    assert "app.db" in deploy(both.node, NAME, cwd=both.stack.folder, status=1)[1]
+    assert both.stack.run("app", "cat /data/app.db") == (0, "live\n")
+    deploy(both.node, NAME, "--use-local", "./data/app.db", cwd=both.stack.folder)
+    assert both.same("app", "cat /data/app.db") == "local"
