@@ -342,7 +342,7 @@ def test_a_cluster_of_a_release_upgrades_node_by_node(nodes, commit, backups, tm
         }
 
     if has_data:
-        until, data = release_data.await_history(nodes[0]), release_data.view(nodes[0])
+        until, data, served = release_data.await_history(nodes[0]), release_data.view(nodes[0]), "second"
     views, containers = [view(node) for node in nodes], started()
     for node in nodes:
         node.stop()
@@ -357,9 +357,14 @@ def test_a_cluster_of_a_release_upgrades_node_by_node(nodes, commit, backups, tm
                 release_data.check_credentials(each, credentials)
         if has_data:
             assert release_data.has_history(nodes[0], until)
-            release_data.check_stack_serves(node, "second")
+            release_data.check_stack_serves(node, served)
         works_together(nodes)
         assert started() == containers, f"containers changed when {node.name} was upgraded"
+        if has_data and node is not nodes[-1]:
+            for via, binary in ((node, BINARY), (nodes[-1], released_binary(commit))):
+                served = f"through-{via.name}-after-{node.name}"
+                release_data.check_deploy(via, tmp_path / "site", served, binary)
+            views, containers = [view(each) for each in nodes], started()
     check_objects_work(nodes[0], token)
     if has_data:
         release_data.check_deploy(nodes[0], tmp_path / "site", "third")

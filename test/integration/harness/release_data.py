@@ -4,14 +4,18 @@ A release creates the data with the create functions, and today's droverd uses i
 """
 
 import dataclasses
+import functools
 import json
+import tempfile
 import time
+from pathlib import Path
 
 from harness import access, plugin
+from harness.droverd import BINARY
 from harness.engine import wait_until
 from harness.release_archives import BACKUP_PATH
 from harness.services import ask, await_running
-from harness.stacks import await_revision, compose_option, deploy, run_in, stack, write
+from harness.stacks import await_revision, compose_option, run_in, stack, write
 from harness.storage import directory, eventually
 
 PASSWORD = "only-for-the-recording"
@@ -42,13 +46,12 @@ def droverd_args():
     return (*access.ACCESS_ARGS, compose_option(), "--storage-min-free=1")
 
 
-def released_plugin(node, binary):
-    """Returns a function that runs the release's own `docker drover` and returns its output."""
-    config = node.directory / "released-config"
-    (config / "cli-plugins").mkdir(parents=True)
+def with_plugin_of(node, binary):
+    """Returns the node's endpoint for a client whose `docker drover` is this build."""
+    config = Path(tempfile.mkdtemp(prefix="config", dir=node.directory))
+    (config / "cli-plugins").mkdir()
     (config / "cli-plugins/docker-drover").symlink_to(binary)
-    endpoint = dataclasses.replace(node.api, config_dir=config)
-    return lambda *args, **options: endpoint.docker("drover", *args, timeout=180, **options)
+    return dataclasses.replace(node.api, config_dir=config)
 
 
 def project(folder, version):
@@ -91,8 +94,9 @@ def check_stack_serves(node, version):
         eventually(lambda: ask(node.host, url) == [body], f"{url} serves {body}")
 
 
-def check_deploy(node, folder, version):
-    deploy(node, "site", cwd=project(folder, version))
+def check_deploy(node, folder, version, binary=BINARY):
+    with_plugin_of(node, binary).docker("drover", "stack", "deploy", "site", "--resolve-image=never",
+                                        cwd=project(folder, version), timeout=180)
     check_stack_serves(node, version)
 
 
@@ -200,7 +204,7 @@ def create(nodes, binary, folder):
     The first node gets the stack and the volumes, and the second one the replica.
     """
     node, *others = nodes
-    drover = released_plugin(node, binary)
+    drover = functools.partial(with_plugin_of(node, binary).docker, "drover", timeout=180)
     held = create_access(node, drover)
     create_alert_rules(drover)
     for each in others:
