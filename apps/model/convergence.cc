@@ -54,6 +54,8 @@ TaskTally tallyTasks(const services::Service& service, std::span<const services:
       if (task->created < progress.lastFailure) continue;
       progress.lastFailure = task->created;
       tally.error = isComplete ? whyExitIsFailure(service) : task->error;
+    } else if (isCurrent && tally.error.empty() && task->changed >= seen.since) {
+      tally.error = task->error;  // of a task that was abandoned for lack of a node
     }
   }
   return tally;

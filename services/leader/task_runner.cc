@@ -107,6 +107,9 @@ void TaskRunner::carryOut(const Service& service, const Order& order) {
                                               : Desired::remove;
   if (task->desired == wanted) return;
   task->desired = wanted;
+  // A task that never found a node keeps the reason.
+  if (wanted == Desired::shutdown && task->state == State::pending)
+    return tasks_.enter(*task, State::shutdown, task->error);
   tasks_.put(*task);
   advance(order.task);
 }
