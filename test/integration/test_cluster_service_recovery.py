@@ -56,7 +56,7 @@ def test_an_update_replaces_a_task_that_has_ended_for_good(one, change):
 
 
 def test_a_rejected_task_is_retried_after_the_delay_on_another_node(one):
-    service(one, "lost", "--restart-delay", "1s", "--mount", "type=bind,source=/missing,target=/m")
+    service(one, "lost", "--restart-delay", "1s", "--no-resolve-image", image="localhost:1/missing")
     wait_until(lambda: states(one, "lost").count("rejected") >= 3, 30)
     first = sorted(tasks(one, "lost"), key=lambda each: each["CreatedAt"])[:3]
     assert len({each["NodeID"] for each in first}) == 3
