@@ -2,6 +2,7 @@
 
 #include "apps/compose_overlap.h"
 #include "apps/model/json_edit.h"
+#include "apps/model/loopback.h"
 #include "base/base64.h"
 #include "services/node/service_ingress.h"
 #include "services/plan/unplaced.h"
@@ -26,6 +27,42 @@ void guardService(const services::Service& service, std::string_view action) {
   if (protection >= (action == "remove" ? docker::Protection::locked : docker::Protection::system))
     throw base::ApiError(409,
                          docker::whyProtected(action, "service", service.asked.name, protection));
+}
+
+// Returns the node of the service's volumes, of its earlier pin or of its task, or else this node.
+std::string Checks::loopbackNodeOf(const std::string& name, const JsonEdit& spec) const {
+  const catalog::Context& context = site_.context;
+  std::vector<std::string> nodes;
+  for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
+    const std::string volume(base::text(mount, "Source"));
+    if (base::text(mount, "Type") != "volume" || volume.empty()) continue;
+    if (context.objects.holders(docker::ObjectKind::volume, volume).size() <= 1)
+      nodes.push_back(site_.services.volumeHomes.find(volume, nullptr, {}).node);
+  }
+  if (const services::Service* running = stacks_.service(name)) {
+    nodes.push_back(pinnedNodeOf(JsonEdit(running->spec)));
+    for (const auto& [id, task] : site_.services.directory.tasksOf(running->id)) {
+      if (isLive(task)) nodes.push_back(task.node);
+    }
+  }
+  const auto member = std::ranges::find_if(nodes, [this](const std::string& each) {
+    return !site_.services.volumeHomes.nameOf(each).empty();
+  });
+  return member == nodes.end() ? std::string(context.nodes.self().text()) : *member;
+}
+
+void Checks::pinLoopbackPorts(StackSpecs& wanted, Plan& plan) const {
+  for (auto& [name, text] : wanted.services) {
+    JsonEdit spec(text);
+    if (!needsLoopbackPin(spec)) continue;
+    const std::string node = loopbackNodeOf(name, spec);
+    pinToNode(spec, node);
+    text = spec.text();
+    plan.warnings.push_back("service " + name + " runs only on node " +
+                            site_.services.volumeHomes.nameOf(node) +
+                            ", because it has a loopback port; to choose its node, set "
+                            "deploy.placement.constraints");
+  }
 }
 
 void Checks::checkData(const StackSpecs& wanted, const StackSpecs& live) const {

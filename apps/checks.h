@@ -21,12 +21,16 @@ class Checks {
   base::Task<> resolveImages(const Stack& stack, ResolveImages mode, StackSpecs& wanted,
                              Plan& plan);
 
+  // Gives each service with a loopback port a constraint on its node, which is this one at first.
+  void pinLoopbackPorts(StackSpecs& wanted, Plan& plan) const;
+
   // Throws base::ApiError if the plan's changes could not be applied. Otherwise it adds warnings,
   // and says which services fit on no node. The arguments must outlive the task.
   base::Task<> check(const StackSpecs& wanted, const StackSpecs& live, bool liftsProtection,
                      Plan& plan);
 
  private:
+  std::string loopbackNodeOf(const std::string& name, const JsonEdit& spec) const;
   bool isInCluster(const std::string& image) const;
   bool runsOtherImage(const std::string& name, const std::string& imageId) const;
   void markRebuiltImage(const std::string& name, const JsonEdit& running, JsonEdit& spec,

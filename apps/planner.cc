@@ -60,6 +60,7 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
   co_await mounts_.map(request, project, loaded.json, draft);
   draft.commit.reset();
   co_await checks_.resolveImages(draft.stack, request.resolve, draft.content.specs, draft.plan);
+  checks_.pinLoopbackPorts(draft.content.specs, draft.plan);
   if (draft.revision.origin && draft.stack.revisions.empty())
     warnOfExistingVolumes(site_.context.objects, draft);
   const std::vector<StackSpecs> deployed = stacks_.sinceDeployed(draft.stack);

@@ -79,6 +79,14 @@ def test_a_constraint_that_no_node_meets_stops_nothing(cluster, tmp_path):
     assert task_of(one, "site_web")["ID"] == first["ID"]
 
 
+def test_a_loopback_port_stays_on_the_node_that_was_asked(cluster, tmp_path):
+    write(tmp_path, {"compose.yaml": SITE})
+    for node, version in ((cluster[1], "1"), (cluster[2], "2")):
+        out, _ = deploy(node, "site", cwd=tmp_path, env={"PORT": "127.0.0.1:5140:80", "VERSION": version})
+        assert "no suitable node" not in out
+        await_page(cluster[1], version)
+
+
 def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):
     one, _, home = cluster
     on_host(home, "mkdir", "-p", "/run/bound")
