@@ -141,7 +141,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
   if (!wanted.networks.empty() && !site_.overlay.isOn)
     throw base::ApiError(400, "a stack's networks require the setting overlay_networks");
   checkData(wanted, live);
-  refuseBesideCompose(site_.context, plan.stack, wanted, live);
+  refuseBesideCompose(site_.context.nodes, site_.context.index, plan.stack, wanted, live);
   std::vector<services::ServiceSpec> changed;
   for (Change& change : plan.changes) {
     if (change.kind != "service") continue;

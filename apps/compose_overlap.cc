@@ -4,7 +4,8 @@
 #include <set>
 
 #include "apps/model/json_edit.h"
-#include "apps/model/mapping.h"
+#include "base/api_error.h"
+#include "docker/compose_project.h"
 #include "services/spec/task_volumes.h"
 
 namespace apps {
@@ -37,14 +38,15 @@ std::string sharedData(const catalog::ContainerFacts& container, bool hasStackNa
 
 }  // namespace
 
-void refuseBesideCompose(const catalog::Context& context, const std::string& stack,
-                         const StackSpecs& wanted, const StackSpecs& live) {
+void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIndex& index,
+                         const std::string& stack, const StackSpecs& wanted,
+                         const StackSpecs& live) {
   std::set<std::string> sources = writtenSources(wanted);
   for (const std::string& each : writtenSources(live)) sources.erase(each);
   if (sources.empty()) return;
   const std::string ownProject = docker::composeProjectName(stack);
-  for (const cluster::Node& node : context.nodes.nodes()) {
-    for (const auto& each : context.index.of(node.id)) {
+  for (const cluster::Node& node : nodes.nodes()) {
+    for (const auto& each : index.of(node.id)) {
       const catalog::ContainerFacts& container = each.second->second;
       const std::string* project =
           catalog::findLabel(container.labels, "com.docker.compose.project");

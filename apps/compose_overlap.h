@@ -3,13 +3,15 @@
 // Keeps a stack from starting beside a Compose project that uses the same data.
 
 #include "apps/model/specs.h"
-#include "apps/stacks.h"
+#include "catalog/container_index.h"
+#include "cluster/nodes.h"
 
 namespace apps {
 
 // Throws base::ApiError if `wanted` would begin to write to a volume or a directory that a
 // container of a Compose project can write to as well. What `live` mounts already is not checked.
-void refuseBesideCompose(const catalog::Context& context, const std::string& stack,
-                         const StackSpecs& wanted, const StackSpecs& live);
+void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIndex& index,
+                         const std::string& stack, const StackSpecs& wanted,
+                         const StackSpecs& live);
 
 }  // namespace apps

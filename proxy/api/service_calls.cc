@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "apps/compose_overlap.h"
 #include "base/api_error.h"
 #include "base/json.h"
 #include "base/url.h"
@@ -35,6 +36,18 @@ docker::FilteredQuery filtersOf(const RouteMatch& match) {
 
 std::string objectOf(const RouteMatch& match) {
   return base::decodePath(match.object).value_or(std::string(match.object));
+}
+
+// `docker stack deploy` sends the services of a stack one by one.
+void refuseBesideCompose(const ApiContext& context, const services::ServiceDirectory& directory,
+                         const services::ServiceSpec& spec) {
+  const std::string stack(base::text(base::child(spec.json, "Labels"), apps::stackLabel));
+  if (stack.empty()) return;
+  const std::string name(base::text(spec.json, "Name"));
+  apps::StackSpecs wanted, live;
+  wanted.services[name] = spec.text();
+  if (const Service* running = directory.service(name).object) live.services[name] = running->spec;
+  apps::refuseBesideCompose(context.nodes, context.index, stack, wanted, live);
 }
 
 }  // namespace
@@ -79,6 +92,7 @@ base::Task<> ServiceCalls::create(Exchange& exchange, RouteMatch) {
   std::string body = co_await readBody(exchange, maxSpec);
   services::ServiceSpec spec(understoodObject(body, docker::serviceSpecType));
   const std::vector<std::string> warnings = co_await warningsFor(spec);
+  refuseBesideCompose(parts_, parts_.directory, spec);
   const services::Rights rights = services::rightsOf(exchange.principal);
   std::string id = co_await parts_.edits.createService(std::move(spec), std::move(auth), rights);
   base::JsonWriter json;
@@ -119,6 +133,7 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
   const std::vector<std::string> warnings = co_await warningsFor(spec);
   std::string answer = scheduler::withWarnings(R"({"Warnings":null})", warnings) + "\n";
   guardService(exchange, parts_.edits.service(service));
+  refuseBesideCompose(parts_, parts_.directory, spec);
   co_await parts_.edits.updateService(std::move(service), std::move(spec), std::move(update));
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), answer);
 }
