@@ -165,7 +165,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
                                  "; correct its placement, or use \"docker drover stack stop\"");
       if (running) warnOfReplacedImage(change.name, running->spec, text, plan);
       for (const auto& warnings : {services::warningsOf(service.asked),
-                                   services::ingressWarnings(changed.back(), balancer_)}) {
+                                   services::ingressWarnings(changed.back(), site_.balancer)}) {
         for (const std::string& each : warnings)
           plan.warnings.push_back("service " + change.name + ": " + each);
       }

@@ -11,9 +11,8 @@ namespace apps {
 class Checks {
  public:
   // All must outlive it.
-  Checks(Site site, const Stacks& stacks, scheduler::Scheduler& scheduler,
-         const ingress::Balancer& balancer)
-      : site_(site), stacks_(stacks), scheduler_(scheduler), balancer_(balancer) {}
+  Checks(Site site, const Stacks& stacks, scheduler::Scheduler& scheduler)
+      : site_(site), stacks_(stacks), scheduler_(scheduler) {}
 
   // Pins each image to the digest that its registry has. An image that is not looked up, or whose
   // lookup fails, keeps the digest with which it runs. Throws base::ApiError if a stack that runs
@@ -45,7 +44,6 @@ class Checks {
   Site site_;
   const Stacks& stacks_;
   scheduler::Scheduler& scheduler_;
-  const ingress::Balancer& balancer_;
 };
 
 // Throws base::ApiError if the service is protected against this action: "update" or "remove".

@@ -5,6 +5,7 @@
 #include "apps/model/json_edit.h"
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
+#include "services/node/service_ingress.h"
 #include "services/spec/predefined_networks.h"
 
 namespace apps {
@@ -175,6 +176,7 @@ ServiceProgress Stacks::progressOf(const services::Service& service,
     tasks.push_back(&each.second);
   Observation now = seen;
   now.lostNodes = site_.services.directory.lostNodes();
+  now.routeProblem = services::routeProblemOf(service, site_.services.directory, site_.balancer);
   return apps::progressOf(service, tasks, now);
 }
 

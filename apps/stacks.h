@@ -18,6 +18,7 @@ struct Site {
   catalog::Context& context;
   services::Module& services;
   overlay::Module& overlay;
+  const ingress::Balancer& balancer;
 };
 
 class Stacks {

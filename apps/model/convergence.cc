@@ -93,17 +93,23 @@ ServiceProgress progressOf(const services::Service& service,
   if (status.isPaused()) return as(ProgressState::failed, "its update has paused" + cause);
   if (status.isRollback() && seen.isChanged && seen.hasDeadline)
     return as(ProgressState::failed, "it has rolled back: " + status.message);
-  if (hasConverged(service, tally, progress.desired, seen))
-    return as(ProgressState::ready, tally.warning);
+  const bool hasTasks = hasConverged(service, tally, progress.desired, seen);
+  // A route of a service that the revision does not change does not hold it up.
+  const bool awaitsRoute =
+      hasTasks && !seen.routeProblem.empty() && (seen.isChanged || !seen.hasDeadline);
+  if (hasTasks && !awaitsRoute) return as(ProgressState::ready, tally.warning);
   const bool isOutOfAttempts =
       tally.failed > 0 && tally.starting + tally.pending == 0 &&
       seen.now > progress.lastFailure + service.asked.restart.delay + firstTasksWithin &&
       tally.stable == 0;
+  const bool isLate = seen.hasDeadline && seen.now > std::max(seen.since, progress.lastStart) +
+                                                         service.asked.progressDeadline;
+  if (awaitsRoute)
+    return as(isLate ? ProgressState::failed : ProgressState::blocked, seen.routeProblem);
   if (tally.failed > toleratedFailures * std::max<uint64_t>(1, progress.desired) || isOutOfAttempts)
     return as(isOutOfAttempts ? ProgressState::failed : ProgressState::failing,
               "its tasks fail" + cause);
-  if (seen.hasDeadline &&
-      seen.now > std::max(seen.since, progress.lastStart) + service.asked.progressDeadline)
+  if (isLate)
     return as(ProgressState::failed, "it has made no progress before its deadline" +
                                          (tally.pending ? ": " + tally.pendingReason : cause));
   if (tally.pending > 0) return as(ProgressState::blocked, tally.pendingReason);

@@ -34,6 +34,7 @@ struct Observation {
   bool isChanged = false;                // the revision has created or updated the service
   bool hasDeadline = false;              // the revision is under way
   std::set<std::string> lostNodes = {};  // by ID
+  std::string routeProblem = {};         // why a route does not reach the service's tasks
 };
 
 ServiceProgress progressOf(const services::Service& service,

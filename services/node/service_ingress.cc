@@ -92,6 +92,30 @@ std::vector<std::string> ingressWarnings(const ServiceSpec& spec,
   return warnings;
 }
 
+std::string routeProblemOf(const Service& service, const ServiceDirectory& directory,
+                           const ingress::Balancer& balancer) {
+  using ServerState = ingress::ServerStatus::State;
+  if (service.spec.find("\"io.drover.lb.") == std::string::npos) return {};
+  const std::set<std::string> lost = directory.lostNodes();
+  std::set<std::string_view> containers;
+  for (const auto& [id, task] : directory.tasksOf(service.id)) {
+    if (task.state == State::running && isWanted(task) && !lost.contains(task.node))
+      containers.insert(task.container);
+  }
+  for (const ingress::RouteStatus& status : balancer.routeStatuses()) {
+    if (!status.route || !status.isWanted) continue;
+    const std::string subject = "route " + status.name;
+    for (size_t i = 0; i < status.servers.size(); i++) {
+      if (!containers.contains(status.route->servers[i].container)) continue;
+      if (!status.route->problem.empty()) return subject + ": " + status.route->problem;
+      if (status.servers[i].state == ServerState::starting) return "checking " + subject;
+      if (status.servers[i].state == ServerState::unreachable)
+        return subject + ": " + status.servers[i].reason;
+    }
+  }
+  return {};
+}
+
 void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
                    ingress::ContainerPorts& containerPorts, ingress::Balancer& balancer) {
   directory.onChange([&](const ServiceDirectory::Change& change) {

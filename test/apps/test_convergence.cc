@@ -12,7 +12,8 @@ namespace {
 using TaskState = services::State;
 
 // One task for each state, created a second apart from 100 s on. Only the last is wanted.
-ServiceProgress observe(const std::vector<TaskState>& states, std::chrono::seconds now) {
+ServiceProgress observe(const std::vector<TaskState>& states, std::chrono::seconds now,
+                        std::string routeProblem = {}) {
   services::Service service;
   service.asked.name = "web";
   std::vector<services::Task> tasks(states.size());
@@ -24,7 +25,7 @@ ServiceProgress observe(const std::vector<TaskState>& states, std::chrono::secon
     if (i + 1 < tasks.size()) tasks[i].desired = services::Desired::shutdown;
     pointers.push_back(&tasks[i]);
   }
-  return progressOf(service, pointers, {100s, now, true, true});
+  return progressOf(service, pointers, {100s, now, true, true, {}, std::move(routeProblem)});
 }
 
 bool isFinal(const std::vector<ServiceProgress>& all) {
@@ -61,4 +62,11 @@ Test(convergence, a_command_that_keeps_exiting_with_0_fails_with_a_remedy) {
   const ServiceProgress looping = observe(
       {TaskState::complete, TaskState::complete, TaskState::complete, TaskState::ready}, 104s);
   cr_expect(verdictOf(std::vector{looping}).error.ends_with(R"(set restart: "no")"));
+}
+
+Test(convergence, a_route_that_cannot_serve_holds_the_revision_and_then_fails_it) {
+  cr_expect(!isFinal({observe({TaskState::running}, 700s, "route web: refused")}));
+  cr_expect(
+      verdictOf(std::vector{observe({TaskState::running}, 701s, "route web: refused")}).error ==
+      "service web: route web: refused");
 }

@@ -68,6 +68,16 @@ def test_a_mistake_leaves_the_running_task_alone(cluster, tmp_path):
     await_page(one, "2")
 
 
+def test_a_route_to_the_wrong_port_fails_the_deploy(cluster, tmp_path):
+    one = cluster[0]
+    file = SITE.replace("deploy: {", "deploy: {labels: ['io.drover.update.deadline=${DEADLINE:-10m}'], ")
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": file}))
+    wrong = {"LABEL": "io.drover.lb.web.port=81", "DEADLINE": "10s"}
+    _, error = deploy(one, "site", "--on-failure=rollback", cwd=tmp_path, env=wrong, status=1)
+    assert "nothing accepts connections on port 81" in error
+    wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["1"], 30)
+
+
 def test_a_constraint_that_no_node_meets_stops_nothing(cluster, tmp_path):
     one = cluster[0]
     deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": SITE}))
