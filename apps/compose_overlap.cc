@@ -45,6 +45,8 @@ void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIn
   for (const std::string& each : writtenSources(live)) sources.erase(each);
   if (sources.empty()) return;
   const std::string ownProject = docker::composeProjectName(stack);
+  const bool copiesData = std::ranges::any_of(
+      sources, [&stack](const std::string& each) { return each.starts_with(stack + "_dir-"); });
   for (const cluster::Node& node : nodes.nodes()) {
     for (const auto& each : index.of(node.id)) {
       const catalog::ContainerFacts& container = each.second->second;
@@ -54,7 +56,11 @@ void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIn
       if (!project || catalog::findLabel(container.labels, services::label::taskId) ||
           !catalog::findLabel(container.labels, "com.docker.compose.config-hash"))
         continue;
-      const std::string data = sharedData(container, *project == ownProject, sources);
+      std::string data = sharedData(container, *project == ownProject, sources);
+      // The stack would copy a relative bind mount while the project is still writing to it.
+      if (data.empty() && copiesData && *project == ownProject && container.running &&
+          !container.binds.empty())
+        data = "directory " + container.binds.front();
       if (data.empty()) continue;
       throw base::ApiError(
           409, "the Compose project " + *project + " uses " + data + " on node " + node.name +
