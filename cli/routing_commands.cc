@@ -84,8 +84,8 @@ int addCertificate(Context& context) {
   if (!context.has("cert")) throw UsageError("--cert is required");
   base::JsonWriter json;
   json.object().member("Name", context.operands[0]);
-  json.member("Certificate", readInput(context.value("cert"), maxPemFile));
-  if (context.has("key")) json.member("Key", readInput(context.value("key"), maxPemFile));
+  json.member("Certificate", readTextInput(context.value("cert"), maxPemFile));
+  if (context.has("key")) json.member("Key", readTextInput(context.value("key"), maxPemFile));
   context.client.post("/drover/certificates", json.endObject().text());
   context.out << context.operands[0] << "\n";
   return exitSuccess;
