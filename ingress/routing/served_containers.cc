@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "catalog/moving_name.h"
+#include "ingress/routing/stack_routes.h"
 #include "labels/identity.h"
 #include "labels/words.h"
 #include "overlay/model/network.h"
@@ -127,6 +128,7 @@ void ServedContainers::readRoutes(const std::string& id) {
 }
 
 void ServedContainers::setServices(ServiceLabels services, Answerers shares) {
+  separateStackRoutes(services);
   if (services == services_ && shares == shares_) return;
   shares_ = std::move(shares);
   const ServiceLabels before = std::exchange(services_, std::move(services));
