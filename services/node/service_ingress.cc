@@ -108,6 +108,7 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
     for (size_t i = 0; i < status.servers.size(); i++) {
       if (!containers.contains(status.route->servers[i].container)) continue;
       if (!status.route->problem.empty()) return subject + ": " + status.route->problem;
+      if (!status.route->shadowedBy.empty()) return subject + ": " + status.reason;
       if (status.servers[i].state == ServerState::starting) return "checking " + subject;
       if (status.servers[i].state == ServerState::unreachable)
         return subject + ": " + status.servers[i].reason;
