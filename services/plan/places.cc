@@ -47,8 +47,7 @@ std::optional<Instant> restartOf(const RestartPolicy& policy, const Place& place
 }
 
 std::string revisionToRun(const Service& service, const Places& places) {
-  // An earlier step must not run again.
-  if (!service.status.isPaused() || service.asked.isStep) return service.revision;
+  if (!service.status.isPaused()) return service.revision;
   const Task* latest = nullptr;
   for (const auto& [key, place] : places) {
     for (const Task* each : place.tasks) {
@@ -57,6 +56,8 @@ std::string revisionToRun(const Service& service, const Places& places) {
       if (!latest || each->created > latest->created) latest = each;
     }
   }
+  // A step that has succeeded must not run again.
+  if (latest && service.asked.isStep && latest->state == State::complete) return service.revision;
   const bool isKnown =
       latest && std::ranges::count(service.templates, latest->revision, &Template::revision) > 0;
   return isKnown ? latest->revision : service.revision;
