@@ -3,6 +3,7 @@
 #include <openssl/bio.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
+#include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 #include <sys/stat.h>
 
@@ -67,6 +68,17 @@ std::vector<std::string> hostsIn(const X509* certificate) {
   return hosts;
 }
 
+// HAProxy rejects its whole configuration for one certificate below OpenSSL's security level.
+bool meetsSecurityLevel(X509* certificate, X509* issuer) {
+  static const std::unique_ptr<SSL_CTX, decltype(&::SSL_CTX_free)> context(
+      ::SSL_CTX_new(::TLS_server_method()), ::SSL_CTX_free);
+  const std::unique_ptr<SSL, decltype(&::SSL_free)> trial(::SSL_new(context.get()), ::SSL_free);
+  const bool isAccepted = !trial || (::SSL_use_certificate(trial.get(), certificate) == 1 &&
+                                     (!issuer || SSL_add1_chain_cert(trial.get(), issuer) == 1));
+  ::ERR_clear_error();
+  return isAccepted;
+}
+
 }  // namespace
 
 Certificate parseCertificate(const std::string& pem) {
@@ -90,6 +102,9 @@ Certificate parseCertificate(const std::string& pem) {
   if (!key)
     throw std::runtime_error("it contains no private key, or the key is password-protected");
   if (!isPair) throw std::runtime_error("the private key does not match the first certificate");
+  if (!meetsSecurityLevel(certificate.get(), issuer.get()))
+    throw std::runtime_error(
+        "its key or its signature is too weak for OpenSSL; use at least RSA 2048 and SHA-256");
   return {{},
           secondsOf(::X509_get0_notBefore(certificate.get())),
           secondsOf(::X509_get0_notAfter(certificate.get())),
