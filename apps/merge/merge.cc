@@ -152,12 +152,14 @@ class VolumeMerge {
   void letUserWrite(const std::string& mounted) const {
     if (job_.user == 0) return;
     FileTree local = docker::subtree(wanted_, mounted);
-    local.try_emplace("");
-    for (const auto& [below, wanted] : local) {
+    // Local files of a third user, such as those of a database, keep their owner.
+    const uint32_t localOwner = local.try_emplace("").first->second.owner;
+    for (const auto& each : local) {
+      const std::string& below = each.first;
       const std::string path = docker::childPath(mounted, below);
       const std::optional<TreeEntry> present = volume_.find(path);
       if (!present || present->kind == TreeEntry::Kind::link || userCanWrite(*present)) continue;
-      if (present->owner == 0 || present->owner == wanted.owner) {
+      if (present->owner == 0 || present->owner == localOwner) {
         volume_.setOwner(path, job_.user, job_.group);
       } else if (below.empty() && (present->mode & 04U) != 0) {
         // A private directory, such as that of a database, stays private.

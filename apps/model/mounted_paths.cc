@@ -151,7 +151,11 @@ FileTree volumeTreeOf(const MountedPaths& paths, const std::string& position) {
   }
   // A file has only one owner.
   if (writers.size() > 1) {
-    for (auto& each : tree) each.second.mode |= each.second.isDirectory() ? 0777U : 0666U;
+    const uint32_t localOwner = tree.at("").owner;
+    for (auto& each : tree) {
+      if (each.second.owner == localOwner || each.second.owner == 0)
+        each.second.mode |= each.second.isDirectory() ? 0777U : 0666U;
+    }
   }
   return tree;
 }
