@@ -30,6 +30,20 @@ void addUnescaped(std::vector<std::string>& paths, const Json& json, const char*
   }
 }
 
+bool hasChoices(const Revision& revision) {
+  return !revision.useLocal.empty() || !revision.keepLive.empty() || !revision.removes.empty();
+}
+
+// Takes paths in the form VOLUME/PATH.
+std::vector<std::string> pathsInVolume(const std::vector<std::string>& all,
+                                       const std::string& volume) {
+  std::vector<std::string> paths;
+  for (const std::string& each : all) {
+    if (const auto path = docker::pathBelow(each, volume)) paths.push_back(*path);
+  }
+  return paths;
+}
+
 }  // namespace
 
 MountDelivery::MountDelivery(Site site, const Stacks& stacks, const StackAccess& access,
@@ -126,6 +140,7 @@ JsonEdit MountDelivery::requestFor(const std::string& stack, const MergeJob& job
   request.setText("stack", stack).setText("volume", job.volume).setText("tree", job.tree);
   request.setTexts("earlier", {earlier.begin(), earlier.end()});
   request.setTexts("useLocal", job.useLocal).setTexts("probes", job.probes);
+  request.setTexts("keepLive", job.keepLive).setTexts("removes", job.removes);
   request.setTexts("mounted", job.mounted).setTexts("writable", job.writable);
   return request;
 }
@@ -140,11 +155,11 @@ base::Task<bool> MountDelivery::merge(services::TaskTrees task, cluster::Node no
     job.writable = volume.writable;
     // The choice holds only for the files with which it was made.
     if (const Stack* stack = stacks_.find(task.stack);
-        stack && !stack->current().useLocal.empty() &&
+        stack && hasChoices(stack->current()) &&
         volumeTreesIn(stacks_.content(stack->current()).specs)[volume.name].contains(volume.tree)) {
-      for (const std::string& each : stack->current().useLocal) {
-        if (const auto path = docker::pathBelow(each, volume.name)) job.useLocal.push_back(*path);
-      }
+      job.useLocal = pathsInVolume(stack->current().useLocal, volume.name);
+      job.keepLive = pathsInVolume(stack->current().keepLive, volume.name);
+      job.removes = pathsInVolume(stack->current().removes, volume.name);
     }
     JsonEdit request = requestFor(task.stack, job);
     request.setText("container", container).setFlag("early", isEarly);
@@ -165,6 +180,7 @@ base::Task<MergeReport> MountDelivery::examine(std::string stack, MergeJob job) 
     const std::string response = co_await copies_.call(node, "merge", request);
     const JsonEdit json(response);
     addUnescaped(report.conflicts, json.json(), "conflicts");
+    addUnescaped(report.emptied, json.json(), "emptied");
     addUnescaped(report.withData, json.json(), "withData");
   }
   co_return report;
@@ -183,6 +199,8 @@ base::Task<std::string> MountDelivery::mergeHere(std::string request) {
                base::texts(json.json(), "mounted"),
                base::texts(json.json(), "writable")};
   job.isEarly = json["early"].IsTrue();
+  job.keepLive = base::texts(json.json(), "keepLive");
+  job.removes = base::texts(json.json(), "removes");
   if (!job.volume.starts_with(stack + "_dir-") || job.volume.find('/') != job.volume.npos)
     throw base::ApiError(400, "volume " + job.volume + " is not a directory of stack " + stack);
   if (!job.writable.empty()) {
@@ -210,6 +228,7 @@ base::Task<std::string> MountDelivery::mergeHere(std::string request) {
   JsonEdit response;
   response.setFlag("deferred", report.isDeferred);
   response.setTexts("conflicts", escapedWords(report.conflicts));
+  response.setTexts("emptied", escapedWords(report.emptied));
   co_return response.setTexts("withData", escapedWords(report.withData)).text();
 }
 

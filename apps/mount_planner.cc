@@ -66,6 +66,48 @@ std::string whyConflict(const std::string& file, const std::string& volume) {
          file;
 }
 
+std::string whyEmptied(const std::string& directory, const std::string& volume) {
+  return directory + " lacks most of the files that an earlier deploy copied into volume " +
+         volume + "; keep them with --keep-live " + directory +
+         ", or remove them with --use-local " + directory;
+}
+
+// Returns the given paths of the project as VOLUME/PATH.
+std::vector<std::string> volumePathsOf(const StoredMounts& mounts,
+                                       const std::vector<std::string>& given) {
+  const MountedPaths project{};
+  std::vector<std::string> paths;
+  for (const std::string& each : given) {
+    const std::string position = project.positionOf(each);
+    for (const auto& [mounted, root] : mounts.volumes) {
+      if (const auto below = docker::pathBelow(position, project.positionOf(mounted))) {
+        paths.push_back(docker::childPath(root, *below));
+      } else if (docker::isWithin(project.positionOf(mounted), position)) {
+        paths.push_back(root);
+      }
+    }
+  }
+  return paths;
+}
+
+void chooseForEmptied(const DeployRequest& request, const std::string& volume,
+                      const std::string& path, Draft& draft) {
+  const std::string name = localNameOf(draft.content.mounts, volume, path);
+  const auto keeps = choiceFor(name, request.keepLive), uses = choiceFor(name, request.useLocal);
+  // Files that one commit has and the next one lacks were removed on purpose.
+  const bool followsGit =
+      draft.commit && !draft.stack.revisions.empty() && !draft.stack.current().commit.empty();
+  if (keeps > uses) {
+    draft.plan.warnings.push_back("volume " + volume + " keeps the files that " + name + " lacks");
+  } else if (uses > keeps || followsGit) {
+    draft.revision.removes.push_back(docker::childPath(volume, path));
+    draft.plan.warnings.push_back("the files that " + name + " lacks are removed from volume " +
+                                  volume + ", unless the application has changed them");
+  } else {
+    draft.plan.conflicts[name] = whyEmptied(name, volume);
+  }
+}
+
 std::string joinedProblems(const std::vector<std::string>& problems) {
   std::string text;
   for (size_t i = 0; i < std::min(problems.size(), maxNamedProblems); i++)
@@ -189,6 +231,7 @@ base::Task<> MountPlanner::checkVolume(const DeployRequest& request, MergeJob jo
     if (!doubt.empty() || std::ranges::count(report.withData, each.path) > 0)
       draft.plan.needsForce.push_back(whyLost(each, doubt));
   }
+  for (const std::string& path : report.emptied) chooseForEmptied(request, job.volume, path, draft);
   for (const std::string& path : report.conflicts) {
     const std::string file = localNameOf(draft.content.mounts, job.volume, path);
     const auto keeps = choiceFor(file, request.keepLive), uses = choiceFor(file, request.useLocal);
@@ -212,6 +255,7 @@ base::Task<> MountPlanner::check(const DeployRequest& request, const StackSpecs&
     throw base::ApiError(409, "node " + earlier.front() +
                                   " runs an earlier release of drover, which cannot mount the "
                                   "files of this revision; upgrade that node first");
+  draft.revision.keepLive = volumePathsOf(draft.content.mounts, request.keepLive);
   std::map<std::string, std::pair<MergeJob, std::vector<LostPath>>> volumes;
   for (const LostPath& each : lostPaths(request.stack, live, wanted))
     volumes[each.volume].second.push_back(each);

@@ -3,8 +3,8 @@
 //
 //   drover-merge [NAME=VALUE]...
 //
-// It writes the lines "conflict /PATH", "data /PATH" and "deferred" to the file /report, and then
-// "done" or "error MESSAGE". Paths and messages are escaped.
+// It writes the lines "conflict /PATH", "emptied /PATH", "data /PATH" and "deferred" to the file
+// /report, and then "done" or "error MESSAGE". Paths and messages are escaped.
 
 #include <sodium.h>
 
@@ -42,9 +42,10 @@ apps::MergeJob jobOf(std::span<char*> arguments) {
   const auto number = [&one](const char* name) {
     return static_cast<uint32_t>(std::strtoul(one(name).c_str(), nullptr, 10));
   };
-  return {"/volume",           "/objects",      one("tree"),         number("writes") != 0,
-          values["use-local"], values["probe"], values["mounted"],   values["writable"],
-          number("user"),      number("group"), number("early") != 0};
+  return {"/volume",           "/objects",      one("tree"),          number("writes") != 0,
+          values["use-local"], values["probe"], values["mounted"],    values["writable"],
+          number("user"),      number("group"), number("early") != 0, values["keep-live"],
+          values["removes"]};
 }
 
 }  // namespace
@@ -55,6 +56,8 @@ int main(int argc, char** argv) {
     const apps::MergeReport report = apps::runMerge(jobOf({argv + 1, argv + argc}));
     for (const std::string& each : report.conflicts)
       output << "conflict /" << docker::escapeWord(each) << "\n";
+    for (const std::string& each : report.emptied)
+      output << "emptied /" << docker::escapeWord(each) << "\n";
     for (const std::string& each : report.withData)
       output << "data /" << docker::escapeWord(each) << "\n";
     if (report.isDeferred) output << "deferred\n";

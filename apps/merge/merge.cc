@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <fstream>
+#include <map>
 #include <sstream>
 #include <stdexcept>
 
@@ -29,6 +30,16 @@ bool isBelowAny(const std::string& path, const std::vector<std::string>& directo
   return std::ranges::any_of(directories, [&](const std::string& each) {
     return docker::pathBelow(path, each).has_value();
   });
+}
+
+// Returns the number of files at any depth in each directory.
+std::map<std::string, size_t> fileCounts(const FileTree& tree) {
+  std::map<std::string, size_t> counts;
+  for (const auto& [path, entry] : tree) {
+    for (std::string above = path; entry.isFile() && !above.empty();)
+      counts[above = docker::parentPath(above)]++;
+  }
+  return counts;
 }
 
 class VolumeMerge {
@@ -74,18 +85,47 @@ class VolumeMerge {
     return !last || !volume_.matches(path, *last);
   }
 
+  bool isKept(const std::string& path) const {
+    const auto isCompanionOf = [&](const std::string& each) {
+      const TreeEntry* kept = entryAt(wanted_, each);
+      return kept && kept->isFile() && path.starts_with(each + "-");
+    };
+    return !isBelowAny(path, job_.useLocal) &&
+           (isBelowAny(path, job_.keepLive) || std::ranges::any_of(job_.keepLive, isCompanionOf));
+  }
+
+  // A deploy from another checkout lacks the data that an earlier one copied into the volume.
+  void findEmptiedDirectories() {
+    FileTree gone;
+    for (const auto& [path, entry] : last_) {
+      if (!wanted_.contains(path) && !isKept(path) && !isBelowAny(path, job_.removes) &&
+          volume_.matches(path, entry))
+        gone.emplace(path, entry);
+    }
+    std::map<std::string, size_t> remaining = fileCounts(wanted_), removed = fileCounts(gone);
+    for (const auto& [directory, count] : fileCounts(last_)) {
+      if (removed[directory] > 1 && 2 * remaining[directory] < count &&
+          !isBelowAny(directory, report_.emptied))
+        report_.emptied.push_back(directory);
+    }
+  }
+
   void mergeTree() {
+    const bool isNew = lastName_.empty() && volume_.list("").empty();
+    findEmptiedDirectories();
     if (job_.writes) {
-      if (lastName_.empty() && volume_.list("").empty()) {
+      if (isNew) {
         volume_.setOwner("", wanted_.at("").owner, wanted_.at("").group);
         volume_.setMode("", wanted_.at("").mode);
       }
       for (auto each = last_.rbegin(); each != last_.rend(); ++each) {
-        if (!wanted_.contains(each->first)) removeIfUnchanged(each->first, each->second);
+        if (!wanted_.contains(each->first) && !isKept(each->first) &&
+            !isBelowAny(each->first, report_.emptied))
+          removeIfUnchanged(each->first, each->second);
       }
     }
     for (const auto& [path, entry] : wanted_) {
-      if (!isBelowAny(path, report_.conflicts)) mergeEntry(path, entry);
+      if (!isBelowAny(path, report_.conflicts) && (isNew || !isKept(path))) mergeEntry(path, entry);
     }
     if (job_.writes) volume_.setMergedTree(job_.tree);
   }

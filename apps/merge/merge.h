@@ -22,11 +22,17 @@ struct MergeJob {
   uint32_t user = 0, group = 0;
   // Another task may still use the volume, so nothing is written if its files would change.
   bool isEarly = false;
+  // Nothing at or below these is written or removed, and neither is a file whose name only adds a
+  // suffix with a hyphen, such as SQLite's app.db-wal. `useLocal` takes precedence.
+  std::vector<std::string> keepLive = {};
+  std::vector<std::string> removes = {};  // directories that may lose most of their files
 };
 
 struct MergeReport {
   // Paths that have changed both locally and in the volume. The volume's version was kept.
   std::vector<std::string> conflicts;
+  // Directories that have lost most of their local files. The volume's files were kept.
+  std::vector<std::string> emptied;
   // The probes that have a file which the application has created or changed.
   std::vector<std::string> withData;
   bool isDeferred = false;  // the job was early, and has to be repeated

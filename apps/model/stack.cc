@@ -31,6 +31,8 @@ void writeRevision(base::JsonWriter& json, const Revision& revision) {
   for (const auto& [service, count] : revision.replicas) json.member(service, count);
   json.endObject().members("Changed", revision.changed);
   if (!revision.useLocal.empty()) json.members("UseLocal", revision.useLocal);
+  if (!revision.keepLive.empty()) json.members("KeepLive", revision.keepLive);
+  if (!revision.removes.empty()) json.members("Removes", revision.removes);
   json.member("State", storedStates.at(static_cast<size_t>(revision.state)));
   json.member("AppliedAt", revision.appliedAt).member("Error", revision.error).endObject();
 }
@@ -54,6 +56,8 @@ Revision readRevision(const Json& json) {
   revision.isRestricted = base::isTrue(json, "Restricted");
   revision.changed = base::texts(json, "Changed");
   revision.useLocal = base::texts(json, "UseLocal");
+  revision.keepLive = base::texts(json, "KeepLive");
+  revision.removes = base::texts(json, "Removes");
   const auto state = std::ranges::find(storedStates, text("State"));
   revision.state = state == storedStates.end()
                        ? Revision::State::failed

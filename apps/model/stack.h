@@ -58,6 +58,8 @@ struct Revision {
   ReplicaCounts replicas;             // to set; all other services keep their count
   std::vector<std::string> changed;   // services that the plan creates or updates
   std::vector<std::string> useLocal;  // VOLUME/PATH of the files that overwrite the application's
+  std::vector<std::string> keepLive;  // VOLUME/PATH of what the local files must not change
+  std::vector<std::string> removes;   // VOLUME/PATH of directories that may lose most files
   State state = State::applying;
   int64_t appliedAt = 0;  // nanoseconds since 1970
   std::string error;

@@ -32,6 +32,8 @@ std::vector<std::string> commandOf(const MergeJob& job) {
                                  "user=" + std::to_string(job.user),
                                  "group=" + std::to_string(job.group)};
   for (const auto& [name, paths] : {std::pair("use-local=", &job.useLocal),
+                                    {"keep-live=", &job.keepLive},
+                                    {"removes=", &job.removes},
                                     {"probe=", &job.probes},
                                     {"mounted=", &job.mounted},
                                     {"writable=", &job.writable}}) {
@@ -67,8 +69,9 @@ MergeReport readMergeReport(const std::string& path, const std::string& volume) 
     report.isDeferred = report.isDeferred || line == "deferred";
     const std::string value = docker::unescapeWord(line.substr(line.find(' ') + 1)).value_or("");
     if (line.starts_with("error ")) error = value;
-    std::vector<std::string>& paths =
-        line.starts_with("data ") ? report.withData : report.conflicts;
+    std::vector<std::string>& paths = line.starts_with("data ")      ? report.withData
+                                      : line.starts_with("emptied ") ? report.emptied
+                                                                     : report.conflicts;
     if (value.starts_with('/') && paths.size() < maxReportedPaths) paths.push_back(value.substr(1));
   }
   throw base::ApiError(500, "volume " + volume + ": " + error);

@@ -147,3 +147,29 @@ Test(merge, the_mount_points_of_an_earlier_release_are_no_data) {
   job.probes = {"", "conf", "missing"};
   cr_expect(apps::runMerge(job).withData == Paths{""});
 }
+
+Test(merge, a_directory_that_loses_most_of_its_files_keeps_them_unless_that_is_asked_for) {
+  const Texts all{{"conf", "1"}, {"index", "1"}, {"up/a", "1"}, {"up/b", "1"}};
+  const Texts fresh{{"conf", "1"}, {"index", "1"}};
+  for (const bool removes : {false, true}) {
+    const MergeStage stage;
+    stage.merge(all);
+    apps::MergeJob job = stage.jobFor(fresh);
+    if (removes) job.removes = {"up"};
+    cr_expect(apps::runMerge(job).emptied == (removes ? Paths() : Paths{"up"}));
+    cr_expect(stage.read() == (removes ? fresh : all));
+  }
+}
+
+Test(merge, nothing_is_added_to_what_is_kept_live) {
+  for (const char* kept : {"db", "db/app.db"}) {
+    const MergeStage stage;
+    stage.merge({{"conf", "1"}});
+    stage.write("db/app.db", "live");
+    apps::MergeJob job =
+        stage.jobFor({{"conf", "2"}, {"db/app.db", "test"}, {"db/app.db-wal", "test"}});
+    job.keepLive = {kept};
+    apps::runMerge(job);
+    cr_expect(stage.read() == (Texts{{"conf", "2"}, {"db/app.db", "live"}}), "%s", kept);
+  }
+}

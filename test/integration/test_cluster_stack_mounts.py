@@ -113,6 +113,7 @@ def test_local_files_are_merged_into_data(cluster, tmp_path):
         return run_in(one, "app_web", "cd /www; find . -type f | sort | xargs grep .").replace("./", "").split()
 
     write(tmp_path, {"data/updated": "2", "data/added": "2", "data/both": "2", "data/app.db": "test",
+                     "data/app.db-wal": "test",
                      "data/outside/passwd": "x"})
     (tmp_path / "data/old/removed").unlink()
     before = files()
@@ -122,10 +123,23 @@ def test_local_files_are_merged_into_data(cluster, tmp_path):
     assert [each["Path"] for each in found["Conflicts"]] == ["./data/app.db", "./data/both", "./data/outside"]
     assert files() == before
 
-    deploy(two, "app", "--keep-live", "data", "--use-local", "./data/both", cwd=tmp_path)
+    deploy(two, "app", "--keep-live", "data/app.db", "--keep-live", "data/outside", "--use-local", "./data/both",
+           cwd=tmp_path)
     assert files() == ["added:2", "app.db:live", "both:2", "edited:app", "kept:1", "updated:2"]
     assert run_in(one, "app_app", "echo row >>/data/added && readlink /data/outside") == "/etc"
     assert deploy(one, "app", cwd=tmp_path)[0] == "No changes.\n"
+
+
+def test_a_checkout_without_the_data_removes_nothing_by_itself(one, tmp_path):
+    files = project(app=sleeper("./data:/data"))
+    first = write(tmp_path / "first", {**files, "data/uploads/a": "1", "data/uploads/b": "1"})
+    fresh = write(tmp_path / "fresh", {**files, "data/.gitkeep": ""})
+    for option, left in (("--use-local", []), ("--keep-live", ["/data/uploads/a", "/data/uploads/b"])):
+        deploy(one, "app", cwd=first)
+        assert "keep them with --keep-live ./data," in refused(one, "app", "--force", cwd=fresh)
+        deploy(one, "app", option, "./data", cwd=fresh)
+        assert run_in(one, "app_app", "find /data -type f | sort").split() == left
+        assert deploy(one, "app", cwd=fresh)[0] == "No changes.\n"
 
 
 def test_an_edit_that_detaches_or_hides_data_needs_force(one, tmp_path):
