@@ -61,7 +61,7 @@ std::string whyLost(const LostPath& lost, const std::string& doubt) {
 }
 
 std::string whyConflict(const std::string& file, const std::string& volume) {
-  return file + " is new or has changed, and the application has its own version in volume " +
+  return file + " is new or has changed, and would change the application's data in volume " +
          volume + "; keep that with --keep-live " + file + ", or overwrite it with --use-local " +
          file;
 }

@@ -112,6 +112,7 @@ class VolumeMerge {
 
   void mergeTree() {
     const bool isNew = lastName_.empty() && volume_.list("").empty();
+    isUnmergedData_ = !job_.writes && lastName_.empty() && hasData("");
     findEmptiedDirectories();
     if (job_.writes) {
       if (isNew) {
@@ -156,6 +157,7 @@ class VolumeMerge {
       const std::optional<TreeEntry> present = volume_.find(above);
       if (present && !present->isDirectory() && hasData(above)) return above;
     }
+    if (isUnmergedData_ && !wanted_.at(path).isDirectory()) return path;
     return last && !last->isDirectory() ? path : "";  // the application has removed it
   }
 
@@ -213,6 +215,9 @@ class VolumeMerge {
   const std::string lastName_;
   const FileTree last_;
   FileTree wanted_;
+  // Earlier releases left out large directories, whose files may be those of a local test run.
+  // Only a plan asks about them, because an interrupted first merge looks the same.
+  bool isUnmergedData_ = false;
   MergeReport report_;
 };
 

@@ -141,6 +141,9 @@ Test(merge, the_mount_points_of_an_earlier_release_are_no_data) {
   const MergeStage stage;
   stage.write("conf/app.ini", "");
   stage.write("app.db", "live");
+  apps::MergeJob plan = stage.jobFor({{"conf/app.ini", "local"}, {"dump.sql", "test"}});
+  plan.writes = false;
+  cr_expect(apps::runMerge(plan).conflicts == Paths{"dump.sql"});
   cr_expect(stage.merge({{"conf/app.ini", "local"}, {"app.db", "test"}}) == Paths{"app.db"});
   cr_expect(stage.read() == (Texts{{"app.db", "live"}, {"conf/app.ini", "local"}}));
   apps::MergeJob job{stage.volume, stage.store.objectsDirectory()};
