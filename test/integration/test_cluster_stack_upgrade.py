@@ -46,6 +46,9 @@ def test_no_task_lacks_files_during_an_upgrade(start_node, tmp_path):
     await_agreement(nodes)
     wait_until(lambda: "earlier release" not in deploy(one, "site", "--dry-run", cwd=site, status=None)[1], 30)
     assert "./www does not exist or was not sent" in deploy_with_old_plugin()
+    (site / "www/page").chmod(0o600)
+    assert "./www/page gets its local mode" in deploy(one, "site", cwd=site, status=1)[1]
+    (site / "www/page").chmod(0o644)
     deploy(one, "site", cwd=site)
     assert run_in(one, "site_app", "cat /www/page /data/seed /data/db; wc -c </www/photo").split() == [
         "first", "seed", "live", "600000"]
