@@ -19,6 +19,16 @@ services:
     labels: ["io.drover.lb.web.host=site.example", "${LABEL:-a=b}"]
     deploy: {update_config: {monitor: 1ms}, restart_policy: {delay: 1ms}}
 """
+ROUTED_BY_SERVICE = """
+services:
+  web:
+    image: busybox
+    init: true
+    command: sh -c 'echo $VERSION >/home/index.html; exec httpd -f -h /home'
+    deploy:
+      labels: ["io.drover.lb.web.host=$HOST", "io.drover.update.deadline=${DEADLINE:-10m}"]
+      update_config: {monitor: 1ms}
+"""
 
 
 @pytest.fixture(scope="module")
@@ -76,6 +86,17 @@ def test_a_route_to_the_wrong_port_fails_the_deploy(cluster, tmp_path):
     _, error = deploy(one, "site", "--on-failure=rollback", cwd=tmp_path, env=wrong, status=1)
     assert "nothing accepts connections on port 81" in error
     wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["1"], 30)
+
+
+def test_stacks_that_use_one_route_name_keep_their_own_requests(cluster, tmp_path):
+    one = cluster[0]
+    write(tmp_path, {"compose.yaml": ROUTED_BY_SERVICE})
+    for name in ("a", "b"):
+        deploy(one, name, cwd=tmp_path, env={"VERSION": name, "HOST": f"{name}.example"})
+    for name in ("a", "b"):
+        wait_until(lambda: ask(one.host, f"-H Host:{name}.example http://127.0.0.1/") == [name], 30)
+    twin = {"VERSION": "c", "HOST": "a.example", "DEADLINE": "10s"}
+    assert "router a/web has the same rule" in deploy(one, "c", cwd=tmp_path, env=twin, status=1)[1]
 
 
 def test_a_constraint_that_no_node_meets_stops_nothing(cluster, tmp_path):
