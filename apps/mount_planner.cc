@@ -24,12 +24,19 @@ std::string localNameOf(const StoredMounts& mounts, const std::string& volume,
 }
 
 // Returns whether a service has local files at a target where it would get this path.
-bool replacesContent(const MountedPath& path, const StackSpecs& live) {
-  return std::ranges::any_of(path.targets, [&live](const auto& each) {
+bool replacesContent(const MountedPath& path, const StackSpecs& live, const StoredMounts& earlier) {
+  Names filled;  // other volumes that have received local files
+  for (const auto& [name, root] : earlier.volumes) {
+    const auto listing = earlier.listings.find(name);
+    if (root != path.volume && listing != earlier.listings.end() && !listing->second.empty())
+      filled.insert(root);
+  }
+  return std::ranges::any_of(path.targets, [&](const auto& each) {
     const JsonEdit spec(live.services.contains(each.first) ? live.services.at(each.first) : "");
     const Json& container = spec["TaskTemplate.ContainerSpec"];
-    const auto isContent = [&each](const Json& mount) {
-      return base::text(mount, "Type") == services::contentMountType &&
+    const auto isContent = [&](const Json& mount) {
+      return (base::text(mount, "Type") == services::contentMountType ||
+              filled.contains(std::string(base::text(mount, "Source")))) &&
              base::text(mount, "Target") == each.second;
     };
     return std::ranges::any_of(base::elements(container, "Mounts"), isContent) ||
@@ -201,6 +208,9 @@ base::Task<> MountPlanner::map(const DeployRequest& request, const docker::Compo
   layOut(paths, separate,
          [&](const std::string& volume) { return !paths.usesConfigsOnly && hasSubpaths(volume); });
   const StackSpecs live = stacks_.live(request.stack).specs;
+  const StoredMounts earlier = draft.stack.revisions.empty()
+                                   ? StoredMounts()
+                                   : stacks_.content(draft.stack.current()).mounts;
   const bool hasRecentEngine =
       std::ranges::any_of(site_.context.nodes.nodes(),
                           [this](const auto& each) { return delivery_.hasSubpaths(each.id); });
@@ -211,13 +221,18 @@ base::Task<> MountPlanner::map(const DeployRequest& request, const docker::Compo
           name +
           " gets its local mode, with which not every user can read or run it as before; "
           "change the mode with chmod, or give --force");
+    if (path.form == MountedPath::Form::content && path.hasVanished)
+      draft.plan.needsForce.push_back(
+          path.name + " is empty, and would replace files of revision " +
+          std::to_string(draft.stack.version()) +
+          "; deploy with its files, or give --force to mount an empty directory");
     if (path.form != MountedPath::Form::volume) continue;
     if (path.isFile() && !hasRecentEngine)
       throw base::ApiError(409, "the label " + std::string(dataFilesLabel) + " for " + path.name +
                                     " needs a node with Docker Engine 26 or later; mount the "
                                     "file's directory instead");
     draft.content.mounts.volumes[path.name] = docker::childPath(path.volume, path.subpath);
-    if (path.hasVanished || (path.files.empty() && replacesContent(path, live)))
+    if (path.hasVanished || (path.files.empty() && replacesContent(path, live, earlier)))
       draft.plan.needsForce.push_back(
           path.name + " does not exist or was not sent, and would replace files of revision " +
           std::to_string(draft.stack.version()) +

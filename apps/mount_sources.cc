@@ -30,6 +30,15 @@ size_t countFiles(const docker::FileTree& tree) {
       std::ranges::count_if(tree, [](const auto& each) { return each.second.isFile(); }));
 }
 
+// Returns whether the tree has a file other than those that keep an empty directory in Git.
+bool hasOwnFiles(const docker::FileTree& tree) {
+  return std::ranges::any_of(tree, [](const auto& each) {
+    const std::string path = "/" + each.first;
+    return !each.second.isDirectory() && !path.ends_with("/.gitkeep") &&
+           !path.ends_with("/.gitignore");
+  });
+}
+
 }  // namespace
 
 base::Task<docker::FileTree> MountSources::listing(std::string stack, std::string hash,
@@ -124,6 +133,9 @@ base::Task<MountedPaths> MountSources::read(const DeployRequest& request,
         path.files = std::move(before);
         draft.plan.warnings.push_back(path.name + " was not found, so its volume stays as it is");
       }
+    } else if (!path.isWritten && !hasOwnFiles(path.files)) {
+      const docker::FileTree before = co_await earlierFiles(reading, path.name);
+      path.hasVanished = hasOwnFiles(before);
     }
     const std::string text = docker::encodeTree(path.files);
     if (text.size() > docker::maxObjectBytes)

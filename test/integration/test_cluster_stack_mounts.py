@@ -142,6 +142,16 @@ def test_a_checkout_without_the_data_removes_nothing_by_itself(one, tmp_path):
         assert deploy(one, "app", cwd=fresh)[0] == "No changes.\n"
 
 
+def test_an_empty_or_misspelled_directory_replaces_no_files(one, tmp_path):
+    write(tmp_path, {**project(app=sleeper("./www:/www:ro", "./conf:/conf")), "www/page": "1", "conf/app.ini": "1"})
+    deploy(one, "app", cwd=tmp_path)
+    write(tmp_path, project(app=sleeper("./www:/www:ro", "./cnof:/conf")))
+    (tmp_path / "www/page").unlink()
+    message = refused(one, "app", cwd=tmp_path)
+    assert "./www is empty" in message and "./cnof does not exist" in message
+    assert run_in(one, "app_app", "cat /www/page /conf/app.ini") == "11"
+
+
 def test_an_edit_that_detaches_or_hides_data_needs_force(one, tmp_path):
     def edit(*volumes):
         return write(tmp_path, project(app=sleeper(*volumes)))
