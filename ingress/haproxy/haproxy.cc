@@ -1,12 +1,15 @@
 #include "ingress/haproxy/haproxy.h"
 
+#include <netinet/in.h>
 #include <pwd.h>
 #include <sched.h>
 #include <signal.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <charconv>
 #include <chrono>
 #include <filesystem>
@@ -17,6 +20,7 @@
 
 #include "base/command.h"
 #include "base/digest.h"
+#include "base/fd.h"
 #include "base/private_file.h"
 #include "ingress/haproxy/guard_script.h"
 #include "ingress/haproxy/haproxy_socket.h"
@@ -71,13 +75,28 @@ std::set<uint16_t> portsIn(const std::string& structure) {
   return ports;
 }
 
+// A socket that does not listen, such as an outgoing connection, can hold a port too. HAProxy
+// pauses all of its listeners while it retries such a port.
+bool isPortBound(uint16_t port) {
+  const base::Fd trial(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const int on = 1;
+  ::setsockopt(trial.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_port = htons(port);
+  return ::bind(trial.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 &&
+         errno == EADDRINUSE;
+}
+
 // Leaves out entries whose ports somebody else has. `ours` are open already.
 std::set<uint16_t> leaveTaken(BalancePlan& plan, const std::set<uint16_t>& ours) {
   std::set<uint16_t> taken = plan.ports();
   std::erase_if(taken, [&](uint16_t port) { return ours.contains(port); });
   if (taken.empty()) return taken;
   const HostPorts listening = hostPorts();
-  std::erase_if(taken, [&](uint16_t port) { return !listening.contains({"tcp", port}); });
+  std::erase_if(taken, [&](uint16_t port) {
+    return !listening.contains({"tcp", port}) && !isPortBound(port);
+  });
   auto isTaken = [&](const Entry& each) { return taken.contains(each.port); };
   for (Route& route : plan.routes) std::erase_if(route.entries, isTaken);
   std::erase_if(plan.opened, isTaken);
