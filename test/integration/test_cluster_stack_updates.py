@@ -1,5 +1,7 @@
 """The second deploy of a stack: a mistake stops nothing, and a task stays where its data is."""
 
+import json
+
 import pytest
 from harness import plugin
 from harness.cluster import clustered
@@ -165,6 +167,17 @@ def test_a_reservation_that_fills_the_node_passes_to_the_next_task(cluster):
     one.docker("service", "update", "--detach", "--force", "full_big")
     await_update(one, "full_big")
     assert task_of(one, "full_big")["ID"] != first["ID"]
+
+
+def test_a_renamed_service_starts_after_its_predecessor_has_stopped(cluster, tmp_path):
+    one = cluster[0]
+    script = "trap 'sleep 3; echo stop >>/data/log; exit' TERM; echo start >>/data/log; sleep 1d & wait"
+    for name in ("db", "database"):
+        service = {"image": "busybox", "command": ["sh", "-c", script], "volumes": ["data:/data"],
+                   "deploy": {"update_config": {"monitor": "1ms"}}}
+        file = json.dumps({"services": {name: service}, "volumes": {"data": {}}})
+        deploy(one, "store", cwd=write(tmp_path, {"compose.yaml": file}))
+    assert run_in(one, "store_database", "cat /data/log").split() == ["start", "stop", "start"]
 
 
 def test_a_stack_does_not_start_beside_the_compose_project_with_its_volume(cluster, tmp_path):
