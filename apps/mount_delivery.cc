@@ -157,9 +157,12 @@ base::Task<bool> MountDelivery::merge(services::TaskTrees task, cluster::Node no
     if (const Stack* stack = stacks_.find(task.stack);
         stack && hasChoices(stack->current()) &&
         volumeTreesIn(stacks_.content(stack->current()).specs)[volume.name].contains(volume.tree)) {
-      job.useLocal = pathsInVolume(stack->current().useLocal, volume.name);
       job.keepLive = pathsInVolume(stack->current().keepLive, volume.name);
-      job.removes = pathsInVolume(stack->current().removes, volume.name);
+      // A later merge is for a restored snapshot, whose files the user wants back.
+      if (stack->current().isUnderWay()) {
+        job.useLocal = pathsInVolume(stack->current().useLocal, volume.name);
+        job.removes = pathsInVolume(stack->current().removes, volume.name);
+      }
     }
     JsonEdit request = requestFor(task.stack, job);
     request.setText("container", container).setFlag("early", isEarly);
