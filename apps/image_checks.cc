@@ -134,7 +134,7 @@ base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, Stack
     if (isUnresolved && running[imagePath].IsNull() && !live.services.empty() &&
         !isInCluster(image))
       throw base::ApiError(
-          400, "service " + name + ": no node has image " + image +
+          400, ("service " + name).append(": no node has image ").append(image) +
                    ", and it could not be looked up in its registry: " + lookup->second.why() +
                    "; correct the image's name, or let the nodes try to pull it "
                    "with --resolve-image never");

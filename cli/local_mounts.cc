@@ -56,7 +56,7 @@ class LocalMounts {
     }
     std::string text = docker::encodeTree(tree);
     if (!docker::decodeTree(text)) throw std::runtime_error("the paths in it are too long");
-    const std::string hash = base::sha256(text);
+    std::string hash = base::sha256(text);
     listings_[hash] = std::move(text);
     return hash;
   }

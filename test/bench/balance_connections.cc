@@ -90,7 +90,8 @@ class WebSocket {
 ingress::Served container(const std::string& name, labels::Labels options) {
   options["host"] = name + ".example";
   labels::Labels given;
-  for (const auto& [key, value] : options) given["io.drover.lb." + name + "." + key] = value;
+  for (const auto& [key, value] : options)
+    given[("io.drover.lb." + name).append(".").append(key)] = value;
   ingress::Served served;
   served.name = name;
   served.routes = labels::routesOf({given, {}, {80}, name});

@@ -19,7 +19,8 @@ BalancePlan planWith(const OptionsByRoute& routes) {
   AllServed all;
   for (const auto& [name, options] : routes) {
     labels::Labels given{{"io.drover.lb." + name + ".host", name + ".example"}};
-    for (const auto& [key, value] : options) given["io.drover.lb." + name + "." + key] = value;
+    for (const auto& [key, value] : options)
+      given[("io.drover.lb." + name).append(".").append(key)] = value;
     all[name].routes = labels::routesOf({given, {}, {80}, name});
   }
   return balancePlan(all, {{"web", 80}, {"websecure", 443, Entry::Kind::tls}}, {}, {});
