@@ -234,12 +234,30 @@
 # ADDR:PORT. Default: none.
 #balance_access_log: ""
 
+# Approximate number of client connections that the load balancer of a node accepts at the same
+# time. Further clients wait. Takes a whole number from 1000 to 500000. Default: 32000.
+#lb_max_connections: 32000
+
+# Maximum number of HAProxy workers that finish their connections after reloads. Beyond it, the
+# worker with the fewest connections is ended. Each has up to 8 threads, which count against
+# TasksMax of droverd's unit. Takes a whole number from 1 to 1000. Default: 24.
+#lb_max_old_workers: 24
+
 # ACME server (RFC 8555) that issues certificates for HTTPS hosts that have none. Setting it accepts
 # the server's terms of service. Takes letsencrypt, or the URL of an ACME directory. Default: none.
 #acme_server: ""
 
-# Contact address of the ACME account, for expiry notices. Takes an email address. Default: none.
+# Contact address of the ACME account, which some servers require. Let's Encrypt sends no expiry
+# notices to it. Takes an email address. Default: none.
 #acme_email: ""
+
+# Key ID for external account binding, which ACME servers such as ZeroSSL and Google Trust Services
+# require. Needs acme_eab_key_file. Takes the key ID that the CA issued. Default: none.
+#acme_eab_kid: ""
+
+# File with the HMAC key for external account binding, in base64url as the CA issued it. Must exist
+# on every node. Takes a path. Default: none.
+#acme_eab_key_file: ""
 
 # Program that creates DNS records for the DNS-01 challenge, so that the ACME server does not need
 # to reach the hosts. It has the interface of a dehydrated hook; these exist for most DNS providers.
