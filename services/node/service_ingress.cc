@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "base/wall_clock.h"
 #include "labels/problem.h"
 #include "labels/routes.h"
 #include "services/spec/service_labels.h"
@@ -97,16 +98,20 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
   using ServerState = ingress::ServerStatus::State;
   if (service.spec.find("\"io.drover.lb.") == std::string::npos) return {};
   const std::set<std::string> lost = directory.lostNodes();
-  std::set<std::string_view> containers;
+  // A new task reaches the load balancer a moment after it runs. Some, such as clones, never do.
+  constexpr std::chrono::seconds routedWithin(2);
+  std::set<std::string_view> containers, unrouted;
   for (const auto& [id, task] : directory.tasksOf(service.id)) {
-    if (task.state == State::running && isWanted(task) && !lost.contains(task.node))
-      containers.insert(task.container);
+    if (task.state != State::running || !isWanted(task) || lost.contains(task.node)) continue;
+    containers.insert(task.container);
+    if (base::wallTime() < task.ran + routedWithin) unrouted.insert(task.container);
   }
   for (const ingress::RouteStatus& status : balancer.routeStatuses()) {
     if (!status.route || !status.isWanted) continue;
     const std::string subject = "route " + status.name;
     for (size_t i = 0; i < status.servers.size(); i++) {
       if (!containers.contains(status.route->servers[i].container)) continue;
+      unrouted.erase(status.route->servers[i].container);
       if (!status.route->problem.empty()) return subject + ": " + status.route->problem;
       if (!status.route->shadowedBy.empty()) return subject + ": " + status.reason;
       if (status.servers[i].state == ServerState::starting) return "checking " + subject;
@@ -114,7 +119,7 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
         return subject + ": " + status.servers[i].reason;
     }
   }
-  return {};
+  return unrouted.empty() ? "" : "checking its routes";
 }
 
 void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
