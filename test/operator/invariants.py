@@ -36,7 +36,7 @@ def check(world, via):
             check_data(world, deployment.app, via)
     check_losses(world)
 
-    # The traffic of a disturbed application starts anew, so that the next action is not blamed for this one.
+    # The traffic of a disturbed application restarts, so that the next action is not blamed for this one.
     world.observer.watch({key for key in world.observer.traffic if not is_excused(world, *key)})
     world.named, world.rebooted = set(), None
     if not world.lost and not world.drained:
