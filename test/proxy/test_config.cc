@@ -131,6 +131,10 @@ balance_access_log: /dev/log
 acme_server: letsencrypt
 acme_email: root@example.com
 acme_dns_hook: /etc/drover/dns
+acme_eab_kid: kid-1
+acme_eab_key_file: /etc/drover/eab.key
+lb_max_connections: 5000
+lb_max_old_workers: 4
 metrics_listen: "[::1]:9323"
 webhook_listen: 0.0.0.0:8099
 web_listen: 0.0.0.0:8443
@@ -211,6 +215,10 @@ dns_fast_path: off
   want.acmeServer = "letsencrypt";
   want.acmeEmail = "root@example.com";
   want.acmeDnsHook = "/etc/drover/dns";
+  want.acmeEabKid = "kid-1";
+  want.acmeEabKeyFile = "/etc/drover/eab.key";
+  want.balanceMaxConnections = 5000;
+  want.balanceMaxOldWorkers = 4;
   want.metricsListen = proxy::Address{"::1", 9323};
   want.webhookListen = proxy::Address{"0.0.0.0", 8099};
   want.logLevel = base::Level::debug;
