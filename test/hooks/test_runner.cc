@@ -18,7 +18,8 @@ namespace {
 
 struct Program {
   explicit Program(const std::string& script) {
-    std::ofstream(program) << "#!/bin/sh\n" << script;
+    // A hook can start while the test removes its directory.
+    std::ofstream(program) << "#!/bin/sh\ncd \"${0%/*}\" || exit\n" << script;
     ::chmod(program.c_str(), 0755);
   }
 
@@ -48,7 +49,7 @@ const hooks::Event event{"node-down", "node \"a\" is down", "a", "", "", 5};
 }  // namespace
 
 Test(hook_runner, a_program_gets_the_event) {
-  Program hook("cd $(dirname $0); echo \"$@\" > out; cat >> out");
+  Program hook("echo \"$@\" > out; cat >> out");
   cr_expect(hook.run(event).ok());
   cr_expect_eq(hook.wrote(),
                "node-down node \"a\" is down\n"
@@ -61,7 +62,7 @@ Test(hook_runner, a_program_that_fails_says_why) {
 }
 
 Test(hook_runner, one_that_failed_is_run_again) {
-  Program hook("cd $(dirname $0); echo x >> out; test $(wc -l < out) -gt 1");
+  Program hook("echo x >> out; test $(wc -l < out) -gt 1");
   hook.runner.tell(event);
   hook.stage.until([&] { return hook.wrote() == "x\nx\n"; });
 }
@@ -75,7 +76,7 @@ Test(hook_runner, without_a_program_nothing_is_done) {
 }
 
 Test(hook_runner, one_that_fails_holds_no_other_up) {
-  Program hook("cd $(dirname $0); echo x >> out");
+  Program hook("echo x >> out");
   hooks::Runner runner(hook.stage.loop, hook.log,
                        {hooks::parseHook("exec=/bin/false").value(),
                         hooks::parseHook("exec=" + hook.program).value()});
@@ -84,14 +85,14 @@ Test(hook_runner, one_that_fails_holds_no_other_up) {
 }
 
 Test(hook_runner, a_full_queue_drops_the_oldest_that_waits) {
-  Program hook("cd $(dirname $0); echo $2 >> out");
+  Program hook("echo $2 >> out");
   for (int i = 1; i <= 1'500; i++) hook.runner.tell({"node-down", std::to_string(i), "a"});
   hook.stage.until([&] { return hook.wrote().size() >= 6; });
   cr_expect(hook.wrote().starts_with("1\n502\n"));
 }
 
 Test(hook_runner, a_cluster_hook_keeps_its_queue_until_it_is_removed) {
-  Program kept("cd $(dirname $0); echo x >> out"), removed("cd $(dirname $0); echo x >> out");
+  Program kept("echo x >> out"), removed("echo x >> out");
   const hooks::Hook first = hooks::parseHook("exec=" + kept.program).value();
   const hooks::Hook second = hooks::parseHook("exec=" + removed.program).value();
   hooks::Runner runner(kept.stage.loop, kept.log, {});
