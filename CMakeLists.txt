@@ -177,6 +177,7 @@ drover_room(base USES flags
             WITH PkgConfig::UV PkgConfig::YAML PkgConfig::SYSTEMD llhttp::llhttp OpenSSL::SSL
                  spdlog::spdlog)
 drover_room(replication USES base WITH PkgConfig::ZSTD PkgConfig::XXHASH)
+include(embed)
 include(volume_program)
 include(pause_image)
 drover_room(docker USES base WITH drover-pause-image)

@@ -14,20 +14,4 @@ target_compile_options(drover-merge PRIVATE -Os -g0 -fstack-protector-strong -Wa
 target_link_libraries(drover-merge PRIVATE sodium)
 target_link_options(drover-merge PRIVATE -static -s -Wl,--gc-sections)
 
-set(archive ${CMAKE_CURRENT_BINARY_DIR}/merge.tar.gz)
-add_custom_command(OUTPUT ${archive} DEPENDS drover-merge
-                   COMMAND tar --create --gzip --file ${archive} --owner=0 --group=0 --mode=755
-                               --mtime=@0 drover-merge)
-
-set(source ${CMAKE_CURRENT_BINARY_DIR}/merge_image.c)
-file(CONFIGURE OUTPUT ${source} CONTENT [[
-__asm__(".pushsection .rodata\n"
-        ".globl droverMergeImage, droverMergeImageEnd\n"
-        "droverMergeImage: .incbin \"@archive@\"\n"
-        "droverMergeImageEnd:\n"
-        ".popsection");
-]] @ONLY)
-set_source_files_properties(${source} PROPERTIES OBJECT_DEPENDS ${archive})
-add_library(drover-merge-image STATIC ${source})
-# A compiler cache does not see the file that .incbin reads.
-set_target_properties(drover-merge-image PROPERTIES UNITY_BUILD OFF C_COMPILER_LAUNCHER "")
+drover_embed_image(drover-merge droverMergeImage)

@@ -16,17 +16,5 @@ target_link_directories(drover-volume PRIVATE ${ZSTD_STATIC_LIBRARY_DIRS})
 target_link_libraries(drover-volume PRIVATE ${ZSTD_STATIC_LIBRARIES})
 target_link_options(drover-volume PRIVATE -static -s -Wl,--gc-sections)
 
-set(program ${CMAKE_CURRENT_BINARY_DIR}/drover-volume)
-set(source ${CMAKE_CURRENT_BINARY_DIR}/volume_program.c)
-file(CONFIGURE OUTPUT ${source} CONTENT [[
-__asm__(".pushsection .rodata\n"
-        ".globl droverVolumeProgram, droverVolumeProgramEnd\n"
-        "droverVolumeProgram: .incbin \"@program@\"\n"
-        "droverVolumeProgramEnd:\n"
-        ".popsection");
-]] @ONLY)
-set_source_files_properties(${source} PROPERTIES OBJECT_DEPENDS ${program})
-add_library(drover-volume-program STATIC ${source})
+drover_embed(drover-volume-program droverVolumeProgram ${CMAKE_CURRENT_BINARY_DIR}/drover-volume)
 add_dependencies(drover-volume-program drover-volume)
-# A compiler cache does not see the file that .incbin reads.
-set_target_properties(drover-volume-program PROPERTIES UNITY_BUILD OFF C_COMPILER_LAUNCHER "")
