@@ -12,7 +12,7 @@ using namespace haproxy;
 
 std::string serverOptions(const labels::RoutedService& service) {
   std::string options;
-  // The way to containers is the mesh; who is outside has to prove his name.
+  // Containers are reached over the overlay, so only an external server's certificate is verified.
   if (service.scheme == "https" && service.host.empty()) options += " ssl verify none";
   if (service.scheme == "https" && !service.host.empty())
     options += " ssl verify required ca-file @system-ca sni " + word("str(" + service.host + ")") +

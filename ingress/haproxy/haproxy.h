@@ -1,7 +1,7 @@
 #pragma once
 
 // HAProxy on this host: keeps it as a plan wants it. It is a process of its own that goes on while
-// droverd is away; whoever comes finds by its description what it does. Routes, servers and
+// droverd is down, and the next droverd reads its state from its description. Routes, servers and
 // certificates change by commands while they fit into its layout (layout.h). Anything else takes a
 // reload, after which the old worker finishes its connections. Blocks: for base::offload.
 
