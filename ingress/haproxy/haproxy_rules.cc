@@ -121,6 +121,7 @@ void stripPrefixes(Writer& out, const Words& prefixes, Words& parameters) {
              word("%[var(txn.both)," + regsub(R"(^(.*)\n\1/?)", "/") + "]") + fits);
     out.line(request + "set-var(txn.cut) bool(1)" + fits);
   }
+  out.line(request + "unset-var(txn.cut)");
 }
 
 void authenticate(Writer& out, const Words& words, const std::string& users) {
