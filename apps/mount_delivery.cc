@@ -207,10 +207,10 @@ base::Task<std::string> MountDelivery::mergeHere(std::string request) {
   if (!job.volume.starts_with(stack + "_dir-") || job.volume.find('/') != job.volume.npos)
     throw base::ApiError(400, "volume " + job.volume + " is not a directory of stack " + stack);
   if (!job.writable.empty()) {
-    const std::optional<UserIds> ids = co_await runner_.userOf(container);
+    const std::optional<services::UserIds> ids = co_await runner_.userOf(container);
     // The engine fails to start a container with an unknown user, and says so.
-    job.user = ids.value_or(UserIds()).user;
-    job.group = ids.value_or(UserIds()).group;
+    job.user = ids.value_or(services::UserIds()).user;
+    job.group = ids.value_or(services::UserIds()).group;
   }
   Names trees = namesAt(json.json(), "earlier");
   if (!job.tree.empty()) trees.insert(job.tree);

@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
-#include "apps/model/image_user.h"
 #include "apps/model/mapping_parts.h"
 #include "base/digest.h"
+#include "services/spec/image_user.h"
 #include "services/spec/task_files.h"
 
 namespace apps {
@@ -123,7 +123,8 @@ class BindMapper {
 
   // The local owner matters only for what not everybody may read, and differs between workstations.
   docker::TreeEntry withOwner(docker::TreeEntry entry) const {
-    const std::optional<UserIds> user = resolveUser(base::text(declared_, "user"), "");
+    const std::optional<services::UserIds> user =
+        services::resolveUser(base::text(declared_, "user"), "");
     if (((entry.mode >> 6U) & ~entry.mode & 05U) == 0) {
       entry.owner = entry.group = 0;
     } else if (user && user->user != 0) {

@@ -158,19 +158,19 @@ base::Task<std::string> MergeRunner::readPasswd(std::string image) {
   co_await call("DELETE", "/containers/" + name + "?v=1");
   if (archive.status != 404) requireEngineCall(archive, "look up the task's user");
   if (passwd_.size() >= maxRememberedImages) passwd_.clear();
-  co_return passwd_[image] = archive.done ? firstFileOfArchive(archive.body) : "";
+  co_return passwd_[image] = archive.done ? services::firstFileOfArchive(archive.body) : "";
 }
 
-base::Task<std::optional<UserIds>> MergeRunner::userOf(std::string container) {
+base::Task<std::optional<services::UserIds>> MergeRunner::userOf(std::string container) {
   const catalog::NodeReply found =
       co_await client_.inspect(catalog::NodeClient::here(), std::move(container));
   requireEngineCall(found, "look up the task's user");
   const rapidjson::Document json = base::parseJson(found.body);
   const std::string_view given = base::text(base::child(json, "Config"), "User");
-  const std::optional<UserIds> ids = resolveUser(given, "");
+  const std::optional<services::UserIds> ids = services::resolveUser(given, "");
   if (ids && (ids->user == 0 || ids->group != 0)) co_return ids;
   const std::string passwd = co_await readPasswd(std::string(base::text(json, "Image")));
-  co_return resolveUser(given, passwd);
+  co_return services::resolveUser(given, passwd);
 }
 
 }  // namespace apps

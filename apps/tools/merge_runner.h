@@ -9,9 +9,9 @@
 #include <string>
 
 #include "apps/merge/merge.h"
-#include "apps/model/image_user.h"
 #include "apps/tools/content_store.h"
 #include "catalog/node_client.h"
+#include "services/spec/image_user.h"
 
 namespace apps {
 
@@ -23,7 +23,7 @@ class MergeRunner {
   // may run for a store at a time.
   base::Task<MergeReport> run(ContentStore store, MergeJob job);
   // Returns nothing if the container's image does not know its user.
-  base::Task<std::optional<UserIds>> userOf(std::string container);
+  base::Task<std::optional<services::UserIds>> userOf(std::string container);
 
  private:
   base::Task<> ensureImage();

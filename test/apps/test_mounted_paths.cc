@@ -5,7 +5,6 @@
 #include <criterion/criterion.h>
 
 #include "apps/model/data_changes.h"
-#include "apps/model/image_user.h"
 #include "apps/model/mapping.h"
 #include "labels/text.h"
 
@@ -134,15 +133,4 @@ Test(data_changes, finds_what_an_edit_detaches_or_hides) {
   cr_expect(lost({{{"a", {"./d:/d", "./f:/d/x/f"}}}}) ==
             (Lost{{"st_dir-d", "x/f", "st_a", "/d/x/f", true}}));
   cr_expect(lost({{{"a", {}}}}).size() == 2);
-}
-
-Test(image_user, names_and_numbers_are_looked_up_in_the_image) {
-  using apps::UserIds;
-  const char* passwd = "root:x:0:0::/:/bin/sh\nbroken\nnode:x:1000:1001::/:/bin/sh\n";
-  cr_expect(apps::resolveUser("", "") == UserIds());
-  cr_expect(apps::resolveUser("node", passwd) == (UserIds{1000, 1001}));
-  cr_expect(apps::resolveUser("1000", passwd) == (UserIds{1000, 1001}));
-  cr_expect(apps::resolveUser("node:7", passwd) == (UserIds{1000, 7}));
-  cr_expect(apps::resolveUser("5", passwd) == (UserIds{5, 0}));
-  cr_expect(!apps::resolveUser("nobody", passwd));
 }

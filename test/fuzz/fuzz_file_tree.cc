@@ -1,9 +1,9 @@
 // Any bytes as the text of a tree, a pack of objects, and an image's /etc/passwd in an archive. A
 // tree that is accepted goes round, and none of its paths leaves it.
 
-#include "apps/model/image_user.h"
 #include "docker/compose_project.h"
 #include "docker/file_tree.h"
+#include "services/spec/image_user.h"
 #include "test/fuzz/feed.h"
 
 #include <string>
@@ -11,7 +11,7 @@
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string text(reinterpret_cast<const char*>(data), size);
   docker::unpack(text);
-  apps::resolveUser(text.substr(0, text.find('\n')), apps::firstFileOfArchive(text));
+  services::resolveUser(text.substr(0, text.find('\n')), services::firstFileOfArchive(text));
   const std::optional<docker::FileTree> tree = docker::decodeTree(text);
   if (!tree) return 0;
   const std::string again = docker::encodeTree(*tree);

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-namespace apps {
+namespace services {
 
 struct UserIds {
   uint32_t user = 0, group = 0;
@@ -20,4 +20,4 @@ std::optional<UserIds> resolveUser(std::string_view given, std::string_view pass
 // Returns the first regular file of a tar archive, or an empty text.
 std::string_view firstFileOfArchive(std::string_view archive);
 
-}  // namespace apps
+}  // namespace services

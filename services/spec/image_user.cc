@@ -1,4 +1,4 @@
-#include "apps/model/image_user.h"
+#include "services/spec/image_user.h"
 
 #include <algorithm>
 #include <charconv>
@@ -6,7 +6,7 @@
 #include "labels/quantity.h"
 #include "labels/text.h"
 
-namespace apps {
+namespace services {
 namespace {
 
 std::optional<uint32_t> parseUserId(std::string_view text) {
@@ -47,4 +47,4 @@ std::string_view firstFileOfArchive(std::string_view archive) {
   return {};
 }
 
-}  // namespace apps
+}  // namespace services

@@ -1,0 +1,16 @@
+// The user that a container runs as.
+
+#include "services/spec/image_user.h"
+
+#include <criterion/criterion.h>
+
+Test(image_user, names_and_numbers_are_looked_up_in_the_image) {
+  using services::UserIds;
+  const char* passwd = "root:x:0:0::/:/bin/sh\nbroken\nnode:x:1000:1001::/:/bin/sh\n";
+  cr_expect(services::resolveUser("", "") == UserIds());
+  cr_expect(services::resolveUser("node", passwd) == (UserIds{1000, 1001}));
+  cr_expect(services::resolveUser("1000", passwd) == (UserIds{1000, 1001}));
+  cr_expect(services::resolveUser("node:7", passwd) == (UserIds{1000, 7}));
+  cr_expect(services::resolveUser("5", passwd) == (UserIds{5, 0}));
+  cr_expect(!services::resolveUser("nobody", passwd));
+}
