@@ -7,6 +7,7 @@
 
 #include "base/json.h"
 #include "services/node/task_containers.h"
+#include "services/node/task_user.h"
 #include "services/spec/task_request.h"
 
 namespace services {
@@ -48,6 +49,7 @@ base::Task<> TaskRunner::make(std::string id) {
   task->image = request.image;
   tasks_.enter(*task, State::preparing);
   std::string auth = service->auth;
+  const bool isUpdate = service->status.isUnderWay();
   labels::Policy policy = placement_.policyOn(*task, policyOf(*service, *task), task->node);
   std::string fault = std::move(request.fault);
   const TaskNode about = taskNode(parts_.nodes, task->node);
@@ -65,6 +67,9 @@ base::Task<> TaskRunner::make(std::string id) {
     fault = sent.why();
   }
   orchestrator::CreateAttempt made;
+  // Only an update has a task to keep running if this one cannot start.
+  const std::string user =
+      isUpdate ? std::string(base::text(base::parseJson(request.body), "User")) : "";
   if (fault.empty()) {
     PlacedTask placed{std::move(request.body), std::move(policy), *node,
                       std::move(reservation),  std::move(auth),   parts_.directory.term()};
@@ -73,12 +78,12 @@ base::Task<> TaskRunner::make(std::string id) {
     if (!made.isDone()) fault = made.why();
   }
   if (made.isDone()) {
-    const base::Status merged =
-        co_await mergeFiles(parts_, tasks_.find(id), *node, made.id(), true);
-    if (!merged.ok()) {
+    base::Status prepared = co_await mergeFiles(parts_, tasks_.find(id), *node, made.id(), true);
+    if (prepared.ok()) prepared = co_await checkUser(parts_.nodeClient, *node, made.id(), user);
+    if (!prepared.ok()) {
       if (Task* now = tasks_.find(id); now && !isOver(now->state)) {
         placement_.rejected(*now);
-        tasks_.enter(*now, State::rejected, merged.why());
+        tasks_.enter(*now, State::rejected, prepared.why());
       }
       co_await parts_.nodeClient.removeWithVolumes(*node, made.id());
       co_return;

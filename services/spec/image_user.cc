@@ -33,6 +33,12 @@ std::optional<UserIds> resolveUser(std::string_view given, std::string_view pass
   return user ? std::optional(UserIds{*user, group.value_or(0)}) : std::nullopt;
 }
 
+bool hasEntryNamed(std::string_view name, std::string_view file) {
+  return std::ranges::any_of(labels::parts(file, '\n'), [name](const labels::Part& line) {
+    return line.text.substr(0, line.text.find(':')) == name;
+  });
+}
+
 // The ustar format of POSIX: a header has the size in octal at byte 124, and the type at byte 156.
 std::string_view firstFileOfArchive(std::string_view archive) {
   constexpr size_t block = 512;

@@ -17,6 +17,9 @@ struct UserIds {
 // stands for the user's own. Returns nothing for a name that the file does not have.
 std::optional<UserIds> resolveUser(std::string_view given, std::string_view passwd);
 
+// Returns whether the text of /etc/passwd or /etc/group has an entry with this name.
+bool hasEntryNamed(std::string_view name, std::string_view file);
+
 // Returns the first regular file of a tar archive, or an empty text.
 std::string_view firstFileOfArchive(std::string_view archive);
 

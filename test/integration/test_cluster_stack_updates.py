@@ -17,6 +17,7 @@ services:
     image: ${IMAGE:-busybox}
     init: true
     command: sh -c 'echo ${VERSION:-1} >/home/index.html; exec httpd -f -h /home'
+    user: ${SITE_USER:-root}
     ports: ["${PORT:-5140:80}"]
     labels: ["io.drover.lb.web.host=site.example", "${LABEL:-a=b}"]
     deploy: {update_config: {monitor: 1ms}, restart_policy: {delay: 1ms}}
@@ -70,6 +71,8 @@ def test_a_mistake_leaves_the_running_task_alone(cluster, tmp_path):
     assert f"no node has image {MISSING}" in error
     _, error = deploy(one, "site", cwd=tmp_path, env={"IMAGE": MISSING}, status=1)
     assert "its update has paused" in error
+    for user, cause in (("nobdy", "/etc/passwd"), ("root:nogrop", "/etc/group")):
+        assert cause in deploy(one, "site", cwd=tmp_path, env={"SITE_USER": user}, status=1)[1]
     assert task_of(one, "site_web")["ID"] == first["ID"]
     await_page(one, "1")
 

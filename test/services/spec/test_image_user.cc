@@ -14,3 +14,9 @@ Test(image_user, names_and_numbers_are_looked_up_in_the_image) {
   cr_expect(services::resolveUser("5", passwd) == (UserIds{5, 0}));
   cr_expect(!services::resolveUser("nobody", passwd));
 }
+
+Test(image_user, an_entry_is_found_by_its_whole_name) {
+  const char* group = "root:x:0:\nwww-data:x:33:node\n";
+  cr_expect(services::hasEntryNamed("www-data", group));
+  for (const char* name : {"www", "node", "x"}) cr_expect(!services::hasEntryNamed(name, group));
+}
