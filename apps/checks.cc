@@ -143,6 +143,10 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
   checkData(wanted, live);
   refuseBesideCompose(site_.context.nodes, site_.context.index, plan.stack, wanted, live);
   std::vector<services::ServiceSpec> changed;
+  const auto stopped = std::ranges::find_if(plan.changes, [this](const Change& each) {
+    return each.kind == "service" && each.removesObject() &&
+           site_.services.directory.progressOf(*stacks_.service(each.name)).running > 0;
+  });
   for (Change& change : plan.changes) {
     if (change.kind != "service") continue;
     const services::Service* running = stacks_.service(change.name);
@@ -163,6 +167,12 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
         throw base::ApiError(400,
                              "all its tasks would stop: " + change.unplaced +
                                  "; correct its placement, or use \"docker drover stack stop\"");
+      // The service that is removed frees its ports and reservations.
+      if (change.createsObject() && stopped != plan.changes.end()) {
+        if (const std::string why = whyUnplaced(service, false); !why.empty())
+          throw base::ApiError(400, "it could not start after service " + stopped->name +
+                                        " is removed: " + why + "; correct its placement");
+      }
       if (running) warnOfReplacedImage(change.name, running->spec, text, plan);
       for (const auto& warnings : {services::warningsOf(service.asked),
                                    services::ingressWarnings(changed.back(), site_.balancer)}) {

@@ -30,7 +30,6 @@ class Checks {
 
  private:
   std::string loopbackNodeOf(const std::string& name, const JsonEdit& spec) const;
-  bool isInCluster(const std::string& image) const;
   bool runsOtherImage(const std::string& name, const std::string& imageId) const;
   void markRebuiltImage(const std::string& name, const JsonEdit& running, JsonEdit& spec,
                         ResolveImages mode) const;
@@ -45,6 +44,8 @@ class Checks {
   const Stacks& stacks_;
   scheduler::Scheduler& scheduler_;
 };
+
+bool isInCluster(const catalog::Locator& locator, const std::string& image);
 
 // Throws base::ApiError if the service is protected against this action: "update" or "remove".
 void guardService(const services::Service& service, std::string_view action);

@@ -42,8 +42,7 @@ std::string markedImageOf(const JsonEdit& spec) {
 
 }  // namespace
 
-bool Checks::isInCluster(const std::string& image) const {
-  const catalog::Locator& locator = site_.context.locator;
+bool isInCluster(const catalog::Locator& locator, const std::string& image) {
   // A reference with a tag and a digest is recorded without its tag.
   const size_t digest = image.find('@');
   return locator.isTag(image.substr(0, digest)) || !locator.recordedImages(image).empty();
@@ -132,7 +131,7 @@ base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, Stack
     }
     const bool isUnresolved = lookup != lookups.end() && !lookup->second.done;
     if (isUnresolved && running[imagePath].IsNull() && !live.services.empty() &&
-        !isInCluster(image))
+        !isInCluster(site_.context.locator, image))
       throw base::ApiError(
           400, ("service " + name).append(": no node has image ").append(image) +
                    ", and it could not be looked up in its registry: " + lookup->second.why() +

@@ -47,7 +47,18 @@ std::string leavingWriter(const Site& site, const std::string& stack, const Stac
   return {};
 }
 
+std::optional<cluster::Node> nodeThatRuns(const Site& site, const services::Service& service) {
+  for (const auto& [id, task] : site.services.directory.tasksOf(service.id)) {
+    for (const cluster::Node& node : site.context.nodes.nodes()) {
+      if (task.state == services::State::running && node.up && node.id.text() == task.node)
+        return node;
+    }
+  }
+  return std::nullopt;
+}
+
 }  // namespace
+
 base::Task<> StackEdits::applyData(services::DataKind kind, std::string name, DataSpec data,
                                    std::vector<Rotation>& rotations) {
   services::DataEdits& edits = site_.services.dataEdits;
@@ -140,9 +151,32 @@ base::Task<> StackEdits::judgeAgain(const Stack& stack, const StackSpecs& specs)
   if (!refusals.empty()) throw base::ApiError(403, joinedRefusals(refusals));
 }
 
+// A renamed service is removed before its successor has a task, which would get the image.
+base::Task<> StackEdits::fetchSuccessorImages(const Stack& stack, const StackSpecs& wanted) {
+  std::optional<cluster::Node> node;
+  std::map<std::string, std::string> images;  // by service
+  for (const Change& change : compareSpecs(stacks_.live(stack.name), wanted)) {
+    if (change.kind != "service") continue;
+    if (change.createsObject())
+      images[change.name] =
+          plainText(JsonEdit(wanted.services.at(change.name))["TaskTemplate.ContainerSpec.Image"]);
+    if (change.removesObject() && !node) node = nodeThatRuns(site_, *stacks_.service(change.name));
+  }
+  if (!node) co_return;
+  for (const auto& [name, image] : images) {
+    if (isInCluster(site_.context.locator, image)) continue;
+    const base::Status fetched =
+        co_await site_.services.tasks.fetchImage(image, *node, stack.authFor(image));
+    if (!fetched.ok())
+      throw base::ApiError(400, ("service " + name).append(": cannot pull image ").append(image) +
+                                    ": " + fetched.why());
+  }
+}
+
 base::Task<> StackEdits::apply(Stack stack, std::function<bool()> isWanted) {
   const StackSpecs specs = stacks_.content(stack.current()).specs;
   if (stack.current().isRestricted) co_await judgeAgain(stack, specs);
+  co_await fetchSuccessorImages(stack, specs);
   for (const auto& [name, request] : specs.networks) {
     if (!isWanted() || site_.overlay.networks.find(name)) continue;
     overlay::Network network = overlay::askedNetwork(request).value();

@@ -34,6 +34,7 @@ class StackEdits {
     std::string before, after;  // IDs
   };
   base::Task<> judgeAgain(const Stack& stack, const StackSpecs& specs);
+  base::Task<> fetchSuccessorImages(const Stack& stack, const StackSpecs& wanted);
   base::Task<> applyData(services::DataKind kind, std::string name, DataSpec data,
                          std::vector<Rotation>& rotations);
   base::Task<> applyService(const Stack& stack, const LiveStack& live, std::string name,

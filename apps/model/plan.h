@@ -27,6 +27,9 @@ struct Change {
   std::vector<FieldChange> fields = {};
   bool restarts = false;
   std::string unplaced = {};  // why no node can run its tasks
+
+  bool createsObject() const { return action == Action::create || action == Action::recreate; }
+  bool removesObject() const { return action == Action::remove || action == Action::recreate; }
 };
 using Changes = std::vector<Change>;
 

@@ -54,6 +54,9 @@ class TaskRunner {
 
   const TaskBook& tasks() const { return tasks_; }
 
+  // Transfers an image to the node, or else pulls it there. `auth` is for X-Registry-Auth.
+  base::Task<base::Status> fetchImage(std::string image, cluster::Node node, std::string auth);
+
   // One that another node has driven, or whose container was found.
   void adopt(Task task);
   // Records of ours of tasks that are no more.

@@ -30,6 +30,12 @@ base::Task<base::Status> mergeFiles(const TaskRunner::Parts& parts, const Task* 
 
 }  // namespace
 
+base::Task<base::Status> TaskRunner::fetchImage(std::string image, cluster::Node node,
+                                                std::string auth) {
+  std::string headers = auth.empty() ? "" : "X-Registry-Auth: " + auth + "\r\n";
+  return parts_.creation.fetchOrPull(std::move(image), std::move(node), std::move(headers));
+}
+
 // Its container, on the node that was found.
 base::Task<> TaskRunner::make(std::string id) {
   struct Done {

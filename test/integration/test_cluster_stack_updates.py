@@ -183,6 +183,21 @@ def test_a_renamed_service_starts_after_its_predecessor_has_stopped(cluster, tmp
     assert run_in(one, "store_database", "cat /data/log").split() == ["start", "stop", "start"]
 
 
+def test_a_service_is_not_removed_for_a_successor_that_cannot_start(cluster, tmp_path):
+    one = cluster[0]
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": SITE}))
+    first = task_of(one, "site_web")
+    renamed = SITE.replace("  web:", "  www:")
+    write(tmp_path, {"compose.yaml": renamed})
+    assert f"cannot pull image {MISSING}" in deploy(one, "site", cwd=tmp_path, env={"IMAGE": MISSING}, status=1)[1]
+    nowhere = renamed.replace("deploy: {", "deploy: {placement: {constraints: [node.labels.disk==sdd]}, ")
+    write(tmp_path, {"compose.yaml": nowhere})
+    assert "could not start after service site_web is removed" in deploy(one, "site", cwd=tmp_path, status=1)[1]
+    assert task_of(one, "site_web")["ID"] == first["ID"]
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": renamed}), env={"VERSION": "2"})
+    await_page(one, "2")
+
+
 def test_a_stack_does_not_start_beside_the_compose_project_with_its_volume(cluster, tmp_path):
     one = cluster[0]
     file = f"services: {{db: {{{SLEEPER}, volumes: ['data:/data']}}}}\nvolumes: {{data: {{}}}}"
