@@ -117,6 +117,25 @@ void Checks::checkPorts(const StackSpecs& wanted, const StackSpecs& live) const 
     take(services::readSpec(services::ServiceSpec(spec)).ports, name);
 }
 
+void Checks::checkVolumeNodes(const services::Service& service) const {
+  const services::VolumeHomes& homes = site_.services.volumeHomes;
+  services::Task task;
+  task.slot = 1;
+  task.revision = service.revision;
+  services::VolumeHomes::Home first;
+  for (const std::string& volume : homes.localVolumesOf(service, task).single) {
+    // Of several volumes with one name, a task gets the one on the node where it ran.
+    if (site_.context.objects.holders(docker::ObjectKind::volume, volume).size() != 1) continue;
+    const services::VolumeHomes::Home home = homes.find(volume, nullptr, {});
+    if (first.node.empty()) first = home;
+    if (!home.node.empty() && home.node != first.node)
+      throw base::ApiError(400, "volume " + first.volume + " is on node " + first.nodeName +
+                                    ", and volume " + volume + " is on node " + home.nodeName +
+                                    "; run \"docker drover volume move " + volume + " " +
+                                    first.nodeName + "\"");
+  }
+}
+
 // The tasks that run would count against their successors, so those are only matched to nodes.
 std::string Checks::whyUnplaced(const services::Service& service, bool isNew) {
   if (!isGlobal(service.asked.mode) && service.asked.replicas == 0) return {};
@@ -160,6 +179,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       checkReferences(text, wanted);
       if (change.action == Change::Action::none) continue;
       const services::Service service = site_.services.edits.check(changed.emplace_back(text));
+      checkVolumeNodes(service);
       change.unplaced = whyUnplaced(service, !running);
       // A global task stops as soon as its node is ineligible, without waiting for a successor.
       if (running && isGlobal(service.asked.mode) && !change.unplaced.empty() &&
