@@ -295,11 +295,16 @@ base::Task<> MountPlanner::check(const DeployRequest& request, const StackSpecs&
                                   "files of this revision; upgrade that node first");
   draft.revision.keepLive = volumePathsOf(draft.content.mounts, request.keepLive);
   std::map<std::string, std::pair<MergeJob, std::vector<LostPath>>> volumes;
-  for (const LostPath& each : lostPaths(request.stack, live, wanted))
-    volumes[each.volume].second.push_back(each);
   // After a revision that has failed, the specs may have files that were never merged.
   const bool isSettled =
       !draft.stack.revisions.empty() && draft.stack.current().state == Revision::State::deployed;
+  const Revision* good =
+      isSettled || draft.stack.revisions.empty() ? nullptr : draft.stack.lastGood();
+  // The mounts that only a failed revision has added do not keep the stack from returning.
+  if (!good || draft.revision.rollbackTo != good->number) {
+    for (const LostPath& each : lostPaths(request.stack, live, wanted))
+      volumes[each.volume].second.push_back(each);
+  }
   auto running = volumeTreesIn(live);
   for (const auto& [volume, trees] : volumeTreesIn(wanted)) {
     if (!isSettled || running[volume] != trees) volumes[volume].first.tree = *trees.begin();

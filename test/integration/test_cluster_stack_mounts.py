@@ -179,6 +179,29 @@ def test_a_failed_deploy_leaves_the_files_of_the_running_task(one, tmp_path):
     assert run_in(one, "app_app", "cat /conf/app.ini") == "good"
 
 
+def test_volumes_on_two_nodes_are_refused_until_one_has_moved(cluster, tmp_path):
+    one, two, _ = cluster
+    write(tmp_path, project(app=sleeper("./static:/static", on=one), web=sleeper("./certs:/certs", on=two)))
+    deploy(one, "app", cwd=tmp_path)
+    run_in(one, "app_web", "echo key >/certs/key")
+    write(tmp_path, project(app=sleeper("./static:/static"), web=sleeper("./certs:/certs")))
+    deploy(one, "app", cwd=tmp_path)
+    write(tmp_path, project(app=sleeper("./static:/static"), web=sleeper("./static:/static", "./certs:/certs")))
+    plugin.run(one, *refused(one, "app", cwd=tmp_path).split('"')[1].split()[2:], timeout=180)
+    deploy(one, "app", cwd=tmp_path)
+    assert run_in(one, "app_web", "cat /certs/key") == "key"
+
+
+def test_a_rollback_undoes_the_mounts_of_a_failed_deploy(one, tmp_path):
+    app = sleeper("./data:/data", on=one)
+    deploy(one, "app", cwd=write(tmp_path, project(app=app, web=sleeper("./www:/www", on=one))))
+    run_in(one, "app_app", "echo live >/data/db")
+    broken = sleeper("./data:/www", on=one, image="busybox:misspelled")
+    refused(one, "app", cwd=write(tmp_path, project(app=app, web=broken)))
+    plugin.run(one, "stack", "rollback", "app", timeout=180)
+    assert run_in(one, "app_web", "ls /www") == ""
+
+
 def test_nested_paths_show_the_same_files(one, tmp_path):
     write(tmp_path, {"certs/live/README": "local", "site/index.html": "page", **project(
         writer=sleeper("./certs:/certs", "./site/uploads:/uploads", user="1000"),
