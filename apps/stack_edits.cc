@@ -106,9 +106,14 @@ base::Task<> StackEdits::applyService(const Stack& stack, const LiveStack& live,
     const bool restarts = change.restarts || live.stale.contains(name);
     const bool hasNewAuth =
         !update.auth.empty() && update.auth != running->auth && !isJob(running->asked.mode);
-    if (change.action == Change::Action::none && !restarts && !hasNewAuth &&
+    const bool runsAgain = !restarts && live.failed.contains(name) &&
+                           std::ranges::count(stack.current().changed, name) > 0;
+    if (change.action == Change::Action::none && !restarts && !hasNewAuth && !runsAgain &&
         !running->status.isPaused())
       co_return;
+    if (runsAgain)
+      spec.setNumber("TaskTemplate.ForceUpdate",
+                     base::number(spec["TaskTemplate"], "ForceUpdate") + 1);
     if (change.action != Change::Action::recreate) {
       // Another client may have written the same task differently, which would replace the tasks.
       const JsonEdit stored(running->spec);

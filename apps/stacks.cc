@@ -6,6 +6,7 @@
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
 #include "services/node/service_ingress.h"
+#include "services/plan/places.h"
 #include "services/spec/predefined_networks.h"
 
 namespace apps {
@@ -21,6 +22,13 @@ std::string requestOfNetwork(const overlay::Network& network) {
   request.setFlag("Attachable", network.attachable).setFlag("EnableIPv6", network.ipv6);
   if (!network.options.empty()) request.setLabels("Options", network.options);
   return request.text();
+}
+
+std::vector<const services::Task*> tasksOf(const Site& site, const services::Service& service) {
+  std::vector<const services::Task*> tasks;
+  for (const auto& each : site.services.directory.tasksOf(service.id))
+    tasks.push_back(&each.second);
+  return tasks;
 }
 
 }  // namespace
@@ -164,6 +172,8 @@ LiveStack Stacks::live(const std::string& name) const {
           live.stale.insert(service->asked.name);
       }
     }
+    if (hasGivenUp(*service, placesOf(*service, tasksOf(site_, *service))))
+      live.failed.insert(service->asked.name);
     live.specs.services[service->asked.name] = spec.text();
   }
   return live;
@@ -171,13 +181,10 @@ LiveStack Stacks::live(const std::string& name) const {
 
 ServiceProgress Stacks::progressOf(const services::Service& service,
                                    const Observation& seen) const {
-  std::vector<const services::Task*> tasks;
-  for (const auto& each : site_.services.directory.tasksOf(service.id))
-    tasks.push_back(&each.second);
   Observation now = seen;
   now.lostNodes = site_.services.directory.lostNodes();
   now.routeProblem = services::routeProblemOf(service, site_.services.directory, site_.balancer);
-  return apps::progressOf(service, tasks, now);
+  return apps::progressOf(service, tasksOf(site_, service), now);
 }
 
 std::vector<ServiceProgress> Stacks::progress(

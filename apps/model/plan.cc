@@ -151,6 +151,8 @@ Changes compareSpecs(const LiveStack& live, const StackSpecs& wanted) {
                 noteNewContent(change, after, changes);
                 if (live.stale.contains(name) && change.fields.size() == ownFields)
                   change.fields.push_back({"Content of its secrets or configs", "", "", false});
+                if (live.failed.contains(name) && !change.restarts)
+                  change.fields.push_back({"Task", "failed", "new", true});
                 if (change.fields.size() > ownFields) {
                   change.action = std::max(change.action, Action::update);
                   change.restarts = true;

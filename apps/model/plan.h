@@ -37,6 +37,8 @@ struct LiveStack {
   StackSpecs specs;
   // The services that use an earlier content of a secret or config, after their own rollback.
   std::set<std::string> stale = {};
+  // The services with a failed task that is not restarted.
+  std::set<std::string> failed = {};
 };
 
 struct Plan {

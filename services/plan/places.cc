@@ -46,6 +46,18 @@ std::optional<Instant> restartOf(const RestartPolicy& policy, const Place& place
   return last.changed + policy.delay;
 }
 
+bool hasGivenUp(const Service& service, const Places& places) {
+  const bool isOfJob = isJob(service.asked.mode);
+  return std::ranges::any_of(places, [&](const auto& each) {
+    const Task& last = *each.second.tasks.front();
+    const bool hasFailed = last.state == State::failed ||
+                           (last.state == State::complete && !isOfJob && !service.asked.isStep);
+    return hasFailed && last.revision == service.revision && last.iteration == service.iteration &&
+           each.first.first <= service.asked.replicas &&
+           !restartOf(service.asked.restart, each.second, isOfJob);
+  });
+}
+
 std::string revisionToRun(const Service& service, const Places& places) {
   if (!service.status.isPaused()) return service.revision;
   const Task* latest = nullptr;

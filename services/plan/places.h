@@ -28,6 +28,9 @@ bool isFollowed(const RestartPolicy& policy, bool isOfJob, bool hasFailed, uint6
 // where it was the latest.
 std::optional<Instant> restartOf(const RestartPolicy& policy, const Place& place, bool isOfJob);
 
+// Returns whether a place's last task has failed, and the restart policy allows no other.
+bool hasGivenUp(const Service& service, const Places& places);
+
 // Returns the revision of new tasks. It is the service's own, unless its update has paused before
 // any container of it was created: a task that ends is then replaced as it was.
 std::string revisionToRun(const Service& service, const Places& places);

@@ -160,6 +160,21 @@ services:
     assert "has been rebuilt" in plugin.run(one, "stack", "rollback", "built", timeout=180)[1]
 
 
+@pytest.mark.parametrize("depends_on", [{}, {"migrate": {"condition": "service_completed_successfully"}}])
+def test_the_same_deploy_runs_a_failed_step_again(cluster, tmp_path, depends_on):
+    one = cluster[0]
+    step = {"image": "busybox", "restart": "no", "volumes": ["data:/data"],
+            "command": ["sh", "-c", "echo run >>/data/log; test $$(wc -l </data/log) -gt 1"]}
+    web = {"image": "busybox", "init": True, "command": "sleep 1d", "volumes": ["data:/data"],
+           "depends_on": depends_on, "deploy": {"update_config": {"monitor": "1ms"}}}
+    write(tmp_path, {"compose.yaml": json.dumps({"services": {"migrate": step, "web": web}, "volumes": {"data": {}}})})
+    name = f"retry{len(depends_on)}"
+    assert "non-zero exit (1)" in deploy(one, name, cwd=tmp_path, status=1)[1]
+    deploy(one, name, cwd=tmp_path)
+    assert "No changes" in deploy(one, name, cwd=tmp_path)[0]
+    assert run_in(one, f"{name}_web", "cat /data/log").split() == ["run", "run"]
+
+
 def test_a_reservation_that_fills_the_node_passes_to_the_next_task(cluster):
     one = cluster[0]
     memory = one.direct.get("/info").json()["MemTotal"] * 3 // 4
