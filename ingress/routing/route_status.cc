@@ -148,7 +148,9 @@ RouteStatus routeStatus(const Route& route, const Definers& definers, const AllS
   if (!route.shadowedBy.empty())
     worsen(status, RouteState::unavailable,
            "router " + route.shadowedBy + " has the same rule and receives its requests");
+  const RouteState everywhere = status.state;
   applyEntries(status, route, seen);
+  status.isLocal = status.state == RouteState::unavailable && everywhere != status.state;
   if (!onlyRedirects(route)) applyServers(status, route, definers);
   return status;
 }

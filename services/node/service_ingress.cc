@@ -93,10 +93,11 @@ std::vector<std::string> ingressWarnings(const ServiceSpec& spec,
   return warnings;
 }
 
-std::string routeProblemOf(const Service& service, const ServiceDirectory& directory,
-                           const ingress::Balancer& balancer) {
+RouteProblem routeProblemOf(const Service& service, const ServiceDirectory& directory,
+                            const ingress::Balancer& balancer) {
   using ServerState = ingress::ServerStatus::State;
-  if (service.spec.find("\"io.drover.lb.") == std::string::npos) return {};
+  if (!labels::mayAskForRoutes(service.spec)) return {};
+  const bool hasOwnLabels = service.spec.find("\"io.drover.lb.") != std::string::npos;
   const std::set<std::string> lost = directory.lostNodes();
   // A new task reaches the load balancer a moment after it runs. Some, such as clones, never do.
   constexpr std::chrono::seconds routedWithin(2);
@@ -106,20 +107,24 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
     containers.insert(task.container);
     if (base::wallTime() < task.ran + routedWithin) unrouted.insert(task.container);
   }
+  RouteProblem local;
   for (const ingress::RouteStatus& status : balancer.routeStatuses()) {
     if (!status.route || !status.isWanted) continue;
     const std::string subject = "route " + status.name;
     for (size_t i = 0; i < status.servers.size(); i++) {
       if (!containers.contains(status.route->servers[i].container)) continue;
       unrouted.erase(status.route->servers[i].container);
-      if (!status.route->problem.empty()) return subject + ": " + status.route->problem;
-      if (!status.route->shadowedBy.empty()) return subject + ": " + status.reason;
-      if (status.servers[i].state == ServerState::starting) return "checking " + subject;
-      if (status.servers[i].state == ServerState::unreachable)
-        return subject + ": " + status.servers[i].reason;
+      const ingress::ServerStatus& server = status.servers[i];
+      if (server.state == ServerState::starting) return {"checking " + subject};
+      if (server.state == ServerState::unreachable) return {subject + ": " + server.reason};
+      if (!hasOwnLabels || server.state != ServerState::serving ||
+          status.state != ingress::RouteStatus::State::unavailable)
+        continue;
+      if (!status.isLocal) return {subject + ": " + status.reason};
+      local = {subject + ": " + status.reason, true};
     }
   }
-  return unrouted.empty() ? "" : "checking its routes";
+  return unrouted.empty() ? local : RouteProblem{"checking its routes"};
 }
 
 void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
