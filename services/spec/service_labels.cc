@@ -51,19 +51,22 @@ std::string serviceLabelError(const std::string& key, const std::string& value) 
   return labels::Problem{key, 0, "unknown label", nearest}.message();
 }
 
-// The labels of other load balancers only cause warnings, so they are left out.
+// The labels of other load balancers only cause warnings, but our timeouts can refer to their
+// routers.
 std::string routeLabelError(const ServiceSpec& spec) {
   labels::RouteSource source;
   source.name = base::text(spec.json, "Name");
-  for (const LabelMap& given : {taskLabelsOf(spec), base::textMap(spec.json, "Labels")}) {
-    for (const auto& each : given) {
-      if (each.first.starts_with(routePrefix)) source.labels.insert(each);
+  for (const LabelMap& given : {taskLabelsOf(spec), base::textMap(spec.json, "Labels")})
+    source.labels.insert(given.begin(), given.end());
+  for (int attempt = 0; attempt < 2; attempt++) {
+    try {
+      labels::routesOf(source);
+      return {};
+    } catch (const labels::Problem& problem) {
+      if (problem.key.starts_with(routePrefix)) return problem.message();
     }
-  }
-  try {
-    labels::routesOf(source);
-  } catch (const labels::Problem& problem) {
-    return problem.message();
+    std::erase_if(source.labels,
+                  [](const auto& each) { return !each.first.starts_with(routePrefix); });
   }
   return {};
 }

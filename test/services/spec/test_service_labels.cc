@@ -26,6 +26,8 @@ Test(service_labels, an_invalid_label_of_ours_is_an_error_and_one_of_traefik_is_
       {R"("IO.DROVER.LOCK":"true")", "", "did you mean io.drover.lock?"},
       {R"("io.drover.volumes":"emtpy")", "", "io.drover.volumes"},
       {R"("traefik.http.routers.web.rule":"Host(")", "", ""},
+      {R"j("traefik.http.routers.t.rule":"Host(`a`)","io.drover.lb.t.response-timeout":"30s")j",
+       R"("traefik.http.services.t.loadbalancer.server.port":"80")", ""},
       {R"("traefik.http.routers.web.rule":"Host(","io.drover.lb.web.hots":"a")", "",
        "io.drover.lb.web.hots"},
   };
