@@ -192,6 +192,21 @@ DecodedStorage decodeStorage(const Labels& labels) {
   return result;
 }
 
+std::optional<Problem> misspelledVolumeLabel(const Labels& labels) {
+  constexpr std::string_view prefix = "io.drover.";
+  // The prefix would count towards the distance that a spelling may have.
+  std::vector<std::string> known{"lock", "node", "protected", "system", "volumes"};
+  for (const StorageKey& key : storageKeys()) known.emplace_back(key.name + prefix.size());
+  for (const auto& [name, value] : labels) {
+    const std::string lower = lowered(name);
+    if (!lower.starts_with(prefix)) continue;
+    const std::string meant = base::nearest(lower.substr(prefix.size()), known);
+    if (!meant.empty() && name != std::string(prefix) + meant)
+      return Problem{name, 0, "unknown label", std::string(prefix) + meant};
+  }
+  return std::nullopt;
+}
+
 DecodedStorage decodeVolumeLabels(const Labels& labels) {
   for (const auto& [name, value] : labels) {
     if (std::optional<Problem> problem = problemOfVolumeLabel(name))

@@ -59,6 +59,10 @@ DecodedStorage decodeStorage(const Labels& labels);
 // or one that only containers can have, is a problem.
 DecodedStorage decodeVolumeLabels(const Labels& labels);
 
+// Returns the first label of a volume that is nearly one of ours, such as io.drover.bakup.target.
+// It is only for new requests, because existing volumes and services may have such a label.
+std::optional<Problem> misspelledVolumeLabel(const Labels& labels);
+
 // The commands that run in a container around a snapshot. Each is empty or an argument vector.
 struct SnapshotHooks {
   std::vector<std::string> pre, post;

@@ -263,6 +263,8 @@ base::Task<std::string> Requests::checkCreate(std::string name, std::string body
   if (docker::isInternalName(name)) requireVolumeName(name);
   if (body.find("io.drover.") == body.npos) co_return std::string();
   const labels::Labels given = requestedLabels(base::parseJson(body), "Labels");
+  if (const auto problem = labels::misspelledVolumeLabel(given))
+    throw base::ApiError(400, problem->message());
   Volume volume;
   volume.name = std::move(name);
   volume.restore = co_await operations_.adoption.checkLabels(given);

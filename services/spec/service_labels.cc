@@ -9,6 +9,7 @@
 #include "labels/decode.h"
 #include "labels/keys.h"
 #include "labels/routes.h"
+#include "labels/storage_policy.h"
 #include "labels/text.h"
 
 namespace services {
@@ -77,6 +78,12 @@ std::vector<std::string> labelErrors(const ServiceSpec& spec) {
   std::vector<std::string> errors{routeLabelError(spec)};
   for (const auto& [key, value] : base::textMap(spec.json, "Labels"))
     errors.push_back(serviceLabelError(key, value));
+  for (const rapidjson::Value& mount :
+       base::elements(part(part(spec.json, "TaskTemplate"), "ContainerSpec"), "Mounts")) {
+    const LabelMap given = base::textMap(part(mount, "VolumeOptions"), "Labels");
+    if (const auto problem = labels::misspelledVolumeLabel({given.begin(), given.end()}))
+      errors.push_back(problem->message());
+  }
   std::erase(errors, std::string());
   return errors;
 }

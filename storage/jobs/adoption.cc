@@ -339,8 +339,11 @@ base::Task<base::Status> Adoption::prepare(const orchestrator::CreateOrder& orde
       base::parseJson(body.find("io.drover.") == body.npos ? "{}" : body);
   std::map<std::string, labels::Labels> mountLabels;
   for (const rapidjson::Value& mount : base::elements(base::child(json, "HostConfig"), "Mounts")) {
-    mountLabels[std::string(base::text(mount, "Source"))] =
-        labelsIn(base::child(mount, "VolumeOptions"));
+    const labels::Labels given = labelsIn(base::child(mount, "VolumeOptions"));
+    mountLabels[std::string(base::text(mount, "Source"))] = given;
+    if (const auto problem = labels::misspelledVolumeLabel(given);
+        problem && !order.asked.policy.isTask && order.asked.policy.replaces.empty())
+      co_return base::Status(400, problem->message());
     base::Status checked = co_await base::statusOf(prepareMount(mount));
     if (!checked.ok()) co_return checked;
   }

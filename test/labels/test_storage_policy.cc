@@ -125,6 +125,17 @@ Test(storage_policy, volume_labels_are_checked) {
     expectStorageOutcome(labels::decodeVolumeLabels(storageLabels(list)), list, words);
 }
 
+Test(storage_policy, a_misspelled_label_of_a_volume_is_found) {
+  for (const auto& [given, meant] : {std::pair("bakup.schedule=daily", "io.drover.backup.schedule"),
+                                     {"locked=true", "io.drover.lock"},
+                                     {"Node=a", "io.drover.node"}}) {
+    const auto problem = labels::misspelledVolumeLabel(storageLabels(given));
+    cr_expect(problem && test::holds(problem->message(), meant), "%s", given);
+  }
+  cr_expect(!labels::misspelledVolumeLabel(
+      storageLabels("backup.schedule=daily; lock=true; per-node=1; com.example.bakup=1")));
+}
+
 Test(storage_policy, containers_are_checked_for_what_they_state) {
   const std::pair<const char*, const char*> cases[] = {
       {"failover.max-loss=40s; backup.keep=last=1", ""},
