@@ -34,13 +34,15 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
   const bool prefersPrevious = volumes.hasPerNode || volumes.hasBinds ||
                                std::ranges::any_of(service.asked.ports, &ServicePort::onHost);
   const Task* previous = prefersPrevious && task.slot ? previousOf(task) : nullptr;
-  if (choice.node.empty() && previous && task.node.empty())
-    choice = choosePrevious(service, task, policy, *previous);
+  std::string home = previous ? previous->node : homes_.bindHomeOf(service, task, volumes);
+  // The user may have moved the directory since the service was removed.
+  if (!previous && rejections_.contains(task, home)) home.clear();
+  if (choice.node.empty() && !home.empty() && task.node.empty())
+    choice = choosePrevious(service, task, policy, home, previous && isLive(*previous));
   if (!choice.why.empty()) return choice;
   if (choice.node.empty()) choice = chooseAnyNode(service, task, policy, volumes.hasBinds);
-  if (previous && !choice.node.empty() && choice.node != previous->node &&
-      !volumes.boundData.empty()) {
-    const std::string name = homes_.nameOf(previous->node);
+  if (!home.empty() && !choice.node.empty() && choice.node != home && !volumes.boundData.empty()) {
+    const std::string name = homes_.nameOf(home);
     choice.warning = "the data in " + volumes.boundData.front() + " stayed on " +
                      (name.empty() ? "a removed node" : "node " + name) +
                      ", because a bind mount does not follow its task";
@@ -54,12 +56,12 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
 // Returns neither a node nor a reason if the task has to move.
 TaskPlacement::Choice TaskPlacement::choosePrevious(const Service& service, const Task& task,
                                                     const labels::Policy& policy,
-                                                    const Task& previous) {
-  const scheduler::Placement placement = placeOn(service, task, policy, previous.node);
-  if (!placement.candidates.empty()) return {previous.node};
+                                                    const std::string& node, bool isInUse) {
+  const scheduler::Placement placement = placeOn(service, task, policy, node);
+  if (!placement.candidates.empty()) return {node};
   // A task that is still wanted is on a host that responds, whose droverd or engine will be back.
-  const scheduler::Rejection* rejection = rejectionOf(previous.node, placement);
-  if (!isLive(previous) || !rejection || rejection->filter != "health") return {};
+  const scheduler::Rejection* rejection = rejectionOf(node, placement);
+  if (!isInUse || !rejection || rejection->filter != "health") return {};
   return {"", "waiting for node " + rejection->name + ", which runs the previous task and is down"};
 }
 

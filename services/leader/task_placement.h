@@ -43,7 +43,7 @@ class TaskPlacement {
 
  private:
   Choice choosePrevious(const Service& service, const Task& task, const labels::Policy& policy,
-                        const Task& previous);
+                        const std::string& node, bool isInUse);
   Choice chooseAnyNode(const Service& service, const Task& task, const labels::Policy& policy,
                        bool hasBinds);
   Choice chooseHome(const Service& service, const Task& task, const labels::Policy& policy,

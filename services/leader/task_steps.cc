@@ -122,7 +122,12 @@ base::Task<> TaskRunner::make(std::string id) {
 base::Task<bool> TaskRunner::storeHomes(Task task, bool onlyUnknown) {
   const Service* service = parts_.directory.service(task.service).object;
   std::vector<std::string> volumes;
-  if (service) volumes = parts_.homes.localVolumesOf(*service, task).single;
+  if (service) {
+    const TaskVolumes local = parts_.homes.localVolumesOf(*service, task);
+    volumes = local.single;
+    if (std::string key = bindKeyOf(*service, task, local); !key.empty())
+      volumes.push_back(std::move(key));
+  }
   if (onlyUnknown)
     std::erase_if(volumes, [this](const std::string& each) { return parts_.homes.isStored(each); });
   const bool isStored = co_await parts_.homes.store(std::move(volumes), task.node);

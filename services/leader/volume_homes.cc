@@ -124,6 +124,22 @@ VolumeHomes::Home VolumeHomes::find(const std::string& volume, const Task* previ
           managed ? managed->standby : std::string()};
 }
 
+bool VolumeHomes::hasService(const std::string& name) const {
+  const Service* found = parts_.directory.service(name).object;
+  return found && found->asked.name == name;
+}
+
+std::string VolumeHomes::bindHomeOf(const Service& service, const Task& task,
+                                    const TaskVolumes& volumes) const {
+  const std::string key = bindKeyOf(service, task, volumes);
+  if (key.empty()) return {};
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  const std::string stack(base::text(part(spec, "Labels"), "com.docker.stack.namespace"));
+  const StoredHome* home =
+      findBindHome(stored_, key, stack, std::bind_front(&VolumeHomes::hasService, this));
+  return home ? home->node : std::string();
+}
+
 std::vector<std::string> VolumeHomes::holdersOf(const std::string& volume) const {
   const auto nodes = parts_.held.holders(docker::ObjectKind::volume, volume);
   std::vector<std::tuple<bool, int64_t, std::string>> ranked;  // in use, latest container, node
@@ -178,10 +194,11 @@ base::Task<> VolumeHomes::write() {
     if (!homes) homes.emplace();
     for (const auto& [volume, home] : fresh) (*homes)[volume] = home;
     std::erase_if(*homes, [this](const auto& each) {
-      return base::wallTime() > each.second.since + recordedWithin &&
+      return !isBindKey(each.first) && base::wallTime() > each.second.since + recordedWithin &&
              parts_.held.holders(docker::ObjectKind::volume, each.first).empty() &&
              stateOf(each.second.node) == VolumeEvidence::Node::reporting;
     });
+    trimBindHomes(*homes, std::bind_front(&VolumeHomes::hasService, this));
     return true;
   };
   co_await parts_.store.update(homesKind, "", merge);

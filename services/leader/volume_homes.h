@@ -4,7 +4,7 @@
 //
 // Records show which nodes have a volume, but a node that is down when the cluster starts has no
 // records. The leader therefore stores each volume's node in the object `volume-homes` before a
-// task starts with it.
+// task starts with it. The object also has the nodes of absolute bind mounts.
 
 #include <map>
 #include <string>
@@ -16,6 +16,7 @@
 #include "catalog/object_store.h"
 #include "cluster/records.h"
 #include "orchestrator/move/draining.h"
+#include "services/spec/bind_homes.h"
 #include "services/spec/task_volumes.h"
 #include "services/store/service_directory.h"
 
@@ -55,6 +56,10 @@ class VolumeHomes : public orchestrator::TaskPins {
   // `previous` and `assigned` are as in VolumeEvidence.
   Home find(const std::string& volume, const Task* previous, std::string assigned) const;
 
+  // Returns the node on which the task's slot last started with its bind mount, or an empty string.
+  std::string bindHomeOf(const Service& service, const Task& task,
+                         const TaskVolumes& volumes) const;
+
   // Returns an empty string for a node that has left the cluster.
   std::string nameOf(const std::string& node) const;
   bool isStored(const std::string& volume) const { return stored_.contains(volume); }
@@ -62,8 +67,9 @@ class VolumeHomes : public orchestrator::TaskPins {
   base::Task<bool> store(std::vector<std::string> volumes, std::string node);
 
  private:
-  using Homes = std::map<std::string, StoredHome>;  // by volume
+  using Homes = StoredHomes;
 
+  bool hasService(const std::string& name) const;
   std::vector<std::string> holdersOf(const std::string& volume) const;
   VolumeEvidence::Node stateOf(const std::string& node) const;
   base::Task<> write();

@@ -142,6 +142,16 @@ def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):
     try:
         deploy(one, "bound", cwd=tmp_path, env={"VERSION": "2"})
         assert run_in(one, "bound_db", "cat /data/table") == "row"
+        one.docker("run", "--detach", "--init", "--name=load", f"--label=io.drover.node={home.name}", "busybox",
+                   "sleep", "1d")
+        plugin.run(one, "stack", "stop", "bound")
+        wait_until(lambda: not tasks(one, "bound_db"), 30)
+        plugin.run(one, "stack", "start", "bound")
+        assert run_in(one, "bound_db", "cat /data/table") == "row"
+        deploy(one, "bound", cwd=write(tmp_path, {"compose.yaml": file.replace("db:", "renamed:")}))
+        assert run_in(one, "bound_renamed", "cat /data/table") == "row"
+        deploy(one, "bound", cwd=write(tmp_path, {"compose.yaml": file}))
+        one.docker("rm", "--force", "load")
         one.docker("node", "update", "--availability", "drain", home.name)
         warning = f"the data in /run/bound stayed on node {home.name}"
         wait_until(lambda: warning in one.docker("service", "ps", "--no-trunc", "bound_db"), 30)

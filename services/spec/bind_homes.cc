@@ -1,0 +1,53 @@
+#include "services/spec/bind_homes.h"
+
+#include <algorithm>
+#include <vector>
+
+namespace services {
+namespace {
+
+constexpr uint64_t maxRememberedSlot = 16;
+constexpr size_t maxHomesOfRemovedServices = 256, maxPathInKey = 256;
+
+std::string serviceOfBindKey(const std::string& key) {
+  return key.substr(0, key.find('/'));
+}
+
+}  // namespace
+
+std::string bindKeyOf(const Service& service, const Task& task, const TaskVolumes& volumes) {
+  if (volumes.boundData.empty() || task.slot == 0 || task.slot > maxRememberedSlot) return {};
+  return service.asked.name + "/" + std::to_string(task.slot) +
+         std::ranges::min(volumes.boundData).substr(0, maxPathInKey);
+}
+
+bool isBindKey(const std::string& key) {
+  return key.find('/') != std::string::npos;
+}
+
+const StoredHome* findBindHome(const StoredHomes& homes, const std::string& key,
+                               const std::string& stack, const ServiceExists& exists) {
+  if (!isBindKey(key)) return nullptr;
+  if (const auto own = homes.find(key); own != homes.end()) return &own->second;
+  if (stack.empty()) return nullptr;
+  const std::string mount = key.substr(key.find('/'));
+  const StoredHome* latest = nullptr;
+  for (const auto& [other, home] : homes) {
+    const std::string service = serviceOfBindKey(other);
+    if (other == service + mount && service.starts_with(stack + "_") && !exists(service) &&
+        (!latest || home.since > latest->since))
+      latest = &home;
+  }
+  return latest;
+}
+
+void trimBindHomes(StoredHomes& homes, const ServiceExists& exists) {
+  std::vector<std::pair<Instant, std::string>> unused;
+  for (const auto& [key, home] : homes) {
+    if (isBindKey(key) && !exists(serviceOfBindKey(key))) unused.emplace_back(home.since, key);
+  }
+  std::ranges::sort(unused, std::greater());
+  for (size_t i = maxHomesOfRemovedServices; i < unused.size(); i++) homes.erase(unused[i].second);
+}
+
+}  // namespace services
