@@ -43,6 +43,7 @@ std::vector<Rejection> rejections(
   for (const auto& [node, filter] : out) {
     Rejection rejection{node->facts.id, node->facts.name, filter->name, ""};
     filter->passes(decision, *node, &rejection.message);
+    rejection.isPaused = node->facts.availability == Availability::pause;
     list.push_back(std::move(rejection));
   }
   std::sort(list.begin(), list.end(), [](const Rejection& a, const Rejection& b) {

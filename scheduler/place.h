@@ -67,6 +67,7 @@ struct Rejection {
   std::string name;
   std::string_view filter;
   std::string message;  // one line
+  bool isPaused = false;
 };
 
 struct Placement {

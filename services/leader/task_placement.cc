@@ -61,7 +61,12 @@ TaskPlacement::Choice TaskPlacement::choosePrevious(const Service& service, cons
   if (!placement.candidates.empty()) return {node};
   // A task that is still wanted is on a host that responds, whose droverd or engine will be back.
   const scheduler::Rejection* rejection = rejectionOf(node, placement);
-  if (!isInUse || !rejection || rejection->filter != "health") return {};
+  if (!isInUse || !rejection) return {};
+  if (rejection->isPaused && !homes_.localVolumesOf(service, task).boundData.empty())
+    return {"", "waiting for node " + rejection->name +
+                    ", which has the task's bind mount and is paused; activate it, or drain it to "
+                    "move the task without its directory"};
+  if (rejection->filter != "health") return {};
   return {"", "waiting for node " + rejection->name + ", which runs the previous task and is down"};
 }
 

@@ -152,6 +152,12 @@ def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):
         assert run_in(one, "bound_renamed", "cat /data/table") == "row"
         deploy(one, "bound", cwd=write(tmp_path, {"compose.yaml": file}))
         one.docker("rm", "--force", "load")
+        one.docker("node", "update", "--availability", "pause", home.name)
+        one.docker("service", "update", "--detach", "--force", "bound_db")
+        wait_until(lambda: "and is paused" in one.docker("service", "ps", "--no-trunc", "bound_db"), 30)
+        one.docker("node", "update", "--availability", "active", home.name)
+        await_update(one, "bound_db")
+        assert run_in(one, "bound_db", "cat /data/table") == "row"
         one.docker("node", "update", "--availability", "drain", home.name)
         warning = f"the data in /run/bound stayed on node {home.name}"
         wait_until(lambda: warning in one.docker("service", "ps", "--no-trunc", "bound_db"), 30)
