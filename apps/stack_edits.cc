@@ -16,35 +16,10 @@ namespace apps {
 namespace {
 
 constexpr base::milliseconds tasksLeaveWithin(60'000), tasksPoll(200), taskStartsWithin(1000);
-constexpr base::milliseconds writersLeaveWithin(600'000);
 constexpr int networkRemovalAttempts = 5;
 
 services::Rights rightsFor(const Stack& stack) {
   return stack.current().isRestricted ? services::Rights::member : services::Rights::admin;
-}
-
-// Returns the name of a running task of a removed service of the stack, if one of the wanted
-// services mounts one of its volumes or directories.
-std::string leavingWriter(const Site& site, const std::string& stack, const StackSpecs& wanted) {
-  const auto isMounted = [&wanted](const std::string& source) {
-    return std::ranges::any_of(wanted.services, [&source](const auto& each) {
-      return each.second.find('"' + source + '"') != std::string::npos;
-    });
-  };
-  for (const cluster::Node& node : site.context.nodes.nodes()) {
-    for (const auto& each : site.context.index.of(node.id)) {
-      const catalog::ContainerFacts& facts = each.second->second;
-      const std::string* owner = catalog::findLabel(facts.labels, stackLabel);
-      const std::string* service = catalog::findLabel(facts.labels, overlay::serviceLabel);
-      if (!node.up || !facts.running || !owner || *owner != stack || !service ||
-          site.services.directory.services().contains(*service))
-        continue;
-      if (std::ranges::any_of(facts.volumes, isMounted) ||
-          std::ranges::any_of(facts.binds, isMounted))
-        return facts.names.empty() ? std::string(each.first) : facts.names.front();
-    }
-  }
-  return {};
 }
 
 std::optional<cluster::Node> nodeThatRuns(const Site& site, const services::Service& service) {
@@ -200,17 +175,6 @@ base::Task<> StackEdits::apply(Stack stack, std::function<bool()> isWanted) {
   for (const auto& each : live.specs.services) {
     if (isWanted() && !wanted.services.contains(each.first))
       co_await site_.services.edits.removeService(each.first);
-  }
-  // A renamed database must not start while its predecessor is still shutting down.
-  const base::Time deadline = site_.context.loop.now() + writersLeaveWithin;
-  while (isWanted()) {
-    const std::string writer = leavingWriter(site_, stack.name, wanted);
-    if (writer.empty()) break;
-    if (site_.context.loop.now() > deadline)
-      throw base::ApiError(
-          409, "container " + writer +
-                   " of a removed service still uses the stack's data; stop it, and deploy again");
-    co_await base::sleepFor(site_.context.loop, tasksPoll);
   }
   // A service that fails does not stop the others, one of which may hold the port that it needs.
   base::Status failure;

@@ -93,6 +93,8 @@ class TaskRunner {
   base::Task<> make(std::string id);
   base::Task<bool> storeHomes(Task task, bool onlyUnknown);
   base::Task<> storeUnknownHomes(Task task);
+  // Returns the ID of a task that is being removed and still uses this one's data, if there is one.
+  std::string leavingWriter(const Task& task);
   base::Task<> start(std::string id);
   base::Task<> stop(std::string id);
   base::Task<> remove(std::string id);

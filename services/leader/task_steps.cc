@@ -139,7 +139,32 @@ base::Task<> TaskRunner::storeUnknownHomes(Task task) {
   co_await storeHomes(std::move(task), true);
 }
 
+// The plan orders the tasks of one slot, but knows none of a slot or a service that was removed.
+std::string TaskRunner::leavingWriter(const Task& task) {
+  const Service* service = parts_.directory.service(task.service).object;
+  const TaskVolumes data = service ? volumesOf(*service, task) : TaskVolumes();
+  if (data.single.empty() && data.boundData.empty()) return {};
+  auto overlap = [](const std::vector<std::string>& one, const std::vector<std::string>& other) {
+    return std::ranges::find_first_of(one, other) != one.end();
+  };
+  for (const auto& [container, entry] : parts_.index.of(*cluster::NodeId::parse(task.node))) {
+    const catalog::ContainerFacts& facts = entry->second;
+    const Task* other = facts.running ? tasks_.ofContainer(container) : nullptr;
+    if (!other || !(overlap(facts.volumes, data.single) || overlap(facts.binds, data.boundData)))
+      continue;
+    if (other->desired == Desired::remove || !parts_.directory.service(other->service).object)
+      return other->id;
+  }
+  return {};
+}
+
 base::Task<> TaskRunner::start(std::string id) {
+  if (const std::string writer = leavingWriter(*tasks_.find(id)); !writer.empty()) {
+    const std::string why = "waiting for task " + writer + ", which uses the same data, to stop";
+    if (Task* task = tasks_.find(id); task->error != why) tasks_.enter(*task, State::ready, why);
+    pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
+    co_return;
+  }
   const bool isStored = co_await storeHomes(*tasks_.find(id), false);
   if (!isStored) pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
   const Task* task = tasks_.find(id);

@@ -211,7 +211,7 @@ def test_a_reservation_that_fills_the_node_passes_to_the_next_task(cluster):
     assert task_of(one, "full_big")["ID"] != first["ID"]
 
 
-def test_a_renamed_service_starts_after_its_predecessor_has_stopped(cluster, tmp_path):
+def test_a_task_starts_after_a_removed_one_has_released_their_volume(cluster, tmp_path):
     one = cluster[0]
     script = "trap 'sleep 3; echo stop >>/data/log; exit' TERM; echo start >>/data/log; sleep 1d & wait"
     for name in ("db", "database"):
@@ -220,6 +220,14 @@ def test_a_renamed_service_starts_after_its_predecessor_has_stopped(cluster, tmp
         file = json.dumps({"services": {name: service}, "volumes": {"data": {}}})
         deploy(one, "store", cwd=write(tmp_path, {"compose.yaml": file}))
     assert run_in(one, "store_database", "cat /data/log").split() == ["start", "stop", "start"]
+    old = task_of(one, "store_database")
+    one.docker("service", "scale", "--detach", "store_database=0")
+    wait_until(lambda: not running(one, "store_database"))
+    one.docker("service", "scale", "--detach", "store_database=1")
+    wait_until(lambda: [each for each in running(one, "store_database").values() if each["ID"] != old["ID"]], 30)
+    plugin.run(one, "stack", "stop", "store")
+    log = one.docker("run", "--rm", "--volume=store_data:/data", "busybox", "cat", "/data/log")
+    assert log.split() == ["start", "stop"] * 3
 
 
 def test_a_service_is_not_removed_for_a_successor_that_cannot_start(cluster, tmp_path):
