@@ -194,24 +194,32 @@ int exportStack(Context& context) {
   return exitSuccess;
 }
 
-int changeStacks(Context& context, const char* verb) {
+std::string stackFilter(const std::string& stack) {
+  base::JsonWriter filter;
+  filter.object().members("label", Words{"com.docker.stack.namespace=" + stack}).endObject();
+  return "filters=" + escaped(filter.text());
+}
+
+void awaitNoContainers(Context& context, const std::string& query) {
+  constexpr std::chrono::seconds tasksEndWithin(120);
+  waitUntil(context, tasksEndWithin, [&] {
+    const bool hasTasks = !base::elements(context.client.get("/containers/json?" + query)).empty();
+    return std::string(hasTasks ? "the stack's tasks have not ended yet" : "");
+  });
+}
+
+int changeStacks(Context& context, std::string_view verb) {
   for (const std::string& each : context.operands) {
-    context.client.call({"POST", stackPath(each) + verb});
+    context.client.call({"POST", stackPath(each).append(verb)});
+    if (verb == "/stop") awaitNoContainers(context, stackFilter(each));
     context.out << each << "\n";
   }
   return exitSuccess;
 }
 
 void removeStackVolumes(Context& context, const std::string& stack) {
-  constexpr std::chrono::seconds tasksEndWithin(120);
-  base::JsonWriter filter;
-  filter.object().members("label", Words{"com.docker.stack.namespace=" + stack}).endObject();
-  const std::string query = "filters=" + escaped(filter.text());
-  waitUntil(context, tasksEndWithin, [&] {
-    const bool hasTasks =
-        !base::elements(context.client.get("/containers/json?all=1&" + query)).empty();
-    return std::string(hasTasks ? "Waiting for the tasks to end" : "");
-  });
+  const std::string query = stackFilter(stack);
+  awaitNoContainers(context, "all=1&" + query);
   const rapidjson::Document listed = context.client.get("/volumes?" + query);
   printWarnings(context, base::texts(listed, "Warnings"));
   for (const Json& each : base::elements(listed, "Volumes")) {
