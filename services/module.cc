@@ -16,20 +16,41 @@ std::string defaultLogDriver(const std::string& spec) {
   return textOf(part(part(base::parseJson(spec), "TaskDefaults"), "LogDriver"));
 }
 
-std::set<std::string> lostNodesOf(const catalog::Context& c, orchestrator::LostHosts& hosts) {
-  std::set<std::string> lost;
-  if (!c.leadership.isDegraded()) return lost;
-  for (const cluster::Node& each : c.nodes.nodes()) {
-    if (hosts.isLost(each)) lost.emplace(each.id.text());
+// The nodes whose tasks do not count as running: lost hosts, and those whose engine does not
+// respond.
+class LostNodes {
+ public:
+  LostNodes(const catalog::Context& context, orchestrator::LostHosts& hosts)
+      : context_(context), hosts_(hosts) {}
+
+  std::set<std::string> operator()() {
+    if (!context_.nodes.clustered()) return {};
+    if (std::exchange(revision_, context_.nodes.revision()) != context_.nodes.revision()) {
+      withoutEngine_.clear();
+      for (const cluster::NodeView& each : context_.nodes.nodeViews()) {
+        if (!each.record.engineError.empty()) withoutEngine_.emplace(each.id.text());
+      }
+    }
+    std::set<std::string> lost = withoutEngine_;
+    if (!context_.leadership.isDegraded()) return lost;
+    for (const cluster::Node& each : context_.nodes.nodes()) {
+      if (hosts_.isLost(each)) lost.emplace(each.id.text());
+    }
+    return lost;
   }
-  return lost;
-}
+
+ private:
+  const catalog::Context& context_;
+  orchestrator::LostHosts& hosts_;
+  std::optional<uint64_t> revision_;  // of the nodes, when `withoutEngine_` was read
+  std::set<std::string> withoutEngine_;
+};
 
 }  // namespace
 
 Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Module& overlay,
                ingress::Module& ingress, orchestrator::Module& orchestrator, bool swarmApi)
-    : directory(c.store, [&c, &orchestrator] { return lostNodesOf(c, orchestrator.lostHosts); }),
+    : directory(c.store, LostNodes(c, orchestrator.lostHosts)),
       access({c.restrictions, c.nodes, c.view, c.index, directory, overlay.networks}),
       events(directory),
       nodeEvents({c, orchestrator.draining, events, swarmApi}),

@@ -32,7 +32,7 @@ std::string whyRefused(const Server& server, const Served* container) {
 std::string whySilent(const Server& server, const Served* container) {
   if (!container) return "server " + server.container + " does not respond";
   return "container " + container->name + " on node " + container->node +
-         " does not respond; run \"docker drover doctor\" to check the network between the nodes";
+         " does not respond; run \"docker drover doctor\" to check that node's engine and network";
 }
 
 ServerStatus serverStatus(const Route& route, const Server& server, const AllServed& all,
