@@ -59,6 +59,23 @@ std::string awaitRevision(Context& context, const std::string& name, uint64_t nu
   }
 }
 
+// A deploy without changes has no revision to follow, but it must not succeed for a stack that is
+// down.
+void awaitServices(Context& context, const std::string& name) {
+  constexpr std::chrono::seconds restartsWithin(30);
+  waitUntil(context, restartsWithin, [&] {
+    const rapidjson::Document stack = context.client.get(stackPath(name));
+    for (const Json& each : base::elements(stack, "Services")) {
+      const std::string state = textOf(each, "State");
+      if (state == "waiting" || state == "failed")
+        return "service " + textOf(each, "Name") + " is not ready, with " +
+               textOf(each, "Running") + "/" + textOf(each, "Desired") +
+               " tasks: " + textOf(each, "Message");
+    }
+    return std::string();
+  });
+}
+
 int followRevision(Context& context, const std::string& name, uint64_t number) {
   const std::string error = awaitRevision(context, name, number);
   if (error.empty()) {
@@ -157,6 +174,8 @@ int followPlan(Context& context, const Json& plan) {
   for (const Json& each : base::elements(plan, "Conflicts"))
     refusals.push_back(textOf(each, "Message"));
   for (const std::string& each : refusals) context.err << "Refused: " << printable(each) << "\n";
+  if (revision == 0 && refusals.empty() && !context.has("dry-run") && !context.has("detach"))
+    awaitServices(context, textOf(plan, "Stack"));
   if (revision == 0) return refusals.empty() ? exitSuccess : exitFailure;
   if (!context.has("detach")) return followRevision(context, textOf(plan, "Stack"), revision);
   context.err << "Revision " << revision << " is being deployed.\n";
