@@ -21,6 +21,9 @@ struct TaskTally {
 };
 
 std::string whyExitIsFailure(const services::Service& service) {
+  if (service.asked.isStep)
+    return "it has stopped with status 0 and is not restarted; deploy again to start it, or, if it "
+           "is a long step, raise its label io.drover.update.deadline";
   if (service.asked.restart.condition != services::RestartPolicy::Condition::any)
     return "the command exits with status 0, so nothing serves the ports or routes of the service";
   return "the command exits with status 0 and is then restarted; if it is meant to run once, set "
@@ -47,7 +50,8 @@ TaskTally tallyTasks(const services::Service& service, std::span<const services:
       tally.pendingReason = task->error;
     } else if (isLive(*task)) {
       tally.starting++;
-    } else if (isCurrent && isComplete && (isJob(service.asked.mode) || service.asked.isStep)) {
+    } else if (isCurrent && isComplete &&
+               (isJob(service.asked.mode) || isFinishedStep(service, *task))) {
       tally.completed += task->iteration == service.iteration;
     } else if (isCurrent && (isComplete || task->state >= services::State::failed)) {
       tally.failed += task->changed >= seen.since;

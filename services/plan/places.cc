@@ -50,8 +50,9 @@ bool hasGivenUp(const Service& service, const Places& places) {
   const bool isOfJob = isJob(service.asked.mode);
   return std::ranges::any_of(places, [&](const auto& each) {
     const Task& last = *each.second.tasks.front();
-    const bool hasFailed = last.state == State::failed ||
-                           (last.state == State::complete && !isOfJob && !service.asked.isStep);
+    const bool hasFailed =
+        last.state == State::failed ||
+        (last.state == State::complete && !isOfJob && !isFinishedStep(service, last));
     return hasFailed && last.revision == service.revision && last.iteration == service.iteration &&
            each.first.first <= service.asked.replicas &&
            !restartOf(service.asked.restart, each.second, isOfJob);

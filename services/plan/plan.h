@@ -64,6 +64,9 @@ inline constexpr uint64_t usuallyKept = 5;
 Plan plan(const Service& service, std::span<const Task* const> tasks, const PlanNodes& nodes,
           Instant now, uint64_t kept = usuallyKept, bool staysWithData = false);
 
+// Returns whether the task is that of a step, and has succeeded.
+bool isFinishedStep(const Service& service, const Task& task);
+
 // How many of its tasks serve, how many should, and how many of a job's or a step's are complete. A
 // task that is being stopped or whose node is in `lostNodes` (by ID) does not serve, whatever its
 // last state.

@@ -3,7 +3,6 @@
 #include "services/plan/plan.h"
 
 namespace services {
-namespace {
 
 // A server also exits with status 0 when its host shuts down, but it has usually run for longer.
 bool isFinishedStep(const Service& service, const Task& task) {
@@ -11,8 +10,6 @@ bool isFinishedStep(const Service& service, const Task& task) {
          task.revision == service.revision &&
          (task.ran.count() == 0 || task.changed < task.ran + service.asked.progressDeadline);
 }
-
-}  // namespace
 
 Progress progressOf(const Service& service, std::span<const Task* const> tasks,
                     const std::set<std::string>& lostNodes) {

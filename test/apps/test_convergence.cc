@@ -4,6 +4,8 @@
 
 #include <criterion/criterion.h>
 
+#include "services/plan/places.h"
+
 using namespace apps;
 using namespace std::chrono_literals;
 
@@ -69,4 +71,22 @@ Test(convergence, a_route_that_cannot_serve_holds_the_revision_and_then_fails_it
   cr_expect(
       verdictOf(std::vector{observe({TaskState::running}, 701s, "route web: refused")}).error ==
       "service web: route web: refused");
+}
+
+Test(convergence, a_server_that_was_stopped_is_no_finished_step) {
+  services::Service service;
+  service.asked.isStep = true;
+  service.asked.restart.condition = services::RestartPolicy::Condition::onFailure;
+  services::Task task;
+  task.slot = 1;
+  task.state = TaskState::complete;
+  task.created = task.ran = 100s;
+  const std::vector<const services::Task*> tasks{&task};
+  for (const bool isServer : {false, true}) {
+    task.changed = task.ran + (isServer ? 24h : 0h) + 20s;
+    const ServiceProgress progress = progressOf(service, tasks, {100s, task.changed + 1min});
+    cr_expect(progress.state ==
+              (isServer ? ServiceProgress::State::failed : ServiceProgress::State::ready));
+    cr_expect(hasGivenUp(service, placesOf(service, tasks)) == isServer);
+  }
 }
