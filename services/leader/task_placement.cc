@@ -62,7 +62,12 @@ TaskPlacement::Choice TaskPlacement::choosePrevious(const Service& service, cons
   // A task that is still wanted is on a host that responds, whose droverd or engine will be back.
   const scheduler::Rejection* rejection = rejectionOf(node, placement);
   if (!isInUse || !rejection) return {};
-  if (rejection->isPaused && !homes_.localVolumesOf(service, task).boundData.empty())
+  const bool hasData = !homes_.localVolumesOf(service, task).boundData.empty();
+  Task waiting = task;
+  waiting.desired = Desired::ready;
+  if (hasData && !placeOn(service, waiting, policy, node).candidates.empty())
+    return {.node = node, .stopsFirst = true};
+  if (hasData && rejection->isPaused)
     return {"", "waiting for node " + rejection->name +
                     ", which has the task's bind mount and is paused; activate it, or drain it to "
                     "move the task without its directory"};

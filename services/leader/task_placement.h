@@ -26,6 +26,7 @@ class TaskPlacement {
     std::string node;          // empty: the task stays pending
     std::string why = {};      // in that case
     bool holdsForAll = false;  // no other slot of the service finds a node either
+    bool stopsFirst = false;   // the node has room only after the replaced task has stopped
     std::string warning = {};  // names the data that stays on the slot's previous node
   };
   Choice choose(const Service& service, const Task& task, const labels::Policy& policy);

@@ -259,6 +259,7 @@ bool TaskRunner::place(Task& task) {
   }
   reserved_[task.id] =
       parts_.scheduler.reserve(choice.node, policy, nameOf(task, service->asked.name));
+  if (choice.stopsFirst) task.desired = Desired::ready;
   task.node = std::move(choice.node);
   task.warning = std::move(choice.warning);
   tasks_.enter(task, State::assigned);

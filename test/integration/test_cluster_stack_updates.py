@@ -158,6 +158,10 @@ def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):
         one.docker("node", "update", "--availability", "active", home.name)
         await_update(one, "bound_db")
         assert run_in(one, "bound_db", "cat /data/table") == "row"
+        old = task_of(one, "bound_db")
+        one.docker("service", "update", "--quiet", "--force", "--update-order=start-first", "--replicas-max-per-node=1",
+                   "bound_db")
+        assert task_of(one, "bound_db")["ID"] != old["ID"] and task_of(one, "bound_db")["NodeID"] == home.id()
         one.docker("node", "update", "--availability", "drain", home.name)
         warning = f"the data in /run/bound stayed on node {home.name}"
         wait_until(lambda: warning in one.docker("service", "ps", "--no-trunc", "bound_db"), 30)
