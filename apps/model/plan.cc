@@ -88,6 +88,14 @@ void addDrift(Changes& drift, const char* kind, const std::string& name, const F
   if (!change.fields.empty()) drift.push_back(std::move(change));
 }
 
+// Returns whether the service needs several volumes on one node, or one on a certain node.
+bool limitsVolumeNodes(const JsonEdit& spec) {
+  const auto volumes =
+      std::ranges::count_if(base::elements(spec["TaskTemplate.ContainerSpec.Mounts"]),
+                            [](const Json& each) { return base::text(each, "Type") == "volume"; });
+  return volumes > (base::elements(spec["TaskTemplate.Placement.Constraints"]).empty() ? 1 : 0);
+}
+
 }  // namespace
 
 bool Plan::changesAnything() const {
@@ -242,6 +250,12 @@ UpdateOrder inUpdateOrder(const Stack& stack, const StackSpecs& wanted, const St
     }
     order.emplace_back(name, std::move(jobs));
   };
+  // The first task with a new volume chooses its node, and has to know what limits that choice.
+  for (const auto& [name, text] : wanted.services) {
+    if (live.services.contains(name) || !limitsVolumeNodes(JsonEdit(text))) continue;
+    seen.insert(name);
+    order.emplace_back(name, std::vector<std::string>());
+  }
   for (const auto& each : wanted.services) add(each.first);
   return order;
 }

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "services/leader/volume_groups.h"
 #include "services/plan/unplaced.h"
+#include "services/spec/constraint.h"
 
 namespace services {
 namespace {
@@ -40,6 +42,8 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
   if (choice.node.empty() && !home.empty() && task.node.empty())
     choice = choosePrevious(service, task, policy, home, previous && isLive(*previous));
   if (!choice.why.empty()) return choice;
+  if (choice.node.empty() && task.node.empty() && !volumes.single.empty() && !volumes.mayStartEmpty)
+    choice = chooseForGroup(service, task, policy, volumes.single);
   if (choice.node.empty()) choice = chooseAnyNode(service, task, policy, volumes.hasBinds);
   if (!home.empty() && !choice.node.empty() && choice.node != home && !volumes.boundData.empty()) {
     const std::string name = homes_.nameOf(home);
@@ -125,6 +129,24 @@ TaskPlacement::Choice TaskPlacement::chooseHome(const Service& service, const Ta
   if (placement.candidates.empty())
     return {"", whyPendingAt(home, obstacleOn(home.node, placement))};
   return {home.node};
+}
+
+// For a task whose volumes are all new. Returns no node if no other service limits the choice.
+TaskPlacement::Choice TaskPlacement::chooseForGroup(const Service& service, const Task& task,
+                                                    labels::Policy policy,
+                                                    const std::vector<std::string>& volumes) {
+  const VolumeGroup group = volumeGroupOf(service, volumes, directory_, homes_);
+  std::string node;
+  for (const std::string& each : group.volumes) {
+    if (node.empty()) node = homes_.find(each, nullptr, assignedNode(each)).node;
+  }
+  if (node.empty() && group.constraints.empty()) return {};
+  for (const std::string& each : group.constraints)
+    policy.constraints.push_back(readConstraint(each).rule);
+  for (const scheduler::Candidate& each : placeOn(service, task, policy, node).candidates) {
+    if (!rejections_.contains(task, each.id)) return {each.id};
+  }
+  return {};
 }
 
 scheduler::Placement TaskPlacement::placeOn(const Service& service, const Task& task,

@@ -19,8 +19,8 @@ class TaskPlacement {
  public:
   // All must outlive it.
   TaskPlacement(const base::Loop& loop, scheduler::Scheduler& scheduler, const VolumeHomes& homes,
-                TaskBook& tasks)
-      : loop_(loop), scheduler_(scheduler), homes_(homes), tasks_(tasks) {}
+                const ServiceDirectory& directory, TaskBook& tasks)
+      : loop_(loop), scheduler_(scheduler), homes_(homes), directory_(directory), tasks_(tasks) {}
 
   struct Choice {
     std::string node;          // empty: the task stays pending
@@ -49,6 +49,8 @@ class TaskPlacement {
                        bool hasBinds);
   Choice chooseHome(const Service& service, const Task& task, const labels::Policy& policy,
                     const std::vector<std::string>& volumes);
+  Choice chooseForGroup(const Service& service, const Task& task, labels::Policy policy,
+                        const std::vector<std::string>& volumes);
   scheduler::Placement placeOn(const Service& service, const Task& task,
                                const labels::Policy& policy, const std::string& node);
   const Task* previousOf(const Task& task) const;
@@ -57,6 +59,7 @@ class TaskPlacement {
   const base::Loop& loop_;
   scheduler::Scheduler& scheduler_;
   const VolumeHomes& homes_;
+  const ServiceDirectory& directory_;
   TaskBook& tasks_;
   Rejections rejections_;
   // By volume, the task that was placed with it last. Its volume may not exist yet.

@@ -22,7 +22,7 @@ constexpr base::milliseconds saidToRun(3'000);
 TaskRunner::TaskRunner(Parts parts)
     : parts_(std::move(parts)),
       tasks_(parts_.records, parts_.changed),
-      placement_(parts_.loop, parts_.scheduler, parts_.homes, tasks_),
+      placement_(parts_.loop, parts_.scheduler, parts_.homes, parts_.directory, tasks_),
       steps_(base::tellFaults(parts_.log, "service tasks")) {}
 
 // ---- what is known

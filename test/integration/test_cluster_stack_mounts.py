@@ -179,6 +179,15 @@ def test_a_failed_deploy_leaves_the_files_of_the_running_task(one, tmp_path):
     assert run_in(one, "app_app", "cat /conf/app.ini") == "good"
 
 
+def test_new_volumes_go_to_the_node_that_all_their_services_can_use(cluster, tmp_path):
+    one, _, three = cluster
+    write(tmp_path, project(app=sleeper("./uploads:/uploads"), db=sleeper("./db:/db"),
+                            save=sleeper("./uploads:/uploads:ro", "./db:/db:ro", depends_on=["app", "db"]),
+                            web=sleeper("./uploads:/www:ro", on=three, depends_on=["app"])))
+    deploy(one, "app", cwd=tmp_path)
+    assert set(one.docker("stack", "ps", "--format={{.Node}}", "app").split()) == {three.name}
+
+
 def test_volumes_on_two_nodes_are_refused_until_one_has_moved(cluster, tmp_path):
     one, two, _ = cluster
     write(tmp_path, project(app=sleeper("./static:/static", on=one), web=sleeper("./certs:/certs", on=two)))

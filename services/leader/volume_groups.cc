@@ -1,0 +1,36 @@
+#include "services/leader/volume_groups.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "services/spec/spec_json.h"
+
+namespace services {
+
+VolumeGroup volumeGroupOf(const Service& service, std::vector<std::string> volumes,
+                          const ServiceDirectory& directory, const VolumeHomes& homes) {
+  VolumeGroup group{std::move(volumes), {}};
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  const std::string stack(base::text(part(spec, "Labels"), "com.docker.stack.namespace"));
+  std::map<const Service*, std::vector<std::string>> others;
+  for (const auto& [id, other] : directory.services()) {
+    if (stack.empty() || id == service.id || !other.asked.name.starts_with(stack + "_")) continue;
+    Task first;
+    first.slot = 1;
+    first.revision = other.revision;
+    others[&other] = homes.localVolumesOf(other, first).single;
+  }
+  for (size_t i = 0; i < group.volumes.size(); i++) {
+    for (auto& [other, mounted] : others) {
+      if (std::ranges::count(mounted, group.volumes[i]) == 0) continue;
+      std::ranges::copy(other->asked.constraints, std::back_inserter(group.constraints));
+      for (std::string& each : std::exchange(mounted, {})) {
+        if (std::ranges::count(group.volumes, each) == 0) group.volumes.push_back(std::move(each));
+      }
+    }
+  }
+  return group;
+}
+
+}  // namespace services

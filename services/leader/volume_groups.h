@@ -1,0 +1,21 @@
+#pragma once
+
+// Finds the services of a stack that must run on one node, because they share volumes directly or
+// through other services.
+
+#include <string>
+#include <vector>
+
+#include "services/leader/volume_homes.h"
+
+namespace services {
+
+struct VolumeGroup {
+  std::vector<std::string> volumes;
+  std::vector<std::string> constraints;  // of the other services
+};
+// `volumes` are those of a task of the service, and are part of the result.
+VolumeGroup volumeGroupOf(const Service& service, std::vector<std::string> volumes,
+                          const ServiceDirectory& directory, const VolumeHomes& homes);
+
+}  // namespace services
