@@ -45,8 +45,9 @@ struct Served {
   std::vector<std::string> external = {};  // hosts that it stands for (io.drover.external)
   // For the state of its routes.
   std::string node = {}, state = {}, health = {};
-  std::string workload = {};  // the name of its service, or its own
-  std::string invalid = {};   // why its route labels cannot be read
+  std::string workload = {};                   // the name of its service, or its own
+  std::string invalid = {};                    // why its route labels cannot be read
+  std::optional<labels::Routes> labeled = {};  // `routes` before separateRouteNames() changed them
 };
 using AllServed = std::map<std::string, Served>;  // by id
 

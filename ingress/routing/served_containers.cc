@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "catalog/moving_name.h"
-#include "ingress/routing/stack_routes.h"
+#include "ingress/routing/route_names.h"
 #include "labels/identity.h"
 #include "labels/words.h"
 #include "overlay/model/network.h"
@@ -117,6 +117,7 @@ void ServedContainers::readRoutes(const std::string& id) {
       catalog::findLabel(entry->second.labels, "com.docker.swarm.service.name");
   served.workload = serviceName ? *serviceName : served.name;
   served.invalid.clear();
+  served.labeled.reset();
   try {
     served.routes = labels::routesOf(source);
   } catch (const labels::Problem& problem) {
@@ -128,7 +129,6 @@ void ServedContainers::readRoutes(const std::string& id) {
 }
 
 void ServedContainers::setServices(ServiceLabels services, Answerers shares) {
-  separateStackRoutes(services);
   if (services == services_ && shares == shares_) return;
   shares_ = std::move(shares);
   const ServiceLabels before = std::exchange(services_, std::move(services));
@@ -168,6 +168,7 @@ const AllServed& ServedContainers::all(
     served.health = entry->second.health;
     served.weight = weightOf(served, weights);
   }
+  separateRouteNames(all_);
   return all_;
 }
 

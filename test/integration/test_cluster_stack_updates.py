@@ -29,7 +29,7 @@ services:
     init: true
     command: sh -c 'echo $VERSION >/home/index.html; exec httpd -f -h /home'
     deploy:
-      labels: ["io.drover.lb.web.host=$HOST", "io.drover.update.deadline=${DEADLINE:-10m}"]
+      labels: ["io.drover.lb.${ROUTE:-web}.host=$HOST", "io.drover.update.deadline=${DEADLINE:-10m}"]
       update_config: {monitor: 1ms}
 """
 
@@ -108,8 +108,8 @@ def test_stacks_that_use_one_route_name_keep_their_own_requests(cluster, tmp_pat
         deploy(one, name, cwd=tmp_path, env={"VERSION": name, "HOST": f"{name}.example"})
     for name in ("a", "b"):
         wait_until(lambda: ask(one.host, f"-H Host:{name}.example http://127.0.0.1/") == [name], 30)
-    twin = {"VERSION": "c", "HOST": "a.example", "DEADLINE": "10s"}
-    assert "router a/web has the same rule" in deploy(one, "c", cwd=tmp_path, env=twin, status=1)[1]
+    twin = {"VERSION": "c", "HOST": "a.example", "ROUTE": "www", "DEADLINE": "10s"}
+    assert "router web@a.example has the same rule" in deploy(one, "c", cwd=tmp_path, env=twin, status=1)[1]
 
 
 def test_a_constraint_that_no_node_meets_stops_nothing(cluster, tmp_path):

@@ -1,0 +1,79 @@
+// Applications that use one route name for different requests.
+
+#include "ingress/routing/route_names.h"
+
+#include <criterion/criterion.h>
+
+namespace {
+
+void addWorkload(ingress::AllServed& all, const std::string& id, const std::string& workload,
+                 labels::Labels given) {
+  ingress::Served& served = all[id];
+  served.name = id;
+  served.workload = workload;
+  served.routes = labels::routesOf({std::move(given), {}, {80}, id});
+  served.standing = ingress::Served::Standing::ready;
+  served.address = "169.254.200.2";
+  served.reach = {{80, static_cast<uint16_t>(61'000 + all.size())}};
+}
+
+// Returns "ROUTE:CONTAINER..." for each route, with a "!" if it has middlewares.
+std::set<std::string> separatedRoutes(ingress::AllServed& all) {
+  ingress::separateRouteNames(all);
+  std::set<std::string> found;
+  const ingress::BalancePlan plan =
+      balancePlan(all, {{"web", 80}}, {}, [](const std::string&) { return false; });
+  for (const ingress::Route& route : plan.routes) {
+    std::string line = route.router.name + (route.steps.empty() ? ":" : "!:") + route.problem;
+    for (const ingress::Server& each : route.servers) line += each.container;
+    found.insert(line);
+  }
+  return found;
+}
+
+labels::Labels webRouteTo(const std::string& host) {
+  return {{"io.drover.lb.web.host", host}};
+}
+
+}  // namespace
+
+Test(route_names, each_application_keeps_its_requests_and_its_middlewares) {
+  ingress::AllServed all;
+  labels::Labels guarded = webRouteTo("admin.example");
+  guarded["io.drover.lb.web.allow"] = "10.0.0.0/8";
+  addWorkload(all, "a", "site", webRouteTo("site.example"));
+  addWorkload(all, "b", "admin", guarded);
+  addWorkload(all, "c", "canary", webRouteTo("site.example"));
+  for (int pass = 0; pass < 2; pass++)
+    cr_expect(separatedRoutes(all) ==
+              (std::set<std::string>{"web@site.example:ac", "web@admin.example!:b"}));
+  all.erase("b");
+  cr_expect(separatedRoutes(all) == std::set<std::string>{"web:ac"});
+}
+
+Test(route_names, traefik_routers_are_separated_with_their_services) {
+  ingress::AllServed all;
+  for (const std::string name : {"a", "b"})
+    addWorkload(all, name, name,
+                {{"traefik.http.routers.web.rule", "Host(`" + name + ".example`)"},
+                 {"traefik.http.services.web.loadbalancer.server.port", "80"}});
+  cr_expect(separatedRoutes(all) == (std::set<std::string>{"web@a.example:a", "web@b.example:b"}));
+}
+
+Test(route_names, the_tasks_of_an_update_stay_in_one_route) {
+  ingress::AllServed all;
+  addWorkload(all, "a", "site", webRouteTo("old.example"));
+  addWorkload(all, "b", "site", webRouteTo("new.example"));
+  cr_expect(separatedRoutes(all) == std::set<std::string>{"web:ab"});
+}
+
+Test(route_names, an_exited_task_keeps_no_route_of_its_own) {
+  ingress::AllServed all;
+  addWorkload(all, "a", "site", webRouteTo("old.example"));
+  all["a"].state = "exited";
+  all["a"].standing = ingress::Served::Standing::out;
+  addWorkload(all, "b", "site", webRouteTo("new.example"));
+  addWorkload(all, "c", "blog", webRouteTo("old.example"));
+  cr_expect(separatedRoutes(all) ==
+            (std::set<std::string>{"web@new.example:b", "web@old.example:c"}));
+}
