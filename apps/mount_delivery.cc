@@ -184,6 +184,7 @@ base::Task<MergeReport> MountDelivery::examine(std::string stack, MergeJob job) 
     const JsonEdit json(response);
     addUnescaped(report.conflicts, json.json(), "conflicts");
     addUnescaped(report.emptied, json.json(), "emptied");
+    addUnescaped(report.removed, json.json(), "removed");
     addUnescaped(report.withData, json.json(), "withData");
   }
   co_return report;
@@ -232,6 +233,7 @@ base::Task<std::string> MountDelivery::mergeHere(std::string request) {
   response.setFlag("deferred", report.isDeferred);
   response.setTexts("conflicts", escapedWords(report.conflicts));
   response.setTexts("emptied", escapedWords(report.emptied));
+  response.setTexts("removed", escapedWords(report.removed));
   co_return response.setTexts("withData", escapedWords(report.withData)).text();
 }
 

@@ -97,9 +97,19 @@ std::string whyEmptied(const std::string& directory, const std::string& volume) 
          ", or remove them with --use-local " + directory;
 }
 
-// Returns the given paths of the project as VOLUME/PATH.
+std::string whatIsRemoved(const StoredMounts& mounts, const std::string& volume,
+                          const std::vector<std::string>& paths) {
+  std::string text =
+      "these files are no longer local, and are removed from volume " + volume + ": ";
+  for (size_t i = 0; i < std::min(paths.size(), maxNamedProblems); i++)
+    text.append(i == 0 ? "" : ", ").append(localNameOf(mounts, volume, paths[i]));
+  return paths.size() > maxNamedProblems ? text + " and more" : text;
+}
+
+// Returns the given paths of the project as VOLUME/PATH. `other` has those of the opposite option.
 std::vector<std::string> volumePathsOf(const StoredMounts& mounts,
-                                       const std::vector<std::string>& given) {
+                                       const std::vector<std::string>& given,
+                                       const std::vector<std::string>& other) {
   const MountedPaths project{};
   std::vector<std::string> paths;
   for (const std::string& each : given) {
@@ -107,7 +117,7 @@ std::vector<std::string> volumePathsOf(const StoredMounts& mounts,
     for (const auto& [mounted, root] : mounts.volumes) {
       if (const auto below = docker::pathBelow(position, project.positionOf(mounted))) {
         paths.push_back(docker::childPath(root, *below));
-      } else if (docker::isWithin(project.positionOf(mounted), position)) {
+      } else if (choiceFor(mounted, {each}) > choiceFor(mounted, other)) {
         paths.push_back(root);
       }
     }
@@ -269,12 +279,13 @@ base::Task<> MountPlanner::checkVolume(const DeployRequest& request, MergeJob jo
     if (!doubt.empty() || std::ranges::count(report.withData, each.path) > 0)
       draft.plan.needsForce.push_back(whyLost(each, doubt));
   }
+  if (!report.removed.empty())
+    draft.plan.warnings.push_back(whatIsRemoved(draft.content.mounts, job.volume, report.removed));
   for (const std::string& path : report.emptied) chooseForEmptied(request, job.volume, path, draft);
   for (const std::string& path : report.conflicts) {
     const std::string file = localNameOf(draft.content.mounts, job.volume, path);
     const auto keeps = choiceFor(file, request.keepLive), uses = choiceFor(file, request.useLocal);
     if (uses > keeps) {
-      draft.revision.useLocal.push_back(docker::childPath(job.volume, path));
       draft.plan.warnings.push_back(file + " overwrites the application's version in volume " +
                                     job.volume);
     } else if (keeps > uses) {
@@ -293,7 +304,15 @@ base::Task<> MountPlanner::check(const DeployRequest& request, const StackSpecs&
     throw base::ApiError(409, "node " + earlier.front() +
                                   " runs an earlier release of drover, which cannot mount the "
                                   "files of this revision; upgrade that node first");
-  draft.revision.keepLive = volumePathsOf(draft.content.mounts, request.keepLive);
+  draft.revision.keepLive = volumePathsOf(draft.content.mounts, request.keepLive, request.useLocal);
+  draft.revision.useLocal = volumePathsOf(draft.content.mounts, request.useLocal, request.keepLive);
+  for (const auto* given : {&request.keepLive, &request.useLocal}) {
+    for (const std::string& each : *given) {
+      if (volumePathsOf(draft.content.mounts, {each}, {}).empty())
+        draft.plan.warnings.push_back(labels::shown(each) +
+                                      " is in no data directory, so its option has no effect");
+    }
+  }
   std::map<std::string, std::pair<MergeJob, std::vector<LostPath>>> volumes;
   // After a revision that has failed, the specs may have files that were never merged.
   const bool isSettled =

@@ -3,8 +3,9 @@
 //
 //   drover-merge [NAME=VALUE]...
 //
-// It writes the lines "conflict /PATH", "emptied /PATH", "data /PATH" and "deferred" to the file
-// /report, and then "done" or "error MESSAGE". Paths and messages are escaped.
+// It writes the lines "conflict /PATH", "emptied /PATH", "removed /PATH", "data /PATH" and
+// "deferred" to the file /report, and then "done" or "error MESSAGE". Paths and messages are
+// escaped.
 
 #include <sodium.h>
 
@@ -60,6 +61,8 @@ int main(int argc, char** argv) {
       output << "emptied /" << docker::escapeWord(each) << "\n";
     for (const std::string& each : report.withData)
       output << "data /" << docker::escapeWord(each) << "\n";
+    for (const std::string& each : report.removed)
+      output << "removed /" << docker::escapeWord(each) << "\n";
     if (report.isDeferred) output << "deferred\n";
     output << "done\n";
     return 0;

@@ -1,8 +1,10 @@
 #include "apps/merge/merge.h"
 
 #include <algorithm>
+#include <array>
 #include <fstream>
 #include <map>
+#include <set>
 #include <sstream>
 #include <stdexcept>
 
@@ -32,10 +34,34 @@ bool isBelowAny(const std::string& path, const std::vector<std::string>& directo
   });
 }
 
-// Returns the number of files at any depth in each directory.
+// Returns the length of the longest of the directories that has the path, or nothing.
+std::optional<size_t> closestOf(const std::vector<std::string>& directories,
+                                const std::string& path) {
+  std::optional<size_t> length;
+  for (const std::string& each : directories) {
+    if (docker::pathBelow(path, each)) length = std::max(length, {each.size()});
+  }
+  return length;
+}
+
+// Returns the files that would form one database with this one, the main file first. SQLite and
+// DuckDB apply a journal to whichever file has its name.
+std::vector<std::string> databaseFilesOf(const std::string& path) {
+  constexpr std::array<std::string_view, 4> suffixes{"-wal", "-shm", "-journal", ".wal"};
+  std::vector<std::string> files{path};
+  for (const std::string_view each : suffixes) {
+    const std::string main = path.substr(0, path.size() - std::min(path.size(), each.size()));
+    if (path.ends_with(each) && !main.empty() && !main.ends_with('/')) files.front() = main;
+  }
+  for (const std::string_view each : suffixes) files.push_back(files.front() + std::string(each));
+  return files;
+}
+
+// Returns the number of files at any depth in each directory. A .gitignore is in every checkout.
 std::map<std::string, size_t> fileCounts(const FileTree& tree) {
   std::map<std::string, size_t> counts;
   for (const auto& [path, entry] : tree) {
+    if (("/" + path).ends_with("/.gitignore")) continue;
     for (std::string above = path; entry.isFile() && !above.empty();)
       counts[above = docker::parentPath(above)]++;
   }
@@ -85,26 +111,52 @@ class VolumeMerge {
     return !last || !volume_.matches(path, *last);
   }
 
+  // Returns whether the application has changed a database that the path is a file of.
+  bool isOfLiveDatabase(const std::string& path) const {
+    const std::vector<std::string> files = databaseFilesOf(path);
+    const std::optional<TreeEntry> main = volume_.find(files.front());
+    return main && main->isFile() && std::ranges::any_of(files, [&](const std::string& each) {
+             const std::optional<TreeEntry> present = volume_.find(each);
+             return present && present->isFile() && present->size > 0 && !each.ends_with("-shm") &&
+                    hasData(each);
+           });
+  }
+
+  // Returns whether `chosen` is more specific than `other` about the path or its database.
+  static bool isChosen(const std::string& path, const std::vector<std::string>& chosen,
+                       const std::vector<std::string>& other) {
+    std::optional<size_t> chosenLength, otherLength;
+    for (const std::string& each : databaseFilesOf(path)) {
+      chosenLength = std::max(chosenLength, closestOf(chosen, each));
+      otherLength = std::max(otherLength, closestOf(other, each));
+    }
+    return chosenLength > otherLength;
+  }
   bool isKept(const std::string& path) const {
-    const auto isCompanionOf = [&](const std::string& each) {
-      const TreeEntry* kept = entryAt(wanted_, each);
-      return kept && kept->isFile() && path.starts_with(each + "-");
-    };
-    return !isBelowAny(path, job_.useLocal) &&
-           (isBelowAny(path, job_.keepLive) || std::ranges::any_of(job_.keepLive, isCompanionOf));
+    return isChosen(path, job_.keepLive, job_.useLocal);
+  }
+  bool usesLocal(const std::string& path) const {
+    return isChosen(path, job_.useLocal, job_.keepLive);
+  }
+
+  // Returns whether the merge removes a file or a directory that is no longer local.
+  bool isObsolete(const std::string& path, const TreeEntry& last) const {
+    return !wanted_.contains(path) && !isKept(path) && !isBelowAny(path, report_.emptied) &&
+           volume_.matches(path, last) && !isOfLiveDatabase(path);
   }
 
   // A deploy from another checkout lacks the data that an earlier one copied into the volume.
   void findEmptiedDirectories() {
     FileTree gone;
     for (const auto& [path, entry] : last_) {
-      if (!wanted_.contains(path) && !isKept(path) && !isBelowAny(path, job_.removes) &&
-          volume_.matches(path, entry))
-        gone.emplace(path, entry);
+      if (!isBelowAny(path, job_.removes) && isObsolete(path, entry)) gone.emplace(path, entry);
     }
     std::map<std::string, size_t> remaining = fileCounts(wanted_), removed = fileCounts(gone);
     for (const auto& [directory, count] : fileCounts(last_)) {
-      if (removed[directory] > 1 && 2 * remaining[directory] < count &&
+      // A directory that goes away with its one file is an ordinary edit.
+      const TreeEntry* local = entryAt(wanted_, directory);
+      const bool isEdit = count == 1 && !(local && local->isDirectory()) && !hasData(directory);
+      if (removed[directory] > 0 && 2 * remaining[directory] < count && !isEdit &&
           !isBelowAny(directory, report_.emptied))
         report_.emptied.push_back(directory);
     }
@@ -114,16 +166,20 @@ class VolumeMerge {
     const bool isNew = lastName_.empty() && volume_.list("").empty();
     isUnmergedData_ = !job_.writes && lastName_.empty() && hasData("");
     findEmptiedDirectories();
-    if (job_.writes) {
-      if (isNew) {
-        volume_.setOwner("", wanted_.at("").owner, wanted_.at("").group);
-        volume_.setMode("", wanted_.at("").mode);
-      }
-      for (auto each = last_.rbegin(); each != last_.rend(); ++each) {
-        if (!wanted_.contains(each->first) && !isKept(each->first) &&
-            !isBelowAny(each->first, report_.emptied))
-          removeIfUnchanged(each->first, each->second);
-      }
+    if (job_.writes && isNew) {
+      volume_.setOwner("", wanted_.at("").owner, wanted_.at("").group);
+      volume_.setMode("", wanted_.at("").mode);
+    }
+    for (auto each = last_.rbegin(); each != last_.rend(); ++each) {
+      if (!isObsolete(each->first, each->second)) continue;
+      if (!each->second.isDirectory()) report_.removed.push_back(each->first);
+      if (job_.writes && volume_.list(each->first).empty()) volume_.remove(each->first);
+    }
+    // Decided beforehand, because a file that the merge has written looks like the application's.
+    for (const auto& [path, entry] : wanted_) {
+      const TreeEntry* last = entryAt(last_, path);
+      if (entry.isFile() && !(last && last->hasSameContent(entry)) && isOfLiveDatabase(path))
+        liveDatabases_.insert(databaseFilesOf(path).front());
     }
     for (const auto& [path, entry] : wanted_) {
       if (!isBelowAny(path, report_.conflicts) && (isNew || !isKept(path))) mergeEntry(path, entry);
@@ -131,22 +187,34 @@ class VolumeMerge {
     if (job_.writes) volume_.setMergedTree(job_.tree);
   }
 
-  void removeIfUnchanged(const std::string& path, const TreeEntry& last) const {
-    if (volume_.matches(path, last) && volume_.list(path).empty()) volume_.remove(path);
-  }
-
   void mergeEntry(const std::string& path, const TreeEntry& wanted) {
     const TreeEntry* last = entryAt(last_, path);
     if (last && *last == wanted) return;
     if (volume_.matches(path, wanted)) return updateAttributes(path, wanted, last);
     if (last && last->hasSameContent(wanted)) return;
-    const std::string obstacle = obstacleTo(path, last);
-    if (obstacle.empty() || isBelowAny(obstacle, job_.useLocal)) {
-      if (!job_.writes) return;
-      createDirectories(docker::parentPath(path), false);
-      volume_.write(path, wanted, job_.objects);
-    } else {
-      report_.conflicts.push_back(obstacle);
+    const std::vector<std::string> database = databaseFilesOf(path);
+    const bool isLive = wanted.isFile() && liveDatabases_.contains(database.front());
+    const std::string obstacle = isLive ? database.front() : obstacleTo(path, last);
+    if (!obstacle.empty() && !usesLocal(obstacle)) {
+      if (!isBelowAny(obstacle, report_.conflicts)) report_.conflicts.push_back(obstacle);
+      return;
+    }
+    if (!job_.writes) return;
+    createDirectories(docker::parentPath(path), false);
+    if (isLive && wanted_.contains(database.front())) return replaceDatabase(database);
+    volume_.write(path, wanted, job_.objects);
+  }
+
+  // The journals go first, so that an interrupted merge leaves none beside another main file.
+  void replaceDatabase(const std::vector<std::string>& files) const {
+    for (const std::string& each : files) {
+      const std::optional<TreeEntry> present = volume_.find(each);
+      if (each != files.front() && present && present->isFile()) volume_.remove(each);
+    }
+    for (const std::string& each : files) {
+      const TreeEntry* wanted = entryAt(wanted_, each);
+      if (wanted && (wanted->isFile() || each == files.front()))
+        volume_.write(each, *wanted, job_.objects);
     }
   }
 
@@ -215,6 +283,7 @@ class VolumeMerge {
   const std::string lastName_;
   const FileTree last_;
   FileTree wanted_;
+  std::set<std::string> liveDatabases_;  // their main files, if a local file of them has changed
   // Earlier releases left out large directories, whose files may be those of a local test run.
   // Only a plan asks about them, because an interrupted first merge looks the same.
   bool isUnmergedData_ = false;

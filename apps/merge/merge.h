@@ -22,8 +22,8 @@ struct MergeJob {
   uint32_t user = 0, group = 0;
   // Another task may still use the volume, so nothing is written if its files would change.
   bool isEarly = false;
-  // Nothing at or below these is written or removed, and neither is a file whose name only adds a
-  // suffix with a hyphen, such as SQLite's app.db-wal. `useLocal` takes precedence.
+  // Nothing at or below these is written or removed, unless `useLocal` has a longer path for it. A
+  // database and its journals, such as SQLite's app.db-wal, count as one file.
   std::vector<std::string> keepLive = {};
   std::vector<std::string> removes = {};  // directories that may lose most of their files
 };
@@ -35,7 +35,8 @@ struct MergeReport {
   std::vector<std::string> emptied;
   // The probes that have a file which the application has created or changed.
   std::vector<std::string> withData;
-  bool isDeferred = false;  // the job was early, and has to be repeated
+  std::vector<std::string> removed = {};  // files that are no longer local
+  bool isDeferred = false;                // the job was early, and has to be repeated
 };
 
 MergeReport runMerge(const MergeJob& job);

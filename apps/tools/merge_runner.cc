@@ -71,6 +71,7 @@ MergeReport readMergeReport(const std::string& path, const std::string& volume) 
     if (line.starts_with("error ")) error = value;
     std::vector<std::string>& paths = line.starts_with("data ")      ? report.withData
                                       : line.starts_with("emptied ") ? report.emptied
+                                      : line.starts_with("removed ") ? report.removed
                                                                      : report.conflicts;
     if (value.starts_with('/') && paths.size() < maxReportedPaths) paths.push_back(value.substr(1));
   }

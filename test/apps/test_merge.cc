@@ -89,7 +89,9 @@ Test(merge, follows_the_rules_of_a_package_manager) {
       {"old", "new", "new", "new", false},     {nullptr, "own", "new", "own", true},
       {nullptr, "", "new", "", true},          {"old", "own", "new", "own", true},
       {"old", nullptr, "new", nullptr, true}};
-  const auto with = [](const char* text) { return text ? Texts{{"d/f", text}} : Texts(); };
+  const auto with = [](const char* text) {
+    return text ? Texts{{"d/f", text}, {"other", "1"}} : Texts{{"other", "1"}};
+  };
   for (const Case& each : cases) {
     for (const bool usesLocal : {false, true}) {
       const MergeStage stage;
@@ -111,7 +113,7 @@ Test(merge, a_file_and_a_directory_replace_each_other_unless_the_application_has
   stage.merge({{"a", "1"}, {"b/x", "1"}, {"c/x", "1"}});
   stage.write("c/own", "data");
   cr_expect(stage.merge({{"a/x", "2"}, {"b", "2"}, {"c", "2"}}) == Paths{"c"});
-  cr_expect(stage.read() == (Texts{{"a/x", "2"}, {"b", "2"}, {"c/own", "data"}}));
+  cr_expect(stage.read() == (Texts{{"a/x", "2"}, {"b", "2"}, {"c/own", "data"}, {"c/x", "1"}}));
 }
 
 Test(merge, an_early_job_changes_no_file_that_a_running_task_may_read) {
@@ -175,4 +177,62 @@ Test(merge, nothing_is_added_to_what_is_kept_live) {
     apps::runMerge(job);
     cr_expect(stage.read() == (Texts{{"conf", "2"}, {"db/app.db", "live"}}), "%s", kept);
   }
+}
+
+Test(merge, a_database_and_its_journals_are_one_file) {
+  const Texts first{{"app.db", "first"}};
+  for (const char* changed : {"app.db", "app.db-wal"}) {
+    for (const Texts& local :
+         {Texts{{"app.db", "test"}}, {{"app.db", "first"}, {"app.db-wal", "test"}}}) {
+      for (const bool usesLocal : {false, true}) {
+        const MergeStage stage;
+        stage.merge(first);
+        stage.write(changed, "live");
+        const Texts live = stage.read();
+        const Paths conflicts = stage.merge(local, usesLocal ? Paths{"app.db"} : Paths());
+        cr_expect(conflicts == (usesLocal ? Paths() : Paths{"app.db"}), "%s", changed);
+        cr_expect(stage.read() == (usesLocal ? local : live), "%s", changed);
+      }
+    }
+  }
+}
+
+Test(merge, a_database_that_the_application_has_not_changed_is_updated_with_its_journal) {
+  const MergeStage stage;
+  stage.merge({{"app.db", "1"}});
+  stage.write("app.db-shm", "index");
+  cr_expect(stage.merge({{"app.db", "2"}, {"app.db-wal", "2"}}).empty());
+  cr_expect(stage.read().at("app.db-wal") == "2");
+}
+
+Test(merge, a_checkout_without_the_only_file_does_not_remove_it) {
+  const MergeStage stage;
+  stage.merge({{".gitignore", "*"}, {"app.db", "1"}});
+  cr_expect(apps::runMerge(stage.jobFor({{".gitignore", "*"}})).emptied == Paths{""});
+  cr_expect(stage.read().contains("app.db"));
+}
+
+Test(merge, the_longer_path_decides_between_both_options) {
+  const MergeStage stage;
+  stage.merge({{"d/a", "1"}, {"d/b", "1"}, {"old", "1"}});
+  for (const char* each : {"d/a", "d/b"}) stage.write(each, "live");
+  apps::MergeJob job = stage.jobFor({{"d/a", "2"}, {"d/b", "2"}});
+  job.useLocal = {"d"};
+  job.keepLive = {"d/b"};
+  cr_expect(apps::runMerge(job).removed == Paths{"old"});
+  cr_expect(stage.read() == (Texts{{"d/a", "2"}, {"d/b", "live"}}));
+}
+
+Test(merge, the_files_of_a_third_user_keep_their_owner) {
+  if (::geteuid() != 0) cr_skip_test("only root can give files away");
+  const MergeStage stage;
+  apps::MergeJob job = stage.jobFor({{"index", "1"}, {"pg/version", "1"}});
+  apps::runMerge(job);
+  const apps::VolumeDirectory volume(stage.volume);
+  for (const char* each : {"pg", "pg/version"}) volume.setOwner(each, 999, 999);
+  job.writable = {""};
+  job.user = 1000;
+  apps::runMerge(job);
+  for (const auto& [path, owner] : {std::pair("index", 1000U), {"pg", 999U}, {"pg/version", 999U}})
+    cr_expect(volume.find(path).value_or(docker::TreeEntry()).owner == owner, "%s", path);
 }

@@ -4,6 +4,7 @@ import hashlib
 import json
 import os
 import random
+import shutil
 from types import SimpleNamespace
 
 import pytest
@@ -115,7 +116,7 @@ def test_local_files_are_merged_into_data(cluster, tmp_path):
     write(tmp_path, {"data/updated": "2", "data/added": "2", "data/both": "2", "data/app.db": "test",
                      "data/app.db-wal": "test",
                      "data/outside/passwd": "x"})
-    (tmp_path / "data/old/removed").unlink()
+    shutil.rmtree(tmp_path / "data/old")
     before = files()
     message = refused(two, "app", "--force", cwd=tmp_path)
     assert "--keep-live ./data/app.db" in message and "--use-local ./data/both" in message
