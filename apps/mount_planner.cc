@@ -132,7 +132,8 @@ void chooseForEmptied(const DeployRequest& request, const std::string& volume,
   // Files that one commit has and the next one lacks were removed on purpose.
   const bool followsGit =
       draft.commit && !draft.stack.revisions.empty() && !draft.stack.current().commit.empty();
-  if (keeps > uses) {
+  // The files of a later revision may be the application's data by now.
+  if (keeps > uses || (draft.revision.rollbackTo && !uses)) {
     draft.plan.warnings.push_back("volume " + volume + " keeps the files that " + name + " lacks");
   } else if (uses > keeps || followsGit) {
     draft.revision.removes.push_back(docker::childPath(volume, path));

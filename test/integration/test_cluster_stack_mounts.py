@@ -143,6 +143,13 @@ def test_a_checkout_without_the_data_removes_nothing_by_itself(one, tmp_path):
         assert deploy(one, "app", cwd=fresh)[0] == "No changes.\n"
 
 
+def test_a_rollback_keeps_a_directory_that_a_later_revision_added(one, tmp_path):
+    deploy(one, "app", cwd=write(tmp_path, {**project(app=sleeper("./www:/www")), "www/index": "1"}))
+    deploy(one, "app", cwd=write(tmp_path, {"www/index": "2", "www/blog/a": "a", "www/blog/b": "b"}))
+    assert "keeps the files" in plugin.run(one, "stack", "rollback", "app", timeout=180)[1]
+    assert run_in(one, "app_app", "cat /www/index /www/blog/*") == "1ab"
+
+
 def test_an_empty_or_misspelled_directory_replaces_no_files(one, tmp_path):
     write(tmp_path, {**project(app=sleeper("./www:/www:ro", "./conf:/conf")), "www/page": "1", "conf/app.ini": "1"})
     deploy(one, "app", cwd=tmp_path)
