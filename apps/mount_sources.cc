@@ -30,15 +30,6 @@ size_t countFiles(const docker::FileTree& tree) {
       std::ranges::count_if(tree, [](const auto& each) { return each.second.isFile(); }));
 }
 
-// Returns whether the tree has a file other than those that keep an empty directory in Git.
-bool hasOwnFiles(const docker::FileTree& tree) {
-  return std::ranges::any_of(tree, [](const auto& each) {
-    const std::string path = "/" + each.first;
-    return !each.second.isDirectory() && !path.ends_with("/.gitkeep") &&
-           !path.ends_with("/.gitignore");
-  });
-}
-
 }  // namespace
 
 base::Task<docker::FileTree> MountSources::listing(std::string stack, std::string hash,
@@ -98,6 +89,32 @@ base::Task<docker::FileTree> MountSources::localFiles(Reading& reading, std::str
   co_return tree;
 }
 
+// The data of a path stays in the volume of the directory above it, also when that directory is no
+// longer mounted, or would now be content.
+base::Task<> MountSources::keepOuterVolumes(Reading& reading, MountedPaths& paths) {
+  const StoredMounts& earlier = reading.earlier.mounts;
+  for (const auto& [name, volume] : earlier.volumes) {
+    const std::string position = paths.positionOf(name);
+    std::vector<std::string> parts;
+    bool hasData = false;
+    for (const auto& [innerPosition, inner] : paths.byPosition) {
+      const std::string below = docker::pathBelow(innerPosition, position).value_or("");
+      if (below.empty()) continue;
+      parts.push_back(below);
+      hasData |= inner.isWritten && (inner.isLabeled || !inner.isFile()) &&
+                 earlier.listings.contains(inner.name) && !earlier.volumes.contains(inner.name);
+    }
+    if (!hasData) continue;
+    if (!paths.byPosition.contains(position)) {
+      MountedPath outer{name, volume};
+      outer.files = co_await earlierFiles(reading, name);
+      for (const std::string& each : parts) docker::removeEntries(outer.files, each);
+      paths.byPosition[position] = std::move(outer);
+    }
+    paths.byPosition.at(position).keepsVolume = true;
+  }
+}
+
 base::Task<MountedPaths> MountSources::read(const DeployRequest& request,
                                             const docker::ComposeProject& project,
                                             const Json& model, Draft& draft) {
@@ -137,6 +154,10 @@ base::Task<MountedPaths> MountSources::read(const DeployRequest& request,
       const docker::FileTree before = co_await earlierFiles(reading, path.name);
       path.hasVanished = hasOwnFiles(before);
     }
+  }
+  co_await keepOuterVolumes(reading, paths);
+  for (const auto& each : paths.byPosition) {
+    const MountedPath& path = each.second;
     const std::string text = docker::encodeTree(path.files);
     if (text.size() > docker::maxObjectBytes)
       throw base::ApiError(413, "the names of the files in " + path.name +

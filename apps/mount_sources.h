@@ -33,6 +33,7 @@ class MountSources {
   };
   base::Task<docker::FileTree> listing(std::string stack, std::string hash, std::string name);
   base::Task<docker::FileTree> earlierFiles(Reading& reading, std::string name);
+  base::Task<> keepOuterVolumes(Reading& reading, MountedPaths& paths);
   base::Task<docker::FileTree> localFiles(Reading& reading, std::string name);
 
   base::Loop& loop_;

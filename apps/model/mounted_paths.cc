@@ -114,7 +114,8 @@ void layOut(MountedPaths& paths, const std::set<std::string>& separate,
     const std::string above = positionAbove(paths, position);
     const MountedPath* outer = dataDirectoryAbove(paths, position);
     const bool needsVolume =
-        path.isFile() ? path.isLabeled : path.isWritten || path.files.empty() || outer;
+        path.isFile() ? path.isLabeled
+                      : path.isWritten || path.keepsVolume || path.files.empty() || outer;
     if (outer && hasSubpaths(outer->volume) &&
         !(needsVolume && separate.contains(path.ownVolume))) {
       path.form = PathForm::subpath;
@@ -128,12 +129,29 @@ void layOut(MountedPaths& paths, const std::set<std::string>& separate,
   }
 }
 
+bool hasOwnFiles(const docker::FileTree& tree) {
+  return std::ranges::any_of(tree, [](const auto& each) {
+    const std::string path = "/" + each.first;
+    return !each.second.isDirectory() && !path.ends_with("/.gitkeep") &&
+           !path.ends_with("/.gitignore");
+  });
+}
+
 FileTree volumeTreeOf(const MountedPaths& paths, const std::string& position) {
   const MountedPath& path = paths.byPosition.at(position);
   const TreeEntry emptyFile{.kind = TreeEntry::Kind::file, .mode = 0644};
   FileTree tree = path.isFile() || path.files.empty() ? FileTree{{"", {}}} : path.files;
   if (path.isFile()) tree[path.subpath] = path.files.empty() ? emptyFile : path.files.at("");
-  // It only keeps the directory in Git, and databases refuse a directory that is not empty.
+  // The directory's own listing lacks a part that was excluded, or that it no longer contains.
+  for (const auto& [innerPosition, inner] : paths.byPosition) {
+    const std::string below = docker::pathBelow(innerPosition, position).value_or("");
+    if (inner.form != PathForm::subpath || inner.volume != path.volume || tree.contains(below))
+      continue;
+    for (const auto& [name, entry] : inner.files)
+      docker::addEntry(tree, docker::childPath(below, name), entry);
+  }
+  // They only keep the directory in Git, and databases refuse a directory that is not empty.
+  if (!hasOwnFiles(tree) && !path.isFile()) tree.erase(".gitignore");
   std::erase_if(tree, [](const auto& each) {
     return !each.second.isDirectory() && ("/" + each.first).ends_with("/.gitkeep");
   });

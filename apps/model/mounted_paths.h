@@ -34,6 +34,7 @@ struct MountedPath {
 
   docker::FileTree files = {};  // the local ones
   bool hasVanished = false;     // the current revision has files for it, and now there are none
+  bool keepsVolume = false;     // a written path below it has its data in this path's volume
 
   // ---- set by layOut()
   Form form = Form::content;
@@ -66,6 +67,9 @@ const MountedPath* dataDirectoryAbove(const MountedPaths& paths, const std::stri
 // and gets one if the directory's volume cannot be mounted in parts.
 void layOut(MountedPaths& paths, const std::set<std::string>& separate,
             const std::function<bool(const std::string& volume)>& hasSubpaths);
+
+// Returns whether the tree has a file other than those that keep an empty directory in Git.
+bool hasOwnFiles(const docker::FileTree& tree);
 
 // Returns the files that are merged into the volume of a path with the form `volume`.
 docker::FileTree volumeTreeOf(const MountedPaths& paths, const std::string& position);

@@ -239,6 +239,16 @@ def test_a_part_of_a_volume_with_data_is_mounted_later(one, recent, tmp_path):
     assert run_in(one, "app_reader", "cat /uploads/new /app.db").split() == ["photo", "row"]
 
 
+def test_a_part_keeps_its_data_without_the_mount_above_it(one, recent, tmp_path):
+    database = sleeper("./data/db:/db", on=recent)
+    deploy(one, "app", cwd=write(tmp_path, project(db=database, save=sleeper("./data:/source:ro"))))
+    run_in(one, "app_db", "echo live >/db/table")
+    deploy(one, "app", cwd=write(tmp_path, {"data/README": "text"}))
+    deploy(one, "app", cwd=write(tmp_path, project(db=database)))
+    deploy(one, "app", cwd=write(tmp_path, {"data/db/seed": "local"}))
+    assert run_in(one, "app_db", "cat /db/table /db/seed").split() == ["live", "local"]
+
+
 def test_a_label_makes_a_single_file_data(one, recent, tmp_path):
     app = sleeper("./state.json:/state.json", on=recent, user="1000")
     _, warnings = deploy(one, "app", cwd=write(tmp_path, {**project(app=app), "state.json": "local\n"}))
