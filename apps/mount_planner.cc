@@ -45,6 +45,21 @@ bool replacesContent(const MountedPath& path, const StackSpecs& live, const Stor
   });
 }
 
+// Returns whether a service that runs would get an empty directory for a path that is probably a
+// misspelled or missing file. Its new task would fail to start after the old one has stopped.
+bool isMissingFile(const MountedPath& path, const MountedPaths& paths, const StackSpecs& live) {
+  const std::string name = path.name.substr(path.name.rfind('/') + 1);
+  const bool hasExtension = name.find('.', 1) != std::string::npos && !name.ends_with(".d");
+  const bool isWritten = std::ranges::any_of(paths.byPosition, [&path](const auto& each) {
+    return each.second.volume == path.volume && each.second.isWritten;
+  });
+  if (!path.files.empty() || path.isLabeled || (isWritten && !hasExtension)) return false;
+  return std::ranges::any_of(path.targets, [&](const auto& each) {
+    return live.services.contains(each.first) &&
+           live.services.at(each.first).find('"' + path.volume + '"') == std::string::npos;
+  });
+}
+
 // Earlier releases mounted each file as a config that everybody could read, and made scripts
 // executable. Returns the local files that would lose one of these permissions.
 Names narrowedFiles(const MountedPath& path, const StackSpecs& live) {
@@ -232,7 +247,10 @@ base::Task<> MountPlanner::map(const DeployRequest& request, const docker::Compo
           name +
           " gets its local mode, with which not every user can read or run it as before; "
           "change the mode with chmod, or give --force");
-    if (path.form == MountedPath::Form::content && path.hasVanished)
+    const bool losesFiles =
+        path.hasVanished || (!hasOwnFiles(path.files) && !earlier.listings.contains(path.name) &&
+                             replacesContent(path, live, earlier));
+    if (!path.files.empty() && losesFiles)
       draft.plan.needsForce.push_back(
           path.name + " is empty, and would replace files of revision " +
           std::to_string(draft.stack.version()) +
@@ -243,11 +261,16 @@ base::Task<> MountPlanner::map(const DeployRequest& request, const docker::Compo
                                     " needs a node with Docker Engine 26 or later; mount the "
                                     "file's directory instead");
     draft.content.mounts.volumes[path.name] = docker::childPath(path.volume, path.subpath);
-    if (path.hasVanished || (path.files.empty() && replacesContent(path, live, earlier)))
+    if (path.files.empty() && (losesFiles || replacesContent(path, live, earlier))) {
       draft.plan.needsForce.push_back(
           path.name + " does not exist or was not sent, and would replace files of revision " +
           std::to_string(draft.stack.version()) +
           "; deploy with its files, or give --force to mount an empty directory");
+    } else if (isMissingFile(path, paths, live)) {
+      draft.plan.needsForce.push_back(
+          path.name +
+          " does not exist; correct the path, or give --force to mount an empty directory");
+    }
   }
   MappedProject mapped = mapProject(request.stack, model.json(), project, paths);
   for (const auto& each : mapped.trees) {
