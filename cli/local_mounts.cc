@@ -157,7 +157,9 @@ bool writeLocalMounts(Context& context, const std::string& stack, const std::str
     } catch (const std::runtime_error& error) {
       // Only the server knows whether the service is in an enabled profile.
       errors[name] = printable(error.what()) +
-                     "; put these files in an image, or leave them out with --exclude PATH";
+                     "; to keep using data where it is, mount its absolute path and constrain the "
+                     "service to that node; put other files in an image, or leave them out with "
+                     "--exclude PATH";
     }
   }
   do {
