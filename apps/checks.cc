@@ -1,5 +1,6 @@
 #include "apps/checks.h"
 
+#include "apps/anonymous_volumes.h"
 #include "apps/compose_overlap.h"
 #include "apps/model/json_edit.h"
 #include "apps/model/loopback.h"
@@ -213,6 +214,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
                                 " does not change; give the network a new name");
     }
   }
+  co_await warnOfAnonymousVolumes(site_, stacks_, wanted, plan);
   for (const services::ServiceSpec& each : changed) {
     const std::vector<std::string> warnings = co_await services::volumeOptionWarnings(
         each, site_.context.locator, site_.context.nodeClient);

@@ -249,6 +249,15 @@ def test_a_service_is_not_removed_for_a_successor_that_cannot_start(cluster, tmp
     await_page(one, "2")
 
 
+def test_the_plan_names_an_anonymous_volume_that_the_next_task_lacks(cluster, tmp_path):
+    one = cluster[0]
+    write(tmp_path, {"compose.yaml": f"services: {{db: {{{SLEEPER}, environment: [VERSION], volumes: [/data]}}}}"})
+    assert "each task gets an empty volume at /data" in deploy(one, "loose", cwd=tmp_path)[1]
+    run_in(one, "loose_db", "echo row >/data/table")
+    volume = deploy(one, "loose", cwd=tmp_path, env={"VERSION": "2"})[1].split("anonymous volume ")[1][:64]
+    assert one.docker("run", "--rm", f"--volume={volume}:/data", "busybox", "cat", "/data/table") == "row"
+
+
 def test_a_stack_does_not_start_beside_the_compose_project_with_its_volume(cluster, tmp_path):
     one = cluster[0]
     file = f"services: {{db: {{{SLEEPER}, volumes: ['data:/data']}}}}\nvolumes: {{data: {{}}}}"

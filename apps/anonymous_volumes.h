@@ -1,0 +1,15 @@
+#pragma once
+
+// Compose passes a container's anonymous volumes to its successor. A service's tasks get new ones.
+
+#include "apps/stacks.h"
+
+namespace apps {
+
+// Adds a warning for each anonymous volume that a new service declares, and for each one of a
+// running task that the plan replaces, which includes those of the image. The arguments must
+// outlive the task.
+base::Task<> warnOfAnonymousVolumes(Site site, const Stacks& stacks, const StackSpecs& wanted,
+                                    Plan& plan);
+
+}  // namespace apps
