@@ -1,5 +1,7 @@
 """The state of a route is what a client would get, also while no client sends requests."""
 
+import subprocess
+
 import pytest
 
 from harness.cluster import clustered
@@ -57,6 +59,30 @@ def test_failed_health_checks_and_invalid_labels_are_shown(cluster):
     await_route(one, "shop", "unavailable", "health check /missing: status 404")
     assert ask(one, "shop.example")[0] == 503
     await_route(one, "typo", "invalid", "did you mean io.drover.lb.typo.sticky")
+
+
+def test_a_port_that_an_outgoing_connection_holds_affects_only_its_route(cluster):
+    one, two, _ = cluster
+    serve(one, two, "shop", shop())
+    await_route(one, "shop", "active")
+    script = ("import socket; held = socket.create_connection(('127.0.0.1', 80), source_address=('', 50051)); "
+              "print('connected', flush=True); input()")
+    command = [*one.host.inside("net"), "python3", "-c", script]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as client:
+        assert client.stdout.readline() == b"connected\n"
+        serve(one, two, "grpc", {LB + "grpc.host": "grpc.example", LB + "grpc.entry": "50051"})
+        await_route(one, "grpc", "unavailable", "port 50051")
+        assert ask(one, "shop.example")[0] == 200
+        await_route(two, "grpc", "active")
+
+
+def test_each_prefix_of_a_chain_is_stripped(cluster):
+    one, two, _ = cluster
+    page = serve(one, two, "shop", shop(**{"routers.shop.middlewares": "first,second",
+                                           "middlewares.first.stripprefix.prefixes": "/a",
+                                           "middlewares.second.stripprefix.prefixes": "/b"}))
+    await_route(one, "shop", "active")
+    assert ask(one, "shop.example", "/a/b/") == (200, page)
 
 
 def test_a_route_is_unavailable_while_its_host_is_lost(cluster):

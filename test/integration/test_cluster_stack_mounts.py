@@ -131,6 +131,16 @@ def test_local_files_are_merged_into_data(cluster, tmp_path):
     assert deploy(one, "app", cwd=tmp_path)[0] == "No changes.\n"
 
 
+def test_a_restored_snapshot_undoes_use_local(one, tmp_path):
+    deploy(one, "app", cwd=write(tmp_path, {**project(app=sleeper("./data:/data")), "data/app.db": "first"}))
+    run_in(one, "app_app", "echo live >/data/app.db")
+    plugin.run(one, "volume", "snapshot", "--name=before", "app_dir-data", timeout=240)
+    deploy(one, "app", "--use-local", "data/app.db", cwd=write(tmp_path, {"data/app.db": "test"}))
+    assert run_in(one, "app_app", "cat /data/app.db") == "test"
+    plugin.run(one, "volume", "restore", "--force", "app_dir-data@before", timeout=240)
+    assert run_in(one, "app_app", "cat /data/app.db") == "live"
+
+
 def test_a_checkout_without_the_data_removes_nothing_by_itself(one, tmp_path):
     files = project(app=sleeper("./data:/data"))
     first = write(tmp_path / "first", {**files, "data/uploads/a": "1", "data/uploads/b": "1"})

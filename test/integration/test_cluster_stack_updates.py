@@ -275,3 +275,16 @@ def test_a_stack_does_not_start_beside_the_compose_project_with_its_volume(clust
     client.docker("compose", "-p", "twin", "down", cwd=tmp_path)
     deploy(one, "twin", cwd=tmp_path)
     assert run_in(one, "twin_db", "cat /data/table") == "row"
+
+
+def test_a_stack_is_not_ready_while_its_engine_is_down(cluster, tmp_path):
+    one, _, home = cluster
+    file = SITE.replace("deploy: {", f"deploy: {{placement: {{constraints: [node.id=={home.id()}]}}, ")
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": file}))
+    home.host.stop()
+    try:
+        wait_until(lambda: one.docker("service", "ls", "--format={{.Replicas}}") == "0/1", 30)
+        assert "site_web is not ready" in deploy(one, "site", cwd=tmp_path, status=1)[1]
+    finally:
+        home.host.up()
+    await_page(one, "1")

@@ -71,6 +71,15 @@ Test(certificates, what_cannot_be_used_is_refused) {
       "the private key does not match the first certificate");
 }
 
+// HAProxy would reject its whole configuration for such a certificate.
+Test(certificates, a_weak_key_is_refused) {
+  const base::CommandResult weak =
+      base::runCommand({"openssl", "req", "-x509", "-newkey", "rsa:512", "-nodes", "-subj", "/CN=x",
+                        "-addext", "subjectAltName=DNS:a", "-keyout", "-", "-out", "-"});
+  cr_expect(faultOf(weak.out).find("too weak") != std::string::npos, "%s",
+            faultOf(weak.out).c_str());
+}
+
 Test(acme, an_account_has_a_thumbprint) {
   std::string key = makeAccountKey(), thumbprint = thumbprintOf(key);
   cr_expect_eq(thumbprint.size(), 43, "%s", thumbprint.c_str());

@@ -81,6 +81,20 @@ Test(preparation, after_a_rejected_update_the_previous_version_is_restarted) {
   cr_expect(world.service.status.state == UpdateStatus::State::paused);
 }
 
+Test(preparation, a_worker_that_fails_during_a_paused_update_is_restarted_as_it_was) {
+  ServiceWorld world = runningWorld(oneReplica);
+  Task& old = world.tasks.begin()->second;
+  const std::string revision = old.revision;
+  world.write(specJson(oneReplica, "missing"));
+  world.service.asked.restart.condition = RestartPolicy::Condition::onFailure;
+  world.service.asked.isStep = true;
+  world.run(seconds(5));
+  world.enter(old, State::failed);
+  world.run(seconds(10));
+  cr_assert_eq(world.count(State::running), 1);
+  cr_expect(world.tasks.rbegin()->second.revision == revision);
+}
+
 Test(preparation, a_version_that_has_started_is_not_replaced_with_the_previous_one) {
   ServiceWorld world = runningWorld(oneReplica);
   world.write(specJson(oneReplica, "bad"));
