@@ -298,7 +298,8 @@ std::string Scheduler::bindHome(const labels::Policy& policy, const std::string&
   if (removed) home = removed->node;
   if (replaced && !replaced->binds.empty()) {
     home = replaced->node;
-    if (!policy.isTask && keepsItsContainers(*world_.node(home))) return home;
+    // If that node takes no container, the request fails and the old container continues to run.
+    if (!policy.isTask) return home;
   }
   const NodeInfo* node = home.empty() ? nullptr : world_.node(home);
   bool takes =

@@ -111,8 +111,8 @@ networks: {{back: {{enable_ipv6: true}}}}
     assert "is paused" in project(one.api, text, "3").compose("up", "--detach", "bound").stderr
     assert places() == before
     one.docker("node", "update", "--availability", "drain", two.name)
-    moved = project(one.api, text, "3").compose("up", "--detach", "bound")
-    assert moved.returncode == 0 and "the files of its bind mounts stay there" in moved.stderr, moved.stderr
+    assert "is drained" in project(one.api, text, "3").compose("up", "--detach", "bound").stderr
+    assert places() == before
 
 
 @pytest.mark.parametrize("program", ["docker-compose", "docker compose"])
