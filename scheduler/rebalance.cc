@@ -1,5 +1,7 @@
 #include "scheduler/rebalance.h"
 
+#include "docker/joined_ports.h"
+#include "docker/protection.h"
 #include "scheduler/amounts.h"
 #include "scheduler/decision.h"
 #include "scheduler/homes.h"
@@ -69,6 +71,14 @@ std::string whyNotRebalanced(const labels::Policy& policy, const Container& cont
   if (!policy.binds.empty()) return "it has a bind mount on that node";
   if (!policy.containers.empty() || !policy.sidekicks.empty())
     return "it must run with another container";
+  if (container.labels.contains(docker::lockLabel) &&
+      container.labels.at(docker::lockLabel) == "true")
+    return "it is locked";
+  if (std::ranges::any_of(policy.ports, [](const labels::PortRequest& each) {
+        return !each.ip.empty() && each.ip != "0.0.0.0" && each.ip != "::" &&
+               !isLoopbackAddress(each.ip) && !docker::joinedPortOf(each.ip);
+      }))
+    return "it publishes a port on an address of that node";
   if (!policy.node.empty()) return "its label io.drover.node names that node";
   if (!localNetworkOn(*world.node(container.node), policy, world).empty())
     return "it is on a single-host network";
