@@ -126,6 +126,8 @@ std::string mailConfig(const Hook& hook, const Event& event, std::string_view te
   std::string config = curlOption("url", hook.url.substr(isPlain ? plainPrefix.size() : 0));
   if (!isPlain) config += "ssl-reqd\n";
   config += curlOption("mail-from", hook.from);
+  // One address that no longer exists must not stop the mail to the others. A test reports it.
+  if (event.name != "test") config += "mail-rcpt-allowfails\n";
   std::string recipients;
   for (const std::string& each : hook.recipients) {
     config += curlOption("mail-rcpt", each);

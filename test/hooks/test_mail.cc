@@ -29,6 +29,12 @@ Test(mail, encryption_is_required_unless_the_url_says_plain) {
   cr_expect(hasOption(plain, R"(url = "smtp://host")") && !hasOption(plain, "ssl-reqd"));
 }
 
+Test(mail, only_a_test_fails_for_one_rejected_recipient) {
+  const hooks::Hook hook = hooks::parseHook("url=smtp://host,from=a@b,to=c@d,to=e@f").value();
+  cr_expect(hasOption(mailConfig(hook, {"node-down", "text", "node"}, ""), "mail-rcpt-allowfails"));
+  cr_expect(!hasOption(mailConfigOf("smtp://host", ""), "mail-rcpt-allowfails"));
+}
+
 Test(mail, the_subject_is_one_header_whatever_the_text_holds) {
   const std::pair<std::string, std::string> rows[] = {
       {"a\r\nBcc: x@y\n\"\\", R"([drover] a  Bcc: x@y \"\\)"},
