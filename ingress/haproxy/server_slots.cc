@@ -6,7 +6,20 @@
 namespace ingress {
 namespace {
 
+// HAProxy reuses a slot's connections even after its address has changed, so a new server takes the
+// slot that has been free for longest. Slots are taken in turn, and those still in use come last.
+std::vector<size_t> inOrderOfReuse(const Slots& slots) {
+  size_t next = slots.size();
+  while (next > 0 && slots[next - 1].container.empty()) next--;
+  std::vector<size_t> order(slots.size());
+  for (size_t& each : order) each = next++ % slots.size();
+  std::stable_partition(order.begin(), order.end(),
+                        [&](size_t each) { return slots[each].container.empty(); });
+  return order;
+}
+
 Slots placeServers(const std::vector<Server>& servers, Slots slots) {
+  const std::vector<size_t> order = inOrderOfReuse(slots);
   std::map<std::string_view, const Server*> coming;
   for (const Server& each : servers) coming[each.container] = &each;
   for (Server& slot : slots) {
@@ -16,10 +29,10 @@ Slots placeServers(const std::vector<Server>& servers, Slots slots) {
       slot = found == coming.end() ? Server() : *found->second;
     if (found != coming.end()) coming.erase(found);
   }
-  auto slot = slots.begin();
+  auto place = order.begin();
   for (const auto& [id, server] : coming) {
-    while (!slot->container.empty()) ++slot;
-    *slot = *server;
+    while (!slots[*place].container.empty()) ++place;
+    slots[*place] = *server;
   }
   return slots;
 }

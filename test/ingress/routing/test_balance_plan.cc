@@ -158,12 +158,13 @@ Test(balance_plan, servers_keep_their_places) {
   all["a"] = served(router("web", "Host(`x`)"), 3);
   AllSlots now = placeServers(planOf(all).routes, layout, before).value();
   const Slots& slots = now.at(backend);
-  cr_expect(slots.size() == 4 && slots[0].container == "a" && slots[1].container == "c");
+  cr_expect(slots.size() == 4 && slots[0].container.empty() && slots[1].container == "c" &&
+            slots[2].container == "a");
   std::vector<std::string> commands = slotCommands(&before, now);
-  std::string set = "set server " + backend + "/s1 ";
-  cr_expect(commands ==
-            (std::vector<std::string>{set + "state maint", set + "addr 169.254.200.2 port 61003",
-                                      set + "state ready"}));
+  std::string set = "set server " + backend + "/";
+  cr_expect(commands == (std::vector<std::string>{set + "s1 state maint",
+                                                  set + "s3 addr 169.254.200.2 port 61003",
+                                                  set + "s3 weight 1", set + "s3 state ready"}));
   cr_expect(slotCommands(&now, now).empty());
   // Of what was there nothing is known: all is said.
   cr_expect_eq(slotCommands(nullptr, {{backend, slots}}).size(), 8);
