@@ -206,6 +206,8 @@ std::vector<ServiceProgress> Stacks::progress(
     seen.hasDeadline = revision && revision->state == Revision::State::converging;
     seen.isChanged = revision && revision->isUnderWay() &&
                      std::ranges::count(revision->changed, service->asked.name) > 0;
+    const Revision* before = revision ? find(name)->find(revision->number - 1) : nullptr;
+    seen.followsFailure = before && before->state != Revision::State::deployed;
     progress.push_back(progressOf(*service, seen));
     // Until it is applied, the tasks are those of the earlier revision. A job may be running
     // already.

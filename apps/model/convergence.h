@@ -35,6 +35,7 @@ struct Observation {
   bool hasDeadline = false;              // the revision is under way
   std::set<std::string> lostNodes = {};  // by ID
   std::string routeProblem = {};         // why a route does not reach the service's tasks
+  bool followsFailure = false;           // the revision before this one was not deployed
 };
 
 ServiceProgress progressOf(const services::Service& service,

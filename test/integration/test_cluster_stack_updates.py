@@ -93,12 +93,13 @@ def test_a_route_to_the_wrong_port_fails_the_deploy(cluster, tmp_path):
     wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["1"], 30)
 
 
-def test_a_traefik_route_to_the_wrong_port_fails_the_deploy(cluster, tmp_path):
+def test_a_traefik_route_to_the_wrong_port_fails_each_deploy(cluster, tmp_path):
     labels = {"traefik.enable": "true", "traefik.http.routers.site.rule": "Host(`site.example`)",
               "traefik.http.services.site.loadbalancer.server.port": "81", "io.drover.update.deadline": "10s"}
     web = {"image": "busybox", "init": True, "command": "httpd -f", "deploy": {"labels": labels}}
     write(tmp_path, {"compose.yaml": json.dumps({"services": {"web": web}})})
-    assert "nothing accepts connections on port 81" in deploy(cluster[0], "site", cwd=tmp_path, status=1)[1]
+    for _ in ("first", "again"):
+        assert "nothing accepts connections on port 81" in deploy(cluster[0], "site", cwd=tmp_path, status=1)[1]
 
 
 def test_stacks_that_use_one_route_name_keep_their_own_requests(cluster, tmp_path):
