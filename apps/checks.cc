@@ -5,6 +5,7 @@
 #include "apps/model/json_edit.h"
 #include "apps/model/loopback.h"
 #include "base/base64.h"
+#include "services/node/route_checks.h"
 #include "services/node/service_ingress.h"
 #include "services/plan/unplaced.h"
 #include "services/spec/predefined_networks.h"
@@ -181,6 +182,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       if (change.action == Change::Action::none) continue;
       const services::Service service = site_.services.edits.check(changed.emplace_back(text));
       checkVolumeNodes(service);
+      services::refuseBrokenRoutes(changed.back(), running, site_.balancer);
       change.unplaced = whyUnplaced(service, !running);
       // A global task stops as soon as its node is ineligible, without waiting for a successor.
       if (running && isGlobal(service.asked.mode) && !change.unplaced.empty() &&

@@ -9,6 +9,7 @@
 #include "base/rfc3339.h"
 #include "ingress/haproxy/route_statistics.h"
 #include "ingress/routing/external_hosts.h"
+#include "ingress/routing/route_names.h"
 #include "ingress/tls/ocsp.h"
 
 namespace ingress {
@@ -263,6 +264,11 @@ std::vector<std::string> Balancer::warnings() const {
 std::vector<std::string> Balancer::warningsFor(const labels::Routes& routes) const {
   if (!hasEntries() || routes.routers.empty()) return {};
   return whyNotServed(routes, containers_.known(), entries_, containers_.published());
+}
+
+std::string Balancer::rivalOf(const labels::Routes& routes,
+                              const std::function<bool(const std::string& workload)>& isOwn) const {
+  return hasEntries() ? ingress::rivalOf(routes, containers_.known(), isOwn) : std::string();
 }
 
 // Each trouble once, as long as it lasts.

@@ -88,6 +88,9 @@ class Balancer {
   std::vector<std::string> warnings() const;
   // For the response to a create: the routes that would not be served, and why.
   std::vector<std::string> warningsFor(const labels::Routes& routes) const;
+  // See route_names.h.
+  std::string rivalOf(const labels::Routes& routes,
+                      const std::function<bool(const std::string& workload)>& isOwn) const;
   // Requests by route and the ends of certificates, for Prometheus; see route_statistics.h.
   base::Task<std::string> statistics() const;
   bool hasEntries() const { return parts_.isOn && !entries_.empty(); }

@@ -124,4 +124,27 @@ void separateRouteNames(AllServed& all) {
   }
 }
 
+std::string rivalOf(const labels::Routes& routes, const AllServed& all,
+                    const std::function<bool(const std::string& workload)>& isOwn) {
+  const auto requestsOf = [](const labels::Router& router) {
+    return std::tie(router.any, router.entries, router.isTls, router.isTcp, router.isUdp,
+                    router.priority);
+  };
+  for (const auto& [id, served] : all) {
+    if (served.standing == Served::Standing::out || served.standing == Served::Standing::stopping ||
+        served.share == 0 || isOwn(served.workload))
+      continue;
+    for (const labels::Router& other : (served.labeled ? *served.labeled : served.routes).routers) {
+      for (const labels::Router& router : routes.routers) {
+        if (router.name != other.name && router.service != other.service &&
+            requestsOf(router) == requestsOf(other))
+          return "route " + other.name + " of " + served.workload +
+                 " already gets the requests of route " + router.name +
+                 "; change the host, remove that route, or give this one a higher priority";
+      }
+    }
+  }
+  return {};
+}
+
 }  // namespace ingress

@@ -14,6 +14,7 @@
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "scheduler/placement_answers.h"
+#include "services/node/route_checks.h"
 #include "services/node/service_ingress.h"
 #include "services/spec/spec_json.h"
 #include "services/spec/volume_options.h"
@@ -93,6 +94,7 @@ base::Task<> ServiceCalls::create(Exchange& exchange, RouteMatch) {
   services::ServiceSpec spec(understoodObject(body, docker::serviceSpecType));
   const std::vector<std::string> warnings = co_await warningsFor(spec);
   refuseBesideCompose(parts_, parts_.directory, spec);
+  services::refuseBrokenRoutes(spec, nullptr, parts_.balancer);
   const services::Rights rights = services::rightsOf(exchange.principal);
   std::string id = co_await parts_.edits.createService(std::move(spec), std::move(auth), rights);
   base::JsonWriter json;
@@ -134,6 +136,8 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
   std::string answer = scheduler::withWarnings(R"({"Warnings":null})", warnings) + "\n";
   guardService(exchange, parts_.edits.service(service));
   refuseBesideCompose(parts_, parts_.directory, spec);
+  if (!update.rollsBack)
+    services::refuseBrokenRoutes(spec, &parts_.edits.service(service), parts_.balancer);
   co_await parts_.edits.updateService(std::move(service), std::move(spec), std::move(update));
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), answer);
 }

@@ -29,7 +29,7 @@ services:
     init: true
     command: sh -c 'echo $VERSION >/home/index.html; exec httpd -f -h /home'
     deploy:
-      labels: ["io.drover.lb.${ROUTE:-web}.host=$HOST", "io.drover.update.deadline=${DEADLINE:-10m}"]
+      labels: ["io.drover.lb.${ROUTE:-web}.host=$HOST"]
       update_config: {monitor: 1ms}
 """
 
@@ -67,6 +67,10 @@ def test_a_mistake_leaves_the_running_task_alone(cluster, tmp_path):
 
     _, error = deploy(one, "site", cwd=tmp_path, env={"LABEL": "io.drover.lb.web.stiky=true"}, status=1)
     assert "did you mean io.drover.lb.web.sticky" in error
+    _, error = deploy(one, "site", cwd=tmp_path, env={"LABEL": "io.drover.lb.web.entry=wbe"}, status=1)
+    assert "there is no entrypoint wbe" in error
+    assert one.cli("service", "update", "--container-label-add=io.drover.lb.web.entry=wbe", "site_web").returncode == 1
+    assert "route site/web of site_web already gets" in deploy(one, "site-staging", cwd=tmp_path, status=1)[1]
     error = plugin.error(one, "stack", "deploy", "site", cwd=tmp_path, env={"IMAGE": MISSING})
     assert f"no node has image {MISSING}" in error
     _, error = deploy(one, "site", cwd=tmp_path, env={"IMAGE": MISSING}, status=1)
@@ -109,8 +113,8 @@ def test_stacks_that_use_one_route_name_keep_their_own_requests(cluster, tmp_pat
         deploy(one, name, cwd=tmp_path, env={"VERSION": name, "HOST": f"{name}.example"})
     for name in ("a", "b"):
         wait_until(lambda: ask(one.host, f"-H Host:{name}.example http://127.0.0.1/") == [name], 30)
-    twin = {"VERSION": "c", "HOST": "a.example", "ROUTE": "www", "DEADLINE": "10s"}
-    assert "router web@a.example has the same rule" in deploy(one, "c", cwd=tmp_path, env=twin, status=1)[1]
+    twin = {"VERSION": "c", "HOST": "a.example", "ROUTE": "copy"}
+    assert "route web of a_web already gets" in deploy(one, "c", cwd=tmp_path, env=twin, status=1)[1]
 
 
 def test_a_constraint_that_no_node_meets_stops_nothing(cluster, tmp_path):

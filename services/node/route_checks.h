@@ -1,0 +1,17 @@
+#pragma once
+
+// Refuses a service whose io.drover.lb labels would take a site down.
+
+#include "ingress/balancer.h"
+#include "services/spec/service.h"
+#include "services/spec/spec.h"
+
+namespace services {
+
+// Throws base::ApiError if one of the spec's routes would take the requests of another application,
+// or if an update of `stored` has a route that the load balancer cannot serve. What `stored` has
+// already does not block a change. `stored` is nullptr for a new service.
+void refuseBrokenRoutes(const ServiceSpec& spec, const Service* stored,
+                        const ingress::Balancer& balancer);
+
+}  // namespace services
