@@ -90,6 +90,9 @@ class TaskRunner {
   bool place(Task& task);
   std::string networkName(const std::string& reference) const;
 
+  // Sends or merges the task's files, and tries again while its node is unavailable.
+  using Delivery = std::function<base::Task<base::Status>(const Service&, const Task&)>;
+  base::Task<base::Status> deliver(std::string id, const Delivery& step);
   base::Task<> make(std::string id);
   base::Task<bool> storeHomes(Task task, bool onlyUnknown);
   base::Task<> storeUnknownHomes(Task task);

@@ -14,18 +14,12 @@ namespace services {
 namespace {
 
 constexpr base::milliseconds pauseAfterFailure(1'000);
+// They outlast a restart of the droverd on the task's node.
+constexpr int deliveryAttempts = 10;
 
 bool reservesOnNode(const Spec& spec) {
   return std::ranges::any_of(spec.ports, &ServicePort::onHost) ||
          spec.reserve != labels::Resources();
-}
-
-base::Task<base::Status> mergeFiles(const TaskRunner::Parts& parts, const Task* task,
-                                    cluster::Node node, std::string container, bool isEarly) {
-  const Service* service = task ? parts.directory.service(task->service).object : nullptr;
-  if (!service) co_return base::Status();
-  co_return co_await parts.files.merge(*service, *task, std::move(node), std::move(container),
-                                       isEarly);
 }
 
 }  // namespace
@@ -34,6 +28,19 @@ base::Task<base::Status> TaskRunner::fetchImage(std::string image, cluster::Node
                                                 std::string auth) {
   std::string headers = auth.empty() ? "" : "X-Registry-Auth: " + auth + "\r\n";
   return parts_.creation.fetchOrPull(std::move(image), std::move(node), std::move(headers));
+}
+
+base::Task<base::Status> TaskRunner::deliver(std::string id, const Delivery& step) {
+  for (int attempt = 1;; attempt++) {
+    const Task* task = tasks_.find(id);
+    const Service* service = task ? parts_.directory.service(task->service).object : nullptr;
+    if (!service) co_return base::Status::failed("its service was removed");
+    base::Status done = co_await step(*service, *task);
+    task = tasks_.find(id);
+    if (done.code() != 503 || attempt == deliveryAttempts || !task || !isWanted(*task))
+      co_return done;
+    co_await base::sleepFor(parts_.loop, pauseAfterFailure);
+  }
 }
 
 // Its container, on the node that was found.
@@ -69,7 +76,10 @@ base::Task<> TaskRunner::make(std::string id) {
     if (!service) fault = "its service was removed";
   }
   if (fault.empty()) {
-    base::Status sent = co_await parts_.files.send(*service, *task, about, *node);
+    const Delivery send = [&](const Service& of, const Task& now) {
+      return parts_.files.send(of, now, about, *node);
+    };
+    const base::Status sent = co_await deliver(id, send);
     fault = sent.why();
   }
   orchestrator::CreateAttempt made;
@@ -84,7 +94,10 @@ base::Task<> TaskRunner::make(std::string id) {
     if (!made.isDone()) fault = made.why();
   }
   if (made.isDone()) {
-    base::Status prepared = co_await mergeFiles(parts_, tasks_.find(id), *node, made.id(), true);
+    const Delivery merge = [&](const Service& of, const Task& now) {
+      return parts_.files.merge(of, now, *node, made.id(), true);
+    };
+    base::Status prepared = co_await deliver(id, merge);
     if (prepared.ok()) prepared = co_await checkUser(parts_.nodeClient, *node, made.id(), user);
     if (!prepared.ok()) {
       if (Task* now = tasks_.find(id); now && !isOver(now->state)) {
@@ -174,7 +187,10 @@ base::Task<> TaskRunner::start(std::string id) {
   const Service* service = parts_.directory.service(task->service).object;
   std::string asked = service ? request(*service, *task).body : "{}";
   const bool reserves = service && reservesOnNode(service->asked);
-  const base::Status merged = co_await mergeFiles(parts_, tasks_.find(id), *node, container, false);
+  const Delivery merge = [&](const Service& of, const Task& now) {
+    return parts_.files.merge(of, now, *node, container, false);
+  };
+  const base::Status merged = co_await deliver(id, merge);
   catalog::NodeReply reply;
   if (merged.ok())
     reply = co_await startContainers(parts_.nodeClient, *node, std::move(asked), container);
