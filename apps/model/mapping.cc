@@ -5,6 +5,7 @@
 #include "apps/model/mapping_parts.h"
 #include "base/api_error.h"
 #include "overlay/model/network_request.h"
+#include "services/spec/task_files.h"
 
 namespace apps {
 namespace {
@@ -92,7 +93,10 @@ void warnOfSharedVolumes(MappedProject& mapped) {
           volume.find("{{") != volume.npos || !at(mount, "VolumeOptions.DriverConfig").IsNull())
         continue;
       if (users[volume].empty() || users[volume].back() != name) users[volume].push_back(name);
-      if (hasSeveral) onEachNode.insert(volume);
+      const bool isShared =
+          volume.find("_dir-") != volume.npos && spec["Mode.Replicated"].IsObject() &&
+          base::member(spec["TaskTemplate.ContainerSpec.Labels"], services::volumeTreesLabel);
+      if (hasSeveral && !isShared) onEachNode.insert(volume);
     }
   }
   for (const std::string& each : onEachNode) {

@@ -11,6 +11,7 @@
 #include "labels/text.h"
 #include "services/spec/constraint.h"
 #include "services/spec/spec_json.h"
+#include "services/spec/task_files.h"
 
 namespace services {
 namespace {
@@ -123,6 +124,8 @@ Spec readSpec(const ServiceSpec& document) {
   });
   spec.isStep = !isJob(spec.mode) && spec.restart.condition != RestartPolicy::Condition::any &&
                 spec.ports.empty() && !labels::mayAskForRoutes(document.text());
+  for (const DataVolume& volume : treesOf(part(task, "ContainerSpec")).data)
+    spec.dataVolumes.push_back(volume.name);
   const Value& given = part(part(task, "ContainerSpec"), "Labels");
   const Value& own = part(json, "Labels");
   for (const Value* from : {&given, &own}) {

@@ -76,6 +76,7 @@ struct Spec {
   // A task that exits with status 0 has succeeded: it is not restarted, and no client expects it at
   // a port or a route.
   bool isStep = false;
+  std::vector<std::string> dataVolumes;  // those of a stack's relative bind mounts
   std::vector<ServicePort> ports;
   std::vector<ServiceNetwork> networks;
   bool hasVirtualIps = true;             // or names mean its tasks (endpoint mode dnsrr)

@@ -28,7 +28,9 @@ VolumeScope scopeOf(const rapidjson::Value& mount, const Spec& spec) {
   const std::string_view plugin = base::text(driver, "Name");
   if (!plugin.empty() && plugin != "local") return VolumeScope::none;
   const bool isDevice = !base::text(part(driver, "Options"), "device").empty();
-  const bool isOfMany = isGlobal(spec.mode) || (spec.replicas > 1 && !mentions(".Task.Slot"));
+  // All mounts of a relative path show the same files, as they do under Compose.
+  const bool isOfMany = isGlobal(spec.mode) || (spec.replicas > 1 && !mentions(".Task.Slot") &&
+                                                std::ranges::count(spec.dataVolumes, source) == 0);
   return isDevice || isOfMany ? VolumeScope::perNode : VolumeScope::single;
 }
 

@@ -210,6 +210,15 @@ def test_new_volumes_go_to_the_node_that_all_their_services_can_use(cluster, tmp
     assert set(one.docker("stack", "ps", "--format={{.Node}}", "app").split()) == {three.name}
 
 
+def test_all_replicas_see_the_files_of_a_data_directory(one, tmp_path):
+    web = sleeper("./static:/static:ro")
+    web["deploy"]["replicas"] = 3
+    deploy(one, "app", cwd=write(tmp_path, project(app=sleeper("./static:/static"), web=web)))
+    run_in(one, "app_app", "echo built >/static/page")
+    readers = one.docker("ps", "--quiet", "--filter=name=app_web").split()
+    assert [one.docker("exec", each, "cat", "/static/page") for each in readers] == ["built"] * 3
+
+
 def test_volumes_on_two_nodes_are_refused_until_one_has_moved(cluster, tmp_path):
     one, two, _ = cluster
     write(tmp_path, project(app=sleeper("./static:/static", on=one), web=sleeper("./certs:/certs", on=two)))
