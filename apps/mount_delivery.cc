@@ -141,6 +141,7 @@ JsonEdit MountDelivery::requestFor(const std::string& stack, const MergeJob& job
   request.setTexts("earlier", {earlier.begin(), earlier.end()});
   request.setTexts("useLocal", job.useLocal).setTexts("probes", job.probes);
   request.setTexts("keepLive", job.keepLive).setTexts("removes", job.removes);
+  request.setFlag("shared", job.hasOtherWriters);
   request.setTexts("mounted", job.mounted).setTexts("writable", job.writable);
   return request;
 }
@@ -153,6 +154,8 @@ base::Task<bool> MountDelivery::merge(services::TaskTrees task, cluster::Node no
     MergeJob job{volume.name, "", volume.tree};
     job.mounted = volume.mounted;
     job.writable = volume.writable;
+    if (const Stack* stack = stacks_.find(task.stack))
+      job.hasOtherWriters = countWriters(stacks_.content(stack->current()).specs, volume) > 1;
     // The choice holds only for the files with which it was made.
     if (const Stack* stack = stacks_.find(task.stack);
         stack && hasChoices(stack->current()) &&
@@ -203,6 +206,7 @@ base::Task<std::string> MountDelivery::mergeHere(std::string request) {
                base::texts(json.json(), "mounted"),
                base::texts(json.json(), "writable")};
   job.isEarly = json["early"].IsTrue();
+  job.hasOtherWriters = json["shared"].IsTrue();
   job.keepLive = base::texts(json.json(), "keepLive");
   job.removes = base::texts(json.json(), "removes");
   if (!job.volume.starts_with(stack + "_dir-") || job.volume.find('/') != job.volume.npos)

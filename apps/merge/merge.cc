@@ -202,7 +202,7 @@ class VolumeMerge {
     if (!job_.writes) return;
     createDirectories(docker::parentPath(path), false);
     if (isLive && wanted_.contains(database.front())) return replaceDatabase(database);
-    volume_.write(path, wanted, job_.objects);
+    volume_.write(path, withOwnerInVolume(path, wanted), job_.objects);
   }
 
   // The journals go first, so that an interrupted merge leaves none beside another main file.
@@ -214,7 +214,7 @@ class VolumeMerge {
     for (const std::string& each : files) {
       const TreeEntry* wanted = entryAt(wanted_, each);
       if (wanted && (wanted->isFile() || each == files.front()))
-        volume_.write(each, *wanted, job_.objects);
+        volume_.write(each, withOwnerInVolume(each, *wanted), job_.objects);
     }
   }
 
@@ -229,14 +229,31 @@ class VolumeMerge {
     return last && !last->isDirectory() ? path : "";  // the application has removed it
   }
 
+  // Returns whether the entry just belongs to whoever made this checkout.
+  bool hasCheckoutOwner(const TreeEntry& wanted) const {
+    return wanted.owner == wanted_.at("").owner;
+  }
+
+  // The owner of a checkout differs between machines, so only the first merge uses it.
+  TreeEntry withOwnerInVolume(const std::string& path, TreeEntry wanted) const {
+    std::optional<TreeEntry> owner = volume_.find(path);
+    if (!owner || isMountPoint(*owner)) owner = volume_.find(docker::parentPath(path));
+    if (owner && !lastName_.empty() && hasCheckoutOwner(wanted)) {
+      wanted.owner = owner->owner;
+      wanted.group = owner->group;
+    }
+    return wanted;
+  }
+
   void updateAttributes(const std::string& path, const TreeEntry& wanted,
                         const TreeEntry* last) const {
     if (!job_.writes || !last || last->kind != wanted.kind) return;
     const TreeEntry present = volume_.find(path).value_or(TreeEntry());
-    if (present.owner == last->owner && present.group == last->group)
+    if (present.owner == last->owner && present.group == last->group && !hasCheckoutOwner(wanted))
       volume_.setOwner(path, wanted.owner, wanted.group);
+    // Git keeps no write permissions, so those who may still read may still write.
     if (present.mode == last->mode && wanted.kind != TreeEntry::Kind::link)
-      volume_.setMode(path, wanted.mode);
+      volume_.setMode(path, wanted.mode | (present.mode & 022U & (wanted.mode >> 1U)));
   }
 
   // Returns false if it has left a file or a link in place of a directory.
@@ -248,7 +265,7 @@ class VolumeMerge {
     const TreeEntry* wanted = entryAt(wanted_, path);
     // A new directory is for whichever user writes the one above it.
     const TreeEntry above = volume_.find(docker::parentPath(path)).value_or(TreeEntry());
-    volume_.write(path, wanted ? *wanted : above, job_.objects);
+    volume_.write(path, wanted ? withOwnerInVolume(path, *wanted) : above, job_.objects);
     return !wanted || wanted->isDirectory();
   }
 
@@ -258,7 +275,7 @@ class VolumeMerge {
   }
 
   // Gives the user the mounted path and the local files in it, unless the application or another
-  // service has given them an owner.
+  // service has given them an owner. If another service writes them, their owner may be its user.
   void letUserWrite(const std::string& mounted) const {
     if (job_.user == 0) return;
     FileTree local = docker::subtree(wanted_, mounted);
@@ -269,9 +286,9 @@ class VolumeMerge {
       const std::string path = docker::childPath(mounted, below);
       const std::optional<TreeEntry> present = volume_.find(path);
       if (!present || present->kind == TreeEntry::Kind::link || userCanWrite(*present)) continue;
-      if (present->owner == 0 || present->owner == localOwner) {
+      if (present->owner == 0 || (present->owner == localOwner && !job_.hasOtherWriters)) {
         volume_.setOwner(path, job_.user, job_.group);
-      } else if (below.empty() && (present->mode & 04U) != 0) {
+      } else if ((below.empty() || job_.hasOtherWriters) && (present->mode & 04U) != 0) {
         // A private directory, such as that of a database, stays private.
         volume_.setMode(path, present->mode | 0222U);
       }

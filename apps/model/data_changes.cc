@@ -5,7 +5,6 @@
 #include "apps/model/json_edit.h"
 #include "docker/compose_project.h"
 #include "docker/file_tree.h"
-#include "services/spec/task_files.h"
 
 namespace apps {
 namespace {
@@ -80,6 +79,22 @@ std::vector<LostPath> lostPaths(const std::string& stack, const StackSpecs& live
     }
   }
   return lost;
+}
+
+size_t countWriters(const StackSpecs& specs, const services::DataVolume& volume) {
+  const auto overlaps = [&volume](const std::string& path) {
+    return std::ranges::any_of(volume.writable, [&path](const std::string& each) {
+      return docker::pathBelow(path, each) || docker::pathBelow(each, path);
+    });
+  };
+  size_t count = 0;
+  for (const auto& each : specs.services) {
+    const JsonEdit spec(each.second);
+    for (const services::DataVolume& other :
+         services::treesOf(spec["TaskTemplate.ContainerSpec"]).data)
+      count += other.name == volume.name && std::ranges::any_of(other.writable, overlaps) ? 1 : 0;
+  }
+  return count;
 }
 
 std::map<std::string, std::set<std::string>> volumeTreesIn(const StackSpecs& specs) {

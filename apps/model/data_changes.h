@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "apps/model/specs.h"
+#include "services/spec/task_files.h"
 
 namespace apps {
 
@@ -20,6 +21,9 @@ struct LostPath {
 };
 std::vector<LostPath> lostPaths(const std::string& stack, const StackSpecs& live,
                                 const StackSpecs& wanted);
+
+// Returns how many services write at, above or below the writable paths of this volume.
+size_t countWriters(const StackSpecs& specs, const services::DataVolume& volume);
 
 // Returns the trees that are merged into each volume.
 std::map<std::string, std::set<std::string>> volumeTreesIn(const StackSpecs& specs);

@@ -20,7 +20,7 @@ class MergeStage {
   MergeStage() { std::filesystem::create_directories(volume); }
   ~MergeStage() { std::filesystem::remove_all(root); }
 
-  apps::MergeJob jobFor(const Texts& files) const {
+  apps::MergeJob jobFor(const Texts& files, uint32_t owner = ::geteuid()) const {
     docker::FileTree tree{{"", {}}};
     docker::Objects objects;
     for (const auto& [path, text] : files)
@@ -28,7 +28,7 @@ class MergeStage {
                          objects[name] = bytes;
                        }));
     for (auto& each : tree) {
-      each.second.owner = ::geteuid();
+      each.second.owner = owner;
       each.second.group = ::getegid();
     }
     const std::string text = docker::encodeTree(tree);
@@ -235,4 +235,25 @@ Test(merge, the_files_of_a_third_user_keep_their_owner) {
   apps::runMerge(job);
   for (const auto& [path, owner] : {std::pair("index", 1000U), {"pg", 999U}, {"pg/version", 999U}})
     cr_expect(volume.find(path).value_or(docker::TreeEntry()).owner == owner, "%s", path);
+}
+
+Test(merge, another_checkout_or_writer_takes_no_file_from_the_application) {
+  if (::geteuid() != 0) cr_skip_test("only root can give files away");
+  const MergeStage stage;
+  apps::runMerge(stage.jobFor({{"logs/old", "1"}, {"index", "1"}}, 33));
+  apps::MergeJob job = stage.jobFor({{"logs/old", "1"}, {"logs/new", "2"}, {"index", "2"}}, 1001);
+  apps::runMerge(job);
+  job = stage.jobFor({{"logs/old", "1"}, {"logs/new", "2"}, {"index", "2"}}, 33);
+  job.writable = {""};
+  job.user = 101;
+  job.group = 101;
+  const apps::VolumeDirectory volume(stage.volume);
+  for (const bool isShared : {false, true}) {
+    job.hasOtherWriters = isShared;
+    if (isShared) apps::runMerge(job);
+    for (const char* path : {"", "logs", "logs/old", "logs/new", "index"}) {
+      const docker::TreeEntry entry = volume.find(path).value_or(docker::TreeEntry());
+      cr_expect(entry.owner == 33 && ((entry.mode & 02U) != 0) == isShared, "%s", path);
+    }
+  }
 }
