@@ -138,6 +138,20 @@ void Checks::checkVolumeNodes(const services::Service& service) const {
   }
 }
 
+void Checks::warnOfUnplacedBind(const services::Service& service, Plan& plan) const {
+  services::Task task;
+  task.slot = 1;
+  task.revision = service.revision;
+  const services::TaskVolumes volumes = services::volumesOf(service, task);
+  if (volumes.boundData.empty() || isGlobal(service.asked.mode) ||
+      !service.asked.constraints.empty() || site_.context.nodes.nodes().size() < 2 ||
+      !site_.services.volumeHomes.bindHomeOf(service, task, volumes).empty())
+    return;
+  plan.warnings.push_back("service " + service.asked.name + " starts on any node that has " +
+                          volumes.boundData.front() +
+                          "; if its data is on one of them, add a constraint on that node");
+}
+
 // The tasks that run would count against their successors, so those are only matched to nodes.
 std::string Checks::whyUnplaced(const services::Service& service, bool isNew) {
   if (!isGlobal(service.asked.mode) && service.asked.replicas == 0) return {};
@@ -196,6 +210,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
           throw base::ApiError(400, "it could not start after service " + stopped->name +
                                         " is removed: " + why + "; correct its placement");
       }
+      if (!running && stopped == plan.changes.end()) warnOfUnplacedBind(service, plan);
       if (running) warnOfReplacedImage(change.name, running->spec, text, plan);
       for (const auto& warnings : {services::warningsOf(service.asked),
                                    services::ingressWarnings(changed.back(), site_.balancer)}) {

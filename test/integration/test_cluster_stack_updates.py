@@ -140,7 +140,7 @@ def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):
     one, _, home = cluster
     on_host(home, "mkdir", "-p", "/run/bound")
     file = f"services: {{db: {{{SLEEPER}, environment: [VERSION], volumes: ['/run/bound:/data']}}}}"
-    deploy(one, "bound", cwd=write(tmp_path, {"compose.yaml": file}))
+    assert "on any node that has /run/bound" in deploy(one, "bound", cwd=write(tmp_path, {"compose.yaml": file}))[1]
     run_in(one, "bound_db", "echo row >/data/table")
     for node in cluster:
         on_host(node, "mkdir", "-p", "/run/bound")
