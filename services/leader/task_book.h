@@ -7,6 +7,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "cluster/records.h"
@@ -40,6 +41,7 @@ class TaskBook {
   void erase(std::string id);
   // Says nothing yet.
   void setContainer(Task& task, const std::string& container);
+  void clearContainer(Task& task) { taskOf_.erase(std::exchange(task.container, {})); }
 
   // Records of ours of tasks that are no more.
   void eraseUnknown(const std::vector<std::string>& tasks);

@@ -187,6 +187,7 @@ base::Task<> TaskRunner::start(std::string id) {
   const Service* service = parts_.directory.service(task->service).object;
   std::string asked = service ? request(*service, *task).body : "{}";
   const bool reserves = service && reservesOnNode(service->asked);
+  const bool isUpdate = service && (service->status.isUnderWay() || service->status.isPaused());
   const Delivery merge = [&](const Service& of, const Task& now) {
     return parts_.files.merge(of, now, *node, container, false);
   };
@@ -202,10 +203,19 @@ base::Task<> TaskRunner::start(std::string id) {
     pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
   } else {
     placement_.rejected(*now);
-    tasks_.enter(*now, State::failed,
-                 "starting container failed: " + (merged.ok() ? reply.why() : merged.why()));
-    // The container stays in the state "created", in which it would keep its successor out.
-    if (reserves) co_await parts_.nodeClient.removeWithVolumes(*node, container);
+    std::string why = "starting container failed: " + (merged.ok() ? reply.why() : merged.why());
+    // The container stays in the state "created", in which it would keep its successor out. An
+    // update returns to the earlier version only if no container of the new one has run.
+    if (reserves || isUpdate) {
+      const catalog::NodeReply removed =
+          co_await parts_.nodeClient.removeWithVolumes(*node, container);
+      now = tasks_.find(id);
+      if (now && removed.done && isUpdate) {
+        parts_.index.remove(node->id, container);
+        tasks_.clearContainer(*now);
+      }
+    }
+    if (now && !isOver(now->state)) tasks_.enter(*now, State::failed, std::move(why));
   }
 }
 

@@ -64,7 +64,8 @@ std::string revisionToRun(const Service& service, const Places& places) {
   const Task* latest = nullptr;
   for (const auto& [key, place] : places) {
     for (const Task* each : place.tasks) {
-      if (each->revision == service.revision && !each->container.empty()) return service.revision;
+      const bool mayHaveStarted = !each->container.empty() && each->state != State::rejected;
+      if (each->revision == service.revision && mayHaveStarted) return service.revision;
       if (each->ran.count() == 0) continue;
       if (!latest || each->created > latest->created) latest = each;
     }

@@ -87,6 +87,14 @@ def test_a_mistake_leaves_the_running_task_alone(cluster, tmp_path):
     await_page(one, "2")
 
 
+def test_the_earlier_version_returns_if_the_engine_cannot_start_the_new_one(cluster, tmp_path):
+    one = cluster[0]
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": SITE}))
+    write(tmp_path, {"compose.yaml": SITE.replace("init: true", "devices: [/dev/misspelled]")})
+    assert "starting container failed" in deploy(one, "site", cwd=tmp_path, env={"VERSION": "2"}, status=1)[1]
+    await_page(one, "1")
+
+
 def test_a_route_to_the_wrong_port_fails_the_deploy(cluster, tmp_path):
     one = cluster[0]
     file = SITE.replace("deploy: {", "deploy: {labels: ['io.drover.update.deadline=${DEADLINE:-10m}'], ")
