@@ -4,6 +4,7 @@
 #include <set>
 
 #include "apps/model/json_edit.h"
+#include "apps/model/stopping.h"
 #include "base/api_error.h"
 #include "docker/compose_project.h"
 #include "services/spec/task_volumes.h"
@@ -11,11 +12,14 @@
 namespace apps {
 namespace {
 
-// Returns the names of the writable volumes and the paths of the writable bind mounts.
+// Returns the names of the writable volumes and the paths of the writable bind mounts, of the
+// services that have tasks.
 std::set<std::string> writtenSources(const StackSpecs& specs) {
   std::set<std::string> sources;
   for (const auto& service : specs.services) {
     const JsonEdit spec(service.second);
+    const Json& replicas = spec["Mode.Replicated.Replicas"];
+    if (isStopped(service.second) || (replicas.IsUint64() && replicas.GetUint64() == 0)) continue;
     for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
       if (services::mayHoldData(mount)) sources.emplace(base::text(mount, "Source"));
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "apps/checks.h"
+#include "apps/compose_overlap.h"
 #include "apps/model/json_edit.h"
 #include "apps/model/stopping.h"
 #include "base/base64.h"
@@ -272,6 +273,11 @@ base::Task<> StackEdits::setStopped(std::string name, bool isStopped, bool lifts
     throw base::ApiError(409, "stack " + name + " is being deployed; try again");
   for (const auto& each : live.services) {
     if (!liftsProtection) guardService(*stacks_.service(each.first), "update");
+  }
+  if (!isStopped) {
+    StackSpecs started = live;
+    for (auto& each : started.services) each.second = startedSpec(each.second);
+    refuseBesideCompose(site_.context.nodes, site_.context.index, name, started, live);
   }
   for (const auto& each : live.services) {
     const services::Service& service = site_.services.edits.service(each.first);

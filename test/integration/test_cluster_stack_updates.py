@@ -289,6 +289,13 @@ def test_a_stack_does_not_start_beside_the_compose_project_with_its_volume(clust
     deploy(one, "twin", cwd=tmp_path)
     assert run_in(one, "twin_db", "cat /data/table") == "row"
 
+    plugin.run(one, "stack", "stop", "twin")
+    client.docker("compose", "-p", "twin", "up", "-d", cwd=tmp_path)
+    assert "docker compose -p twin down" in plugin.error(one, "stack", "start", "twin")
+    assert "docker compose -p twin down" in deploy(one, "twin", cwd=tmp_path, status=1)[1]
+    assert one.cli("service", "scale", "--detach", "twin_db=1").returncode == 1
+    client.docker("compose", "-p", "twin", "down", cwd=tmp_path)
+
 
 def test_a_stack_is_not_ready_while_its_engine_is_down(cluster, tmp_path):
     one, _, home = cluster
