@@ -205,6 +205,36 @@ void MountPlanner::chooseConfigs(const docker::ComposeProject& project, MountedP
   paths.usesConfigsOnly = true;
 }
 
+// A new volume gets a copy of the local files, which is the data only if they are what the service
+// has been using, and if nothing writes them any more.
+void MountPlanner::checkNewVolumes(const MountedPaths& paths, const StackSpecs& live,
+                                   Draft& draft) const {
+  std::map<std::string, std::string> copied;  // the volumes, by the path on the client
+  for (const auto& [position, path] : paths.byPosition) {
+    const std::optional<std::string> local = docker::resolvePath(paths.directory, path.name);
+    if (local && path.isWritten && !path.volume.empty() && !path.files.empty() &&
+        site_.context.objects.holders(docker::ObjectKind::volume, path.volume).empty())
+      copied["/" + *local] = path.volume;
+  }
+  for (const ReplacedSource& each : replacedSources(draft.stack.name, live, draft.content.specs)) {
+    if (!copied.contains(each.source))
+      draft.plan.needsForce.push_back(
+          "service " + each.service + " would have volume " + each.volume + " at " + each.target +
+          ", without the data in " + each.source + "; restore the mount, or give --force");
+  }
+  for (const cluster::Node& node : site_.context.nodes.nodes()) {
+    for (const auto& [id, entry] : site_.context.index.of(node.id)) {
+      const catalog::ContainerFacts& facts = entry->second;
+      for (const std::string& bind : facts.binds) {
+        if (facts.running && !facts.names.empty() && copied.contains(bind))
+          draft.plan.needsForce.push_back(
+              "container " + facts.names.front() + " uses " + bind + ", so its copy in volume " +
+              copied.at(bind) + " may be damaged or incomplete; stop it first, or give --force");
+      }
+    }
+  }
+}
+
 // Returns the volumes of nested paths that are in use as such, or that have data.
 base::Task<Names> MountPlanner::separateVolumes(const std::string& stack,
                                                 const MountedPaths& paths) {
@@ -280,6 +310,7 @@ base::Task<> MountPlanner::map(const DeployRequest& request, const docker::Compo
                            "invalid path; put these files in an image");
   }
   draft.content.specs = std::move(mapped.specs);
+  checkNewVolumes(paths, live, draft);
   std::ranges::move(mapped.warnings, std::back_inserter(draft.plan.warnings));
   held = co_await copies_.lock(request.stack);
   co_await sources_.keep(std::move(mapped.trees), docker::Objects(), draft);

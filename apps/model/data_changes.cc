@@ -5,6 +5,7 @@
 #include "apps/model/json_edit.h"
 #include "docker/compose_project.h"
 #include "docker/file_tree.h"
+#include "services/spec/task_volumes.h"
 
 namespace apps {
 namespace {
@@ -79,6 +80,23 @@ std::vector<LostPath> lostPaths(const std::string& stack, const StackSpecs& live
     }
   }
   return lost;
+}
+
+std::vector<ReplacedSource> replacedSources(const std::string& stack, const StackSpecs& live,
+                                            const StackSpecs& wanted) {
+  std::vector<ReplacedSource> replaced;
+  for (const auto& [name, text] : live.services) {
+    const MountsByTarget after = mountsOfService(stack, wanted, name);
+    const JsonEdit spec(text);
+    for (const Json& each : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
+      const std::string source(base::text(each, "Source")), target(base::text(each, "Target"));
+      const auto now = after.find(docker::resolvePath("", "./" + target).value_or(target));
+      if (!source.empty() && !source.starts_with(stack + "_dir-") && services::mayHoldData(each) &&
+          now != after.end() && !now->second.volume.empty())
+        replaced.push_back({name, target, source, now->second.volume});
+    }
+  }
+  return replaced;
 }
 
 size_t countWriters(const StackSpecs& specs, const services::DataVolume& volume) {

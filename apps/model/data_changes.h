@@ -22,6 +22,13 @@ struct LostPath {
 std::vector<LostPath> lostPaths(const std::string& stack, const StackSpecs& live,
                                 const StackSpecs& wanted);
 
+// A writable named volume or absolute bind mount whose place a relative bind mount's volume takes.
+struct ReplacedSource {
+  std::string service, target, source, volume;
+};
+std::vector<ReplacedSource> replacedSources(const std::string& stack, const StackSpecs& live,
+                                            const StackSpecs& wanted);
+
 // Returns how many services write at, above or below the writable paths of this volume.
 size_t countWriters(const StackSpecs& specs, const services::DataVolume& volume);
 

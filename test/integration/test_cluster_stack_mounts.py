@@ -189,6 +189,20 @@ def test_an_edit_that_detaches_or_hides_data_needs_force(one, tmp_path):
     assert run_in(one, "app_app", "cat /data/db") == "live"
 
 
+def test_a_new_volume_replaces_no_data_that_is_in_use_or_elsewhere(one, tmp_path):
+    def edit(source):
+        file = {"services": {"app": sleeper(f"{source}:/data")}, "volumes": {"data": {}}}
+        return write(tmp_path, {"compose.yaml": json.dumps(file), "data/db": "local"})
+
+    deploy(one, "app", cwd=edit("data"))
+    assert "without the data in app_data" in refused(one, "app", cwd=edit("./data"))
+    deploy(one, "app", cwd=edit(tmp_path / "data"))
+    assert "stop it first" in refused(one, "app", cwd=edit("./data"))
+    plugin.run(one, "stack", "stop", "app")
+    deploy(one, "app", cwd=tmp_path)
+    assert run_in(one, "app_app", "cat /data/db") == "local"
+
+
 def test_a_failed_deploy_leaves_the_files_of_the_running_task(one, tmp_path):
     deploy(one, "app", cwd=write(tmp_path, {**project(app=sleeper("./conf:/conf")), "conf/app.ini": "good"}))
     write(tmp_path, {**project(app=sleeper("./conf:/conf", image="busybox:misspelled")), "conf/app.ini": "new"})
