@@ -325,6 +325,11 @@ std::vector<RouteStatus> Balancer::routeStatuses() const {
   RouteObservations seen{servers_.results(), failedChecks_, {},
                          done_.taken,        done_.fault,   done_.servesEarlierPlan};
   for (const auto& [id, refused] : done_.refused) seen.rejected[id] = refused.why;
+  const auto isOpen = [this](const cluster::NodeView& node) {
+    return node.status <= cluster::Status::suspect && opensEntriesWith(node.record.labels);
+  };
+  if (!opens_ && parts_.nodes.clustered() && std::ranges::none_of(parts_.nodes.nodeViews(), isOpen))
+    seen.missingLabel = parts_.settings.balanceNodes;
   return ingress::routeStatuses(plan_, containers_.known(), seen);
 }
 

@@ -148,6 +148,10 @@ RouteStatus routeStatus(const Route& route, const Definers& definers, const AllS
   if (!route.shadowedBy.empty())
     worsen(status, RouteState::unavailable,
            "router " + route.shadowedBy + " has the same rule and receives its requests");
+  if (!seen.missingLabel.empty())
+    worsen(status, RouteState::unavailable,
+           "no running node has the label " + seen.missingLabel +
+               ", which the setting balance_nodes asks for");
   const RouteState everywhere = status.state;
   applyEntries(status, route, seen);
   status.isLocal = status.state == RouteState::unavailable && everywhere != status.state;

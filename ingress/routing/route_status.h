@@ -24,6 +24,8 @@ struct RouteObservations {
   std::set<uint16_t> takenPorts;                // by other processes of the host
   std::string fault;                            // why HAProxy is not configured as planned
   bool servesEarlierPlan = false;               // despite the fault
+  std::string missingLabel =
+      {};  // the value of the setting balance_nodes, if no running node has it
 };
 
 struct ServerStatus {

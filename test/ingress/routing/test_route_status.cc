@@ -61,6 +61,13 @@ Test(route_status, follows_the_probes_of_its_servers) {
   scene.expect("shop", "unavailable: container b fails the health check");
 }
 
+Test(route_status, a_route_needs_a_node_that_opens_its_port) {
+  StatusScene scene;
+  scene.add("a", ProbeResult::accepted);
+  scene.seen.missingLabel = "role=edge";
+  scene.expect("shop", "unavailable: no running node has the label role=edge");
+}
+
 Test(route_status, a_node_that_is_down_counts_only_if_its_container_does_not_respond) {
   StatusScene scene;
   scene.add("a", ProbeResult::accepted).standing = Served::Standing::doubtful;
