@@ -344,6 +344,20 @@ base::Task<NetworkCalls::Members> NetworkCalls::membersOf(const overlay::Network
   co_return members;
 }
 
+// Returns whether this is a single-host network whose name a network of another node has too.
+base::Task<bool> NetworkCalls::hasNamesake(std::string object) {
+  const catalog::Locator::Holders own =
+      co_await parts_.locator.holders(catalog::Kind::network, object);
+  if (own.up.empty()) co_return false;
+  const catalog::NodeReply reply = co_await parts_.nodeClient.get(
+      own.up.front(), "/networks/" + base::encodeQueryValue(object), catalog::lookupTimeout);
+  const std::string name(base::text(base::parseJson(reply.body), "Name"));
+  if (name.empty() || find(name)) co_return false;
+  const catalog::Locator::Holders all =
+      co_await parts_.locator.holders(catalog::Kind::network, name);
+  co_return all.up.size() + (all.down ? 1 : 0) > 1;
+}
+
 base::Task<> NetworkCalls::remove(Exchange& exchange, RouteMatch match) {
   const overlay::Network* network = find(match.object);
   if (std::optional<overlay::Network> predefined = findSwarmNetwork(match.object, "");
@@ -356,6 +370,17 @@ base::Task<> NetworkCalls::remove(Exchange& exchange, RouteMatch match) {
     co_return;
   }
   if (!network) {
+    // Compose would take the other node's network for this one, and would not create it again.
+    const std::string object = base::decodePath(match.object).value_or("");
+    bool isKept = exchange.request().find("User-Agent").value_or("").find("compose") !=
+                  std::string_view::npos;
+    if (isKept) isKept = co_await hasNamesake(object);
+    if (isKept) {
+      parts_.log.info("kept a project's network, because another node has one of its name",
+                      {{"network", object}});
+      co_await sendJson(exchange, 204, parts_.local.commonHeaders(), "");
+      co_return;
+    }
     co_await parts_.objects.network(exchange, match);
     co_return;
   }

@@ -156,6 +156,17 @@ def test_projects_on_networks_of_the_same_name_keep_working(cluster, one, two, t
     assert reaches(one, "other", "first-web-1")
 
 
+def test_a_project_keeps_its_network_beside_one_of_the_same_name(cluster, one, third, project):
+    text = f"services: {{web: {{{SLEEP}, networks: [web], volumes: ['data:/data']}}}}\n"
+    text += "networks: {web: {name: web}}\nvolumes: {data: }"
+    project(one.direct, text, name="first").run("up", "--detach")
+    project(third.direct, text, name="second").run("up", "--detach")
+    wait_until(lambda: {"first-web-1", "second-web-1"} <= third.containers().keys())
+    project(third.api, text, name="second").run("down")
+    project(third.api, text, name="second").run("up", "--detach")
+    assert home(cluster, "second-web-1") is third
+
+
 def test_a_project_does_not_start_on_the_volume_of_its_running_stack(one, project):
     text = f"services: {{db: {{{SLEEP}, volumes: ['data:/data']}}}}\nvolumes: {{data: {{}}}}"
     project(one.api, text).run("create")
