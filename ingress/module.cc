@@ -156,6 +156,15 @@ std::map<std::string, std::string> Module::failingRoutes() const {
   for (const RouteStatus& each : balancer.routeStatuses()) {
     if (each.isWanted && each.state >= RouteStatus::State::unavailable)
       failing[each.name] = each.reason;
+    if (!each.isWanted || !each.route || !each.route->router.isTls) continue;
+    for (const labels::Condition& condition : each.route->router.any) {
+      const auto order = orders.orders().find(exactHost(condition));
+      if (order != orders.orders().end() && order->second.failures > 0 &&
+          !balancer.done().certificates.has(order->first))
+        failing.try_emplace(each.name,
+                            "it has no certificate for " + order->first +
+                                ", because the order has failed; see \"docker drover cert ls\"");
+    }
   }
   return failing;
 }

@@ -7,6 +7,7 @@ import pytest
 
 from harness.cluster import await_agreement, clustered
 from harness.engine import wait_until
+from harness.plugin import drover
 from harness.spanning import inside, tidy
 from test_cluster_balance import ask, serve
 from test_cluster_balance_settings import authority, make_certificate, shown  # noqa: F401  (authority is a fixture)
@@ -21,6 +22,16 @@ def cluster(lab, workdir, config_dir, authority):  # noqa: F811
 
 def orders(node):
     return {each["Host"]: each for each in node.api.get("/drover/certificates").json()["Orders"]}
+
+
+def test_a_route_without_a_certificate_raises_an_alert_when_its_order_fails(cluster):
+    one = cluster[0]
+    drover(one, "alert", "rule", "set", "route-down", "--for", "1s")
+    # The ACME server refuses a name with an underscore.
+    serve(one, one, "lost", {"io.drover.lb.lost.host": "lo_st.example", "io.drover.lb.lost.tls": "true"})
+    wait_until(lambda: "no certificate for lo_st.example" in drover(one, "alert", "ls", "--format=json"), 90, 0.5,
+               what=lambda: str(orders(one)))
+    tidy(cluster)
 
 
 def test_certificates_are_ordered_at_port_443_and_failures_are_remembered(cluster):
