@@ -71,6 +71,13 @@ def roll_back(world, app, via):
     deployment.matches_files = False
 
 
+@action(weight=2, app=installed("stack"), via=host_of_whole_cluster)
+def stop_and_start(world, app, via):
+    deployment_of(world, app)
+    world.named.add(app)
+    world.shell.run(f"on {via} docker drover stack stop {app} && on {via} docker drover stack start {app}")
+
+
 def remove(world, deployment, via):
     name = deployment.app.name
     world.shell.run(f"on {via} docker drover stack rm --force {name}" if deployment.tool == "stack"
