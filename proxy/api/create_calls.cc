@@ -21,6 +21,10 @@ base::Task<> CreateCalls::create(Exchange& exchange, RouteMatch match) {
   }
   for (std::string& each : parts_.balancer.warningsFor(order.asked.routes))
     order.asked.warnings.push_back(std::move(each));
+  if (std::string rival =
+          parts_.balancer.rivalOf(order.asked.routes, [](const std::string&) { return false; });
+      !rival.empty() && order.asked.policy.replaces.empty())
+    order.asked.warnings.push_back(std::move(rival));
   if (exchange.seesOneNode) order.asked.policy.node = parts_.creation.ownNode();
   orchestrator::ContainerCreate::Created created =
       co_await parts_.creation.create(std::move(order), exchange.upstream);
