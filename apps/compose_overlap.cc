@@ -12,14 +12,15 @@
 namespace apps {
 namespace {
 
-// Returns the names of the writable volumes and the paths of the writable bind mounts, of the
-// services that have tasks.
-std::set<std::string> writtenSources(const StackSpecs& specs) {
+// Returns the names of the writable volumes and the paths of the writable bind mounts.
+std::set<std::string> writtenSources(const StackSpecs& specs, bool includesStopped = false) {
   std::set<std::string> sources;
   for (const auto& service : specs.services) {
     const JsonEdit spec(service.second);
     const Json& replicas = spec["Mode.Replicated.Replicas"];
-    if (isStopped(service.second) || (replicas.IsUint64() && replicas.GetUint64() == 0)) continue;
+    const bool hasNoTasks =
+        replicas.IsUint64() ? replicas.GetUint64() == 0 : isStopped(service.second);
+    if (hasNoTasks && !includesStopped) continue;
     for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
       if (services::mayHoldData(mount)) sources.emplace(base::text(mount, "Source"));
     }
@@ -48,6 +49,9 @@ void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIn
   std::set<std::string> sources = writtenSources(wanted);
   for (const std::string& each : writtenSources(live)) sources.erase(each);
   if (sources.empty()) return;
+  // Another project, such as one for backups, may have shared them before the stack was stopped.
+  std::set<std::string> newSources = sources;
+  for (const std::string& each : writtenSources(live, true)) newSources.erase(each);
   const std::string ownProject = docker::composeProjectName(stack);
   const bool copiesData = std::ranges::any_of(
       sources, [&stack](const std::string& each) { return each.starts_with(stack + "_dir-"); });
@@ -60,7 +64,8 @@ void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIn
       if (!project || catalog::findLabel(container.labels, services::label::taskId) ||
           !catalog::findLabel(container.labels, "com.docker.compose.config-hash"))
         continue;
-      std::string data = sharedData(container, *project == ownProject, sources);
+      std::string data = sharedData(container, *project == ownProject,
+                                    *project == ownProject ? sources : newSources);
       // The stack would copy a relative bind mount while the project is still writing to it.
       if (data.empty() && copiesData && *project == ownProject && container.running &&
           !container.binds.empty())
