@@ -84,6 +84,11 @@ std::vector<std::string> routeWarnings(const ServiceSpec& spec, const ingress::B
   }
 }
 
+bool isRedirect(const labels::Step& step) {
+  return step.kind == labels::Step::Kind::redirectRegex ||
+         step.kind == labels::Step::Kind::redirectScheme;
+}
+
 }  // namespace
 
 std::vector<std::string> ingressWarnings(const ServiceSpec& spec,
@@ -110,6 +115,8 @@ RouteProblem routeProblemOf(const Service& service, const ServiceDirectory& dire
   RouteProblem local;
   for (const ingress::RouteStatus& status : balancer.routeStatuses()) {
     if (!status.route || !status.isWanted) continue;
+    // Traefik requires a port also of a router that only redirects, so files give it any.
+    if (!hasOwnLabels && std::ranges::any_of(status.route->steps, isRedirect)) continue;
     const std::string subject = "route " + status.name;
     for (size_t i = 0; i < status.servers.size(); i++) {
       if (!containers.contains(status.route->servers[i].container)) continue;
