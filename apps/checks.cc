@@ -22,6 +22,14 @@ std::string withoutRpcPrefix(const std::string& message) {
                                           : message;
 }
 
+bool fitsOneNode(const services::Spec& spec) {
+  const bool hasHostPort = std::ranges::any_of(spec.ports, [](const services::ServicePort& each) {
+    return each.onHost && each.published != 0;
+  });
+  const uint64_t most = hasHostPort ? 1 : spec.maxPerNode;
+  return services::isJob(spec.mode) || most == 0 || spec.replicas <= most;
+}
+
 }  // namespace
 
 void guardService(const services::Service& service, std::string_view action) {
@@ -127,8 +135,13 @@ void Checks::checkVolumeNodes(const services::Service& service) const {
   services::VolumeHomes::Home first;
   for (const std::string& volume : homes.localVolumesOf(service, task).single) {
     // Of several volumes with one name, a task gets the one on the node where it ran.
-    if (site_.context.objects.holders(docker::ObjectKind::volume, volume).size() != 1) continue;
+    if (site_.context.objects.holders(docker::ObjectKind::volume, volume).size() > 1) continue;
+    if (!fitsOneNode(service.asked) && std::ranges::count(service.asked.dataVolumes, volume) > 0)
+      throw base::ApiError(400,
+                           "its replicas need several nodes, but share the one volume " + volume +
+                               "; add :ro to every mount of that directory, or use a named volume");
     const services::VolumeHomes::Home home = homes.find(volume, nullptr, {});
+    if (home.hasLeft) continue;
     if (first.node.empty()) first = home;
     if (!home.node.empty() && home.node != first.node)
       throw base::ApiError(400, "volume " + first.volume + " is on node " + first.nodeName +

@@ -231,6 +231,9 @@ def test_all_replicas_see_the_files_of_a_data_directory(one, tmp_path):
     run_in(one, "app_app", "echo built >/static/page")
     readers = one.docker("ps", "--quiet", "--filter=name=app_web").split()
     assert [one.docker("exec", each, "cat", "/static/page") for each in readers] == ["built"] * 3
+    web["deploy"]["placement"]["max_replicas_per_node"] = 1
+    write(tmp_path, project(app=sleeper("./static:/static"), web=web))
+    assert "its replicas need several nodes" in refused(one, "app", cwd=tmp_path)
 
 
 def test_volumes_on_two_nodes_are_refused_until_one_has_moved(cluster, tmp_path):
