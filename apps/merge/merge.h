@@ -26,7 +26,7 @@ struct MergeJob {
   // database and its journals, such as SQLite's app.db-wal, count as one file.
   std::vector<std::string> keepLive = {};
   std::vector<std::string> removes = {};  // directories that may lose most of their files
-  bool hasOtherWriters = false;           // another service writes the same paths
+  bool hasOtherWriters = false;           // another user writes the same paths
 };
 
 struct MergeReport {

@@ -105,14 +105,17 @@ size_t countWriters(const StackSpecs& specs, const services::DataVolume& volume)
       return docker::pathBelow(path, each) || docker::pathBelow(each, path);
     });
   };
-  size_t count = 0;
+  std::set<std::string> users;
   for (const auto& each : specs.services) {
     const JsonEdit spec(each.second);
-    for (const services::DataVolume& other :
-         services::treesOf(spec["TaskTemplate.ContainerSpec"]).data)
-      count += other.name == volume.name && std::ranges::any_of(other.writable, overlaps) ? 1 : 0;
+    const Json& container = spec["TaskTemplate.ContainerSpec"];
+    const std::string user(base::text(container, "User"));
+    for (const services::DataVolume& other : services::treesOf(container).data) {
+      if (other.name == volume.name && std::ranges::any_of(other.writable, overlaps))
+        users.insert(user.empty() ? "image " + plainText(at(container, "Image")) : user);
+    }
   }
-  return count;
+  return users.size();
 }
 
 std::map<std::string, std::set<std::string>> volumeTreesIn(const StackSpecs& specs) {

@@ -29,7 +29,8 @@ struct ReplacedSource {
 std::vector<ReplacedSource> replacedSources(const std::string& stack, const StackSpecs& live,
                                             const StackSpecs& wanted);
 
-// Returns how many services write at, above or below the writable paths of this volume.
+// Returns how many users may write at, above or below the writable paths of this volume. The user
+// of each image counts as another one.
 size_t countWriters(const StackSpecs& specs, const services::DataVolume& volume);
 
 // Returns the trees that are merged into each volume.
