@@ -30,10 +30,6 @@ void addUnescaped(std::vector<std::string>& paths, const Json& json, const char*
   }
 }
 
-bool hasChoices(const Revision& revision) {
-  return !revision.useLocal.empty() || !revision.keepLive.empty() || !revision.removes.empty();
-}
-
 // Takes paths in the form VOLUME/PATH.
 std::vector<std::string> pathsInVolume(const std::vector<std::string>& all,
                                        const std::string& volume) {
@@ -42,6 +38,21 @@ std::vector<std::string> pathsInVolume(const std::vector<std::string>& all,
     if (const auto path = docker::pathBelow(each, volume)) paths.push_back(*path);
   }
   return paths;
+}
+
+// `revision` is the stack's current one, which may be later than the task's.
+void applyRevision(const Revision& revision, const StackSpecs& specs,
+                   const services::DataVolume& volume, MergeJob& job) {
+  const bool isCurrent = volumeTreesIn(specs)[volume.name].contains(volume.tree);
+  job.hasOtherWriters = countWriters(specs, volume) > 1;
+  job.isRollback = revision.rollbackTo != 0 || !isCurrent;
+  // The choice holds only for the files with which it was made.
+  if (!isCurrent) return;
+  job.keepLive = pathsInVolume(revision.keepLive, volume.name);
+  // A later merge is for a restored snapshot, whose files the user wants back.
+  if (!revision.isUnderWay()) return;
+  job.useLocal = pathsInVolume(revision.useLocal, volume.name);
+  job.removes = pathsInVolume(revision.removes, volume.name);
 }
 
 }  // namespace
@@ -141,7 +152,7 @@ JsonEdit MountDelivery::requestFor(const std::string& stack, const MergeJob& job
   request.setTexts("earlier", {earlier.begin(), earlier.end()});
   request.setTexts("useLocal", job.useLocal).setTexts("probes", job.probes);
   request.setTexts("keepLive", job.keepLive).setTexts("removes", job.removes);
-  request.setFlag("shared", job.hasOtherWriters);
+  request.setFlag("shared", job.hasOtherWriters).setFlag("rollback", job.isRollback);
   request.setTexts("mounted", job.mounted).setTexts("writable", job.writable);
   return request;
 }
@@ -155,18 +166,7 @@ base::Task<bool> MountDelivery::merge(services::TaskTrees task, cluster::Node no
     job.mounted = volume.mounted;
     job.writable = volume.writable;
     if (const Stack* stack = stacks_.find(task.stack))
-      job.hasOtherWriters = countWriters(stacks_.content(stack->current()).specs, volume) > 1;
-    // The choice holds only for the files with which it was made.
-    if (const Stack* stack = stacks_.find(task.stack);
-        stack && hasChoices(stack->current()) &&
-        volumeTreesIn(stacks_.content(stack->current()).specs)[volume.name].contains(volume.tree)) {
-      job.keepLive = pathsInVolume(stack->current().keepLive, volume.name);
-      // A later merge is for a restored snapshot, whose files the user wants back.
-      if (stack->current().isUnderWay()) {
-        job.useLocal = pathsInVolume(stack->current().useLocal, volume.name);
-        job.removes = pathsInVolume(stack->current().removes, volume.name);
-      }
-    }
+      applyRevision(stack->current(), stacks_.content(stack->current()).specs, volume, job);
     JsonEdit request = requestFor(task.stack, job);
     request.setText("container", container).setFlag("early", isEarly);
     const std::string response = co_await copies_.call(node, "merge", request.text());
@@ -207,6 +207,7 @@ base::Task<std::string> MountDelivery::mergeHere(std::string request) {
                base::texts(json.json(), "writable")};
   job.isEarly = json["early"].IsTrue();
   job.hasOtherWriters = json["shared"].IsTrue();
+  job.isRollback = json["rollback"].IsTrue();
   job.keepLive = base::texts(json.json(), "keepLive");
   job.removes = base::texts(json.json(), "removes");
   if (!job.volume.starts_with(stack + "_dir-") || job.volume.find('/') != job.volume.npos)

@@ -147,7 +147,7 @@ void chooseForEmptied(const DeployRequest& request, const std::string& volume,
   // Files that one commit has and the next one lacks were removed on purpose.
   const bool followsGit =
       draft.commit && !draft.stack.revisions.empty() && !draft.stack.current().commit.empty();
-  // The files of a later revision may be the application's data by now.
+  // A rollback gets here only for a directory that the application has written to.
   if (keeps > uses || (draft.revision.rollbackTo && !uses)) {
     draft.plan.warnings.push_back("volume " + volume + " keeps the files that " + name + " lacks");
   } else if (uses > keeps || followsGit) {
@@ -319,6 +319,7 @@ base::Task<> MountPlanner::map(const DeployRequest& request, const docker::Compo
 base::Task<> MountPlanner::checkVolume(const DeployRequest& request, MergeJob job,
                                        std::vector<LostPath> lost, Draft& draft) {
   for (const LostPath& each : lost) job.probes.push_back(each.path);
+  job.isRollback = draft.revision.rollbackTo != 0;
   MergeReport report;
   std::string doubt;
   try {

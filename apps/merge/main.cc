@@ -43,10 +43,21 @@ apps::MergeJob jobOf(std::span<char*> arguments) {
   const auto number = [&one](const char* name) {
     return static_cast<uint32_t>(std::strtoul(one(name).c_str(), nullptr, 10));
   };
-  return {"/volume",           "/objects",           one("tree"),          number("writes") != 0,
-          values["use-local"], values["probe"],      values["mounted"],    values["writable"],
-          number("user"),      number("group"),      number("early") != 0, values["keep-live"],
-          values["removes"],   number("shared") != 0};
+  return {"/volume",
+          "/objects",
+          one("tree"),
+          number("writes") != 0,
+          values["use-local"],
+          values["probe"],
+          values["mounted"],
+          values["writable"],
+          number("user"),
+          number("group"),
+          number("early") != 0,
+          values["keep-live"],
+          values["removes"],
+          number("shared") != 0,
+          number("rollback") != 0};
 }
 
 }  // namespace

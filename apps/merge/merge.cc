@@ -153,11 +153,11 @@ class VolumeMerge {
     }
     std::map<std::string, size_t> remaining = fileCounts(wanted_), removed = fileCounts(gone);
     for (const auto& [directory, count] : fileCounts(last_)) {
+      if (removed[directory] == 0 || 2 * remaining[directory] >= count) continue;
       // A directory that goes away with its one file is an ordinary edit.
       const TreeEntry* local = entryAt(wanted_, directory);
-      const bool isEdit = count == 1 && !(local && local->isDirectory()) && !hasData(directory);
-      if (removed[directory] > 0 && 2 * remaining[directory] < count && !isEdit &&
-          !isBelowAny(directory, report_.emptied))
+      const bool isEdit = job_.isRollback || (count == 1 && !(local && local->isDirectory()));
+      if (!isBelowAny(directory, report_.emptied) && (!isEdit || hasData(directory)))
         report_.emptied.push_back(directory);
     }
   }

@@ -27,6 +27,7 @@ struct MergeJob {
   std::vector<std::string> keepLive = {};
   std::vector<std::string> removes = {};  // directories that may lose most of their files
   bool hasOtherWriters = false;           // another user writes the same paths
+  bool isRollback = false;  // the files of the last tree stay available in a later revision
 };
 
 struct MergeReport {

@@ -30,6 +30,7 @@ std::vector<std::string> commandOf(const MergeJob& job) {
                                  job.writes ? "writes=1" : "writes=0",
                                  job.isEarly ? "early=1" : "early=0",
                                  job.hasOtherWriters ? "shared=1" : "shared=0",
+                                 job.isRollback ? "rollback=1" : "rollback=0",
                                  "user=" + std::to_string(job.user),
                                  "group=" + std::to_string(job.group)};
   for (const auto& [name, paths] : {std::pair("use-local=", &job.useLocal),

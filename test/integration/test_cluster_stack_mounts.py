@@ -153,11 +153,12 @@ def test_a_checkout_without_the_data_removes_nothing_by_itself(one, tmp_path):
         assert deploy(one, "app", cwd=fresh)[0] == "No changes.\n"
 
 
-def test_a_rollback_keeps_a_directory_that_a_later_revision_added(one, tmp_path):
-    deploy(one, "app", cwd=write(tmp_path, {**project(app=sleeper("./www:/www")), "www/index": "1"}))
-    deploy(one, "app", cwd=write(tmp_path, {"www/index": "2", "www/blog/a": "a", "www/blog/b": "b"}))
-    assert "keeps the files" in plugin.run(one, "stack", "rollback", "app", timeout=180)[1]
-    assert run_in(one, "app_app", "cat /www/index /www/blog/*") == "1ab"
+def test_a_rollback_removes_an_added_directory_unless_it_has_data(one, tmp_path):
+    deploy(one, "app", cwd=write(tmp_path, {**project(app=sleeper("./www:/www")), **{f"www/{n}": "1" for n in "abcd"}}))
+    deploy(one, "app", cwd=write(tmp_path, {"www/new/a": "a", "www/new/b": "b", "www/data/a": "a", "www/data/b": "b"}))
+    run_in(one, "app_app", "echo live >/www/data/c")
+    assert "keeps the files that ./www/data lacks" in plugin.run(one, "stack", "rollback", "app", timeout=180)[1]
+    assert run_in(one, "app_app", "ls /www/data; test ! -e /www/new").split() == ["a", "b", "c"]
 
 
 def test_an_empty_or_misspelled_directory_replaces_no_files(one, tmp_path):
