@@ -251,8 +251,11 @@ UpdateOrder inUpdateOrder(const Stack& stack, const StackSpecs& wanted, const St
     order.emplace_back(name, std::move(jobs));
   };
   // The first task with a new volume chooses its node, and has to know what limits that choice.
+  // Before a job is updated, though, a new service would take its last run for the awaited one.
+  const bool updatesJob = std::ranges::any_of(
+      live.services, [&](const auto& each) { return isChangedJob(each.first); });
   for (const auto& [name, text] : wanted.services) {
-    if (live.services.contains(name) || !limitsVolumeNodes(JsonEdit(text))) continue;
+    if (updatesJob || live.services.contains(name) || !limitsVolumeNodes(JsonEdit(text))) continue;
     seen.insert(name);
     order.emplace_back(name, std::vector<std::string>());
   }
