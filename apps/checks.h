@@ -39,6 +39,8 @@ class Checks {
   void checkReferences(const std::string& spec, const StackSpecs& wanted) const;
   void checkVolumeNodes(const services::Service& service) const;
   void warnOfUnplacedBind(const services::Service& service, Plan& plan) const;
+  void checkRoutes(const services::ServiceSpec& spec, const services::Service* running,
+                   Plan& plan) const;
   void checkPorts(const StackSpecs& wanted, const StackSpecs& live) const;
   std::string whyUnplaced(const services::Service& service, bool isNew);
 

@@ -267,8 +267,14 @@ std::vector<std::string> Balancer::warningsFor(const labels::Routes& routes) con
 }
 
 std::string Balancer::rivalOf(const labels::Routes& routes,
-                              const std::function<bool(const std::string& workload)>& isOwn) const {
-  return hasEntries() ? ingress::rivalOf(routes, containers_.known(), isOwn) : std::string();
+                              const std::function<bool(const std::string& workload)>& isOwn,
+                              bool isShared) const {
+  if (!hasEntries() || routes.routers.empty()) return {};
+  const std::set<uint16_t> published = containers_.published();
+  if (std::ranges::any_of(entries_,
+                          [&](const Entry& each) { return published.contains(each.port); }))
+    return {};
+  return ingress::rivalOf(routes, containers_.known(), isOwn, isShared);
 }
 
 // Each trouble once, as long as it lasts.

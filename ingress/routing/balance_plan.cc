@@ -71,26 +71,13 @@ class Definitions {
 
 using Services = Definitions<labels::RoutedService, labels::ServiceOptions>;
 
-// In the order in which they are asked. Of routers with the same rule, the one that has been
-// serving comes first, so that a copy of an application does not take its requests.
+// In the order in which they are asked.
 std::vector<const Router*> byPriority(const Definitions<Router>& routers) {
-  std::map<std::string_view, std::string_view> firstNames;  // by rule
-  for (const auto& [name, definition] : routers.all()) {
-    std::string_view& first = firstNames.try_emplace(definition.first->rule, name).first->second;
-    first = std::min(first, name);
-  }
-  std::vector<std::tuple<int64_t, std::string_view, bool, int64_t, std::string_view, const Router*>>
-      ranked;
-  for (const auto& [name, definition] : routers.all()) {
-    const Router& router = *definition.first;
-    const Served& definer = definition.second->second;
-    ranked.emplace_back(~router.priority, firstNames.at(router.rule),
-                        definer.standing == Served::Standing::out, definer.created, name, &router);
-  }
-  std::sort(ranked.begin(), ranked.end());
   std::vector<const Router*> all;
-  all.reserve(ranked.size());
-  for (const auto& each : ranked) all.push_back(std::get<const Router*>(each));
+  for (const auto& [name, definition] : routers.all()) all.push_back(definition.first);
+  std::sort(all.begin(), all.end(), [](const Router* one, const Router* other) {
+    return std::tie(other->priority, one->name) < std::tie(one->priority, other->name);
+  });
   return all;
 }
 

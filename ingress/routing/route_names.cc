@@ -125,7 +125,7 @@ void separateRouteNames(AllServed& all) {
 }
 
 std::string rivalOf(const labels::Routes& routes, const AllServed& all,
-                    const std::function<bool(const std::string& workload)>& isOwn) {
+                    const std::function<bool(const std::string& workload)>& isOwn, bool isShared) {
   const auto requestsOf = [](const labels::Router& router) {
     return std::tie(router.any, router.entries, router.isTls, router.isTcp, router.isUdp,
                     router.priority);
@@ -136,8 +136,11 @@ std::string rivalOf(const labels::Routes& routes, const AllServed& all,
       continue;
     for (const labels::Router& other : (served.labeled ? *served.labeled : served.routes).routers) {
       for (const labels::Router& router : routes.routers) {
-        if (router.name != other.name && router.service != other.service &&
-            requestsOf(router) == requestsOf(other))
+        if (requestsOf(router) != requestsOf(other)) continue;
+        if (isShared && router.name == other.name)
+          return "route " + other.name + " is that of " + served.workload +
+                 " too, and both would share its requests";
+        if (!isShared && router.name != other.name && router.service != other.service)
           return "route " + other.name + " of " + served.workload +
                  " already gets the requests of route " + router.name +
                  "; change the host, remove that route, or give this one a higher priority";

@@ -21,10 +21,17 @@ base::Task<> CreateCalls::create(Exchange& exchange, RouteMatch match) {
   }
   for (std::string& each : parts_.balancer.warningsFor(order.asked.routes))
     order.asked.warnings.push_back(std::move(each));
-  if (std::string rival =
-          parts_.balancer.rivalOf(order.asked.routes, [](const std::string&) { return false; });
-      !rival.empty() && order.asked.policy.replaces.empty())
+  const labels::Policy& policy = order.asked.policy;
+  std::string rival =
+      parts_.balancer.rivalOf(order.asked.routes, [](const auto&) { return false; });
+  if (!rival.empty() && policy.replaces.empty()) {
+    // The labels of other programs only draw warnings.
+    if (std::ranges::any_of(policy.labels, [](const auto& each) {
+          return each.first.starts_with("io.drover.lb.");
+        }))
+      throw base::ApiError(409, rival);
     order.asked.warnings.push_back(std::move(rival));
+  }
   if (exchange.seesOneNode) order.asked.policy.node = parts_.creation.ownNode();
   orchestrator::ContainerCreate::Created created =
       co_await parts_.creation.create(std::move(order), exchange.upstream);

@@ -11,35 +11,34 @@ namespace services {
 namespace {
 
 // The routes have the names that the load balancer gives them: only a task's own labels bring a
-// project with them.
+// project with them. Labels that cannot be read are reported elsewhere, and yield no routes.
+labels::Routes routesOfSpec(const ServiceSpec& spec, bool onlyOurs) {
+  labels::RouteSource source;
+  source.name = base::text(spec.json, "Name");
+  const rapidjson::Value& container = part(part(spec.json, "TaskTemplate"), "ContainerSpec");
+  if (labels::mayAskForRoutes(textOf(part(container, "Labels")))) {
+    for (const auto& each : base::textMap(container, "Labels")) source.labels.insert(each);
+    source.labels.emplace(label::serviceName, source.name);
+  }
+  for (const auto& each : base::textMap(spec.json, "Labels")) source.labels.insert(each);
+  std::erase_if(source.labels, [onlyOurs](const auto& each) {
+    return onlyOurs && !each.first.starts_with("io.drover.lb.") &&
+           !each.first.starts_with("com.docker.");
+  });
+  try {
+    return labels::routesOf(source);
+  } catch (const labels::Problem&) {
+    return {};
+  }
+}
+
 std::vector<std::string> brokenRoutesOf(const ServiceSpec& spec, bool isUpdate,
                                         const ingress::Balancer& balancer) {
   const std::string name(base::text(spec.json, "Name"));
   const std::string stack(base::text(part(spec.json, "Labels"), "com.docker.stack.namespace"));
-  const auto isOfOwnRoute = [](const auto& each) {
-    return each.first.starts_with("io.drover.lb.");
-  };
-  labels::RouteSource source;
-  source.name = name;
-  const auto ofTasks =
-      base::textMap(part(part(spec.json, "TaskTemplate"), "ContainerSpec"), "Labels");
-  if (std::ranges::any_of(ofTasks, isOfOwnRoute)) {
-    source.labels.insert(ofTasks.begin(), ofTasks.end());
-    source.labels.emplace(label::serviceName, name);
-  }
-  for (const auto& each : base::textMap(spec.json, "Labels")) source.labels.insert(each);
-  std::erase_if(source.labels, [&](const auto& each) {
-    return !isOfOwnRoute(each) && !each.first.starts_with("com.docker.");
-  });
-  labels::Routes routes;
-  try {
-    routes = labels::routesOf(source);
-  } catch (const labels::Problem&) {
-    return {};  // labelErrors() has it
-  }
   std::vector<std::string> problems;
-  if (isUpdate) problems = balancer.warningsFor(routes);
-  problems.push_back(balancer.rivalOf(routes, [&](const std::string& workload) {
+  if (isUpdate) problems = balancer.warningsFor(routesOfSpec(spec, true));
+  problems.push_back(balancer.rivalOf(routesOfSpec(spec, false), [&](const std::string& workload) {
     return workload == name || (!stack.empty() && workload.starts_with(stack + "_"));
   }));
   std::erase(problems, std::string());
@@ -47,6 +46,16 @@ std::vector<std::string> brokenRoutesOf(const ServiceSpec& spec, bool isUpdate,
 }
 
 }  // namespace
+
+std::string newlySharedRoute(const ServiceSpec& spec, const Service* stored,
+                             const std::function<bool(const std::string& workload)>& isOwn,
+                             const ingress::Balancer& balancer) {
+  std::string shared = balancer.rivalOf(routesOfSpec(spec, false), isOwn, true);
+  if (stored &&
+      shared == balancer.rivalOf(routesOfSpec(ServiceSpec(stored->spec), false), isOwn, true))
+    shared.clear();
+  return shared;
+}
 
 void refuseBrokenRoutes(const ServiceSpec& spec, const Service* stored,
                         const ingress::Balancer& balancer) {

@@ -101,8 +101,9 @@ std::vector<std::string> ingressWarnings(const ServiceSpec& spec,
 RouteProblem routeProblemOf(const Service& service, const ServiceDirectory& directory,
                             const ingress::Balancer& balancer) {
   using ServerState = ingress::ServerStatus::State;
-  if (!labels::mayAskForRoutes(service.spec)) return {};
   const bool hasOwnLabels = service.spec.find("\"io.drover.lb.") != std::string::npos;
+  // A service that only defines a middleware has a port because Traefik asks for one, and no rule.
+  if (!hasOwnLabels && service.spec.find(".rule\":") == std::string::npos) return {};
   const std::set<std::string> lost = directory.lostNodes();
   // A new task reaches the load balancer a moment after it runs. Some, such as clones, never do.
   constexpr std::chrono::seconds routedWithin(2);
@@ -124,7 +125,8 @@ RouteProblem routeProblemOf(const Service& service, const ServiceDirectory& dire
       const ingress::ServerStatus& server = status.servers[i];
       if (server.state == ServerState::starting) return {"checking " + subject};
       if (server.state == ServerState::unreachable) return {subject + ": " + server.reason};
-      if (!hasOwnLabels || server.state != ServerState::serving ||
+      if ((!hasOwnLabels && status.route->shadowedBy.empty()) ||
+          server.state != ServerState::serving ||
           status.state != ingress::RouteStatus::State::unavailable)
         continue;
       if (!status.isLocal) return {subject + ": " + status.reason};

@@ -82,11 +82,11 @@ Test(route_names, a_copy_of_an_application_does_not_take_its_requests) {
   ingress::AllServed all;
   addWorkload(all, "a", "shop", webRouteTo("shop.example"));
   addWorkload(all, "b", "staging", {{"io.drover.lb.copy.host", "shop.example"}});
-  all["b"].created = 1;
   const auto isStaging = [](const std::string& workload) { return workload == "staging"; };
   cr_expect(rivalOf(all["b"].routes, all, isStaging).starts_with("route web of shop already"));
   cr_expect_eq(rivalOf(all["a"].routes, all, isStaging), "");
-  const ingress::BalancePlan plan =
-      balancePlan(all, {{"web", 80}}, {}, [](const std::string&) { return false; });
-  cr_expect(plan.routes.front().router.name == "web" && plan.routes.back().shadowedBy == "web");
+  addWorkload(all, "b", "staging", webRouteTo("shop.example"));
+  cr_expect_eq(rivalOf(all["b"].routes, all, isStaging), "");
+  cr_expect(
+      rivalOf(all["b"].routes, all, isStaging, true).starts_with("route web is that of shop"));
 }
