@@ -32,7 +32,12 @@ std::string whyExitIsFailure(const services::Service& service) {
 
 TaskTally tallyTasks(const services::Service& service, std::span<const services::Task* const> tasks,
                      const Observation& seen, ServiceProgress& progress) {
-  const auto monitor = seen.isChanged ? service.asked.update.monitor : services::Instant(0);
+  // A task that keeps failing runs for a moment each time.
+  const bool isInDoubt =
+      seen.isChanged || std::ranges::any_of(tasks, [&](const services::Task* each) {
+        return each->revision == service.revision && each->state == services::State::failed;
+      });
+  const auto monitor = isInDoubt ? service.asked.update.monitor : services::Instant(0);
   TaskTally tally;
   for (const services::Task* task : tasks) {
     if (isLive(*task) && seen.lostNodes.contains(task->node)) continue;

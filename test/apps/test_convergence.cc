@@ -90,3 +90,18 @@ Test(convergence, a_server_that_was_stopped_is_no_finished_step) {
     cr_expect(hasGivenUp(service, placesOf(service, tasks)) == isServer);
   }
 }
+
+Test(convergence, an_unchanged_service_in_a_crash_loop_is_not_ready_between_its_crashes) {
+  const services::Service service;
+  services::Task crashed, running;
+  crashed.state = TaskState::failed;
+  running.state = TaskState::running;
+  running.created = running.ran = 100s;
+  const auto isReady = [&](const std::vector<const services::Task*>& tasks,
+                           std::chrono::seconds now) {
+    return progressOf(service, tasks, {100s, now}).state == ServiceProgress::State::ready;
+  };
+  cr_expect(isReady({&running}, 101s));
+  cr_expect(!isReady({&crashed, &running}, 101s));
+  cr_expect(isReady({&crashed, &running}, 105s));
+}
