@@ -287,6 +287,10 @@ class Planner {
                     isOver(place.tasks.front()->state);
     std::optional<Instant> again = Instant(0);
     if (hasEnded) again = restartOf(service_.asked.restart, place, false);
+    // The earlier version returns after one that could not start, whatever the restart policy is.
+    if (!again && revision_ != service_.revision &&
+        place.tasks.front()->revision == service_.revision)
+      again = Instant(0);
     // The restart policy has given up on this revision only, so an update still replaces the task.
     if (!again && place.tasks.front()->revision != service_.revision) outdated_.push_back(key);
     if (!again) return;

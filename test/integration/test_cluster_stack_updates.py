@@ -87,10 +87,12 @@ def test_a_mistake_leaves_the_running_task_alone(cluster, tmp_path):
     await_page(one, "2")
 
 
-def test_the_earlier_version_returns_if_the_engine_cannot_start_the_new_one(cluster, tmp_path):
+@pytest.mark.parametrize("restart", ["any", "none"])
+def test_the_earlier_version_returns_if_the_engine_cannot_start_the_new_one(cluster, tmp_path, restart):
     one = cluster[0]
-    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": SITE}))
-    write(tmp_path, {"compose.yaml": SITE.replace("init: true", "devices: [/dev/misspelled]")})
+    file = SITE.replace("delay: 1ms", f"delay: 1ms, condition: {restart}")
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": file}))
+    write(tmp_path, {"compose.yaml": file.replace("init: true", "devices: [/dev/misspelled]")})
     assert "starting container failed" in deploy(one, "site", cwd=tmp_path, env={"VERSION": "2"}, status=1)[1]
     await_page(one, "1")
 
