@@ -232,6 +232,12 @@ void reload(const Files& files, const std::string& structure) {
   for (Clock::time_point until = Clock::now() + reloadsWithin; Clock::now() < until;) {
     bool isAsked = askHaproxy(files.master, "reload").has_value();
     if (isAsked && takesOver(files, structure, Clock::now() + reloadAgain)) return;
+    // The master does not respond while it reads a large configuration. A second request would
+    // leave a further worker of that size behind.
+    while (isAsked && askHaproxy(files.master, "show proc").value_or("").empty() &&
+           Clock::now() < until)
+      std::this_thread::sleep_for(askEvery);
+    if (isAsked && takesOver(files, structure, Clock::now() + reloadAgain)) return;
     std::this_thread::sleep_for(askEvery);
   }
   throw std::runtime_error("HAProxy failed to load its new configuration");
