@@ -57,6 +57,10 @@ std::vector<std::string> databaseFilesOf(const std::string& path) {
   return files;
 }
 
+bool isHidden(const std::string& path) {
+  return path.substr(path.rfind('/') + 1).starts_with('.');
+}
+
 // Returns the number of files at any depth in each directory. A .gitignore is in every checkout.
 std::map<std::string, size_t> fileCounts(const FileTree& tree) {
   std::map<std::string, size_t> counts;
@@ -151,6 +155,11 @@ class VolumeMerge {
     for (const auto& [path, entry] : last_) {
       if (!isBelowAny(path, job_.removes) && isObsolete(path, entry)) gone.emplace(path, entry);
     }
+    // One hidden file, such as .DS_Store, comes and goes by itself.
+    const auto isFile = [](const auto& each) { return each.second.isFile(); };
+    if (std::ranges::count_if(gone, isFile) == 1 &&
+        isHidden(std::ranges::find_if(gone, isFile)->first))
+      return;
     std::map<std::string, size_t> remaining = fileCounts(wanted_), removed = fileCounts(gone);
     for (const auto& [directory, count] : fileCounts(last_)) {
       if (removed[directory] == 0 || 2 * remaining[directory] >= count) continue;

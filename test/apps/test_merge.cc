@@ -212,6 +212,14 @@ Test(merge, a_checkout_without_the_only_file_does_not_remove_it) {
   cr_expect(stage.read().contains("app.db"));
 }
 
+Test(merge, one_hidden_file_is_removed_without_a_question) {
+  const MergeStage stage;
+  stage.merge({{".DS_Store", "1"}});
+  stage.write("app.db", "live");
+  cr_expect(apps::runMerge(stage.jobFor({})).emptied.empty());
+  cr_expect(stage.read() == (Texts{{"app.db", "live"}}));
+}
+
 Test(merge, the_longer_path_decides_between_both_options) {
   const MergeStage stage;
   stage.merge({{"d/a", "1"}, {"d/b", "1"}, {"old", "1"}});
