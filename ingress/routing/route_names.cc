@@ -20,12 +20,6 @@ struct RouteVariant {
 };
 using RouteVariants = std::map<std::string, std::vector<RouteVariant>>;  // by router
 
-// A container without a host, a path or an entrypoint only joins the route of that name.
-bool selectsRequests(const labels::Router& router) {
-  return !router.entries.empty() ||
-         std::ranges::any_of(router.any, [](const auto& each) { return !each.empty(); });
-}
-
 std::string digestOf(const RouteVariant& variant) {
   constexpr size_t digits = 6;
   std::string text;
@@ -46,9 +40,7 @@ RouteVariants conflictingRouters(const AllServed& all) {
   const auto eachRouter = [&all](const auto& visit) {
     for (const auto& [id, served] : all) {
       if (served.share == 0 || (served.state == "exited" && served.external.empty())) continue;
-      for (const labels::Router& each : served.routes.routers) {
-        if (selectsRequests(each)) visit(served, each);
-      }
+      for (const labels::Router& each : served.routes.routers) visit(served, each);
     }
   };
   std::map<std::string_view, First> first;
@@ -119,7 +111,7 @@ void separateRouteNames(AllServed& all) {
     if (std::ranges::none_of(served.routes.routers, hasConflict)) continue;
     served.labeled = served.routes;
     renameRoutes(served.routes, conflicts);
-    // What is left of the name belongs to containers that have exited or that name no requests.
+    // What is left of the name belongs to containers that have exited.
     std::erase_if(served.routes.routers, hasConflict);
   }
 }

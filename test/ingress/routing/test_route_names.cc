@@ -51,6 +51,14 @@ Test(route_names, each_application_keeps_its_requests_and_its_middlewares) {
   cr_expect(separatedRoutes(all) == std::set<std::string>{"web:ac"});
 }
 
+Test(route_names, a_route_without_a_host_is_another_route) {
+  ingress::AllServed all;
+  addWorkload(all, "a", "site", {{"io.drover.lb.web.port", "80"}});
+  addWorkload(all, "b", "admin", webRouteTo("admin.example"));
+  const std::set<std::string> routes = separatedRoutes(all);
+  cr_expect(routes.size() == 2 && routes.contains("web@admin.example:b"));
+}
+
 Test(route_names, traefik_routers_are_separated_with_their_services) {
   ingress::AllServed all;
   for (const std::string name : {"a", "b"})
