@@ -183,18 +183,8 @@ ServiceProgress Stacks::progressOf(const services::Service& service,
                                    const Observation& seen) const {
   Observation now = seen;
   now.lostNodes = site_.services.directory.lostNodes();
-  const services::RouteProblem route =
-      services::routeProblemOf(service, site_.services.directory, site_.balancer);
-  // Otherwise the result of a deploy would depend on which node is the leader.
-  const bool isWarning = route.isLocal && site_.context.nodes.nodes().size() > 1;
-  if (!isWarning) now.routeProblem = route.text;
-  ServiceProgress progress = apps::progressOf(service, tasksOf(site_, service), now);
-  if (isWarning && progress.message.empty())
-    progress.message =
-        "on node " +
-        site_.services.volumeHomes.nameOf(std::string(site_.context.nodes.self().text())) + ", " +
-        route.text;
-  return progress;
+  now.routeProblem = services::routeProblemOf(service, site_.services.directory, site_.balancer);
+  return apps::progressOf(service, tasksOf(site_, service), now);
 }
 
 std::vector<ServiceProgress> Stacks::progress(

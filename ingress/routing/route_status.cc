@@ -152,9 +152,7 @@ RouteStatus routeStatus(const Route& route, const Definers& definers, const AllS
     worsen(status, RouteState::unavailable,
            "no running node has the label " + seen.missingLabel +
                ", which the setting balance_nodes asks for");
-  const RouteState everywhere = status.state;
   applyEntries(status, route, seen);
-  status.isLocal = status.state == RouteState::unavailable && everywhere != status.state;
   if (!onlyRedirects(route)) applyServers(status, route, definers);
   return status;
 }

@@ -43,7 +43,6 @@ struct RouteStatus {
   bool isWanted = true;
   const Route* route = nullptr;            // in the plan; null for labels that cannot be read
   std::vector<ServerStatus> servers = {};  // in the order of Route::servers
-  bool isLocal = false;                    // it is unavailable for a reason of this node
 };
 
 const char* stateName(ServerStatus::State state);

@@ -98,8 +98,8 @@ std::vector<std::string> ingressWarnings(const ServiceSpec& spec,
   return warnings;
 }
 
-RouteProblem routeProblemOf(const Service& service, const ServiceDirectory& directory,
-                            const ingress::Balancer& balancer) {
+std::string routeProblemOf(const Service& service, const ServiceDirectory& directory,
+                           const ingress::Balancer& balancer) {
   using ServerState = ingress::ServerStatus::State;
   const bool hasOwnLabels = service.spec.find("\"io.drover.lb.") != std::string::npos;
   // A service that only defines a middleware has a port because Traefik asks for one, and no rule.
@@ -113,7 +113,6 @@ RouteProblem routeProblemOf(const Service& service, const ServiceDirectory& dire
     containers.insert(task.container);
     if (base::wallTime() < task.ran + routedWithin) unrouted.insert(task.container);
   }
-  RouteProblem local;
   for (const ingress::RouteStatus& status : balancer.routeStatuses()) {
     if (!status.route || !status.isWanted) continue;
     // Traefik requires a port also of a router that only redirects, so files give it any.
@@ -123,17 +122,15 @@ RouteProblem routeProblemOf(const Service& service, const ServiceDirectory& dire
       if (!containers.contains(status.route->servers[i].container)) continue;
       unrouted.erase(status.route->servers[i].container);
       const ingress::ServerStatus& server = status.servers[i];
-      if (server.state == ServerState::starting) return {"checking " + subject};
-      if (server.state == ServerState::unreachable) return {subject + ": " + server.reason};
-      if ((!hasOwnLabels && status.route->shadowedBy.empty()) ||
-          server.state != ServerState::serving ||
-          status.state != ingress::RouteStatus::State::unavailable)
-        continue;
-      if (!status.isLocal) return {subject + ": " + status.reason};
-      local = {subject + ": " + status.reason, true};
+      if (server.state == ServerState::starting) return "checking " + subject;
+      if (server.state == ServerState::unreachable) return subject + ": " + server.reason;
+      if ((hasOwnLabels || !status.route->shadowedBy.empty()) &&
+          server.state == ServerState::serving &&
+          status.state == ingress::RouteStatus::State::unavailable)
+        return subject + ": " + status.reason;
     }
   }
-  return unrouted.empty() ? local : RouteProblem{"checking its routes"};
+  return unrouted.empty() ? "" : "checking its routes";
 }
 
 void serveServices(ServiceDirectory& directory, ingress::PortService& ports,

@@ -19,14 +19,10 @@ void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
 std::vector<std::string> ingressWarnings(const ServiceSpec& spec,
                                          const ingress::Balancer& balancer);
 
-struct RouteProblem {
-  std::string text;
-  bool isLocal = false;  // other nodes may serve the route
-};
 // Returns why a route of the service does not reach one of its running tasks from this node, or an
-// empty text. Another proxy may serve the labels of other dialects, so for those only a task that
+// empty string. Another proxy may serve the labels of other dialects, so for those only a task that
 // does not respond counts.
-RouteProblem routeProblemOf(const Service& service, const ServiceDirectory& directory,
-                            const ingress::Balancer& balancer);
+std::string routeProblemOf(const Service& service, const ServiceDirectory& directory,
+                           const ingress::Balancer& balancer);
 
 }  // namespace services
