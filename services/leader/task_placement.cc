@@ -65,7 +65,7 @@ TaskPlacement::Choice TaskPlacement::choosePrevious(const Service& service, cons
   if (!placement.candidates.empty()) return {node};
   // A task that is still wanted is on a host that responds, whose droverd or engine will be back.
   const scheduler::Rejection* rejection = rejectionOf(node, placement);
-  if (!isInUse || !rejection) return {};
+  if (!rejection) return {};
   const bool hasData = !homes_.localVolumesOf(service, task).boundData.empty();
   Task waiting = task;
   waiting.desired = Desired::ready;
@@ -75,7 +75,7 @@ TaskPlacement::Choice TaskPlacement::choosePrevious(const Service& service, cons
     return {"", "waiting for node " + rejection->name +
                     ", which has the task's bind mount and is paused; activate it, or drain it to "
                     "move the task without its directory"};
-  if (rejection->filter != "health") return {};
+  if (!isInUse || rejection->filter != "health") return {};
   return {"", "waiting for node " + rejection->name + ", which runs the previous task and is down"};
 }
 

@@ -138,8 +138,7 @@ base::Task<bool> TaskRunner::storeHomes(Task task, bool onlyUnknown) {
   if (service) {
     const TaskVolumes local = parts_.homes.localVolumesOf(*service, task);
     volumes = local.single;
-    if (std::string key = bindKeyOf(*service, task, local); !key.empty())
-      volumes.push_back(std::move(key));
+    for (std::string& key : bindKeysOf(*service, task, local)) volumes.push_back(std::move(key));
   }
   if (onlyUnknown)
     std::erase_if(volumes, [this](const std::string& each) { return parts_.homes.isStored(each); });

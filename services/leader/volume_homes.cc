@@ -131,13 +131,15 @@ bool VolumeHomes::hasService(const std::string& name) const {
 
 std::string VolumeHomes::bindHomeOf(const Service& service, const Task& task,
                                     const TaskVolumes& volumes) const {
-  const std::string key = bindKeyOf(service, task, volumes);
-  if (key.empty()) return {};
-  const rapidjson::Document spec = base::parseJson(service.spec);
-  const std::string stack(base::text(part(spec, "Labels"), "com.docker.stack.namespace"));
-  const StoredHome* home =
-      findBindHome(stored_, key, stack, std::bind_front(&VolumeHomes::hasService, this));
-  return home ? home->node : std::string();
+  const StoredHome* latest = nullptr;
+  for (const std::string& key : bindKeysOf(service, task, volumes)) {
+    const rapidjson::Document spec = base::parseJson(service.spec);
+    const std::string stack(base::text(part(spec, "Labels"), "com.docker.stack.namespace"));
+    const StoredHome* home =
+        findBindHome(stored_, key, stack, std::bind_front(&VolumeHomes::hasService, this));
+    if (home && (!latest || home->since > latest->since)) latest = home;
+  }
+  return latest ? latest->node : std::string();
 }
 
 std::vector<std::string> VolumeHomes::holdersOf(const std::string& volume) const {

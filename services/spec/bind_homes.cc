@@ -7,7 +7,7 @@ namespace services {
 namespace {
 
 constexpr uint64_t maxRememberedSlot = 16;
-constexpr size_t maxHomesOfRemovedServices = 256, maxPathInKey = 256;
+constexpr size_t maxHomesOfRemovedServices = 256, maxRememberedPaths = 8, maxPathInKey = 256;
 
 std::string serviceOfBindKey(const std::string& key) {
   return key.substr(0, key.find('/'));
@@ -15,10 +15,15 @@ std::string serviceOfBindKey(const std::string& key) {
 
 }  // namespace
 
-std::string bindKeyOf(const Service& service, const Task& task, const TaskVolumes& volumes) {
-  if (volumes.boundData.empty() || task.slot == 0 || task.slot > maxRememberedSlot) return {};
-  return service.asked.name + "/" + std::to_string(task.slot) +
-         std::ranges::min(volumes.boundData).substr(0, maxPathInKey);
+std::vector<std::string> bindKeysOf(const Service& service, const Task& task,
+                                    const TaskVolumes& volumes) {
+  std::vector<std::string> keys;
+  for (const std::string& path : volumes.boundData) {
+    if (task.slot != 0 && task.slot <= maxRememberedSlot && keys.size() < maxRememberedPaths)
+      keys.push_back(service.asked.name + "/" + std::to_string(task.slot) +
+                     path.substr(0, maxPathInKey));
+  }
+  return keys;
 }
 
 bool isBindKey(const std::string& key) {

@@ -6,18 +6,20 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "services/spec/task_volumes.h"
 
 namespace services {
 
-// By the name of a volume, or by a key of bindKeyOf().
+// By the name of a volume, or by a key of bindKeysOf().
 using StoredHomes = std::map<std::string, StoredHome>;
 using ServiceExists = std::function<bool(const std::string& name)>;
 
-// Returns SERVICE/SLOT/PATH, which is no name of a volume. The key is empty for a task without such
-// data, and for high slots, so that a large service does not fill the stored object.
-std::string bindKeyOf(const Service& service, const Task& task, const TaskVolumes& volumes);
+// Returns SERVICE/SLOT/PATH, which is no name of a volume, for each of the task's first
+// directories. High slots have none, so that a large service does not fill the stored object.
+std::vector<std::string> bindKeysOf(const Service& service, const Task& task,
+                                    const TaskVolumes& volumes);
 bool isBindKey(const std::string& key);
 
 // Returns the key's home, or else that of a removed service of the same stack with this slot and

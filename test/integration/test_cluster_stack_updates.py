@@ -166,6 +166,9 @@ def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):
         wait_until(lambda: not tasks(one, "bound_db"), 30)
         plugin.run(one, "stack", "start", "bound")
         assert run_in(one, "bound_db", "cat /data/table") == "row"
+        plugin.run(one, "stack", "stop", "bound")
+        deploy(one, "bound", cwd=write(tmp_path, {"compose.yaml": file.replace("['/run", "['/run:/added', '/run")}))
+        assert run_in(one, "bound_db", "cat /data/table") == "row"
         deploy(one, "bound", cwd=write(tmp_path, {"compose.yaml": file.replace("db:", "renamed:")}))
         assert run_in(one, "bound_renamed", "cat /data/table") == "row"
         deploy(one, "bound", cwd=write(tmp_path, {"compose.yaml": file}))
