@@ -11,6 +11,7 @@
 #include "catalog/unprotected.h"
 #include "orchestrator/model/container_labels.h"
 #include "overlay/model/network_request.h"
+#include "services/node/route_checks.h"
 #include "services/spec/spec_json.h"
 
 namespace apps {
@@ -278,6 +279,10 @@ base::Task<> StackEdits::setStopped(std::string name, bool isStopped, bool lifts
     StackSpecs started = live;
     for (auto& each : started.services) each.second = startedSpec(each.second);
     refuseBesideCompose(site_.context.nodes, site_.context.index, name, started, live);
+    for (const auto& [service, text] : started.services) {
+      if (text != live.services.at(service))
+        services::refuseBrokenRoutes(services::ServiceSpec(text), nullptr, site_.balancer);
+    }
   }
   for (const auto& each : live.services) {
     const services::Service& service = site_.services.edits.service(each.first);
