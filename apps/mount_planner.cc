@@ -235,6 +235,31 @@ void MountPlanner::checkNewVolumes(const MountedPaths& paths, const StackSpecs& 
   }
 }
 
+// A stack that was removed has left no layout, but the volume of a directory above a path may still
+// have that path's data.
+base::Task<> MountPlanner::findOuterVolumes(const std::string& stack, MountedPaths& paths) {
+  const auto exists = [this](const std::string& volume) {
+    return !site_.context.objects.holders(docker::ObjectKind::volume, volume).empty();
+  };
+  std::vector<std::string> names;
+  for (const auto& [position, path] : paths.byPosition) {
+    if (path.isWritten && !path.isFile() && path.name.starts_with("./") && !exists(path.ownVolume))
+      names.push_back(path.name);
+  }
+  for (const std::string& name : names) {
+    for (std::string above = name; !(above = docker::parentPath(above)).empty();) {
+      MergeJob job{volumeNameOf(stack, above), ""};
+      if (!exists(job.volume)) continue;
+      job.probes = {name.substr(above.size() + 1)};
+      const MergeReport report = co_await delivery_.examine(stack, job);
+      if (report.withData.empty()) continue;
+      const MountedPath outer{above, job.volume};
+      paths.byPosition.try_emplace(paths.positionOf(above), outer).first->second.keepsVolume = true;
+      break;
+    }
+  }
+}
+
 // Returns the volumes of nested paths that are in use as such, or that have data.
 base::Task<Names> MountPlanner::separateVolumes(const std::string& stack,
                                                 const MountedPaths& paths) {
@@ -258,6 +283,7 @@ base::Task<> MountPlanner::map(const DeployRequest& request, const docker::Compo
   std::shared_ptr<void> held = co_await copies_.lock(request.stack);
   MountedPaths paths = co_await sources_.read(request, project, model.json(), draft);
   held.reset();
+  if (draft.stack.revisions.empty()) co_await findOuterVolumes(request.stack, paths);
   chooseConfigs(project, paths, draft);
   layOut(paths, {}, [&paths](const std::string&) { return !paths.usesConfigsOnly; });
   const Names separate = co_await separateVolumes(request.stack, paths);

@@ -33,6 +33,7 @@ class MountPlanner {
   void chooseConfigs(const docker::ComposeProject& project, MountedPaths& paths,
                      Draft& draft) const;
   void checkNewVolumes(const MountedPaths& paths, const StackSpecs& live, Draft& draft) const;
+  base::Task<> findOuterVolumes(const std::string& stack, MountedPaths& paths);
   base::Task<Names> separateVolumes(const std::string& stack, const MountedPaths& paths);
   base::Task<> checkVolume(const DeployRequest& request, MergeJob job, std::vector<LostPath> lost,
                            Draft& draft);

@@ -13,6 +13,7 @@ namespace {
 // The volume is empty for any mount but that of a relative bind mount's volume.
 struct MountedAt {
   std::string volume, path;
+  bool isReadOnly = false;
 };
 using MountsByTarget = std::map<std::string, MountedAt>;  // without the leading slash
 
@@ -29,7 +30,8 @@ MountsByTarget mountsOfService(const std::string& stack, const StackSpecs& specs
     const std::string source(base::text(each, "Source"));
     const bool isData = base::text(each, "Type") == "volume" && source.starts_with(stack + "_dir-");
     add(plainText(at(each, "Target")),
-        {isData ? source : "", plainText(at(each, "VolumeOptions.Subpath"))});
+        {isData ? source : "", plainText(at(each, "VolumeOptions.Subpath")),
+         base::isTrue(each, "ReadOnly")});
   }
   for (const services::TaskFile& each : services::filesOf(container)) add(each.target, {});
   return mounts;
@@ -62,8 +64,13 @@ std::vector<LostPath> lostPaths(const std::string& stack, const StackSpecs& live
     for (const auto& mount : before) {
       const MountedAt& data = mount.second;
       if (data.volume.empty()) continue;
-      const bool isInUse = std::ranges::any_of(
-          after, [&data](const auto& other) { return showsPath(other.second, data); });
+      // What a service only reads is written by those that mount its parts.
+      const bool isInUse = std::ranges::any_of(after, [&data](const auto& other) {
+        return showsPath(other.second, data) ||
+               (data.isReadOnly && std::ranges::any_of(other.second, [&data](const auto& part) {
+                  return part.second.volume == data.volume;
+                }));
+      });
       if (!showsPath(now, data)) {
         if (now.contains(mount.first) || !isInUse)
           lost.push_back({data.volume, data.path, name, "/" + mount.first});

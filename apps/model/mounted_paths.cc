@@ -19,14 +19,6 @@ constexpr size_t maxMountedPaths = 256, maxMountedPathLength = 1024;
 // Stands for the unknown directories above the project's.
 constexpr std::string_view unknownDirectories = "^/^/^/^/^/^/^/^/^/^/^/^/^/^/^/^";
 
-// It depends only on the path as it was written, and must not change between releases.
-std::string volumeNameOf(const std::string& stack, const std::string& source) {
-  const std::string path = docker::resolvePath("", source).value_or(source);
-  const std::string name =
-      path.empty() ? "project" : objectNameFrom(path.substr(path.rfind('/') + 1), 40);
-  return stack + "_dir-" + name + (name == path ? "" : "-" + base::sha256(path).substr(0, 6));
-}
-
 void addBindsOf(MountedPaths& paths, const std::string& stack, const std::string& key,
                 const Json& service) {
   std::set<std::string_view> labeled;
@@ -72,6 +64,14 @@ std::string positionAbove(const MountedPaths& paths, const std::string& position
 }
 
 }  // namespace
+
+// It depends only on the path as it was written, and must not change between releases.
+std::string volumeNameOf(const std::string& stack, const std::string& source) {
+  const std::string path = docker::resolvePath("", source).value_or(source);
+  const std::string name =
+      path.empty() ? "project" : objectNameFrom(path.substr(path.rfind('/') + 1), 40);
+  return stack + "_dir-" + name + (name == path ? "" : "-" + base::sha256(path).substr(0, 6));
+}
 
 std::string objectNameFrom(std::string text, size_t length) {
   RE2::GlobalReplace(&text, RE2("[^A-Za-z0-9-]", RE2::Latin1), "-");

@@ -58,6 +58,8 @@ struct MountedPaths {
 
 // `model` is Compose's output. Throws base::ApiError.
 MountedPaths findMountedPaths(const std::string& stack, const Json& model, std::string directory);
+// Returns the name of the volume for a relative path.
+std::string volumeNameOf(const std::string& stack, const std::string& source);
 bool isRelativeBind(const Json& volume);
 
 // Returns the nearest directory above the path that is data, or nullptr.

@@ -288,6 +288,10 @@ def test_a_part_keeps_its_data_without_the_mount_above_it(one, recent, tmp_path)
     deploy(one, "app", cwd=write(tmp_path, project(db=database)))
     deploy(one, "app", cwd=write(tmp_path, {"data/db/seed": "local"}))
     assert run_in(one, "app_db", "cat /db/table /db/seed").split() == ["live", "local"]
+    plugin.run(one, "stack", "rm", "--force", "app", timeout=180)
+    for text in ("again", "changed"):
+        deploy(one, "app", cwd=write(tmp_path, {f"data/db/{text}": text}))
+        assert run_in(one, "app_db", f"cat /db/table /db/{text}").split() == ["live", text]
 
 
 def test_a_label_makes_a_single_file_data(one, recent, tmp_path):
