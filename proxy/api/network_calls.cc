@@ -17,6 +17,7 @@
 #include "overlay/model/endpoint_config.h"
 #include "overlay/model/network_request.h"
 #include "overlay/model/network_status.h"
+#include "proxy/api/network_namesakes.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/merge_lists.h"
@@ -205,6 +206,17 @@ base::Task<> NetworkCalls::create(Exchange& exchange, RouteMatch match) {
   std::optional<overlay::Network> asked;
   const base::Head& head = exchange.request();
   std::string request = base::readAsGo(body, docker::networkCreateType).text;
+  // The right to create a network does not include that of removing one.
+  if (isFromCompose(head) && exchange.principal.isAdmin() &&
+      !find(orchestrator::requestedName(request).value_or(""))) {
+    const std::optional<cluster::Node> node = co_await removeKeptNetwork(parts_, request);
+    if (node) {
+      const std::string name = node->name + "/" + orchestrator::requestedName(request).value_or("");
+      co_await createOfEngine(exchange, match, orchestrator::withText(request, "Name", name),
+                              std::string());
+      co_return;
+    }
+  }
   if (parts_.span && isSaidToBeJson(head, body) && hasSoundParameters(head))
     asked = overlay::askedNetwork(request);
   if (!asked || orchestrator::parseNodeName(parts_.nodes, asked->name)) {
@@ -344,20 +356,6 @@ base::Task<NetworkCalls::Members> NetworkCalls::membersOf(const overlay::Network
   co_return members;
 }
 
-// Returns whether this is a single-host network whose name a network of another node has too.
-base::Task<bool> NetworkCalls::hasNamesake(std::string object) {
-  const catalog::Locator::Holders own =
-      co_await parts_.locator.holders(catalog::Kind::network, object);
-  if (own.up.empty()) co_return false;
-  const catalog::NodeReply reply = co_await parts_.nodeClient.get(
-      own.up.front(), "/networks/" + base::encodeQueryValue(object), catalog::lookupTimeout);
-  const std::string name(base::text(base::parseJson(reply.body), "Name"));
-  if (name.empty() || find(name)) co_return false;
-  const catalog::Locator::Holders all =
-      co_await parts_.locator.holders(catalog::Kind::network, name);
-  co_return all.up.size() + (all.down ? 1 : 0) > 1;
-}
-
 base::Task<> NetworkCalls::remove(Exchange& exchange, RouteMatch match) {
   const overlay::Network* network = find(match.object);
   if (std::optional<overlay::Network> predefined = findSwarmNetwork(match.object, "");
@@ -370,11 +368,9 @@ base::Task<> NetworkCalls::remove(Exchange& exchange, RouteMatch match) {
     co_return;
   }
   if (!network) {
-    // Compose would take the other node's network for this one, and would not create it again.
     const std::string object = base::decodePath(match.object).value_or("");
-    bool isKept = exchange.request().find("User-Agent").value_or("").find("compose") !=
-                  std::string_view::npos;
-    if (isKept) isKept = co_await hasNamesake(object);
+    bool isKept = isFromCompose(exchange.request());
+    if (isKept) isKept = co_await hasNamesake(parts_, object);
     if (isKept) {
       parts_.log.info("kept a project's network, because another node has one of its name",
                       {{"network", object}});

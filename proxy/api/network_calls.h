@@ -62,7 +62,6 @@ class NetworkCalls {
   base::Task<catalog::NodeReply> joinOn(cluster::Node node, RouteMatch match, base::HttpCall call);
   base::Task<catalog::NodeReply> joinOurs(std::string network, RouteMatch match,
                                           base::HttpCall call);
-  base::Task<bool> hasNamesake(std::string object);
   bool isUsed(const overlay::Network& network) const;
   base::Task<> untilTasksLeft(std::string id);
   bool hasLeavingTask(const overlay::Network& network) const;

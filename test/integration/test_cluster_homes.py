@@ -2,6 +2,7 @@
 
 import pytest
 
+from harness import toolchain
 from harness.cluster import run_on
 from harness.compose import Project
 from harness.engine import wait_until
@@ -165,6 +166,9 @@ def test_a_project_keeps_its_network_beside_one_of_the_same_name(cluster, one, t
     project(third.api, text, name="second").run("down")
     project(third.api, text, name="second").run("up", "--detach")
     assert home(cluster, "second-web-1") is third
+    if toolchain.IS_CURRENT:  # Earlier versions of Compose do not recreate a network.
+        project(third.api, text.replace("{name: web}", "{name: web, internal: true}"), name="second").run("up", "-d")
+        assert third.direct.get("/networks/web").json()["Internal"] and home(cluster, "second-web-1") is third
 
 
 def test_a_project_does_not_start_on_the_volume_of_its_running_stack(one, project):
