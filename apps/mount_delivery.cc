@@ -179,9 +179,12 @@ base::Task<MergeReport> MountDelivery::examine(std::string stack, MergeJob job) 
   const std::string request = requestFor(stack, job).text();
   const std::vector<cluster::NodeId> holders =
       site_.context.objects.holders(docker::ObjectKind::volume, job.volume);
+  const services::VolumeHomes::Home home = site_.services.volumeHomes.find(job.volume, nullptr, {});
   MergeReport report;
   for (const cluster::Node& node : site_.context.nodes.nodes()) {
     if (std::ranges::count(holders, node.id) == 0) continue;
+    // The former home of a volume that has failed over has only an outdated copy.
+    if (home.isManaged && home.node != node.id.text()) continue;
     if (!node.up) throw base::ApiError(503, "node " + node.name + " is down");
     const std::string response = co_await copies_.call(node, "merge", request);
     const JsonEdit json(response);
