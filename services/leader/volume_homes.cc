@@ -67,6 +67,13 @@ TaskVolumes VolumeHomes::localVolumesOf(const Service& service, const Task& task
       return facts.isShared || facts.isExternal;
     });
   });
+  // Under earlier releases, the replicas wrote to a data directory's volume on each of their nodes.
+  const size_t copied = std::erase_if(volumes.single, [&](const std::string& name) {
+    return service.asked.replicas > 1 && std::ranges::count(service.asked.dataVolumes, name) > 0 &&
+           !parts_.scheduler.managedVolume(name) &&
+           parts_.held.holders(docker::ObjectKind::volume, name).size() > 1;
+  });
+  volumes.hasPerNode = volumes.hasPerNode || copied > 0;
   return volumes;
 }
 
