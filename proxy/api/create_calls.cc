@@ -14,6 +14,16 @@
 namespace proxy {
 
 base::Task<> CreateCalls::create(Exchange& exchange, RouteMatch match) {
+  try {
+    co_await place(exchange, match);
+  } catch (const base::ApiError&) {
+    parts_.stops.createFailed(exchange);
+    throw;
+  }
+  if (exchange.status != 201) parts_.stops.createFailed(exchange);
+}
+
+base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
   orchestrator::CreateOrder order = co_await read(exchange, match);
   if (!order.isSaidToBeJson) {
     co_await refuseContentType(exchange, parts_.local.engine());

@@ -8,6 +8,7 @@
 #include "orchestrator/create/create_order.h"
 #include "orchestrator/create/local_create.h"
 #include "proxy/api/api_context.h"
+#include "proxy/api/compose_client.h"
 #include "services/store/service_directory.h"
 
 namespace proxy {
@@ -22,6 +23,7 @@ class CreateCalls {
     const services::ServiceDirectory& services;
     const ingress::Balancer& balancer;
     bool balances;
+    CancelledStops& stops;
   };
   explicit CreateCalls(Parts parts) : parts_(parts) {}
 
@@ -34,6 +36,7 @@ class CreateCalls {
   base::Task<> explain(Exchange& exchange, RouteMatch match);
 
  private:
+  base::Task<> place(Exchange& exchange, RouteMatch match);
   bool isOfFormerDriver(const base::Head& request) const;
   base::Task<orchestrator::CreateOrder> read(Exchange& exchange, RouteMatch match);
 

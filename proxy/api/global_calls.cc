@@ -45,6 +45,10 @@ void guardStackVolumes(const ApiContext& context, const RouteMatch& match) {
 }  // namespace
 
 base::Task<> GlobalCalls::change(Exchange& exchange, RouteMatch match) {
+  if (match.route().action == "container.stop") {
+    const bool isCancelled = co_await parts_.stops.isCancelled(exchange);
+    if (isCancelled) throw base::ApiError(400, "the client has cancelled the stop");
+  }
   ObjectCalls::Owner owner =
       co_await parts_.objects.owner(exchange, match, catalog::Kind::container);
   if (!owner.node) co_return;

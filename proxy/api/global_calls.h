@@ -11,6 +11,7 @@
 #include "orchestrator/global/global_plan.h"
 #include "orchestrator/names/name_claims.h"
 #include "proxy/api/api_context.h"
+#include "proxy/api/compose_client.h"
 #include "proxy/api/object_calls.h"
 
 namespace proxy {
@@ -21,6 +22,7 @@ class GlobalCalls {
   struct Parts : ApiContext {
     orchestrator::NameClaims& names;
     ObjectCalls& objects;
+    CancelledStops& stops;
   };
   explicit GlobalCalls(Parts parts) : parts_(parts) {}
 

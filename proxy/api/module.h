@@ -46,6 +46,7 @@ struct ApiModule {
   ObjectCalls objects;
   AllNodes allNodes;
   ContainerListCalls containerLists;
+  CancelledStops stops;
   CreateCalls creates;
   RenameCalls renames;
   GlobalCalls globals;

@@ -17,6 +17,7 @@
 #include "overlay/model/endpoint_config.h"
 #include "overlay/model/network_request.h"
 #include "overlay/model/network_status.h"
+#include "proxy/api/compose_client.h"
 #include "proxy/api/network_namesakes.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"

@@ -22,10 +22,6 @@ size_t countOfHolders(const catalog::Locator::Holders& holders) {
 
 }  // namespace
 
-bool isFromCompose(const base::Head& request) {
-  return request.find("User-Agent").value_or("").find("compose") != std::string_view::npos;
-}
-
 base::Task<bool> hasNamesake(const ApiContext& context, std::string object) {
   const catalog::Locator::Holders own =
       co_await context.locator.holders(catalog::Kind::network, object);

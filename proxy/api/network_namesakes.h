@@ -7,12 +7,9 @@
 #include <optional>
 #include <string>
 
-#include "base/http.h"
 #include "proxy/api/api_context.h"
 
 namespace proxy {
-
-bool isFromCompose(const base::Head& request);
 
 // Returns whether this is a single-host network whose name a network of another node has too.
 base::Task<bool> hasNamesake(const ApiContext& context, std::string object);

@@ -1,5 +1,7 @@
 """Containers stay with their loopback ports, bind mounts, addresses and single-host networks."""
 
+import socket
+
 import pytest
 
 from harness import toolchain
@@ -182,3 +184,18 @@ def test_a_project_does_not_start_on_the_volume_of_its_running_stack(one, projec
         assert refused.returncode != 0 and "docker drover stack rm app" in refused.stderr, refused.stderr
     assert len(one.direct.get("/containers/json").json()) == 1
     project(one.api, text.replace("/data'", "/data:ro'")).run("up", "--detach")
+
+
+def test_a_stop_that_compose_cancels_after_a_failed_create_is_dropped(one):
+    """The client is a stand-in for Compose 5, which sends this stop only by a race."""
+    run_on(one, one, "web", "sleep", "1d", HostConfig={"Init": True})
+    agent = "compose/v5.0.0"
+    body = {"Image": "busybox", "Labels": {"io.drover.rebalanse": "true"}}
+    assert one.api.call("POST", "/containers/create", body, headers={"User-Agent": agent}).status == 400
+    with socket.socket(socket.AF_UNIX) as client:
+        client.connect(one.api.host.removeprefix("unix://"))
+        client.sendall(f"POST /containers/web/stop HTTP/1.1\r\nHost: a\r\nUser-Agent: {agent}\r\n\r\n".encode())
+        client.shutdown(socket.SHUT_WR)
+        assert b" 400 " in client.recv(4096)
+    assert one.direct.get("/containers/web/json").json()["State"]["Running"]
+    assert one.api.call("POST", "/containers/web/stop", headers={"User-Agent": agent}).status == 204
