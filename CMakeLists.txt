@@ -199,7 +199,7 @@ drover_room(dns USES overlay WITH PkgConfig::LDNS PkgConfig::CARES)
 # c-ares 1.28 deprecates ares_send, but Debian 12's version 1.18 does not have its successor.
 set_property(TARGET PkgConfig::CARES APPEND PROPERTY INTERFACE_COMPILE_DEFINITIONS CARES_NO_DEPRECATED)
 drover_room(metadata USES dns)
-drover_room(ingress USES overlay WITH OpenSSL::SSL PkgConfig::NETLINK
+drover_room(ingress USES overlay WITH OpenSSL::SSL PkgConfig::NETLINK PkgConfig::RE2
             LAYERS "ports tls" routing haproxy .)
 drover_room(health USES ingress)
 drover_room(volumes USES scheduler)

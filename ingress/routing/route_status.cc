@@ -1,5 +1,7 @@
 #include "ingress/routing/route_status.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 
 namespace ingress {
@@ -83,13 +85,33 @@ std::string whyNoServers(const Route& route, const Definers& definers) {
   return name + " has no IPv4 address on a bridge or overlay network";
 }
 
+// Two paths stand for all of them.
+bool redirectsEveryUrl(const labels::Step& step, const Route& route) {
+  if (step.kind != labels::Step::Kind::redirectRegex) return false;
+  const RE2 expression(step.words.front(), RE2::Quiet);
+  for (const Entry& entry : route.entries) {
+    for (const labels::Condition& condition : route.router.any) {
+      const std::string root =
+          (entry.kind == Entry::Kind::tls ? "https://" : "http://") + exactHost(condition) + "/";
+      if (!RE2::PartialMatch(root, expression) || !RE2::PartialMatch(root + "any/path", expression))
+        return false;
+    }
+  }
+  return true;
+}
+
 // Such a route responds without a server.
 bool onlyRedirects(const Route& route) {
   auto isToHttps = [](const labels::Step& each) {
     return each.kind == labels::Step::Kind::redirectScheme && each.words.front() == "https";
   };
   auto isPlain = [](const Entry& each) { return each.kind == Entry::Kind::http; };
-  return std::ranges::any_of(route.steps, isToHttps) && std::ranges::all_of(route.entries, isPlain);
+  auto isForEveryUrl = [&route](const labels::Step& each) {
+    return redirectsEveryUrl(each, route);
+  };
+  return std::ranges::any_of(route.steps, isForEveryUrl) ||
+         (std::ranges::any_of(route.steps, isToHttps) &&
+          std::ranges::all_of(route.entries, isPlain));
 }
 
 // Keeps the worst state, and the first reason for it.
@@ -153,7 +175,8 @@ RouteStatus routeStatus(const Route& route, const Definers& definers, const AllS
            "no running node has the label " + seen.missingLabel +
                ", which the setting balance_nodes asks for");
   applyEntries(status, route, seen);
-  if (!onlyRedirects(route)) applyServers(status, route, definers);
+  status.needsServers = !onlyRedirects(route);
+  if (status.needsServers) applyServers(status, route, definers);
   return status;
 }
 

@@ -43,6 +43,7 @@ struct RouteStatus {
   bool isWanted = true;
   const Route* route = nullptr;            // in the plan; null for labels that cannot be read
   std::vector<ServerStatus> servers = {};  // in the order of Route::servers
+  bool needsServers = true;                // false if it redirects every request
 };
 
 const char* stateName(ServerStatus::State state);

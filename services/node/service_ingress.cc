@@ -84,11 +84,6 @@ std::vector<std::string> routeWarnings(const ServiceSpec& spec, const ingress::B
   }
 }
 
-bool isRedirect(const labels::Step& step) {
-  return step.kind == labels::Step::Kind::redirectRegex ||
-         step.kind == labels::Step::Kind::redirectScheme;
-}
-
 }  // namespace
 
 std::vector<std::string> ingressWarnings(const ServiceSpec& spec,
@@ -103,7 +98,10 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
   using ServerState = ingress::ServerStatus::State;
   const bool hasOwnLabels = service.spec.find("\"io.drover.lb.") != std::string::npos;
   // A service that only defines a middleware has a port because Traefik asks for one, and no rule.
-  if (!hasOwnLabels && service.spec.find(".rule\":") == std::string::npos) return {};
+  const bool hasTraefikRule = service.spec.find(".rule\":") != std::string::npos;
+  if (!labels::mayAskForRoutes(service.spec) ||
+      (!hasOwnLabels && !hasTraefikRule && service.spec.find("\"traefik.") != std::string::npos))
+    return {};
   const std::set<std::string> lost = directory.lostNodes();
   // A new task reaches the load balancer a moment after it runs. Some, such as clones, never do.
   constexpr std::chrono::seconds routedWithin(2);
@@ -114,9 +112,7 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
     if (base::wallTime() < task.ran + routedWithin) unrouted.insert(task.container);
   }
   for (const ingress::RouteStatus& status : balancer.routeStatuses()) {
-    if (!status.route || !status.isWanted) continue;
-    // Traefik requires a port also of a router that only redirects, so files give it any.
-    if (!hasOwnLabels && std::ranges::any_of(status.route->steps, isRedirect)) continue;
+    if (!status.route || !status.isWanted || !status.needsServers) continue;
     const std::string subject = "route " + status.name;
     for (size_t i = 0; i < status.servers.size(); i++) {
       if (!containers.contains(status.route->servers[i].container)) continue;

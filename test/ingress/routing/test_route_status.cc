@@ -61,6 +61,20 @@ Test(route_status, follows_the_probes_of_its_servers) {
   scene.expect("shop", "unavailable: container b fails the health check");
 }
 
+Test(route_status, only_a_redirect_of_every_request_needs_no_server) {
+  for (const auto& [regex, state] : {std::pair("^https?://(www.)?old.example/(.*)", "active"),
+                                     {"^https?://www.old.example/(.*)", "unavailable"},
+                                     {"^https?://(www.)?old.example/$", "unavailable"}}) {
+    StatusScene scene;
+    scene.add("a", ProbeResult::refused,
+              {{"traefik.http.routers.old.rule", "Host(`old.example`) || Host(`www.old.example`)"},
+               {"traefik.http.routers.old.middlewares", "away"},
+               {"traefik.http.middlewares.away.redirectregex.regex", regex},
+               {"traefik.http.middlewares.away.redirectregex.replacement", "http://new.example/"}});
+    scene.expect("old", state);
+  }
+}
+
 Test(route_status, a_route_needs_a_node_that_opens_its_port) {
   StatusScene scene;
   scene.add("a", ProbeResult::accepted);
