@@ -32,6 +32,17 @@ bool fitsOneNode(const services::Spec& spec) {
 
 }  // namespace
 
+std::string checkRoutes(const Site& site, const Stacks& stacks, const std::string& stack,
+                        const services::ServiceSpec& spec, const services::Service* running) {
+  services::refuseBrokenRoutes(spec, running, site.balancer);
+  // The containers of a project that is being converted may serve beside its stack.
+  const auto isOwn = [&](const std::string& workload) {
+    return workload.starts_with(stack + "_") || !stacks.service(workload);
+  };
+  const std::string shared = services::newlySharedRoute(spec, running, isOwn, site.balancer);
+  return shared.empty() ? shared : shared + "; change the host, or deploy with --force";
+}
+
 void guardService(const services::Service& service, std::string_view action) {
   const docker::Protection protection = service.asked.protection;
   if (protection >= (action == "remove" ? docker::Protection::locked : docker::Protection::system))
@@ -165,18 +176,6 @@ void Checks::warnOfUnplacedBind(const services::Service& service, Plan& plan) co
                           "; if its data is on one of them, add a constraint on that node");
 }
 
-void Checks::checkRoutes(const services::ServiceSpec& spec, const services::Service* running,
-                         Plan& plan) const {
-  services::refuseBrokenRoutes(spec, running, site_.balancer);
-  // The containers of a project that is being converted may serve beside its stack.
-  const auto isOwn = [&](const std::string& workload) {
-    return workload.starts_with(plan.stack + "_") || !stacks_.service(workload);
-  };
-  if (std::string shared = services::newlySharedRoute(spec, running, isOwn, site_.balancer);
-      !shared.empty())
-    plan.needsForce.push_back(shared.append("; change the host, or give --force"));
-}
-
 // The tasks that run would count against their successors, so those are only matched to nodes.
 std::string Checks::whyUnplaced(const services::Service& service, bool isNew) {
   if (!isGlobal(service.asked.mode) && service.asked.replicas == 0) return {};
@@ -221,7 +220,9 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       if (change.action == Change::Action::none) continue;
       const services::Service service = site_.services.edits.check(changed.emplace_back(text));
       checkVolumeNodes(service);
-      checkRoutes(changed.back(), running, plan);
+      if (std::string shared = checkRoutes(site_, stacks_, plan.stack, changed.back(), running);
+          !shared.empty())
+        plan.needsForce.push_back(std::move(shared));
       change.unplaced = whyUnplaced(service, !running);
       // A global task stops as soon as its node is ineligible, without waiting for a successor.
       if (running && isGlobal(service.asked.mode) && !change.unplaced.empty() &&

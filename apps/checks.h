@@ -39,8 +39,6 @@ class Checks {
   void checkReferences(const std::string& spec, const StackSpecs& wanted) const;
   void checkVolumeNodes(const services::Service& service) const;
   void warnOfUnplacedBind(const services::Service& service, Plan& plan) const;
-  void checkRoutes(const services::ServiceSpec& spec, const services::Service* running,
-                   Plan& plan) const;
   void checkPorts(const StackSpecs& wanted, const StackSpecs& live) const;
   std::string whyUnplaced(const services::Service& service, bool isNew);
 
@@ -50,6 +48,11 @@ class Checks {
 };
 
 bool isInCluster(const catalog::Locator& locator, const std::string& image);
+
+// Throws base::ApiError if the spec's routes would take a site down. Returns why it needs --force
+// if it would share a route with another stack, or an empty string.
+std::string checkRoutes(const Site& site, const Stacks& stacks, const std::string& stack,
+                        const services::ServiceSpec& spec, const services::Service* running);
 
 // Throws base::ApiError if the service is protected against this action: "update" or "remove".
 void guardService(const services::Service& service, std::string_view action);

@@ -11,7 +11,6 @@
 #include "catalog/unprotected.h"
 #include "orchestrator/model/container_labels.h"
 #include "overlay/model/network_request.h"
-#include "services/node/route_checks.h"
 #include "services/spec/spec_json.h"
 
 namespace apps {
@@ -280,8 +279,9 @@ base::Task<> StackEdits::setStopped(std::string name, bool isStopped, bool lifts
     for (auto& each : started.services) each.second = startedSpec(each.second);
     refuseBesideCompose(site_.context.nodes, site_.context.index, name, started, live);
     for (const auto& [service, text] : started.services) {
-      if (text != live.services.at(service))
-        services::refuseBrokenRoutes(services::ServiceSpec(text), nullptr, site_.balancer);
+      const std::string shared =
+          checkRoutes(site_, stacks_, name, services::ServiceSpec(text), stacks_.service(service));
+      if (!shared.empty()) throw base::ApiError(409, shared);
     }
   }
   for (const auto& each : live.services) {

@@ -32,13 +32,25 @@ labels::Routes routesOfSpec(const ServiceSpec& spec, bool onlyOurs) {
   }
 }
 
+bool hasTasks(const ServiceSpec& spec) {
+  const Spec asked = readSpec(spec);
+  return isGlobal(asked.mode) ? !base::member(part(spec.json, "Labels"), "io.drover.stopped")
+                              : asked.replicas > 0;
+}
+
+// A service without tasks serves no route, so it has no rival, and no claim against one either.
+labels::Routes servedRoutesOf(const ServiceSpec& spec) {
+  labels::Routes routes = routesOfSpec(spec, false);
+  return routes.routers.empty() || !hasTasks(spec) ? labels::Routes() : routes;
+}
+
 std::vector<std::string> brokenRoutesOf(const ServiceSpec& spec, bool isUpdate,
                                         const ingress::Balancer& balancer) {
   const std::string name(base::text(spec.json, "Name"));
   const std::string stack(base::text(part(spec.json, "Labels"), "com.docker.stack.namespace"));
   std::vector<std::string> problems;
   if (isUpdate) problems = balancer.warningsFor(routesOfSpec(spec, true));
-  problems.push_back(balancer.rivalOf(routesOfSpec(spec, false), [&](const std::string& workload) {
+  problems.push_back(balancer.rivalOf(servedRoutesOf(spec), [&](const std::string& workload) {
     return workload == name || (!stack.empty() && workload.starts_with(stack + "_"));
   }));
   std::erase(problems, std::string());
@@ -50,9 +62,8 @@ std::vector<std::string> brokenRoutesOf(const ServiceSpec& spec, bool isUpdate,
 std::string newlySharedRoute(const ServiceSpec& spec, const Service* stored,
                              const std::function<bool(const std::string& workload)>& isOwn,
                              const ingress::Balancer& balancer) {
-  std::string shared = balancer.rivalOf(routesOfSpec(spec, false), isOwn, true);
-  if (stored &&
-      shared == balancer.rivalOf(routesOfSpec(ServiceSpec(stored->spec), false), isOwn, true))
+  std::string shared = balancer.rivalOf(servedRoutesOf(spec), isOwn, true);
+  if (stored && shared == balancer.rivalOf(servedRoutesOf(ServiceSpec(stored->spec)), isOwn, true))
     shared.clear();
   return shared;
 }
