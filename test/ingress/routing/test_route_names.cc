@@ -93,6 +93,11 @@ Test(route_names, a_copy_of_an_application_does_not_take_its_requests) {
   const auto isStaging = [](const std::string& workload) { return workload == "staging"; };
   cr_expect(rivalOf(all["b"].routes, all, isStaging).starts_with("route web of shop already"));
   cr_expect_eq(rivalOf(all["a"].routes, all, isStaging), "");
+  addWorkload(all, "b", "staging", webRouteTo("staging.shop.example,shop.example"));
+  cr_expect_neq(rivalOf(all["b"].routes, all, isStaging), "");
+  addWorkload(all, "b", "staging",
+              {{"io.drover.lb.copy.host", "shop.example"}, {"io.drover.lb.copy.priority", "500"}});
+  cr_expect_eq(rivalOf(all["b"].routes, all, isStaging), "");
   addWorkload(all, "b", "staging", webRouteTo("shop.example"));
   cr_expect_eq(rivalOf(all["b"].routes, all, isStaging), "");
   cr_expect(
