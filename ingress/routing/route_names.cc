@@ -121,11 +121,49 @@ bool competesWith(const labels::Router& one, const labels::Router& other) {
          (one.priority == other.priority || (hasDefaultPriority(one) && hasDefaultPriority(other)));
 }
 
+bool takesAllRequests(const labels::Router& router) {
+  return router.entries.empty() &&
+         std::ranges::all_of(router.any, [](const auto& each) { return each.empty(); });
+}
+
+std::string_view stackOfContainer(const Served& served) {
+  const std::string* stack =
+      served.facts ? catalog::findLabel(served.facts->labels, "com.docker.stack.namespace")
+                   : nullptr;
+  return stack ? std::string_view(*stack) : std::string_view();
+}
+
+// A container that only names a route joins that of another workload in its stack, if there is one.
+// It gets that definition, so that its requests pass the route's password.
+void joinNamedRoute(Served& joiner, size_t index, const AllServed& all) {
+  const std::string name = joiner.routes.routers[index].name;
+  for (const auto& [id, other] : all) {
+    const auto router = std::ranges::find(other.routes.routers, name, &labels::Router::name);
+    if (router == other.routes.routers.end() || takesAllRequests(*router) ||
+        other.state == "exited" || other.workload == joiner.workload ||
+        stackOfContainer(other) != stackOfContainer(joiner))
+      continue;
+    if (!joiner.labeled) joiner.labeled = joiner.routes;
+    joiner.routes.routers[index] = *router;
+    std::erase_if(joiner.routes.middlewares,
+                  [&name](const auto& each) { return each.name == name; });
+    for (const labels::Middleware& each : other.routes.middlewares) {
+      if (each.name == name) joiner.routes.middlewares.push_back(each);
+    }
+    return;
+  }
+}
+
 }  // namespace
 
 void separateRouteNames(AllServed& all) {
   for (auto& [id, served] : all) {
     if (served.labeled) served.routes = *std::exchange(served.labeled, std::nullopt);
+  }
+  for (auto& [id, served] : all) {
+    for (size_t i = 0; i < served.routes.routers.size(); i++) {
+      if (takesAllRequests(served.routes.routers[i])) joinNamedRoute(served, i, all);
+    }
   }
   const RouteVariants conflicts = conflictingRouters(all);
   const auto hasConflict = [&](const labels::Router& each) {
@@ -133,7 +171,7 @@ void separateRouteNames(AllServed& all) {
   };
   for (auto& [id, served] : all) {
     if (std::ranges::none_of(served.routes.routers, hasConflict)) continue;
-    served.labeled = served.routes;
+    if (!served.labeled) served.labeled = served.routes;
     renameRoutes(served.routes, conflicts);
     // What is left of the name belongs to containers that have exited.
     std::erase_if(served.routes.routers, hasConflict);

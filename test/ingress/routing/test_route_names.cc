@@ -51,12 +51,18 @@ Test(route_names, each_application_keeps_its_requests_and_its_middlewares) {
   cr_expect(separatedRoutes(all) == std::set<std::string>{"web:ac"});
 }
 
-Test(route_names, a_route_without_a_host_is_another_route) {
+Test(route_names, a_route_without_a_host_joins_only_within_its_stack) {
   ingress::AllServed all;
+  labels::Labels guarded = webRouteTo("admin.example");
+  guarded["io.drover.lb.web.allow"] = "10.0.0.0/8";
   addWorkload(all, "a", "site", {{"io.drover.lb.web.port", "80"}});
-  addWorkload(all, "b", "admin", webRouteTo("admin.example"));
+  addWorkload(all, "b", "admin", guarded);
+  cr_expect(separatedRoutes(all) == std::set<std::string>{"web!:ab"});
+  catalog::ContainerFacts facts;
+  facts.labels = {{"com.docker.stack.namespace", "site"}};
+  all["a"].facts = &facts;
   const std::set<std::string> routes = separatedRoutes(all);
-  cr_expect(routes.size() == 2 && routes.contains("web@admin.example:b"));
+  cr_expect(routes.size() == 2 && routes.contains("web@admin.example!:b"));
 }
 
 Test(route_names, traefik_routers_are_separated_with_their_services) {
