@@ -64,8 +64,13 @@ void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIn
       if (!project || catalog::findLabel(container.labels, services::label::taskId) ||
           !catalog::findLabel(container.labels, "com.docker.compose.config-hash"))
         continue;
-      std::string data = sharedData(container, *project == ownProject,
-                                    *project == ownProject ? sources : newSources);
+      // The same file can run under another project's name.
+      const std::string* service =
+          catalog::findLabel(container.labels, "com.docker.compose.service");
+      const bool isTwin =
+          *project == ownProject || (service && wanted.services.contains(stack + "_" + *service));
+      std::string data =
+          sharedData(container, *project == ownProject, isTwin ? sources : newSources);
       // The stack would copy a relative bind mount while the project is still writing to it.
       if (data.empty() && copiesData && *project == ownProject && container.running &&
           !container.binds.empty())
