@@ -57,15 +57,18 @@ std::vector<std::string> databaseFilesOf(const std::string& path) {
   return files;
 }
 
-bool isHidden(const std::string& path) {
-  return path.substr(path.rfind('/') + 1).starts_with('.');
+// Returns whether the file is in every checkout, or is left by a file manager or an editor.
+bool isIncidental(const std::string& path) {
+  const std::string name = path.substr(path.rfind('/') + 1);
+  return name == ".gitignore" || name == ".DS_Store" || name == "Thumbs.db" ||
+         name.ends_with(".swp");
 }
 
-// Returns the number of files at any depth in each directory. A .gitignore is in every checkout.
+// Returns the number of files at any depth in each directory.
 std::map<std::string, size_t> fileCounts(const FileTree& tree) {
   std::map<std::string, size_t> counts;
   for (const auto& [path, entry] : tree) {
-    if (("/" + path).ends_with("/.gitignore")) continue;
+    if (isIncidental(path)) continue;
     for (std::string above = path; entry.isFile() && !above.empty();)
       counts[above = docker::parentPath(above)]++;
   }
@@ -155,11 +158,6 @@ class VolumeMerge {
     for (const auto& [path, entry] : last_) {
       if (!isBelowAny(path, job_.removes) && isObsolete(path, entry)) gone.emplace(path, entry);
     }
-    // One hidden file, such as .DS_Store, comes and goes by itself.
-    const auto isFile = [](const auto& each) { return each.second.isFile(); };
-    if (std::ranges::count_if(gone, isFile) == 1 &&
-        isHidden(std::ranges::find_if(gone, isFile)->first))
-      return;
     std::map<std::string, size_t> remaining = fileCounts(wanted_), removed = fileCounts(gone);
     for (const auto& [directory, count] : fileCounts(last_)) {
       if (removed[directory] == 0 || 2 * remaining[directory] >= count) continue;

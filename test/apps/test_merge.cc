@@ -207,12 +207,12 @@ Test(merge, a_database_that_the_application_has_not_changed_is_updated_with_its_
 
 Test(merge, a_checkout_without_the_only_file_does_not_remove_it) {
   const MergeStage stage;
-  stage.merge({{".gitignore", "*"}, {"app.db", "1"}});
+  stage.merge({{".gitignore", "*"}, {".secret_key", "1"}});
   cr_expect(apps::runMerge(stage.jobFor({{".gitignore", "*"}})).emptied == Paths{""});
-  cr_expect(stage.read().contains("app.db"));
+  cr_expect(stage.read().contains(".secret_key"));
 }
 
-Test(merge, one_hidden_file_is_removed_without_a_question) {
+Test(merge, a_file_of_a_file_manager_is_removed_without_a_question) {
   const MergeStage stage;
   stage.merge({{".DS_Store", "1"}});
   stage.write("app.db", "live");
