@@ -1,5 +1,6 @@
 #include "apps/deployer.h"
 
+#include "apps/model/data_changes.h"
 #include "apps/sources.h"
 #include "base/wall_clock.h"
 
@@ -109,6 +110,7 @@ base::Task<> Deployer::finish(const Stack& stack, std::string error) {
   if (!error.empty() || (before && before->state != Revision::State::deployed))
     co_await delivery_.restoreVolumes(stack.name);
   const bool hasServices = !stacks_.services(stack.name).empty();
+  const auto volumes = volumeTreesIn(stacks_.content(revision).specs);
   bool isStored = false;
   const std::function<bool(Stack&)> change = [&](Stack& now) {
     isStored = now.version() == revision.number && now.current().isUnderWay();
@@ -124,6 +126,8 @@ base::Task<> Deployer::finish(const Stack& stack, std::string error) {
     back.isRestricted = revision.isRestricted;
     back.message = "revision " + std::to_string(revision.number) + " failed";
     back.rollsBackOnFailure = true;
+    // The files of the failed revision may be why it has failed.
+    for (const auto& each : volumes) back.removes.push_back(each.first);
     now.add(std::move(back));
     return true;
   };

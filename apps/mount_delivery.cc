@@ -46,6 +46,8 @@ void applyRevision(const Revision& revision, const StackSpecs& specs,
   const bool isCurrent = volumeTreesIn(specs)[volume.name].contains(volume.tree);
   job.hasOtherWriters = countWriters(specs, volume) > 1;
   job.isRollback = revision.rollbackTo != 0 || !isCurrent;
+  // An earlier task returns while the revision is failing, possibly because of the added files.
+  if (!isCurrent && revision.isUnderWay() && revision.rollbackTo == 0) job.removes = {""};
   // The choice holds only for the files with which it was made.
   if (!isCurrent) return;
   job.keepLive = pathsInVolume(revision.keepLive, volume.name);

@@ -161,6 +161,16 @@ def test_a_rollback_removes_an_added_directory_unless_it_has_data(one, tmp_path)
     assert run_in(one, "app_app", "ls /www/data; test ! -e /www/new").split() == ["a", "b", "c"]
 
 
+def test_an_automatic_rollback_removes_the_files_that_broke_the_service(one, tmp_path):
+    script = "test -e /plugins/new/main || exec sleep 1d; touch /plugins/new/cache; exit 1"
+    app = sleeper("./plugins:/plugins", command=["sh", "-c", script])
+    app["deploy"] = {"update_config": {"monitor": "2s"}, "restart_policy": {"delay": "1ms"}}
+    deploy(one, "app", cwd=write(tmp_path, {**project(app=app), "plugins/README": "1"}))
+    write(tmp_path, {"plugins/new/main": "bad", "plugins/new/meta": "1"})
+    assert "rolled back" in refused(one, "app", "--on-failure=rollback", cwd=tmp_path)
+    assert run_in(one, "app_app", "ls /plugins/new") == "cache"
+
+
 def test_an_empty_or_misspelled_directory_replaces_no_files(one, tmp_path):
     write(tmp_path, {**project(app=sleeper("./www:/www:ro", "./conf:/conf")), "www/page": "1", "conf/app.ini": "1"})
     deploy(one, "app", cwd=tmp_path)
