@@ -22,13 +22,21 @@ constexpr int maxChain = 8;  // middlewares within each other
 
 using Container = std::pair<const std::string, Served>;
 
-// The best first, then the oldest.
+bool hasExited(const Served& served) {
+  return served.standing == Served::Standing::out && served.state == "exited";
+}
+
+// The best first, then the oldest. The history of a service that has other tasks defines nothing.
 std::vector<const Container*> inOrder(const AllServed& all) {
+  std::set<std::string_view> present;
+  for (const Container& each : all) {
+    if (!hasExited(each.second)) present.insert(each.second.workload);
+  }
   // Those of one age stay in the order of their ids.
   std::vector<std::tuple<bool, int64_t, size_t, const Container*>> ranked;
   for (const Container& each : all) {
     const Served& served = each.second;
-    if (served.share > 0)
+    if (served.share > 0 && !(hasExited(served) && present.contains(served.workload)))
       ranked.emplace_back(served.standing == Served::Standing::out, served.created, ranked.size(),
                           &each);
   }
@@ -71,12 +79,15 @@ class Definitions {
 
 using Services = Definitions<labels::RoutedService, labels::ServiceOptions>;
 
-// In the order in which they are asked.
+// In the order in which they are asked. Those of stopped containers get only what no other wants.
 std::vector<const Router*> byPriority(const Definitions<Router>& routers) {
   std::vector<const Router*> all;
   for (const auto& [name, definition] : routers.all()) all.push_back(definition.first);
   std::sort(all.begin(), all.end(), [](const Router* one, const Router* other) {
     return std::tie(other->priority, one->name) < std::tie(one->priority, other->name);
+  });
+  std::stable_partition(all.begin(), all.end(), [&](const Router* each) {
+    return !hasExited(routers.definer(each->name));
   });
   return all;
 }

@@ -107,6 +107,14 @@ def test_a_route_to_the_wrong_port_fails_the_deploy(cluster, tmp_path):
     wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["1"], 30)
 
 
+def test_a_renamed_route_is_not_shadowed_by_the_history_of_its_service(cluster, tmp_path):
+    one = cluster[0]
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": SITE.replace("lb.web.", "lb.app.")}))
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": SITE}), env={"VERSION": "2"})
+    wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["2"], 30)
+    assert [each["Name"] for each in one.api.get("/drover/balance").json()["Routes"]] == ["site/web"]
+
+
 def test_a_traefik_route_to_the_wrong_port_fails_each_deploy(cluster, tmp_path):
     labels = {"traefik.enable": "true", "traefik.http.routers.site.rule": "Host(`site.example`)",
               "traefik.http.services.site.loadbalancer.server.port": "81", "io.drover.update.deadline": "10s"}

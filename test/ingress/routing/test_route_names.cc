@@ -109,3 +109,18 @@ Test(route_names, a_copy_of_an_application_does_not_take_its_requests) {
   cr_expect(
       rivalOf(all["b"].routes, all, isStaging, true).starts_with("route web is that of shop"));
 }
+
+Test(route_names, an_exited_container_takes_no_request_from_a_running_one) {
+  for (const char* workload : {"site", "old"}) {
+    ingress::AllServed all;
+    addWorkload(all, "a", workload,
+                {{"io.drover.lb.app.host", "a.example"}, {"io.drover.lb.app.path", "/"}});
+    all["a"].state = "exited";
+    all["a"].standing = ingress::Served::Standing::out;
+    addWorkload(all, "b", "site", webRouteTo("a.example"));
+    const ingress::BalancePlan plan =
+        balancePlan(all, {{"web", 80}}, {}, [](const std::string&) { return false; });
+    cr_expect_eq(plan.routes.front().router.name, "web");
+    cr_expect_eq(plan.routes.size(), all["a"].workload == "site" ? 1 : 2);
+  }
+}
