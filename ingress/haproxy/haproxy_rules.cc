@@ -91,8 +91,10 @@ void redirectRegex(Writer& out, const Words& words) {
   out.line(request + "set-var-fmt(txn.url) '%[ssl_fc,iif(https,http)]://%[req.hdr(host)]%[pathq]'");
   out.line(request + "set-var(txn.to) " +
            word("var(txn.url)," + regsub(words[0], replacement(words[1]))));
-  redirect(out, "location %[var(txn.to)]", !words[2].empty(),
-           " { var(txn.url) -m reg -- " + word(words[0]) + " }");
+  // As in Traefik, a request that has the new URL already is served.
+  redirect(
+      out, "location %[var(txn.to)]", !words[2].empty(),
+      " { var(txn.url) -m reg -- " + word(words[0]) + " } !{ var(txn.url),strcmp(txn.to) eq 0 }");
 }
 
 // Returns the expression that yields `value`. A row of the routing table has room for a few short

@@ -89,12 +89,18 @@ std::string whyNoServers(const Route& route, const Definers& definers) {
 bool redirectsEveryUrl(const labels::Step& step, const Route& route) {
   if (step.kind != labels::Step::Kind::redirectRegex) return false;
   const RE2 expression(step.words.front(), RE2::Quiet);
+  std::string rewrite = step.words[1];
+  static const RE2 group(R"(\$\{?(\d)\}?)");
+  RE2::GlobalReplace(&rewrite, group, R"(\\\1)");
+  const auto isRedirected = [&](const std::string& url) {
+    std::string next = url;
+    return RE2::Replace(&next, expression, rewrite) && next != url;
+  };
   for (const Entry& entry : route.entries) {
     for (const labels::Condition& condition : route.router.any) {
       const std::string root =
           (entry.kind == Entry::Kind::tls ? "https://" : "http://") + exactHost(condition) + "/";
-      if (!RE2::PartialMatch(root, expression) || !RE2::PartialMatch(root + "any/path", expression))
-        return false;
+      if (!isRedirected(root) || !isRedirected(root + "any/path")) return false;
     }
   }
   return true;

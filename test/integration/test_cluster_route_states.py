@@ -85,6 +85,15 @@ def test_each_prefix_of_a_chain_is_stripped(cluster):
     assert ask(one, "shop.example", "/a/b/") == (200, page)
 
 
+def test_a_request_that_has_the_url_of_its_redirect_is_served(cluster):
+    one, two, _ = cluster
+    page = serve(one, two, "shop", shop(rule="Host(`shop.example`) || Host(`www.shop.example`)", **{
+        "routers.shop.middlewares": "www", "middlewares.www.redirectregex.regex": r"^http://(?:www\.)?(.+)",
+        "middlewares.www.redirectregex.replacement": "http://www.${1}"}))
+    await_route(one, "shop", "active")
+    assert ask(one, "shop.example")[0] == 302 and ask(one, "www.shop.example") == (200, page)
+
+
 def test_a_route_is_unavailable_while_its_host_is_lost(cluster):
     one, _, three = cluster
     serve(one, three, "shop", shop())

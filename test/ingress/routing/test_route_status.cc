@@ -75,6 +75,16 @@ Test(route_status, only_a_redirect_of_every_request_needs_no_server) {
   }
 }
 
+Test(route_status, a_redirect_to_the_same_url_needs_a_server) {
+  StatusScene scene;
+  scene.add("a", ProbeResult::refused,
+            {{"traefik.http.routers.site.rule", "Host(`a.example`) || Host(`www.a.example`)"},
+             {"traefik.http.routers.site.middlewares", "www"},
+             {"traefik.http.middlewares.www.redirectregex.regex", "^http://(?:www.)?(.+)"},
+             {"traefik.http.middlewares.www.redirectregex.replacement", "http://www.${1}"}});
+  scene.expect("site", "unavailable");
+}
+
 Test(route_status, a_route_needs_a_node_that_opens_its_port) {
   StatusScene scene;
   scene.add("a", ProbeResult::accepted);
