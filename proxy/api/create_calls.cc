@@ -23,6 +23,27 @@ base::Task<> CreateCalls::create(Exchange& exchange, RouteMatch match) {
   if (exchange.status != 201) parts_.stops.createFailed(exchange);
 }
 
+// The next version of a container may run beside it for a while, and the labels of other programs
+// only draw warnings.
+void CreateCalls::checkRoutes(orchestrator::CreateOrder& order) const {
+  const labels::Policy& policy = order.asked.policy;
+  std::string rival =
+      parts_.balancer.rivalOf(order.asked.routes, [](const auto&) { return false; });
+  if (rival.empty() || !policy.replaces.empty()) return;
+  const auto isOfOwnProject = [&](const std::string& workload) {
+    const catalog::ContainerIndex::Entry* other = parts_.index.find(workload).entry;
+    const std::string* project =
+        other ? catalog::findLabel(other->second.labels, "com.docker.compose.project") : nullptr;
+    return other && (project ? *project : "") == policy.identity.project;
+  };
+  const std::string foreign = parts_.balancer.rivalOf(order.asked.routes, isOfOwnProject);
+  if (!foreign.empty() && std::ranges::any_of(policy.labels, [](const auto& each) {
+        return each.first.starts_with("io.drover.lb.");
+      }))
+    throw base::ApiError(409, foreign);
+  order.asked.warnings.push_back(std::move(rival));
+}
+
 base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
   orchestrator::CreateOrder order = co_await read(exchange, match);
   if (!order.isSaidToBeJson) {
@@ -31,17 +52,7 @@ base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
   }
   for (std::string& each : parts_.balancer.warningsFor(order.asked.routes))
     order.asked.warnings.push_back(std::move(each));
-  const labels::Policy& policy = order.asked.policy;
-  std::string rival =
-      parts_.balancer.rivalOf(order.asked.routes, [](const auto&) { return false; });
-  if (!rival.empty() && policy.replaces.empty()) {
-    // The labels of other programs only draw warnings.
-    if (std::ranges::any_of(policy.labels, [](const auto& each) {
-          return each.first.starts_with("io.drover.lb.");
-        }))
-      throw base::ApiError(409, rival);
-    order.asked.warnings.push_back(std::move(rival));
-  }
+  checkRoutes(order);
   if (exchange.seesOneNode) order.asked.policy.node = parts_.creation.ownNode();
   orchestrator::ContainerCreate::Created created =
       co_await parts_.creation.create(std::move(order), exchange.upstream);

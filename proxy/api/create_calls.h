@@ -36,6 +36,7 @@ class CreateCalls {
   base::Task<> explain(Exchange& exchange, RouteMatch match);
 
  private:
+  void checkRoutes(orchestrator::CreateOrder& order) const;
   base::Task<> place(Exchange& exchange, RouteMatch match);
   bool isOfFormerDriver(const base::Head& request) const;
   base::Task<orchestrator::CreateOrder> read(Exchange& exchange, RouteMatch match);
