@@ -288,7 +288,8 @@ class Planner {
     std::optional<Instant> again = Instant(0);
     if (hasEnded) again = restartOf(service_.asked.restart, place, false);
     // The earlier version returns after one that could not start, whatever the restart policy is.
-    if (!again && revision_ != service_.revision &&
+    // A step would repeat a migration that has failed.
+    if (!again && !service_.asked.isStep && revision_ != service_.revision &&
         place.tasks.front()->revision == service_.revision)
       again = Instant(0);
     // The restart policy has given up on this revision only, so an update still replaces the task.
