@@ -259,6 +259,9 @@ UpdateOrder inUpdateOrder(const Stack& stack, const StackSpecs& wanted, const St
     seen.insert(name);
     order.emplace_back(name, std::vector<std::string>());
   }
+  for (const auto& [name, text] : wanted.services) {
+    if (live.services.contains(name) && limitsVolumeNodes(JsonEdit(text))) add(name);
+  }
   for (const auto& each : wanted.services) add(each.first);
   return order;
 }

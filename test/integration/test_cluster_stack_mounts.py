@@ -235,6 +235,15 @@ def test_new_volumes_go_to_the_node_that_all_their_services_can_use(cluster, tmp
     assert set(one.docker("stack", "ps", "--format={{.Node}}", "app").split()) == {three.name}
 
 
+def test_a_directory_that_two_services_begin_to_share_goes_to_the_node_with_data(cluster, tmp_path):
+    one, _, three = cluster
+    deploy(one, "app", cwd=write(tmp_path, project(nginx=sleeper(on=one), php=sleeper("./data:/data", on=three))))
+    write(tmp_path, project(nginx=sleeper("./up:/up"), php=sleeper("./data:/data", "./up:/up")))
+    deploy(one, "app", cwd=tmp_path)
+    nodes = one.docker("stack", "ps", "--filter=desired-state=running", "--format={{.Node}}", "app")
+    assert nodes.split() == [three.name] * 2
+
+
 def test_all_replicas_see_the_files_of_a_data_directory(one, tmp_path):
     web = sleeper("./static:/static:ro")
     web["deploy"]["replicas"] = 3
