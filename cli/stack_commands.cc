@@ -203,8 +203,12 @@ std::string stackFilter(const std::string& stack) {
 void awaitNoContainers(Context& context, const std::string& query) {
   constexpr std::chrono::seconds tasksEndWithin(120);
   waitUntil(context, tasksEndWithin, [&] {
-    const bool hasTasks = !base::elements(context.client.get("/containers/json?" + query)).empty();
-    return std::string(hasTasks ? "the stack's tasks have not ended yet" : "");
+    const rapidjson::Document containers = context.client.get("/containers/json?" + query);
+    for (const Json& each : base::elements(containers)) {
+      for (const std::string& name : base::texts(each, "Names"))
+        return "task " + name.substr(name.rfind('/') + 1) + " has not ended yet";
+    }
+    return std::string();
   });
 }
 
