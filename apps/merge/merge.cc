@@ -149,7 +149,8 @@ class VolumeMerge {
   // Returns whether the merge removes a file or a directory that is no longer local.
   bool isObsolete(const std::string& path, const TreeEntry& last) const {
     return !wanted_.contains(path) && !isKept(path) && !isBelowAny(path, report_.emptied) &&
-           volume_.matches(path, last) && !isOfLiveDatabase(path);
+           volume_.matches(path, last) && !isOfLiveDatabase(path) &&
+           !(last.isFile() && volume_.isApplications(path));
   }
 
   // A deploy from another checkout lacks the data that an earlier one copied into the volume.
@@ -172,6 +173,12 @@ class VolumeMerge {
   void mergeTree() {
     const bool isNew = lastName_.empty() && volume_.list("").empty();
     isUnmergedData_ = !job_.writes && lastName_.empty() && hasData("");
+    // A copy of the application's files that is deployed must not take them along when it goes.
+    for (const auto& [path, entry] : wanted_) {
+      if (job_.writes && entry.isFile() && !last_.empty() && !last_.contains(path) &&
+          volume_.matches(path, entry))
+        volume_.markAsApplications(path);
+    }
     findEmptiedDirectories();
     if (job_.writes && isNew) {
       volume_.setOwner("", wanted_.at("").owner, wanted_.at("").group);

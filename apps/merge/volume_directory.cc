@@ -17,6 +17,7 @@ namespace apps {
 namespace {
 
 constexpr const char* mergedAttribute = "user.drover.files";
+constexpr const char* ownAttribute = "user.drover.kept";
 constexpr const char* partialName = ".drover-partial";
 
 void requireCall(int64_t result, const char* action, const std::string& path) {
@@ -190,6 +191,15 @@ std::string VolumeDirectory::mergedTree() const {
 void VolumeDirectory::setMergedTree(const std::string& name) const {
   const int result = ::fsetxattr(root_.get(), mergedAttribute, name.data(), name.size(), 0);
   if (result != 0 && errno != ENOTSUP) requireCall(result, "mark", "");
+}
+
+void VolumeDirectory::markAsApplications(const std::string& path) const {
+  const int result = ::fsetxattr(openEntry(path, O_RDONLY).get(), ownAttribute, "1", 1, 0);
+  if (result != 0 && errno != ENOTSUP) requireCall(result, "mark", path);
+}
+
+bool VolumeDirectory::isApplications(const std::string& path) const {
+  return ::fgetxattr(openEntry(path, O_RDONLY).get(), ownAttribute, nullptr, 0) > 0;
 }
 
 }  // namespace apps

@@ -37,6 +37,11 @@ class VolumeDirectory {
   std::string mergedTree() const;
   void setMergedTree(const std::string& name) const;
 
+  // Marks a file that the application had created before an equal local one was deployed. The mark
+  // is an extended attribute, and ends when the file is replaced.
+  void markAsApplications(const std::string& path) const;
+  bool isApplications(const std::string& path) const;
+
  private:
   // Returns no descriptor if the path is not a directory.
   base::Fd openDirectory(const std::string& path) const;

@@ -265,3 +265,14 @@ Test(merge, another_checkout_or_writer_takes_no_file_from_the_application) {
     }
   }
 }
+
+Test(merge, a_file_of_the_application_outlasts_its_local_copy) {
+  const MergeStage stage;
+  stage.merge({{"index", "1"}});
+  stage.write("uploads/a", "photo");
+  stage.merge({{"index", "1"}, {"uploads/a", "photo"}});
+  apps::MergeJob job = stage.jobFor({{"index", "1"}});
+  job.removes = {""};
+  apps::runMerge(job);
+  cr_expect(stage.read().contains("uploads/a"));
+}
