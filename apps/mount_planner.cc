@@ -147,8 +147,7 @@ void chooseForEmptied(const DeployRequest& request, const std::string& volume,
   // Files that one commit has and the next one lacks were removed on purpose.
   const bool followsGit =
       draft.commit && !draft.stack.revisions.empty() && !draft.stack.current().commit.empty();
-  // A rollback gets here only for a directory that the application has written to.
-  if (keeps > uses || (draft.revision.rollbackTo && !uses)) {
+  if (keeps > uses) {
     draft.plan.warnings.push_back("volume " + volume + " keeps the files that " + name + " lacks");
   } else if (uses > keeps || followsGit) {
     draft.revision.removes.push_back(docker::childPath(volume, path));

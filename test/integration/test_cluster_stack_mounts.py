@@ -157,7 +157,8 @@ def test_a_rollback_removes_an_added_directory_unless_it_has_data(one, tmp_path)
     deploy(one, "app", cwd=write(tmp_path, {**project(app=sleeper("./www:/www")), **{f"www/{n}": "1" for n in "abcd"}}))
     deploy(one, "app", cwd=write(tmp_path, {"www/new/a": "a", "www/new/b": "b", "www/data/a": "a", "www/data/b": "b"}))
     run_in(one, "app_app", "echo live >/www/data/c")
-    assert "keeps the files that ./www/data lacks" in plugin.run(one, "stack", "rollback", "app", timeout=180)[1]
+    assert "--keep-live ./www/data" in plugin.error(one, "stack", "rollback", "app")
+    plugin.run(one, "stack", "rollback", "--keep-live=./www/data", "app", timeout=180)
     assert run_in(one, "app_app", "ls /www/data; test ! -e /www/new").split() == ["a", "b", "c"]
 
 
