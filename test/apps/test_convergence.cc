@@ -84,7 +84,7 @@ Test(convergence, a_server_that_was_stopped_is_no_finished_step) {
   const std::vector<const services::Task*> tasks{&task};
   for (const bool isServer : {false, true}) {
     task.changed = task.ran + (isServer ? 24h : 0h) + 20s;
-    const ServiceProgress progress = progressOf(service, tasks, {100s, task.changed + 1min});
+    const ServiceProgress progress = apps::progressOf(service, tasks, {100s, task.changed + 1min});
     cr_expect(progress.state ==
               (isServer ? ServiceProgress::State::failed : ServiceProgress::State::ready));
     cr_expect(hasGivenUp(service, placesOf(service, tasks)) == isServer);
@@ -99,7 +99,7 @@ Test(convergence, an_unchanged_service_in_a_crash_loop_is_not_ready_between_its_
   running.created = running.ran = 100s;
   const auto isReady = [&](const std::vector<const services::Task*>& tasks,
                            std::chrono::seconds now) {
-    return progressOf(service, tasks, {100s, now}).state == ServiceProgress::State::ready;
+    return apps::progressOf(service, tasks, {100s, now}).state == ServiceProgress::State::ready;
   };
   cr_expect(isReady({&running}, 101s));
   cr_expect(!isReady({&crashed, &running}, 101s));
