@@ -124,3 +124,15 @@ Test(route_names, an_exited_container_takes_no_request_from_a_running_one) {
     cr_expect_eq(plan.routes.size(), all["a"].workload == "site" ? 1 : 2);
   }
 }
+
+Test(route_names, a_wildcard_has_rivals_and_a_pattern_for_all_hosts_has_none) {
+  const auto isCopy = [](const std::string& workload) { return workload == "b"; };
+  ingress::AllServed wildcards, redirects;
+  for (const std::string name : {"a", "b"}) {
+    addWorkload(wildcards, name, name, {{"io.drover.lb." + name + ".host", "*.shop.example"}});
+    addWorkload(redirects, name, name,
+                {{"traefik.http.routers." + name + ".rule", "HostRegexp(`{host:.+}`)"}});
+  }
+  cr_expect_neq(rivalOf(wildcards["b"].routes, wildcards, isCopy), "");
+  cr_expect_eq(rivalOf(redirects["b"].routes, redirects, isCopy), "");
+}
