@@ -140,22 +140,35 @@ std::string_view stackOfContainer(const Served& served) {
 
 // A container that only names a route joins that of another workload in its stack, if there is one.
 // It gets that definition, so that its requests pass the route's password.
-void joinNamedRoute(Served& joiner, size_t index, const AllServed& all) {
-  const std::string name = joiner.routes.routers[index].name;
-  for (const auto& [id, other] : all) {
-    const auto router = std::ranges::find(other.routes.routers, name, &labels::Router::name);
-    if (router == other.routes.routers.end() || takesAllRequests(*router) ||
-        other.state == "exited" || other.workload == joiner.workload ||
-        stackOfContainer(other) != stackOfContainer(joiner))
-      continue;
-    if (!joiner.labeled) joiner.labeled = joiner.routes;
-    joiner.routes.routers[index] = *router;
-    std::erase_if(joiner.routes.middlewares,
-                  [&name](const auto& each) { return each.name == name; });
-    for (const labels::Middleware& each : other.routes.middlewares) {
-      if (each.name == name) joiner.routes.middlewares.push_back(each);
-    }
+void joinNamedRoutes(AllServed& all) {
+  std::map<std::pair<std::string_view, std::string>,
+           std::pair<const Served*, const labels::Router*>>
+      named;
+  const auto isJoiner = [](const labels::Router& each) {
+    return takesAllRequests(each) && each.middlewares.empty();
+  };
+  if (std::ranges::none_of(all, [&](const auto& each) {
+        return std::ranges::any_of(each.second.routes.routers, isJoiner);
+      }))
     return;
+  for (const auto& [id, served] : all) {
+    for (const labels::Router& router : served.routes.routers) {
+      if (takesAllRequests(router)) continue;
+      auto& definition = named[{stackOfContainer(served), router.name}];
+      if (!definition.first || definition.first->state == "exited") definition = {&served, &router};
+    }
+  }
+  for (auto& [id, joiner] : all) {
+    for (labels::Router& router : joiner.routes.routers) {
+      const auto found =
+          isJoiner(router) ? named.find({stackOfContainer(joiner), router.name}) : named.end();
+      if (found == named.end() || found->second.first->workload == joiner.workload) continue;
+      if (!joiner.labeled) joiner.labeled = joiner.routes;
+      router = *found->second.second;
+      for (const labels::Middleware& each : found->second.first->routes.middlewares) {
+        if (each.name == router.name) joiner.routes.middlewares.push_back(each);
+      }
+    }
   }
 }
 
@@ -165,11 +178,7 @@ void separateRouteNames(AllServed& all) {
   for (auto& [id, served] : all) {
     if (served.labeled) served.routes = *std::exchange(served.labeled, std::nullopt);
   }
-  for (auto& [id, served] : all) {
-    for (size_t i = 0; i < served.routes.routers.size(); i++) {
-      if (takesAllRequests(served.routes.routers[i])) joinNamedRoute(served, i, all);
-    }
-  }
+  joinNamedRoutes(all);
   const RouteVariants conflicts = conflictingRouters(all);
   const auto hasConflict = [&](const labels::Router& each) {
     return conflicts.contains(each.name);

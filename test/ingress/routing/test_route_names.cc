@@ -58,6 +58,11 @@ Test(route_names, a_route_without_a_host_joins_only_within_its_stack) {
   addWorkload(all, "a", "site", {{"io.drover.lb.web.port", "80"}});
   addWorkload(all, "b", "admin", guarded);
   cr_expect(separatedRoutes(all) == std::set<std::string>{"web!:ab"});
+  all["b"].state = "exited";
+  all["b"].standing = ingress::Served::Standing::out;
+  cr_expect(separatedRoutes(all) == std::set<std::string>{"web!:a"});
+  all["b"].state = "running";
+  all["b"].standing = ingress::Served::Standing::ready;
   catalog::ContainerFacts facts;
   facts.labels = {{"com.docker.stack.namespace", "site"}};
   all["a"].facts = &facts;
