@@ -98,16 +98,22 @@ bool redirectsEveryUrl(const labels::Step& step, const Route& route) {
   };
   for (const Entry& entry : route.entries) {
     for (const labels::Condition& condition : route.router.any) {
-      const std::string root =
-          (entry.kind == Entry::Kind::tls ? "https://" : "http://") + exactHost(condition) + "/";
+      const std::string host = exactHost(condition);
+      const auto path =
+          std::ranges::find(condition, labels::Matcher::Kind::pathPrefix, &labels::Matcher::kind);
+      std::string root = entry.kind == Entry::Kind::tls ? "https://" : "http://";
+      root.append(host.empty() ? "any.example" : host)
+          .append(path == condition.end() ? "" : path->value);
+      if (!root.ends_with('/')) root += '/';
       if (!isRedirected(root) || !isRedirected(root + "any/path")) return false;
     }
   }
   return true;
 }
 
-// Such a route responds without a server.
-bool onlyRedirects(const Route& route) {
+// Such a route responds without a server. Expressions are slow to compile, so they are tried only
+// for a route that has none.
+bool onlyRedirects(const Route& route, bool hasServer) {
   auto isToHttps = [](const labels::Step& each) {
     return each.kind == labels::Step::Kind::redirectScheme && each.words.front() == "https";
   };
@@ -115,7 +121,7 @@ bool onlyRedirects(const Route& route) {
   auto isForEveryUrl = [&route](const labels::Step& each) {
     return redirectsEveryUrl(each, route);
   };
-  return std::ranges::any_of(route.steps, isForEveryUrl) ||
+  return (!hasServer && std::ranges::any_of(route.steps, isForEveryUrl)) ||
          (std::ranges::any_of(route.steps, isToHttps) &&
           std::ranges::all_of(route.entries, isPlain));
 }
@@ -181,7 +187,8 @@ RouteStatus routeStatus(const Route& route, const Definers& definers, const AllS
            "no running node has the label " + seen.missingLabel +
                ", which the setting balance_nodes asks for");
   applyEntries(status, route, seen);
-  status.needsServers = !onlyRedirects(route);
+  status.needsServers = !onlyRedirects(
+      route, std::ranges::count(status.servers, ServerState::serving, &ServerStatus::state) > 0);
   if (status.needsServers) applyServers(status, route, definers);
   return status;
 }
