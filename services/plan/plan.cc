@@ -280,6 +280,12 @@ class Planner {
            });
   }
 
+  // False if the earlier version's last task has ended by itself, as a migration that has failed.
+  bool wasStoppedForUpdate(const Place& place) const {
+    const auto last = std::ranges::find(place.tasks, revision_, &Task::revision);
+    return last != place.tasks.end() && (*last)->state == State::shutdown;
+  }
+
   // Nobody is there.
   void fill(const PlaceKey& key, const Place& place) {
     if (key.first == 0 && !node(key.second).takes) return;
@@ -288,8 +294,7 @@ class Planner {
     std::optional<Instant> again = Instant(0);
     if (hasEnded) again = restartOf(service_.asked.restart, place, false);
     // The earlier version returns after one that could not start, whatever the restart policy is.
-    // A step would repeat a migration that has failed.
-    if (!again && !service_.asked.isStep && revision_ != service_.revision &&
+    if (!again && wasStoppedForUpdate(place) && revision_ != service_.revision &&
         place.tasks.front()->revision == service_.revision)
       again = Instant(0);
     // The restart policy has given up on this revision only, so an update still replaces the task.
