@@ -12,6 +12,19 @@
 #include "scheduler/placement_answers.h"
 
 namespace proxy {
+namespace {
+
+// Returns whether the container serves a route that has the name of one of these.
+bool isBackendOf(const labels::Routes& routes, const std::string& container,
+                 const ingress::Balancer& balancer) {
+  return std::ranges::any_of(balancer.routeStatuses(), [&](const ingress::RouteStatus& each) {
+    const std::string name = each.name.substr(0, each.name.find('@'));
+    return each.route && std::ranges::count(routes.routers, name, &labels::Router::name) > 0 &&
+           std::ranges::count(each.route->servers, container, &ingress::Server::container) > 0;
+  });
+}
+
+}  // namespace
 
 base::Task<> CreateCalls::create(Exchange& exchange, RouteMatch match) {
   try {
@@ -34,7 +47,8 @@ void CreateCalls::checkRoutes(orchestrator::CreateOrder& order) const {
     const catalog::ContainerIndex::Entry* other = parts_.index.find(workload).entry;
     const std::string* project =
         other ? catalog::findLabel(other->second.labels, "com.docker.compose.project") : nullptr;
-    return other && (project ? *project : "") == policy.identity.project;
+    if (!other || (project ? *project : "") != policy.identity.project) return false;
+    return project || isBackendOf(order.asked.routes, other->first, parts_.balancer);
   };
   const std::string foreign = parts_.balancer.rivalOf(order.asked.routes, isOfOwnProject);
   if (!foreign.empty() && std::ranges::any_of(policy.labels, [](const auto& each) {

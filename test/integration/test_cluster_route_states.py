@@ -94,6 +94,15 @@ def test_a_request_that_has_the_url_of_its_redirect_is_served(cluster):
     assert ask(one, "shop.example")[0] == 302 and ask(one, "www.shop.example") == (200, page)
 
 
+def test_only_a_container_of_the_same_route_may_ask_for_its_host(cluster):
+    one, two, _ = cluster
+    serve(one, two, "shop", {LB + "shop.host": "shop.example"})
+    await_route(one, "shop", "active")
+    assert b"already gets" in one.cli("create", f"--label={LB}copy.host=shop.example", "busybox", "true").stderr
+    assert one.docker("ps", "--all", "--format={{.Names}}") == "shop"
+    one.docker("create", f"--label={LB}shop.host=shop.example,www.shop.example", "busybox", "true")
+
+
 def test_a_route_is_unavailable_while_its_host_is_lost(cluster):
     one, _, three = cluster
     serve(one, three, "shop", shop())
