@@ -4,6 +4,7 @@
 #include "apps/compose_overlap.h"
 #include "apps/model/json_edit.h"
 #include "apps/model/loopback.h"
+#include "apps/model/stopping.h"
 #include "base/base64.h"
 #include "services/node/route_checks.h"
 #include "services/node/service_ingress.h"
@@ -37,7 +38,10 @@ std::string checkRoutes(const Site& site, const Stacks& stacks, const std::strin
   services::refuseBrokenRoutes(spec, running, site.balancer);
   // The containers of a project that is being converted may serve beside its stack.
   const auto isOwn = [&](const std::string& workload) {
-    return workload.starts_with(stack + "_") || !stacks.service(workload);
+    const services::Service* other = stacks.service(workload);
+    // One that has not changed since this one was stopped has shared the route with it before.
+    return workload.starts_with(stack + "_") || !other ||
+           (running && isStopped(running->spec) && other->updated < running->updated);
   };
   const std::string shared = services::newlySharedRoute(spec, running, isOwn, site.balancer);
   return shared.empty() ? shared : shared + "; change the host, or deploy with --force";
