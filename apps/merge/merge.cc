@@ -150,7 +150,7 @@ class VolumeMerge {
   bool isObsolete(const std::string& path, const TreeEntry& last) const {
     return !wanted_.contains(path) && !isKept(path) && !isBelowAny(path, report_.emptied) &&
            volume_.matches(path, last) && !isOfLiveDatabase(path) &&
-           !(last.isFile() && volume_.isApplications(path));
+           (usesLocal(path) || !last.isFile() || !volume_.isApplications(path));
   }
 
   // A deploy from another checkout lacks the data that an earlier one copied into the volume.
