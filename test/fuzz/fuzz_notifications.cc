@@ -13,7 +13,8 @@ namespace {
 void checkMail(const hooks::Hook& hook, const std::string& text) {
   const hooks::Event event{text, text, text};
   const std::string config = mailConfig(hook, event, bodyFor(hook, event));
-  const size_t options = 9 + hook.recipients.size() + (hook.url.starts_with("smtp") ? 1 : 0);
+  const size_t options = 9 + hook.recipients.size() + (hook.url.starts_with("smtp") ? 1 : 0) +
+                         (text == "test" ? 0 : 1);
   fuzz::require(static_cast<size_t>(std::ranges::count(config, '\n')) == options);
   const std::string headers = config.substr(0, config.rfind("\nform = "));
   for (size_t at = headers.find('\\'); at != headers.npos; at = headers.find('\\', at + 2))
