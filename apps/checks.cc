@@ -158,11 +158,13 @@ void Checks::checkVolumeNodes(const services::Service& service) const {
     const services::VolumeHomes::Home home = homes.find(volume, nullptr, {});
     if (home.hasLeft) continue;
     if (first.node.empty()) first = home;
-    if (!home.node.empty() && home.node != first.node)
-      throw base::ApiError(400, "volume " + first.volume + " is on node " + first.nodeName +
-                                    ", and volume " + volume + " is on node " + home.nodeName +
-                                    "; run \"docker drover volume move " + volume + " " +
-                                    first.nodeName + "\"");
+    if (home.node.empty() || home.node == first.node) continue;
+    std::string why = "volume " + first.volume + " is on node " + first.nodeName;
+    why.append(", and volume ").append(volume).append(" is on node ").append(home.nodeName);
+    why.append("; run \"docker drover volume move ")
+        .append(volume)
+        .append(" " + first.nodeName + "\"");
+    throw base::ApiError(400, why);
   }
 }
 

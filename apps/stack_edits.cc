@@ -89,7 +89,7 @@ base::Task<> StackEdits::applyService(const Stack& stack, const LiveStack& live,
       co_return;
     if (runsAgain)
       spec.setNumber("TaskTemplate.ForceUpdate",
-                     base::number(spec["TaskTemplate"], "ForceUpdate") + 1);
+                     static_cast<int64_t>(base::number(spec["TaskTemplate"], "ForceUpdate") + 1));
     if (change.action != Change::Action::recreate) {
       // Another client may have written the same task differently, which would replace the tasks.
       const JsonEdit stored(running->spec);

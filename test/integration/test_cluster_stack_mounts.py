@@ -180,7 +180,8 @@ def test_an_empty_or_misspelled_directory_replaces_no_files(one, tmp_path):
     message = refused(one, "app", cwd=tmp_path)
     assert "./www is empty" in message and "./cnof does not exist" in message
     (tmp_path / "build").mkdir()
-    write(tmp_path, project(app=sleeper("./build:/www:ro", "./conf:/conf", "./hots.conf:/etc/passwd", "./keys:/keys:ro")))
+    missing = "./hots.conf:/etc/passwd", "./keys:/keys:ro"
+    write(tmp_path, project(app=sleeper("./build:/www:ro", "./conf:/conf", *missing)))
     message = refused(one, "app", cwd=tmp_path)
     assert all(each in message for each in ("./build is empty", "./hots.conf does not", "./keys does not"))
     assert run_in(one, "app_app", "cat /www/page /conf/app.ini") == "11"
