@@ -316,6 +316,7 @@ void sendChanges(const Files& files, const HaproxyDone* known, const HaproxyDone
     updateCertificateList(files.socket, files.certificates, done.served);
   if (!done.challenge.empty() && (!known || known->challenge != done.challenge))
     reloadCertificate(files.socket, files.challenge);
+  if (known && known->slots == done.slots && known->tables == done.tables) return;
   const AllSlots meanwhile =
       known ? withFormerServers(done.slots, done.layout, known->slots) : done.slots;
   setServers(files, known ? &known->slots : nullptr, meanwhile);
@@ -339,7 +340,12 @@ bool update(const HaproxyOrder& order, const Layout& layout, const HaproxyDone* 
   });
   if (!fitted) return false;
   done.layout = std::move(*fitted);
-  done.slots = slotsIn(done.layout, plan, known ? known->slots : AllSlots());
+  // With the same routes and backends, apply() has placed the servers already.
+  if (known && order.hasSameRoutes && done.layout == layout) {
+    done.slots = known->slots;
+  } else {
+    done.slots = slotsIn(done.layout, plan, known ? known->slots : AllSlots());
+  }
   const HaproxyConfig config = haproxyConfig(plan, done.layout, done.slots, settings);
   if (config.structure != done.structure) return false;
   done.tables = routeTables(plan, needs, done.layout);
