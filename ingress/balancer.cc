@@ -9,7 +9,7 @@
 #include "base/rfc3339.h"
 #include "ingress/haproxy/route_statistics.h"
 #include "ingress/routing/external_hosts.h"
-#include "ingress/routing/route_names.h"
+#include "ingress/routing/route_rivals.h"
 #include "ingress/tls/ocsp.h"
 
 namespace ingress {

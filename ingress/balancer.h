@@ -88,7 +88,7 @@ class Balancer {
   std::vector<std::string> warnings() const;
   // For the response to a create: the routes that would not be served, and why.
   std::vector<std::string> warningsFor(const labels::Routes& routes) const;
-  // See route_names.h. Returns an empty string if another proxy has one of the entrypoints' ports.
+  // See route_rivals.h. Returns an empty string if another proxy has one of the entrypoints' ports.
   std::string rivalOf(const labels::Routes& routes,
                       const std::function<bool(const std::string& workload)>& isOwn,
                       bool isShared = false) const;

@@ -1,7 +1,6 @@
 #pragma once
 
-// Keeps applications apart that use one route name for different requests, or different names for
-// the same requests. Pure.
+// Keeps applications apart that use one route name for different requests. Pure.
 
 #include "ingress/routing/balance_plan.h"
 
@@ -12,12 +11,5 @@ namespace ingress {
 // Otherwise one definition would win, and its requests would also reach the other containers. A
 // later call undoes the renaming once the conflict is gone.
 void separateRouteNames(AllServed& all);
-
-// Returns why another router already gets the requests of one in `routes`, or an empty string. The
-// workloads for which `isOwn` is true are left out. With `isShared`, it looks for a router of the
-// same name instead, whose containers would share the requests.
-std::string rivalOf(const labels::Routes& routes, const AllServed& all,
-                    const std::function<bool(const std::string& workload)>& isOwn,
-                    bool isShared = false);
 
 }  // namespace ingress

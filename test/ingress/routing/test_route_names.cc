@@ -4,6 +4,8 @@
 
 #include <criterion/criterion.h>
 
+#include "ingress/routing/route_rivals.h"
+
 namespace {
 
 void addWorkload(ingress::AllServed& all, const std::string& id, const std::string& workload,
