@@ -26,26 +26,6 @@ bool hasExited(const Served& served) {
   return served.standing == Served::Standing::out && served.state == "exited";
 }
 
-// The best first, then the oldest. The history of a service that has other tasks defines nothing.
-std::vector<const Container*> inOrder(const AllServed& all) {
-  std::set<std::string_view> present;
-  for (const Container& each : all) {
-    if (!hasExited(each.second)) present.insert(each.second.workload);
-  }
-  // Those of one age stay in the order of their ids.
-  std::vector<std::tuple<bool, int64_t, size_t, const Container*>> ranked;
-  for (const Container& each : all) {
-    const Served& served = each.second;
-    if (served.share > 0 && !(hasExited(served) && present.contains(served.workload)))
-      ranked.emplace_back(served.standing == Served::Standing::out, served.created, ranked.size(),
-                          &each);
-  }
-  std::sort(ranked.begin(), ranked.end());
-  std::vector<const Container*> sorted;
-  for (const auto& each : ranked) sorted.push_back(std::get<const Container*>(each));
-  return sorted;
-}
-
 // What one thing is defined as, and by whom. `Shared`: the part of it that all have to agree on.
 template <class Thing, class Shared = Thing>
 class Definitions {
@@ -296,6 +276,34 @@ std::set<uint16_t> BalancePlan::ports() const {
   return ports;
 }
 
+std::vector<const AllServed::value_type*> definingContainers(const AllServed& all) {
+  using enum Served::Standing;
+  const auto rankOf = [](const Served& each) {
+    return each.standing == out ? 2 : each.standing == doubtful ? 1 : 0;
+  };
+  std::unordered_map<std::string_view, int> bestRank;  // by workload, without exited containers
+  for (const auto& [id, served] : all) {
+    if (hasExited(served)) continue;
+    int& best = bestRank.try_emplace(served.workload, rankOf(served)).first->second;
+    best = std::min(best, rankOf(served));
+  }
+  // Those of one age stay in the order of their ids.
+  std::vector<std::tuple<int, int64_t, size_t, const Container*>> ranked;
+  for (const Container& each : all) {
+    const Served& served = each.second;
+    const bool isFormer = hasExited(served) || served.standing == doubtful;
+    const auto best = isFormer ? bestRank.find(served.workload) : bestRank.end();
+    const bool isReplaced = best != bestRank.end() && (hasExited(served) || best->second == 0);
+    if (served.share > 0 && !isReplaced)
+      ranked.emplace_back(rankOf(served), served.created, ranked.size(), &each);
+  }
+  std::ranges::sort(ranked);
+  std::vector<const Container*> sorted;
+  sorted.reserve(ranked.size());
+  for (const auto& each : ranked) sorted.push_back(std::get<const Container*>(each));
+  return sorted;
+}
+
 std::string exactHost(const labels::Condition& condition) {
   for (const Matcher& each : condition) {
     bool isName = each.kind == Matcher::Kind::host || each.kind == Matcher::Kind::serverName;
@@ -350,7 +358,7 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
   Definitions<Router> routers("router", plan.conflicts);
   Services services("service", plan.conflicts);
   Definitions<labels::Middleware> middlewares("middleware", plan.conflicts);
-  for (const Container* container : inOrder(all)) {
+  for (const Container* container : definingContainers(all)) {
     for (const std::string& each : container->second.routes.warnings)
       plan.warnings.push_back("container " + container->second.name + ": " + each);
     for (const Router& each : container->second.routes.routers) routers.add(each, *container);

@@ -90,6 +90,10 @@ struct BalancePlan {
 // Of hosts outside of the cluster, by name.
 using HostAddresses = std::map<std::string, std::vector<std::string>>;
 
+// Returns the containers whose labels count: the healthy ones first, and then the oldest. A task
+// that has exited, or whose node is down, defines nothing once its service has a better one.
+std::vector<const AllServed::value_type*> definingContainers(const AllServed& all);
+
 // The one host that a condition names; empty if it names none.
 std::string exactHost(const labels::Condition& condition);
 

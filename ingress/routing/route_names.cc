@@ -19,6 +19,7 @@ struct RouteVariant {
   std::string host() const { return any.empty() ? "" : exactHost(any.front()); }
 };
 using RouteVariants = std::map<std::string, std::vector<RouteVariant>>;  // by router
+using DefiningContainers = std::vector<const AllServed::value_type*>;
 
 std::string digestOf(const RouteVariant& variant) {
   constexpr size_t digits = 6;
@@ -31,15 +32,16 @@ std::string digestOf(const RouteVariant& variant) {
 }
 
 // The tasks of one service differ during its update, and those that have exited are its history.
-RouteVariants conflictingRouters(const AllServed& all) {
+RouteVariants conflictingRouters(const DefiningContainers& definers) {
   struct First {
     const labels::Router* router;
     const std::string* workload;
     bool hasOtherRule = false, hasOtherWorkload = false;
   };
-  const auto eachRouter = [&all](const auto& visit) {
-    for (const auto& [id, served] : all) {
-      if (served.share == 0 || (served.state == "exited" && served.external.empty())) continue;
+  const auto eachRouter = [&definers](const auto& visit) {
+    for (const auto* definer : definers) {
+      const Served& served = definer->second;
+      if (served.state == "exited" && served.external.empty()) continue;
       for (const labels::Router& each : served.routes.routers) visit(served, each);
     }
   };
@@ -111,7 +113,7 @@ std::string_view stackOfContainer(const Served& served) {
 
 // A container that only names a route joins that of another workload in its stack, if there is one.
 // It gets that definition, so that its requests pass the route's password.
-void joinNamedRoutes(AllServed& all) {
+void joinNamedRoutes(AllServed& all, const DefiningContainers& definers) {
   std::map<std::pair<std::string_view, std::string>,
            std::pair<const Served*, const labels::Router*>>
       named;
@@ -122,11 +124,11 @@ void joinNamedRoutes(AllServed& all) {
         return std::ranges::any_of(each.second.routes.routers, isJoiner);
       }))
     return;
-  for (const auto& [id, served] : all) {
+  for (const auto* definer : definers) {
+    const Served& served = definer->second;
     for (const labels::Router& router : served.routes.routers) {
-      if (takesAllRequests(router)) continue;
-      auto& definition = named[{stackOfContainer(served), router.name}];
-      if (!definition.first || definition.first->state == "exited") definition = {&served, &router};
+      if (!takesAllRequests(router))
+        named.try_emplace({stackOfContainer(served), router.name}, &served, &router);
     }
   }
   for (auto& [id, joiner] : all) {
@@ -149,8 +151,9 @@ void separateRouteNames(AllServed& all) {
   for (auto& [id, served] : all) {
     if (served.labeled) served.routes = *std::exchange(served.labeled, std::nullopt);
   }
-  joinNamedRoutes(all);
-  const RouteVariants conflicts = conflictingRouters(all);
+  const DefiningContainers definers = definingContainers(all);
+  joinNamedRoutes(all, definers);
+  const RouteVariants conflicts = conflictingRouters(definers);
   const auto hasConflict = [&](const labels::Router& each) {
     return conflicts.contains(each.name);
   };

@@ -39,9 +39,10 @@ bool competesWith(const labels::Router& one, const labels::Router& other) {
 
 std::string rivalOf(const labels::Routes& routes, const AllServed& all,
                     const std::function<bool(const std::string& workload)>& isOwn, bool isShared) {
-  for (const auto& [id, served] : all) {
+  for (const auto* definer : definingContainers(all)) {
+    const Served& served = definer->second;
     if (served.standing == Served::Standing::out || served.standing == Served::Standing::stopping ||
-        served.share == 0 || isOwn(served.workload))
+        isOwn(served.workload))
       continue;
     for (const labels::Router& other : (served.labeled ? *served.labeled : served.routes).routers) {
       for (const labels::Router& router : routes.routers) {

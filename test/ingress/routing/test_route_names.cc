@@ -143,3 +143,14 @@ Test(route_names, a_wildcard_has_rivals_and_a_pattern_for_all_hosts_has_none) {
   cr_expect_neq(rivalOf(wildcards["b"].routes, wildcards, isCopy), "");
   cr_expect_eq(rivalOf(redirects["b"].routes, redirects, isCopy), "");
 }
+
+Test(route_names, a_task_on_a_lost_node_defines_nothing_beside_its_replacement) {
+  ingress::AllServed all;
+  addWorkload(all, "a", "site", {{"io.drover.lb.old.host", "site.example"}});
+  all["a"].standing = ingress::Served::Standing::doubtful;
+  cr_expect(separatedRoutes(all) == std::set<std::string>{"old:a"});
+  labels::Labels guarded = webRouteTo("site.example");
+  guarded["io.drover.lb.web.allow"] = "10.0.0.0/8";
+  addWorkload(all, "b", "site", guarded);
+  cr_expect(separatedRoutes(all) == std::set<std::string>{"web!:b"});
+}
