@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/digest.h"
+#include "ingress/routing/middleware_names.h"
 
 namespace ingress {
 namespace {
@@ -164,6 +165,7 @@ void separateRouteNames(AllServed& all) {
     // What is left of the name belongs to containers that have exited.
     std::erase_if(served.routes.routers, hasConflict);
   }
+  separateMiddlewares(all, definers);
 }
 
 }  // namespace ingress

@@ -154,3 +154,31 @@ Test(route_names, a_task_on_a_lost_node_defines_nothing_beside_its_replacement) 
   addWorkload(all, "b", "site", guarded);
   cr_expect(separatedRoutes(all) == std::set<std::string>{"web!:b"});
 }
+
+Test(route_names, a_router_uses_the_middleware_of_its_own_application) {
+  const std::string range = "traefik.http.middlewares.auth.ipallowlist.sourcerange";
+  const auto routerOf = [](const std::string& name) {
+    return labels::Labels{{"traefik.http.routers." + name + ".rule", "Host(`" + name + "`)"},
+                          {"traefik.http.routers." + name + ".middlewares", "auth"}};
+  };
+  ingress::AllServed all;
+  labels::Labels first = routerOf("a"), second = routerOf("b");
+  first[range] = "10.1.0.0/16";
+  second[range] = "10.2.0.0/16";
+  addWorkload(all, "a", "a", first);
+  addWorkload(all, "b", "b", second);
+  addWorkload(all, "c", "c", routerOf("c"));
+  catalog::ContainerFacts facts;
+  facts.labels = {{"com.docker.compose.project", "second"}};
+  all["b"].facts = all["c"].facts = &facts;
+  for (const bool hasStranger : {false, true}) {
+    if (hasStranger) addWorkload(all, "d", "d", routerOf("d"));
+    ingress::separateRouteNames(all);
+    const ingress::BalancePlan plan =
+        balancePlan(all, {{"web", 80}}, {}, [](const std::string&) { return false; });
+    std::string networks;
+    for (const ingress::Route& each : plan.routes) networks += each.steps.at(0).words.at(0)[3];
+    cr_expect_eq(networks, hasStranger ? "1221" : "122");
+    cr_expect_eq(plan.conflicts.size(), hasStranger ? 1 : 0);
+  }
+}

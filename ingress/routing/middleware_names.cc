@@ -1,0 +1,85 @@
+#include "ingress/routing/middleware_names.h"
+
+#include <algorithm>
+
+namespace ingress {
+namespace {
+
+using Owners = std::map<std::string, std::vector<const Served*>>;  // by the middleware's name
+
+std::string_view projectOf(const Served& served) {
+  for (const char* label : {"com.docker.stack.namespace", "com.docker.compose.project"}) {
+    const std::string* found =
+        served.facts ? catalog::findLabel(served.facts->labels, label) : nullptr;
+    if (found) return *found;
+  }
+  return {};
+}
+
+// The tasks of one service differ during its update, which is no conflict.
+Owners conflictingMiddlewares(const std::vector<const AllServed::value_type*>& definers) {
+  std::map<std::string_view, std::vector<std::pair<const labels::Middleware*, const Served*>>> all;
+  for (const auto* definer : definers) {
+    for (const labels::Middleware& each : definer->second.routes.middlewares)
+      all[each.name].emplace_back(&each, &definer->second);
+  }
+  Owners conflicts;
+  for (const auto& [name, definitions] : all) {
+    bool hasOtherSteps = false, hasOtherWorkload = false;
+    for (const auto& [middleware, owner] : definitions) {
+      hasOtherSteps |= *middleware != *definitions.front().first;
+      hasOtherWorkload |= owner->workload != definitions.front().second->workload;
+    }
+    if (!hasOtherSteps || !hasOtherWorkload) continue;
+    for (const auto& each : definitions) conflicts[std::string(name)].push_back(each.second);
+  }
+  return conflicts;
+}
+
+const Served* ownerFor(const Served& user, const std::vector<const Served*>& owners) {
+  auto found = std::ranges::find(owners, user.workload, &Served::workload);
+  if (const std::string_view project = projectOf(user); found == owners.end() && !project.empty())
+    found = std::ranges::find_if(owners, [&](auto* each) { return projectOf(*each) == project; });
+  return found == owners.end() ? nullptr : *found;
+}
+
+}  // namespace
+
+void separateMiddlewares(AllServed& all,
+                         const std::vector<const AllServed::value_type*>& definers) {
+  const Owners conflicts = conflictingMiddlewares(definers);
+  if (conflicts.empty()) return;
+  std::set<std::string> usedByOthers;
+  for (const auto* definer : definers) {
+    Served& served = all.at(definer->first);
+    const auto resolve = [&](std::vector<std::string>& names) {
+      for (std::string& name : names) {
+        const auto owners = conflicts.find(name);
+        if (owners == conflicts.end()) continue;
+        if (const Served* owner = ownerFor(served, owners->second)) {
+          if (!served.labeled) served.labeled = served.routes;
+          name += "@" + owner->workload;
+        } else {
+          usedByOthers.insert(name);
+        }
+      }
+    };
+    for (labels::Router& each : served.routes.routers) resolve(each.middlewares);
+    for (labels::Middleware& each : served.routes.middlewares) resolve(each.chained);
+  }
+  for (const auto& [name, owners] : conflicts) {
+    for (const auto* definer : definers) {
+      if (std::ranges::count(owners, &definer->second) == 0) continue;
+      Served& served = all.at(definer->first);
+      if (!served.labeled) served.labeled = served.routes;
+      std::vector<labels::Middleware>& own = served.routes.middlewares;
+      const auto found = std::ranges::find(own, name, &labels::Middleware::name);
+      if (found == own.end()) continue;
+      labels::Middleware plain = *found;
+      found->name += "@" + served.workload;
+      if (usedByOthers.contains(name)) own.push_back(std::move(plain));
+    }
+  }
+}
+
+}  // namespace ingress

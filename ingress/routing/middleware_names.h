@@ -1,0 +1,15 @@
+#pragma once
+
+// Keeps applications apart that use one middleware name, such as "auth", for different steps. Pure.
+
+#include "ingress/routing/balance_plan.h"
+
+namespace ingress {
+
+// If several workloads define a middleware differently, each definition gets the name
+// NAME@WORKLOAD. A router uses that of its own workload, or else one of its own project or stack.
+// The routers of others keep the plain name, which means the oldest definition. `definers` is the
+// result of definingContainers(). The routes that are changed are first saved in Served::labeled.
+void separateMiddlewares(AllServed& all, const std::vector<const AllServed::value_type*>& definers);
+
+}  // namespace ingress
