@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/hash.h"
+#include "ingress/routing/conditions.h"
 #include "ingress/routing/route_servers.h"
 
 namespace ingress {
@@ -59,19 +60,6 @@ class Definitions {
 
 using Services = Definitions<labels::RoutedService, labels::ServiceOptions>;
 
-// In the order in which they are asked. Those of stopped containers get only what no other wants.
-std::vector<const Router*> byPriority(const Definitions<Router>& routers) {
-  std::vector<const Router*> all;
-  for (const auto& [name, definition] : routers.all()) all.push_back(definition.first);
-  std::sort(all.begin(), all.end(), [](const Router* one, const Router* other) {
-    return std::tie(other->priority, one->name) < std::tie(one->priority, other->name);
-  });
-  std::stable_partition(all.begin(), all.end(), [&](const Router* each) {
-    return !hasExited(routers.definer(each->name));
-  });
-  return all;
-}
-
 // Whether a container gets at another one by this name, as both are on a network.
 bool isKnownAs(const Served& asked, const std::string& name, const Served& by) {
   if (!asked.facts || !by.facts) return false;
@@ -107,6 +95,38 @@ void addSteps(const std::vector<std::string>& names,
     }
     addSteps(found->chained, middlewares, depth + 1, route);
   }
+}
+
+// Returns whether the router's requests would bypass its password or its list of addresses through
+// a route for the whole host, and no running container has taken its paths over.
+bool guardsPath(const Router& router, const Definitions<Router>& routers,
+                const Definitions<labels::Middleware>& middlewares) {
+  Route route;
+  addSteps(router.middlewares, middlewares, 0, route);
+  const auto isGuard = [](const Step& each) {
+    using enum Step::Kind;
+    return each.kind == basicAuth || each.kind == forwardAuth || each.kind == allowFrom;
+  };
+  const auto isTakenOver = [&](const auto& each) {
+    return !hasExited(each.second.second->second) && sharesRequests(router, *each.second.first);
+  };
+  return std::ranges::any_of(route.steps, isGuard) &&
+         std::ranges::none_of(router.any, [](auto& each) { return pathOf(each).empty(); }) &&
+         std::ranges::none_of(routers.all(), isTakenOver);
+}
+
+// In the order in which they are asked. Those of stopped containers get only what no other wants.
+std::vector<const Router*> byPriority(const Definitions<Router>& routers,
+                                      const Definitions<labels::Middleware>& middlewares) {
+  std::vector<const Router*> all;
+  for (const auto& [name, definition] : routers.all()) all.push_back(definition.first);
+  std::sort(all.begin(), all.end(), [](const Router* one, const Router* other) {
+    return std::tie(other->priority, one->name) < std::tie(one->priority, other->name);
+  });
+  std::stable_partition(all.begin(), all.end(), [&](const Router* each) {
+    return !hasExited(routers.definer(each->name)) || guardsPath(*each, routers, middlewares);
+  });
+  return all;
 }
 
 // One that a label names by its port is added to `entries`, unless that port is there already.
@@ -184,7 +204,7 @@ std::string idOf(const std::string& name) {
 // Who is asked by a step: containers that the one that defines it knows by that name, or who serves
 // that host.
 Route guardOf(const Step& step, const Served& definer, const AllServed& all,
-              const Definitions<Router>& routers, const Services& services,
+              const std::vector<const Router*>& routers, const Services& services,
               const Members& members) {
   const std::string &host = step.words[1], &port = step.words[2];
   Route guard;
@@ -205,7 +225,7 @@ Route guardOf(const Step& step, const Served& definer, const AllServed& all,
   }
   // Names within a network have no dot, and are nobody else's to take.
   bool isPublic = host.find('.') != host.npos;
-  for (const Router* listed : byPriority(routers)) {
+  for (const Router* listed : routers) {
     if (!asked.empty() || !isPublic) break;
     const Router& router = *listed;
     bool isIts =
@@ -372,7 +392,8 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
   plan.routes.reserve(routers.all().size());
   std::vector<Entry> known = entries;
   std::map<std::string, Route> guards;  // by the name of the middleware
-  for (const Router* router : byPriority(routers)) {
+  const std::vector<const Router*> ordered = byPriority(routers, middlewares);
+  for (const Router* router : ordered) {
     Route route;
     route.router = *router;
     route.id = idOf(route.router.name);
@@ -393,7 +414,7 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
       auto [guard, isNew] = guards.try_emplace(step.words.back());
       if (isNew)
         guard->second =
-            guardOf(step, middlewares.definer(guard->first), all, routers, services, members);
+            guardOf(step, middlewares.definer(guard->first), all, ordered, services, members);
       if (!guard->second.problem.empty()) route.problem = guard->second.problem;
       step.words.back() = guard->second.id;
     }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "ingress/routing/conditions.h"
+
 namespace ingress {
 namespace {
 
@@ -18,20 +20,10 @@ bool hasDefaultPriority(const labels::Router& router) {
          std::cmp_equal(router.priority, router.rule.size());
 }
 
-// Many files have such a pattern, to redirect every host to HTTPS. A wildcard names a domain.
-bool isForAllHosts(const labels::Matcher& matcher) {
-  return matcher.kind == labels::Matcher::Kind::host && matcher.isRegex &&
-         matcher.value.find("\\.") == std::string::npos;
-}
-
 bool competesWith(const labels::Router& one, const labels::Router& other) {
-  const auto isInBoth = [&other](const labels::Condition& condition) {
-    return std::ranges::count(other.any, condition) > 0 &&
-           std::ranges::none_of(condition, isForAllHosts);
-  };
   return std::tie(one.entries, one.isTls, one.isTcp, one.isUdp) ==
              std::tie(other.entries, other.isTls, other.isTcp, other.isUdp) &&
-         std::ranges::any_of(one.any, isInBoth) &&
+         sharesRequests(one, other) &&
          (one.priority == other.priority || (hasDefaultPriority(one) && hasDefaultPriority(other)));
 }
 

@@ -182,3 +182,22 @@ Test(route_names, a_router_uses_the_middleware_of_its_own_application) {
     cr_expect_eq(plan.conflicts.size(), hasStranger ? 1 : 0);
   }
 }
+
+Test(route_names, a_stopped_container_keeps_the_guard_of_its_path) {
+  ingress::AllServed all;
+  addWorkload(all, "a", "admin",
+              {{"io.drover.lb.admin.host", "a.example"},
+               {"io.drover.lb.admin.path", "/admin"},
+               {"io.drover.lb.admin.allow", "10.0.0.0/8"}});
+  all["a"].state = "exited";
+  all["a"].standing = ingress::Served::Standing::out;
+  addWorkload(all, "b", "site", webRouteTo("a.example"));
+  const auto first = [&all] {
+    const auto plan = balancePlan(all, {{"web", 80}}, {}, [](const std::string&) { return false; });
+    return plan.routes.front().router.name;
+  };
+  cr_expect_eq(first(), "admin");
+  addWorkload(all, "c", "next",
+              {{"io.drover.lb.next.host", "a.example"}, {"io.drover.lb.next.path", "/admin"}});
+  cr_expect_eq(first(), "next");
+}

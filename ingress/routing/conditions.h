@@ -1,0 +1,21 @@
+#pragma once
+
+// Compares the requests that routers ask for, however their rules are written. Pure.
+
+#include <string_view>
+
+#include "labels/routes.h"
+
+namespace ingress {
+
+// Returns the path or the prefix that the condition names. It is empty for the prefix "/".
+std::string_view pathOf(const labels::Condition& condition);
+
+// Returns whether `narrow` has each test of `wide`, which therefore matches all its requests.
+bool coversRequests(const labels::Condition& wide, const labels::Condition& narrow);
+
+// Returns whether the routers have a condition in common. A pattern for all hosts does not count,
+// because many files have one to redirect to HTTPS.
+bool sharesRequests(const labels::Router& one, const labels::Router& other);
+
+}  // namespace ingress
