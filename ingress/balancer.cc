@@ -274,7 +274,7 @@ std::string Balancer::rivalOf(const labels::Routes& routes,
   if (std::ranges::any_of(entries_,
                           [&](const Entry& each) { return published.contains(each.port); }))
     return {};
-  return ingress::rivalOf(routes, containers_.known(), isOwn, isShared);
+  return ingress::rivalOf(routes, containers_.known(), entries_, isOwn, isShared);
 }
 
 // Each trouble once, as long as it lasts.

@@ -10,6 +10,7 @@
 
 #include "base/hash.h"
 #include "ingress/routing/conditions.h"
+#include "ingress/routing/route_rivals.h"
 #include "ingress/routing/route_servers.h"
 
 namespace ingress {
@@ -267,24 +268,6 @@ void takeService(const Services& services, Route& route) {
   route.service.proxyProtocol = first->proxyProtocol;
 }
 
-// Of routers that ask for the same requests, only the first gets any.
-void tellOfShadowed(BalancePlan& plan) {
-  std::map<std::pair<std::string_view, std::string_view>, const Router*>
-      first;  // by entry and rule
-  for (Route& route : plan.routes) {
-    size_t shadowed = 0;
-    for (const Entry& entry : route.entries) {
-      const Router* other =
-          first.try_emplace({entry.name, route.router.rule}, &route.router).first->second;
-      if (other->any != route.router.any || other->service == route.router.service) continue;
-      plan.conflicts.push_back("router " + route.router.name +
-                               " receives no requests on entrypoint " + entry.name + ": router " +
-                               other->name + " has the same rule");
-      if (++shadowed == route.entries.size()) route.shadowedBy = other->name;
-    }
-  }
-}
-
 }  // namespace
 
 std::set<uint16_t> BalancePlan::ports() const {
@@ -331,6 +314,23 @@ std::string exactHost(const labels::Condition& condition) {
     if (isOne) return each.value;
   }
   return {};
+}
+
+Route resolveRouter(const Router& router, const labels::Routes& own, const AllServed& all,
+                    const std::vector<Entry>& entries) {
+  std::vector<std::string> conflicts;
+  Definitions<labels::Middleware> middlewares("middleware", conflicts);
+  const Container unnamed;
+  for (const labels::Middleware& each : own.middlewares) middlewares.add(each, unnamed);
+  for (const Container& container : all) {
+    for (const auto& each : container.second.routes.middlewares) middlewares.add(each, container);
+  }
+  Route route;
+  route.router = router;
+  addSteps(router.middlewares, middlewares, 0, route);
+  std::vector<Entry> known = entries;
+  chooseEntries(entries, known, {}, route);
+  return route;
 }
 
 std::vector<std::string> whyNotServed(const labels::Routes& routes, const AllServed& all,
@@ -421,7 +421,7 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
     route.servers = chooseServers(members.of(route.service), route.service.locality);
     (route.router.isUdp ? plan.udpRoutes : plan.routes).push_back(std::move(route));
   }
-  tellOfShadowed(plan);
+  markShadowedRoutes(plan);
   plan.hasGuards = !guards.empty();
   for (auto& [name, guard] : guards) plan.routes.push_back(std::move(guard));
   return plan;

@@ -71,7 +71,8 @@ struct Route {
   bool isGuard = false;
   std::string problem;         // why it is not served; then the answer to its requests is 503
   bool hasOtherProxy = false;  // containers or services publish the ports of all its entries
-  std::string shadowedBy;      // the router that gets all its requests, because of the same rule
+  std::string shadowedBy;      // names the router that gets all its requests, and why
+  bool isOverridden = false;   // the user has given that router its priority
 };
 
 struct BalancePlan {
@@ -96,6 +97,10 @@ std::vector<const AllServed::value_type*> definingContainers(const AllServed& al
 
 // The one host that a condition names; empty if it names none.
 std::string exactHost(const labels::Condition& condition);
+
+// Returns a route with the entries and steps that a router of `own` would have beside `all`.
+Route resolveRouter(const labels::Router& router, const labels::Routes& own, const AllServed& all,
+                    const std::vector<Entry>& entries);
 
 // Returns one warning for each router in `routes` that could not be served beside `all`.
 std::vector<std::string> whyNotServed(const labels::Routes& routes, const AllServed& all,

@@ -1,6 +1,7 @@
 #include "ingress/routing/route_rivals.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "ingress/routing/conditions.h"
@@ -8,50 +9,159 @@
 namespace ingress {
 namespace {
 
-// The default is the length of the rule, or of the longest host and path of our labels.
-bool hasDefaultPriority(const labels::Router& router) {
+using labels::Condition;
+using labels::Router;
+
+// The default is the length of the rule, or of the longest host and path of our labels. The
+// variables of nginx-proxy cannot set one.
+bool hasDefaultPriority(const Router& router) {
   size_t longest = 0;
-  for (const labels::Condition& condition : router.any) {
+  for (const Condition& condition : router.any) {
     size_t length = 0;
     for (const labels::Matcher& each : condition) length += each.value.size();
     longest = std::max(longest, length);
   }
   return std::cmp_equal(router.priority, longest) ||
-         std::cmp_equal(router.priority, router.rule.size());
+         std::cmp_equal(router.priority, router.rule.size()) ||
+         router.rule.starts_with("VIRTUAL_HOST=");
 }
 
-bool competesWith(const labels::Router& one, const labels::Router& other) {
-  return std::tie(one.entries, one.isTls, one.isTcp, one.isUdp) ==
-             std::tie(other.entries, other.isTls, other.isTcp, other.isUdp) &&
-         sharesRequests(one, other) &&
-         (one.priority == other.priority || (hasDefaultPriority(one) && hasDefaultPriority(other)));
+// A route for a whole host is asked before one for a path if it also has a longer host name.
+bool outranks(const Router& wide, const Router& narrow) {
+  if (wide.priority <= narrow.priority) return false;
+  return std::ranges::any_of(wide.any, [&narrow](const Condition& mine) {
+    const auto isCovered = [&mine](const Condition& each) { return coversRequests(mine, each); };
+    return std::ranges::any_of(narrow.any, isCovered) && !exactHost(mine).empty();
+  });
 }
+
+bool competesWith(const Router& one, const Router& other) {
+  if (one.isTcp != other.isTcp || one.isUdp != other.isUdp) return false;
+  if (one.priority == other.priority) return sharesRequests(one, other);
+  return (sharesRequests(one, other) || outranks(one, other) || outranks(other, one)) &&
+         hasDefaultPriority(one) && hasDefaultPriority(other);
+}
+
+bool redirectsToHttps(const Route& route, const Entry& entry) {
+  return entry.kind == Entry::Kind::http &&
+         std::ranges::any_of(route.steps, [](const labels::Step& each) {
+           return each.kind == labels::Step::Kind::redirectScheme && each.words.front() == "https";
+         });
+}
+
+// It does not matter which of two routes redirects. A middleware that is not known yet may do so.
+bool meetAtEntry(const Route& one, const Route& other) {
+  return std::ranges::any_of(one.entries, [&](const Entry& entry) {
+    const auto mayRedirect = [&entry](const Route& each) {
+      return redirectsToHttps(each, entry) ||
+             (entry.kind == Entry::Kind::http && !each.problem.empty());
+    };
+    return std::ranges::count(other.entries, entry.port, &Entry::port) > 0 &&
+           !(mayRedirect(one) && mayRedirect(other));
+  });
+}
+
+std::string describeRival(const Router& router, const Router& other, const std::string& workload,
+                          bool isShared) {
+  const bool isOneRoute = router.name == other.name && router.any == other.any;
+  if (isShared != isOneRoute || (router.name != other.name && router.service == other.service))
+    return {};
+  if (isShared)
+    return "route " + other.name + " is that of " + workload +
+           " too, and both would share its requests";
+  if (!sharesRequests(router, other))
+    return "route " + router.name + " and route " + other.name + " of " + workload +
+           " overlap, and the one for the whole host would get all requests; give the other one a "
+           "higher priority";
+  return "route " + other.name + " of " + workload + " already gets the requests of route " +
+         router.name + "; change the host, remove that route, or set a priority";
+}
+
+// The conditions of the routes that are asked earlier.
+class EarlierRoutes {
+ public:
+  void add(const Route& route, const Entry& entry) {
+    for (const Condition& each : route.router.any)
+      byKey_[{entry.port, exactHost(each), pathOf(each)}].emplace_back(&route, &each);
+  }
+
+  // Returns one of the routes that together get all of this one's requests, or nullptr.
+  const Route* shadowing(const Route& route, const Entry& entry) const {
+    const Route* found = nullptr;
+    for (const Condition& each : route.router.any) {
+      Key key{entry.port, exactHost(each), pathOf(each)};
+      found = covering(key, route, each);
+      if (!found && !std::get<std::string>(key).empty()) {
+        std::get<std::string_view>(key) = {};
+        found = covering(key, route, each);
+      }
+      if (!found || found->router.service == route.router.service ||
+          (redirectsToHttps(*found, entry) && redirectsToHttps(route, entry)))
+        return nullptr;
+    }
+    return found;
+  }
+
+ private:
+  using Key = std::tuple<uint16_t, std::string, std::string_view>;  // port, host and path
+
+  const Route* covering(const Key& key, const Route& route, const Condition& condition) const {
+    const auto found = byKey_.find(key);
+    if (found == byKey_.end()) return nullptr;
+    for (const auto& [earlier, wide] : found->second) {
+      if (earlier->router.isTcp == route.router.isTcp && coversRequests(*wide, condition))
+        return earlier;
+    }
+    return nullptr;
+  }
+
+  std::map<Key, std::vector<std::pair<const Route*, const Condition*>>> byKey_;
+};
 
 }  // namespace
 
 std::string rivalOf(const labels::Routes& routes, const AllServed& all,
-                    const std::function<bool(const std::string& workload)>& isOwn, bool isShared) {
+                    const std::vector<Entry>& entries, const IsOwnWorkload& isOwn, bool isShared) {
   for (const auto* definer : definingContainers(all)) {
     const Served& served = definer->second;
     if (served.standing == Served::Standing::out || served.standing == Served::Standing::stopping ||
         isOwn(served.workload))
       continue;
-    for (const labels::Router& other : (served.labeled ? *served.labeled : served.routes).routers) {
-      for (const labels::Router& router : routes.routers) {
+    const labels::Routes& others = served.labeled ? *served.labeled : served.routes;
+    for (const Router& other : others.routers) {
+      for (const Router& router : routes.routers) {
         if (!competesWith(router, other)) continue;
-        const bool isOneRoute = router.name == other.name && router.any == other.any;
-        if (isShared && isOneRoute)
-          return "route " + other.name + " is that of " + served.workload +
-                 " too, and both would share its requests";
-        if (!isShared && !isOneRoute &&
-            (router.name == other.name || router.service != other.service))
-          return "route " + other.name + " of " + served.workload +
-                 " already gets the requests of route " + router.name +
-                 "; change the host, remove that route, or set a priority";
+        std::string rival = describeRival(router, other, served.workload, isShared);
+        if (!rival.empty() && meetAtEntry(resolveRouter(router, routes, all, entries),
+                                          resolveRouter(other, others, all, entries)))
+          return rival;
       }
     }
   }
   return {};
+}
+
+void markShadowedRoutes(BalancePlan& plan) {
+  EarlierRoutes earlier;
+  for (Route& route : plan.routes) {
+    size_t shadowed = 0;
+    for (const Entry& entry : route.entries) {
+      const Route* other = earlier.shadowing(route, entry);
+      earlier.add(route, entry);
+      if (!other) continue;
+      const std::string reason =
+          "router " + other->router.name +
+          (sharesRequests(route.router, other->router) || route.router.any == other->router.any
+               ? " has the same rule"
+               : " has a higher priority");
+      plan.conflicts.push_back("router " + route.router.name +
+                               " receives no requests on entrypoint " + entry.name + ": " + reason);
+      if (++shadowed < route.entries.size()) continue;
+      route.shadowedBy = reason;
+      route.isOverridden =
+          other->router.priority > route.router.priority && !hasDefaultPriority(other->router);
+    }
+  }
 }
 
 }  // namespace ingress

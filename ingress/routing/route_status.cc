@@ -174,14 +174,13 @@ RouteStatus routeStatus(const Route& route, const Definers& definers, const AllS
   const bool isElsewhere =
       route.service.locality == labels::Locality::onlyLocal && route.servers.empty();
   status.isWanted =
-      !route.hasOtherProxy && !isElsewhere &&
+      !route.hasOtherProxy && !isElsewhere && !route.isOverridden &&
       std::ranges::any_of(definers, [](const Served* each) { return isMeantToRun(*each); });
   if (!route.problem.empty()) worsen(status, RouteState::unavailable, route.problem);
   if (const auto rejected = seen.rejected.find(route.id); rejected != seen.rejected.end())
     worsen(status, RouteState::unavailable, rejected->second);
   if (!route.shadowedBy.empty())
-    worsen(status, RouteState::unavailable,
-           "router " + route.shadowedBy + " has the same rule and receives its requests");
+    worsen(status, RouteState::unavailable, route.shadowedBy + " and receives its requests");
   if (!seen.missingLabel.empty())
     worsen(status, RouteState::unavailable,
            "no running node has the label " + seen.missingLabel +

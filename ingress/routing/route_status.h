@@ -39,7 +39,8 @@ struct RouteStatus {
   std::string name;
   State state = State::active;
   std::string reason = {};
-  // False if the user has stopped the route's containers, or runs another proxy on its port.
+  // False if the user has stopped the route's containers, runs another proxy on its port, or has
+  // given another route the priority.
   bool isWanted = true;
   const Route* route = nullptr;            // in the plan; null for labels that cannot be read
   std::vector<ServerStatus> servers = {};  // in the order of Route::servers

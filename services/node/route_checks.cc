@@ -21,6 +21,7 @@ labels::Routes routesOfSpec(const ServiceSpec& spec, bool onlyOurs) {
     source.labels.emplace(label::serviceName, source.name);
   }
   for (const auto& each : base::textMap(spec.json, "Labels")) source.labels.insert(each);
+  if (!onlyOurs) source.env = base::texts(container, "Env");
   std::erase_if(source.labels, [onlyOurs](const auto& each) {
     return onlyOurs && !each.first.starts_with("io.drover.lb.") &&
            !each.first.starts_with("com.docker.");

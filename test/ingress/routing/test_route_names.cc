@@ -33,6 +33,12 @@ std::set<std::string> separatedRoutes(ingress::AllServed& all) {
   return found;
 }
 
+std::string rivalOnWeb(const labels::Routes& routes, const ingress::AllServed& all,
+                       const ingress::IsOwnWorkload& isOwn, bool isShared = false) {
+  return rivalOf(routes, all, {{"web", 80}, {"websecure", 443, ingress::Entry::Kind::tls}}, isOwn,
+                 isShared);
+}
+
 labels::Labels webRouteTo(const std::string& host) {
   return {{"io.drover.lb.web.host", host}};
 }
@@ -104,17 +110,17 @@ Test(route_names, a_copy_of_an_application_does_not_take_its_requests) {
   addWorkload(all, "a", "shop", webRouteTo("shop.example"));
   addWorkload(all, "b", "staging", {{"io.drover.lb.copy.host", "shop.example"}});
   const auto isStaging = [](const std::string& workload) { return workload == "staging"; };
-  cr_expect(rivalOf(all["b"].routes, all, isStaging).starts_with("route web of shop already"));
-  cr_expect_eq(rivalOf(all["a"].routes, all, isStaging), "");
+  cr_expect(rivalOnWeb(all["b"].routes, all, isStaging).starts_with("route web of shop already"));
+  cr_expect_eq(rivalOnWeb(all["a"].routes, all, isStaging), "");
   addWorkload(all, "b", "staging", webRouteTo("staging.shop.example,shop.example"));
-  cr_expect_neq(rivalOf(all["b"].routes, all, isStaging), "");
+  cr_expect_neq(rivalOnWeb(all["b"].routes, all, isStaging), "");
   addWorkload(all, "b", "staging",
               {{"io.drover.lb.copy.host", "shop.example"}, {"io.drover.lb.copy.priority", "500"}});
-  cr_expect_eq(rivalOf(all["b"].routes, all, isStaging), "");
+  cr_expect_eq(rivalOnWeb(all["b"].routes, all, isStaging), "");
   addWorkload(all, "b", "staging", webRouteTo("shop.example"));
-  cr_expect_eq(rivalOf(all["b"].routes, all, isStaging), "");
+  cr_expect_eq(rivalOnWeb(all["b"].routes, all, isStaging), "");
   cr_expect(
-      rivalOf(all["b"].routes, all, isStaging, true).starts_with("route web is that of shop"));
+      rivalOnWeb(all["b"].routes, all, isStaging, true).starts_with("route web is that of shop"));
 }
 
 Test(route_names, an_exited_container_takes_no_request_from_a_running_one) {
@@ -140,8 +146,8 @@ Test(route_names, a_wildcard_has_rivals_and_a_pattern_for_all_hosts_has_none) {
     addWorkload(redirects, name, name,
                 {{"traefik.http.routers." + name + ".rule", "HostRegexp(`{host:.+}`)"}});
   }
-  cr_expect_neq(rivalOf(wildcards["b"].routes, wildcards, isCopy), "");
-  cr_expect_eq(rivalOf(redirects["b"].routes, redirects, isCopy), "");
+  cr_expect_neq(rivalOnWeb(wildcards["b"].routes, wildcards, isCopy), "");
+  cr_expect_eq(rivalOnWeb(redirects["b"].routes, redirects, isCopy), "");
 }
 
 Test(route_names, a_task_on_a_lost_node_defines_nothing_beside_its_replacement) {
@@ -200,4 +206,35 @@ Test(route_names, a_stopped_container_keeps_the_guard_of_its_path) {
   addWorkload(all, "c", "next",
               {{"io.drover.lb.next.host", "a.example"}, {"io.drover.lb.next.path", "/admin"}});
   cr_expect_eq(first(), "next");
+}
+
+Test(route_names, a_rival_is_found_however_its_requests_are_written) {
+  const auto isCopy = [](const std::string&) { return false; };
+  const std::string router = "traefik.http.routers.copy.";
+  ingress::AllServed all;
+  addWorkload(all, "a", "shop", webRouteTo("a.example"));
+  const auto rival = [&](labels::Labels given, std::vector<std::string> env = {}) {
+    return rivalOnWeb(labels::routesOf({std::move(given), std::move(env), {80}, "b"}), all, isCopy);
+  };
+  const std::string rule = "PathPrefix(`/`) && Host(`a.example`)";
+  cr_expect_neq(rival({{router + "rule", rule}, {router + "entrypoints", "web,websecure"}}), "");
+  cr_expect_eq(rival({{router + "rule", rule}, {router + "entrypoints", "websecure"}}), "");
+  cr_expect_neq(rival({}, {"VIRTUAL_HOST=a.example"}), "");
+  const labels::Labels blog{{"io.drover.lb.blog.host", "a.example"},
+                            {"io.drover.lb.blog.path", "/blog"}};
+  cr_expect_eq(rival(blog), "");
+  addWorkload(all, "a", "shop", webRouteTo("a.example,autodiscover.a.example"));
+  cr_expect(rival(blog).ends_with("give the other one a higher priority"));
+}
+
+Test(route_names, routers_that_both_redirect_to_https_are_no_rivals) {
+  ingress::AllServed all;
+  for (const std::string name : {"a", "b"})
+    addWorkload(all, name, name,
+                {{"traefik.http.routers." + name + ".rule", "Host(`a.example`)"},
+                 {"traefik.http.routers." + name + ".middlewares", "secure"},
+                 {"traefik.http.middlewares.secure.redirectscheme.scheme", "https"}});
+  cr_expect_eq(rivalOnWeb(all["b"].routes, all, [](auto& each) { return each == "b"; }), "");
+  const auto plan = balancePlan(all, {{"web", 80}}, {}, [](const std::string&) { return false; });
+  cr_expect(plan.conflicts.empty());
 }
