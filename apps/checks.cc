@@ -38,12 +38,18 @@ std::string checkRoutes(const Site& site, const Stacks& stacks, const std::strin
   services::refuseBrokenRoutes(spec, running, site.balancer);
   // The containers of a project that is being converted may serve beside its stack.
   const auto isOwn = [&](const std::string& workload) {
-    const services::Service* other = stacks.service(workload);
-    // One that has not changed since this one was stopped has shared the route with it before.
-    return workload.starts_with(stack + "_") || !other ||
-           (running && isStopped(running->spec) && other->updated < running->updated);
+    return workload.starts_with(stack + "_") || !stacks.service(workload);
   };
-  const std::string shared = services::newlySharedRoute(spec, running, isOwn, site.balancer);
+  std::string shared = services::newlySharedRoute(spec, running, isOwn, site.balancer);
+  if (!shared.empty() && running && isStopped(running->spec)) {
+    const services::ServiceSpec before(startedSpec(running->spec));
+    // One that has not changed since this one was stopped has shared the route with it before.
+    const auto hasShared = [&](const std::string& workload) {
+      return isOwn(workload) || stacks.service(workload)->updated < running->updated;
+    };
+    if (shared == services::newlySharedRoute(before, nullptr, isOwn, site.balancer))
+      shared = services::newlySharedRoute(spec, running, hasShared, site.balancer);
+  }
   return shared.empty() ? shared : shared + "; change the host, or deploy with --force";
 }
 

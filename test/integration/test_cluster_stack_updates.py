@@ -135,6 +135,7 @@ def test_stacks_that_use_one_route_name_keep_their_own_requests(cluster, tmp_pat
     assert "both would share its requests" in deploy(one, "c", cwd=tmp_path, env=twin, status=1)[1]
     assert b"already gets" in one.cli("create", "--label=io.drover.lb.copy.host=a.example", "busybox").stderr
     plugin.run(one, "stack", "stop", "b")
+    assert "both would share" in deploy(one, "b", cwd=tmp_path, env=twin, status=1)[1]
     deploy(one, "d", cwd=tmp_path, env={"VERSION": "d", "HOST": "b.example"})
     assert "both would share" in plugin.error(one, "stack", "start", "b")
     assert "both would share" in deploy(one, "b", cwd=tmp_path, env={"VERSION": "b", "HOST": "b.example"}, status=1)[1]
