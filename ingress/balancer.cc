@@ -269,12 +269,27 @@ std::vector<std::string> Balancer::warningsFor(const labels::Routes& routes) con
 std::string Balancer::rivalOf(const labels::Routes& routes,
                               const std::function<bool(const std::string& workload)>& isOwn,
                               bool isShared) const {
-  if (!hasEntries() || routes.routers.empty()) return {};
-  const std::set<uint16_t> published = containers_.published();
-  if (std::ranges::any_of(entries_,
-                          [&](const Entry& each) { return published.contains(each.port); }))
-    return {};
+  if (routes.routers.empty() || !keepsEntries({})) return {};
   return ingress::rivalOf(routes, containers_.known(), entries_, isOwn, isShared);
+}
+
+bool Balancer::keepsEntries(std::set<uint16_t> published) const {
+  published.merge(containers_.published());
+  return hasEntries() && std::ranges::none_of(entries_, [&](const Entry& each) {
+           return published.contains(each.port);
+         });
+}
+
+labels::Routes Balancer::runningRoutesOf(
+    const std::function<bool(const std::string& workload)>& isOwn) const {
+  labels::Routes all;
+  for (const auto& [id, served] : containers_.known()) {
+    if (served.state != "running" || !isOwn(served.workload)) continue;
+    const labels::Routes& own = served.labeled ? *served.labeled : served.routes;
+    all.routers.insert(all.routers.end(), own.routers.begin(), own.routers.end());
+    all.middlewares.insert(all.middlewares.end(), own.middlewares.begin(), own.middlewares.end());
+  }
+  return all;
 }
 
 // Each trouble once, as long as it lasts.

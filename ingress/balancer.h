@@ -92,6 +92,11 @@ class Balancer {
   std::string rivalOf(const labels::Routes& routes,
                       const std::function<bool(const std::string& workload)>& isOwn,
                       bool isShared = false) const;
+  // Returns false if another proxy has an entrypoint's port, or will have with these ports.
+  bool keepsEntries(std::set<uint16_t> published) const;
+  // Returns the routers and middlewares of the running containers of these workloads.
+  labels::Routes runningRoutesOf(
+      const std::function<bool(const std::string& workload)>& isOwn) const;
   // Requests by route and the ends of certificates, for Prometheus; see route_statistics.h.
   base::Task<std::string> statistics() const;
   bool hasEntries() const { return parts_.isOn && !entries_.empty(); }

@@ -40,22 +40,29 @@ base::Task<> CreateCalls::create(Exchange& exchange, RouteMatch match) {
 // only draw warnings.
 void CreateCalls::checkRoutes(orchestrator::CreateOrder& order) const {
   const labels::Policy& policy = order.asked.policy;
-  std::string rival =
+  const std::string rival =
       parts_.balancer.rivalOf(order.asked.routes, [](const auto&) { return false; });
-  if (rival.empty() || !policy.replaces.empty()) return;
+  if (rival.empty()) return;
   const auto isOfOwnProject = [&](const std::string& workload) {
     const catalog::ContainerIndex::Entry* other = parts_.index.find(workload).entry;
     const std::string* project =
         other ? catalog::findLabel(other->second.labels, "com.docker.compose.project") : nullptr;
+    if (other && other->first == policy.replaces) return true;
     if (!other || (project ? *project : "") != policy.identity.project) return false;
     return project || isBackendOf(order.asked.routes, other->first, parts_.balancer);
   };
-  const std::string foreign = parts_.balancer.rivalOf(order.asked.routes, isOfOwnProject);
-  if (!foreign.empty() && std::ranges::any_of(policy.labels, [](const auto& each) {
+  const ingress::Balancer& balancer = parts_.balancer;
+  const std::string foreign = balancer.rivalOf(order.asked.routes, isOfOwnProject);
+  if (foreign.empty() && !policy.replaces.empty()) return;
+  // A conflict that exists already does not block an update.
+  const bool isNew =
+      !foreign.empty() &&
+      foreign != balancer.rivalOf(balancer.runningRoutesOf(isOfOwnProject), isOfOwnProject);
+  if (isNew && std::ranges::any_of(policy.labels, [](const auto& each) {
         return each.first.starts_with("io.drover.lb.");
       }))
     throw base::ApiError(409, foreign);
-  order.asked.warnings.push_back(std::move(rival));
+  order.asked.warnings.push_back(foreign.empty() ? rival : foreign);
 }
 
 base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {

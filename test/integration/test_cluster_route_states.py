@@ -4,6 +4,7 @@ import subprocess
 
 import pytest
 
+from harness import plugin
 from harness.cluster import clustered
 from harness.engine import wait_until
 from harness.plugin import drover
@@ -101,6 +102,21 @@ def test_only_a_container_of_the_same_route_may_ask_for_its_host(cluster):
     assert b"already gets" in one.cli("create", f"--label={LB}copy.host=shop.example", "busybox", "true").stderr
     assert one.docker("ps", "--all", "--format={{.Names}}") == "shop"
     one.docker("create", f"--label={LB}shop.host=shop.example,www.shop.example", "busybox", "true")
+
+
+def test_a_recreated_container_does_not_take_the_host_of_another_project(cluster, tmp_path):
+    one, two, _ = cluster
+    serve(one, two, "shop", shop())
+    await_route(one, "shop", "active")
+    (tmp_path / "compose.yaml").write_text(
+        "services: {web: {image: busybox, init: true, command: sleep 1d, labels: ['io.drover.lb.web.host=$HOST']}}")
+    client = plugin.with_plugin(one.api)
+    try:
+        for host, status in (("dev.example", 0), ("dev.example,www.dev.example", 0), ("shop.example", 1)):
+            done = client.cli("compose", "-p", "dev", "up", "-d", cwd=tmp_path, env={"HOST": host})
+            assert (done.returncode, b"already gets" in done.stderr) == (status, status == 1), done.stderr
+    finally:
+        client.docker("compose", "-p", "dev", "down", cwd=tmp_path)
 
 
 def test_a_route_is_unavailable_while_its_host_is_lost(cluster):
