@@ -5,6 +5,7 @@
 #include "apps/model/json_edit.h"
 #include "apps/model/loopback.h"
 #include "apps/model/stopping.h"
+#include "apps/route_changes.h"
 #include "base/base64.h"
 #include "services/node/route_checks.h"
 #include "services/node/service_ingress.h"
@@ -260,6 +261,8 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
     }
   }
   checkPorts(wanted, live);
+  for (std::string& each : routesLostInChange(live, wanted, site_.balancer))
+    plan.needsForce.push_back(std::move(each));
   for (const auto& [name, request] : wanted.networks) {
     if (!live.networks.contains(name)) continue;
     const JsonEdit before(live.networks.at(name)), after(request);

@@ -92,6 +92,7 @@ class Balancer {
   std::string rivalOf(const labels::Routes& routes,
                       const std::function<bool(const std::string& workload)>& isOwn,
                       bool isShared = false) const;
+  const std::vector<Entry>& entries() const { return entries_; }
   // Returns false if another proxy has an entrypoint's port, or will have with these ports.
   bool keepsEntries(std::set<uint16_t> published) const;
   // Returns the routers and middlewares of the running containers of these workloads.

@@ -11,7 +11,7 @@ namespace services {
 namespace {
 
 // The routes have the names that the load balancer gives them: only a task's own labels bring a
-// project with them. Labels that cannot be read are reported elsewhere, and yield no routes.
+// project with them. Labels that cannot be read yield only a warning.
 labels::Routes routesOfSpec(const ServiceSpec& spec, bool onlyOurs) {
   labels::RouteSource source;
   source.name = base::text(spec.json, "Name");
@@ -28,8 +28,8 @@ labels::Routes routesOfSpec(const ServiceSpec& spec, bool onlyOurs) {
   });
   try {
     return labels::routesOf(source);
-  } catch (const labels::Problem&) {
-    return {};
+  } catch (const labels::Problem& problem) {
+    return {{}, {}, {}, {problem.message()}};
   }
 }
 
@@ -37,12 +37,6 @@ bool hasTasks(const ServiceSpec& spec) {
   const Spec asked = readSpec(spec);
   return isGlobal(asked.mode) ? !base::member(part(spec.json, "Labels"), "io.drover.stopped")
                               : asked.replicas > 0;
-}
-
-// A service without tasks serves no route, so it has no rival, and no claim against one either.
-labels::Routes servedRoutesOf(const ServiceSpec& spec) {
-  labels::Routes routes = routesOfSpec(spec, false);
-  return routes.routers.empty() || !hasTasks(spec) ? labels::Routes() : routes;
 }
 
 std::vector<std::string> brokenRoutesOf(const ServiceSpec& spec, bool isUpdate,
@@ -59,6 +53,21 @@ std::vector<std::string> brokenRoutesOf(const ServiceSpec& spec, bool isUpdate,
 }
 
 }  // namespace
+
+// A service without tasks serves no route, so it has no rival, and no claim against one either.
+labels::Routes servedRoutesOf(const ServiceSpec& spec) {
+  labels::Routes routes = routesOfSpec(spec, false);
+  return routes.routers.empty() || hasTasks(spec) ? routes : labels::Routes();
+}
+
+std::string rivalInOwnStack(const ServiceSpec& spec, const ingress::Balancer& balancer) {
+  const std::string_view name = base::text(spec.json, "Name");
+  const std::string stack(base::text(part(spec.json, "Labels"), "com.docker.stack.namespace"));
+  if (stack.empty()) return {};
+  return balancer.rivalOf(servedRoutesOf(spec), [&](const std::string& workload) {
+    return workload == name || !workload.starts_with(stack + "_");
+  });
+}
 
 std::string newlySharedRoute(const ServiceSpec& spec, const Service* stored,
                              const std::function<bool(const std::string& workload)>& isOwn,

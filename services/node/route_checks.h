@@ -20,4 +20,11 @@ std::string newlySharedRoute(const ServiceSpec& spec, const Service* stored,
                              const std::function<bool(const std::string& workload)>& isOwn,
                              const ingress::Balancer& balancer);
 
+// Returns the routes that the service's tasks ask for, which are none if it has no tasks.
+labels::Routes servedRoutesOf(const ServiceSpec& spec);
+
+// Names a route of the spec that competes with one of another service of its stack, or returns an
+// empty string. This is no reason to refuse, because the other service may be the next to change.
+std::string rivalInOwnStack(const ServiceSpec& spec, const ingress::Balancer& balancer);
+
 }  // namespace services

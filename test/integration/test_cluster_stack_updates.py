@@ -124,6 +124,26 @@ def test_a_traefik_route_to_the_wrong_port_fails_each_deploy(cluster, tmp_path):
         assert "nothing accepts connections on port 81" in deploy(cluster[0], "site", cwd=tmp_path, status=1)[1]
 
 
+def test_a_copied_service_or_a_traefik_typo_does_not_take_the_site(cluster, tmp_path):
+    one = cluster[0]
+
+    def attempt(status, *flags, rule="Host(`site.example`)", middleware="gzip", copies=()):
+        labels = {"traefik.enable": "true", "traefik.http.routers.site.rule": rule,
+                  "traefik.http.routers.site.middlewares": middleware, "traefik.http.middlewares.gzip.compress": "true",
+                  "traefik.http.services.site.loadbalancer.server.port": "80"}
+        web = {"image": "busybox", "init": True, "command": "httpd -f", "deploy": {"update_config": {"monitor": "1ms"}}}
+        services = {name: web | {"labels": {"io.drover.lb.copy.host": "site.example"}} for name in copies}
+        write(tmp_path, {"compose.yaml": json.dumps({"services": services | {"web": web | {"labels": labels}}})})
+        return deploy(one, "site", *flags, cwd=tmp_path, status=status)[1]
+
+    attempt(0)
+    assert "would lose route site" in attempt(1, middleware="gzp")
+    assert "would lose route site" in attempt(1, rule="Host(`site.example)")
+    assert "route site/copy of site_adminer already gets" in attempt(1, copies=["adminer"])
+    attempt(0, rule="Host(`other.example`)", copies=["adminer"])
+    assert "there is no middleware other@file" in attempt(0, "--force", "--detach", middleware="other@file")
+
+
 def test_stacks_that_use_one_route_name_keep_their_own_requests(cluster, tmp_path):
     one = cluster[0]
     write(tmp_path, {"compose.yaml": ROUTED_BY_SERVICE})

@@ -1,0 +1,15 @@
+#pragma once
+
+// Compares the routes of a stack's services with each other, and with those of the running stack.
+
+#include "apps/model/specs.h"
+#include "ingress/balancer.h"
+
+namespace apps {
+
+// Returns one message, which ends with the way out, for each route that the change would keep from
+// its requests. It returns none if another proxy has the load balancer's ports, or gets them.
+std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackSpecs& wanted,
+                                            const ingress::Balancer& balancer);
+
+}  // namespace apps
