@@ -175,9 +175,10 @@ class VolumeMerge {
     isUnmergedData_ = !job_.writes && lastName_.empty() && hasData("");
     // A copy of the application's files that is deployed must not take them along when it goes.
     for (const auto& [path, entry] : wanted_) {
-      if (job_.writes && entry.isFile() && !last_.empty() && !last_.contains(path) &&
-          volume_.matches(path, entry))
-        volume_.markAsApplications(path);
+      const TreeEntry* last = entryAt(last_, path);
+      if (job_.writes && entry.isFile() && !last_.empty() &&
+          !(last && last->hasSameContent(entry)) && volume_.matches(path, entry))
+        volume_.markAsApplications(path, last);
     }
     findEmptiedDirectories();
     if (job_.writes && isNew) {
@@ -232,9 +233,16 @@ class VolumeMerge {
     }
   }
 
+  // A rollback, or an outdated checkout, must not undo a change that was copied from the volume.
+  bool isStepBack(const std::string& path) const {
+    return job_.isRollback ? volume_.isApplications(path)
+                           : volume_.hasReplaced(path, wanted_.at(path));
+  }
+
   // Returns the path of the application's change that writing `path` would undo, if there is one.
   std::string obstacleTo(const std::string& path, const TreeEntry* last) const {
-    if (volume_.find(path)) return hasData(path) ? path : "";
+    if (const std::optional<TreeEntry> present = volume_.find(path))
+      return hasData(path) || (present->isFile() && isStepBack(path)) ? path : "";
     for (std::string above = path; !(above = docker::parentPath(above)).empty();) {
       const std::optional<TreeEntry> present = volume_.find(above);
       if (present && !present->isDirectory() && hasData(above)) return above;
@@ -243,7 +251,7 @@ class VolumeMerge {
     return last && !last->isDirectory() ? path : "";  // the application has removed it
   }
 
-  // Returns whether the entry just belongs to whoever made this checkout.
+  // Returns whether the entry has the owner of the local directory.
   bool hasCheckoutOwner(const TreeEntry& wanted) const {
     return wanted.owner == wanted_.at("").owner;
   }

@@ -19,6 +19,13 @@ namespace {
 constexpr const char* mergedAttribute = "user.drover.files";
 constexpr const char* ownAttribute = "user.drover.kept";
 constexpr const char* partialName = ".drover-partial";
+constexpr size_t maxMarkBytes = 512, versionDigits = 15;
+
+std::string versionOf(const docker::TreeEntry& entry) {
+  std::string chunks;
+  for (const std::string& each : entry.chunks) chunks += each;
+  return base::sha256(chunks).substr(0, versionDigits) + " ";
+}
 
 void requireCall(int64_t result, const char* action, const std::string& path) {
   if (result < 0)
@@ -193,13 +200,28 @@ void VolumeDirectory::setMergedTree(const std::string& name) const {
   if (result != 0 && errno != ENOTSUP) requireCall(result, "mark", "");
 }
 
-void VolumeDirectory::markAsApplications(const std::string& path) const {
-  const int result = ::fsetxattr(openEntry(path, O_RDONLY).get(), ownAttribute, "1", 1, 0);
+std::string VolumeDirectory::markOf(const std::string& path) const {
+  std::array<char, maxMarkBytes> buffer{};
+  const ssize_t length =
+      ::fgetxattr(openEntry(path, O_RDONLY).get(), ownAttribute, buffer.data(), buffer.size());
+  return {buffer.data(), length < 0 ? 0 : static_cast<size_t>(length)};
+}
+
+void VolumeDirectory::markAsApplications(const std::string& path,
+                                         const docker::TreeEntry* replaced) const {
+  const std::string mark =
+      ((replaced ? versionOf(*replaced) : "1 ") + markOf(path)).substr(0, maxMarkBytes);
+  const int result =
+      ::fsetxattr(openEntry(path, O_RDONLY).get(), ownAttribute, mark.data(), mark.size(), 0);
   if (result != 0 && errno != ENOTSUP) requireCall(result, "mark", path);
 }
 
 bool VolumeDirectory::isApplications(const std::string& path) const {
-  return ::fgetxattr(openEntry(path, O_RDONLY).get(), ownAttribute, nullptr, 0) > 0;
+  return !markOf(path).empty();
+}
+
+bool VolumeDirectory::hasReplaced(const std::string& path, const docker::TreeEntry& entry) const {
+  return markOf(path).find(versionOf(entry)) != std::string::npos;
 }
 
 }  // namespace apps

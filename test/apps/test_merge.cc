@@ -276,3 +276,19 @@ Test(merge, a_file_of_the_application_outlasts_its_local_copy) {
   apps::runMerge(job);
   cr_expect(stage.read().contains("uploads/a"));
 }
+
+Test(merge, an_earlier_version_does_not_undo_a_change_that_was_copied_from_the_volume) {
+  const MergeStage stage;
+  stage.merge({{"users", "seed"}});
+  stage.write("users", "rows");
+  stage.merge({{"users", "rows"}});
+  apps::MergeJob rollback = stage.jobFor({{"users", "older seed"}});
+  rollback.isRollback = true;
+  rollback.writes = false;
+  cr_expect(apps::runMerge(rollback).conflicts == Paths{"users"});
+  apps::MergeJob checkout = stage.jobFor({{"users", "seed"}});
+  checkout.writes = false;
+  cr_expect(apps::runMerge(checkout).conflicts == Paths{"users"});
+  cr_expect(stage.merge({{"users", "edited rows"}}).empty());
+  cr_expect_eq(stage.read().at("users"), "edited rows");
+}
