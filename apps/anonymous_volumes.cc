@@ -3,20 +3,28 @@
 #include <algorithm>
 
 #include "apps/model/json_edit.h"
+#include "base/url.h"
 
 namespace apps {
 namespace {
 
 constexpr const char* anonymousVolumeRemedy = "; mount a named volume there to keep its data";
+constexpr const char* anonymousDatabaseRemedy =
+    "; dump it, mount a named volume there, deploy with --force, and restore the dump";
 
 // The engine gives an anonymous volume 64 hexadecimal digits as its name.
 bool isAnonymousName(std::string_view name) {
   return name.size() == 64 && name.find_first_not_of("0123456789abcdef") == std::string_view::npos;
 }
 
-// Returns the inspection of a task's container that has an anonymous volume, or an empty string.
-base::Task<std::string> inspectAnonymousUser(Site site, const services::Service* service) {
-  if (!service) co_return "";
+struct AnonymousUser {
+  cluster::Node node;
+  std::string container, inspection;
+};
+
+// Returns the inspection of a task's container that has an anonymous volume, if there is one.
+base::Task<AnonymousUser> inspectAnonymousUser(Site site, const services::Service* service) {
+  if (!service) co_return AnonymousUser();
   for (const auto& [id, task] : site.services.directory.tasksOf(service->id)) {
     const catalog::ContainerIndex::Entry* entry =
         task.state == services::State::running ? site.context.index.find(task.container).entry
@@ -24,11 +32,42 @@ base::Task<std::string> inspectAnonymousUser(Site site, const services::Service*
     if (!entry || std::ranges::none_of(entry->second.volumes, isAnonymousName)) continue;
     const std::optional<cluster::Node> node = site.context.locator.node(entry->second.owner);
     if (!node || !node->up) continue;
+    AnonymousUser user{*node, task.container, ""};
     const catalog::NodeReply reply =
-        co_await site.context.nodeClient.inspect(*node, task.container);
-    co_return reply.done ? reply.body : "";
+        co_await site.context.nodeClient.inspect(*node, user.container);
+    if (reply.done) user.inspection = reply.body;
+    co_return user;
   }
-  co_return "";
+  co_return AnonymousUser();
+}
+
+// Returns the paths in a mount at which PostgreSQL, MySQL, MariaDB or MongoDB keep a small file.
+std::vector<std::string> databaseMarkersIn(const std::string& mount, const JsonEdit& container) {
+  std::vector<std::string> paths;
+  for (const char* each : {"/PG_VERSION", "/auto.cnf", "/aria_log_control", "/WiredTiger"})
+    paths.push_back(mount + each);
+  constexpr std::string_view variable = "PGDATA=";
+  for (const std::string& each : base::texts(container["Config"], "Env")) {
+    if (!each.starts_with(std::string(variable) + mount + "/")) continue;
+    const std::string directory = each.substr(variable.size()) + "/";
+    const auto isCloser = [&](const Json& other) {
+      const std::string target = plainText(at(other, "Destination"));
+      return target.size() > mount.size() && directory.starts_with(target + "/");
+    };
+    if (std::ranges::none_of(base::elements(container["Mounts"]), isCloser))
+      paths.push_back(directory + "PG_VERSION");
+  }
+  return paths;
+}
+
+base::Task<bool> hasAnyFile(Site site, AnonymousUser user, std::vector<std::string> paths) {
+  for (const std::string& each : paths) {
+    const std::string target =
+        "/containers/" + user.container + "/archive?path=" + base::encodeQueryValue(each);
+    const catalog::NodeReply reply = co_await site.context.nodeClient.get(user.node, target);
+    if (reply.done) co_return true;
+  }
+  co_return false;
 }
 
 }  // namespace
@@ -39,13 +78,19 @@ base::Task<> warnOfAnonymousVolumes(Site site, const Stacks& stacks, const Stack
     if (change.kind != "service" || !(change.restarts || change.createsObject())) continue;
     const JsonEdit spec(wanted.services.at(change.name));
     const std::string subject = "service " + change.name;
-    const std::string body = co_await inspectAnonymousUser(site, stacks.service(change.name));
+    const AnonymousUser user = co_await inspectAnonymousUser(site, stacks.service(change.name));
+    const std::string& body = user.inspection;
     const JsonEdit running(body);
     for (const Json& each : base::elements(running["Mounts"])) {
-      if (!isAnonymousName(base::text(each, "Name"))) continue;
-      plan.warnings.push_back(subject + ": the files at " + plainText(at(each, "Destination")) +
-                              " are in the anonymous volume " + plainText(at(each, "Name")) +
-                              ", which its next task does not get" + anonymousVolumeRemedy);
+      const std::string volume(base::text(each, "Name")), path = plainText(at(each, "Destination"));
+      if (!isAnonymousName(volume) || spec.text().find(volume) != std::string::npos) continue;
+      const bool hasDatabase = co_await hasAnyFile(site, user, databaseMarkersIn(path, running));
+      std::string message = subject + (hasDatabase ? ": the database at " : ": the files at ");
+      message.append(path).append(hasDatabase ? " is" : " are");
+      message.append(" in the anonymous volume ").append(volume);
+      message.append(", which its next task does not get");
+      (hasDatabase ? plan.needsForce : plan.warnings)
+          .push_back(message + (hasDatabase ? anonymousDatabaseRemedy : anonymousVolumeRemedy));
     }
     for (const Json& each : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
       if (body.empty() && base::text(each, "Type") == "volume" &&

@@ -310,6 +310,9 @@ def test_the_plan_names_an_anonymous_volume_that_the_next_task_lacks(cluster, tm
     run_in(one, "loose_db", "echo row >/data/table")
     volume = deploy(one, "loose", cwd=tmp_path, env={"VERSION": "2"})[1].split("anonymous volume ")[1][:64]
     assert one.docker("run", "--rm", f"--volume={volume}:/data", "busybox", "cat", "/data/table") == "row"
+    run_in(one, "loose_db", "echo 17 >/data/PG_VERSION")
+    assert "the database at /data is in" in deploy(one, "loose", cwd=tmp_path, env={"VERSION": "3"}, status=1)[1]
+    deploy(one, "loose", "--force", cwd=tmp_path, env={"VERSION": "3"})
 
 
 def test_a_stack_does_not_start_beside_the_compose_project_with_its_volume(cluster, tmp_path):
