@@ -19,6 +19,22 @@ namespace {
 constexpr base::milliseconds tasksLeaveWithin(60'000), tasksPoll(200), taskStartsWithin(1000);
 constexpr int networkRemovalAttempts = 5;
 
+// Only its tasks show which version a service runs while its update is paused, and a stop removes
+// them. Returns the spec with that version, so that a start does not run the one that has failed.
+std::string specAsItRuns(const services::Service& service,
+                         const services::ServiceDirectory& directory) {
+  if (!service.status.isPaused()) return service.spec;
+  for (const services::Template& each : service.templates) {
+    const auto runsIt = [&each](const auto& task) {
+      return task.second.revision == each.revision && isLive(task.second);
+    };
+    if (each.revision != service.revision &&
+        std::ranges::any_of(directory.tasksOf(service.id), runsIt))
+      return JsonEdit(service.spec).set("TaskTemplate", JsonEdit(each.json)).text();
+  }
+  return service.spec;
+}
+
 services::Rights rightsFor(const Stack& stack) {
   return stack.current().isRestricted ? services::Rights::member : services::Rights::admin;
 }
@@ -286,7 +302,9 @@ base::Task<> StackEdits::setStopped(std::string name, bool isStopped, bool lifts
   }
   for (const auto& each : live.services) {
     const services::Service& service = site_.services.edits.service(each.first);
-    const std::string text = isStopped ? stoppedSpec(service.spec) : startedSpec(service.spec);
+    const std::string text = isStopped
+                                 ? stoppedSpec(specAsItRuns(service, site_.services.directory))
+                                 : startedSpec(service.spec);
     if (text == service.spec) continue;
     services::ServiceEdits::Update update{.version = service.index, .rights = rights};
     services::ServiceSpec spec(text);

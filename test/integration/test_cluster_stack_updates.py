@@ -83,6 +83,9 @@ def test_a_mistake_leaves_the_running_task_alone(cluster, tmp_path):
     one.docker("kill", first["Status"]["ContainerStatus"]["ContainerID"])
     wait_until(lambda: [each for each in running(one, "site_web").values() if each["ID"] != first["ID"]], 30)
     await_page(one, "1")
+    plugin.run(one, "stack", "stop", "site")
+    plugin.run(one, "stack", "start", "site")
+    await_page(one, "1")
     deploy(one, "site", cwd=tmp_path, env={"VERSION": "2"})
     await_page(one, "2")
 
