@@ -10,6 +10,7 @@
 #include "docker/protection.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/http/respond.h"
+#include "services/spec/task_volumes.h"
 
 namespace proxy {
 
@@ -24,8 +25,15 @@ base::Task<> PruneCalls::containers(Exchange& exchange, RouteMatch match) {
                                                  : parts_.all.prune(exchange, match, "containers");
 }
 
+std::set<std::string> PruneCalls::volumesOfServices() const {
+  std::set<std::string> names;
+  for (const auto& [id, service] : parts_.services.services())
+    names.merge(services::namedVolumesOf(service));
+  return names;
+}
+
 base::Task<> PruneCalls::volumes(Exchange& exchange, RouteMatch match) {
-  bool hasLocked = false;
+  bool hasLocked = !volumesOfServices().empty();
   for (const cluster::Node& node : parts_.nodes.nodes()) {
     parts_.records.eachOf(node.id, catalog::volumeKind.prefix,
                           [&](const auto&, const cluster::Record& record) {
@@ -48,6 +56,7 @@ base::Task<> PruneCalls::pruneUnlocked(Exchange& exchange, RouteMatch match,
   base::Result<PruneRules> rules = pruneRules(*query, kind, version, std::time(nullptr));
   if (!rules.ok()) throw base::ApiError(400, rules.why());
   rules.value().clusterId = parts_.nodes.clusterId();
+  if (kind == "volumes") rules.value().keptVolumes = volumesOfServices();
 
   std::vector<Prunable> removed;
   base::Scope pruning(base::tellFaults(parts_.log, "prune"));

@@ -1,11 +1,12 @@
 #pragma once
 
-// Prunes containers and volumes. If nothing is locked, the engines do it. Otherwise droverd lists
-// and removes the objects itself (proxy/merge/prune_plan.h).
+// Prunes containers and volumes. If nothing is locked, and no service has a named volume, the
+// engines do it. Otherwise droverd lists and removes the objects itself (proxy/merge/prune_plan.h).
 
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/api_context.h"
 #include "proxy/merge/prune_plan.h"
+#include "services/store/service_directory.h"
 
 namespace proxy {
 
@@ -14,6 +15,7 @@ class PruneCalls {
   // All must outlive it.
   struct Parts : ApiContext {
     AllNodes& all;
+    const services::ServiceDirectory& services;
   };
   explicit PruneCalls(Parts parts) : parts_(parts) {}
 
@@ -21,6 +23,7 @@ class PruneCalls {
   base::Task<> volumes(Exchange& exchange, RouteMatch match);
 
  private:
+  std::set<std::string> volumesOfServices() const;
   base::Task<> pruneUnlocked(Exchange& exchange, RouteMatch match, std::string_view kind);
   base::Task<> pruneNode(cluster::Node node, std::string_view kind, const PruneRules& rules,
                          std::vector<Prunable>& removed);

@@ -80,7 +80,8 @@ std::vector<Prunable> prunableVolumes(std::string_view usage, const PruneRules& 
         base::text(each, "Driver") == "local" && base::textMap(each, "Options").empty() && data &&
         base::number(*data, "RefCount") == 0 && passesPruneLabels(given, rules) &&
         (rules.takesNamedVolumes || given.contains("com.docker.volume.anonymous"));
-    if (isCandidate && labels::protectionOf(each) == docker::Protection::none)
+    if (isCandidate && labels::protectionOf(each) == docker::Protection::none &&
+        !rules.keptVolumes.contains(std::string(base::text(each, "Name"))))
       found.push_back({std::string(base::text(each, "Name")), base::number(*data, "Size")});
   }
   return found;

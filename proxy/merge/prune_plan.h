@@ -5,6 +5,7 @@
 // Pure.
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +21,7 @@ struct PruneRules {
   int64_t until = INT64_MAX;          // seconds since 1970
   bool takesNamedVolumes = true;
   std::string clusterId;
+  std::set<std::string> keptVolumes;  // those of services, which may have no task right now
 };
 
 // `kind` is "containers" or "volumes". Fails for a filter that the engine rejects.

@@ -58,6 +58,21 @@ TaskVolumes volumesOf(const Service& service, const Task& task) {
   return volumes;
 }
 
+std::set<std::string> namedVolumesOf(const Service& service) {
+  constexpr uint64_t listedSlots = 100;
+  std::set<std::string> names;
+  const rapidjson::Document json = base::parseJson(service.templateOf(service.revision));
+  each(part(json, "ContainerSpec"), "Mounts", [&](const rapidjson::Value& mount) {
+    if (scopeOf(mount, service.asked) == VolumeScope::none) return;
+    const std::string_view source = base::text(mount, "Source");
+    const uint64_t slots = source.find(".Task.Slot") == std::string_view::npos ? 1 : listedSlots;
+    Task task;
+    for (task.slot = 1; task.slot <= slots; task.slot++)
+      names.insert(expand(source, valuesOf(service, task, {})).text);
+  });
+  return names;
+}
+
 std::string storageFault(const Service& service) {
   auto labelsOf = [](const rapidjson::Value& object) {
     const std::map<std::string, std::string> given = base::textMap(object, "Labels");

@@ -3,6 +3,7 @@
 // Which named volumes hold a task's data, and which node has that data. Pure.
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,10 @@ struct TaskVolumes {
   bool mayStartEmpty = false;          // io.drover.volumes=empty
 };
 TaskVolumes volumesOf(const Service& service, const Task& task);
+
+// Returns the names of the volumes that the service mounts, also while it has no tasks. A name that
+// has the slot in it is listed for the first 100 slots.
+std::set<std::string> namedVolumesOf(const Service& service);
 
 // Returns why the service cannot have its storage labels, or an empty string.
 std::string storageFault(const Service& service);

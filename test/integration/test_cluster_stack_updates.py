@@ -318,6 +318,19 @@ def test_the_plan_names_an_anonymous_volume_that_the_next_task_lacks(cluster, tm
     deploy(one, "loose", "--force", cwd=tmp_path, env={"VERSION": "3"})
 
 
+def test_a_prune_spares_the_volumes_of_a_stopped_stack(cluster, tmp_path):
+    one = cluster[0]
+    file = f"services: {{db: {{{SLEEPER}, volumes: ['./data:/data', 'named:/named']}}}}\nvolumes: {{named: {{}}}}"
+    deploy(one, "idle", cwd=write(tmp_path, {"compose.yaml": file}))
+    run_in(one, "idle_db", "echo row | tee /data/table /named/table")
+    plugin.run(one, "stack", "stop", "idle")
+    one.docker("volume", "create", "unused")
+    pruned = one.api.post("/v1.41/volumes/prune").json()["VolumesDeleted"]
+    assert "unused" in pruned and not [each for each in pruned if each.startswith("idle_")]
+    plugin.run(one, "stack", "start", "idle")
+    assert run_in(one, "idle_db", "cat /data/table /named/table").split() == ["row", "row"]
+
+
 def test_a_stack_does_not_start_beside_the_compose_project_with_its_volume(cluster, tmp_path):
     one = cluster[0]
     file = f"services: {{db: {{{SLEEPER}, volumes: ['data:/data']}}}}\nvolumes: {{data: {{}}}}"
