@@ -39,7 +39,7 @@ std::string checkRoutes(const Site& site, const Stacks& stacks, const std::strin
   services::refuseBrokenRoutes(spec, running, site.balancer);
   // The containers of a project that is being converted may serve beside its stack.
   const auto isOwn = [&](const std::string& workload) {
-    return workload.starts_with(stack + "_") || !stacks.service(workload);
+    return site.balancer.isInStack(workload, stack) || !stacks.service(workload);
   };
   std::string shared = services::newlySharedRoute(spec, running, isOwn, site.balancer);
   if (!shared.empty() && running && isStopped(running->spec)) {

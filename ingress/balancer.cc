@@ -273,6 +273,13 @@ std::string Balancer::rivalOf(const labels::Routes& routes,
   return ingress::rivalOf(routes, containers_.known(), entries_, isOwn, isShared);
 }
 
+bool Balancer::isInStack(const std::string& workload, const std::string& stack) const {
+  return !stack.empty() && workload.starts_with(stack + "_") &&
+         std::ranges::any_of(containers_.known(), [&](const auto& each) {
+           return each.second.workload == workload && each.second.stack == stack;
+         });
+}
+
 bool Balancer::keepsEntries(std::set<uint16_t> published) const {
   published.merge(containers_.published());
   return hasEntries() && std::ranges::none_of(entries_, [&](const Entry& each) {

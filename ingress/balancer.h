@@ -92,6 +92,8 @@ class Balancer {
   std::string rivalOf(const labels::Routes& routes,
                       const std::function<bool(const std::string& workload)>& isOwn,
                       bool isShared = false) const;
+  // Returns whether a service with routes is in this stack, whose name may begin that of another.
+  bool isInStack(const std::string& workload, const std::string& stack) const;
   const std::vector<Entry>& entries() const { return entries_; }
   // Returns false if another proxy has an entrypoint's port, or will have with these ports.
   bool keepsEntries(std::set<uint16_t> published) const;

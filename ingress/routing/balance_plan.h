@@ -46,6 +46,7 @@ struct Served {
   // For the state of its routes.
   std::string node = {}, state = {}, health = {};
   std::string workload = {};                   // the name of its service, or its own
+  std::string stack = {};                      // of its service
   std::string invalid = {};                    // why its route labels cannot be read
   std::optional<labels::Routes> labeled = {};  // `routes` before separateRouteNames() changed them
 };

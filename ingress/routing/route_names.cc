@@ -105,13 +105,6 @@ bool takesAllRequests(const labels::Router& router) {
          std::ranges::all_of(router.any, [](const auto& each) { return each.empty(); });
 }
 
-std::string_view stackOfContainer(const Served& served) {
-  const std::string* stack =
-      served.facts ? catalog::findLabel(served.facts->labels, "com.docker.stack.namespace")
-                   : nullptr;
-  return stack ? std::string_view(*stack) : std::string_view();
-}
-
 // A container that only names a route joins that of another workload in its stack, if there is one.
 // It gets that definition, so that its requests pass the route's password.
 void joinNamedRoutes(AllServed& all, const DefiningContainers& definers) {
@@ -129,13 +122,12 @@ void joinNamedRoutes(AllServed& all, const DefiningContainers& definers) {
     const Served& served = definer->second;
     for (const labels::Router& router : served.routes.routers) {
       if (!takesAllRequests(router))
-        named.try_emplace({stackOfContainer(served), router.name}, &served, &router);
+        named.try_emplace({served.stack, router.name}, &served, &router);
     }
   }
   for (auto& [id, joiner] : all) {
     for (labels::Router& router : joiner.routes.routers) {
-      const auto found =
-          isJoiner(router) ? named.find({stackOfContainer(joiner), router.name}) : named.end();
+      const auto found = isJoiner(router) ? named.find({joiner.stack, router.name}) : named.end();
       if (found == named.end() || found->second.first->workload == joiner.workload) continue;
       if (!joiner.labeled) joiner.labeled = joiner.routes;
       router = *found->second.second;

@@ -116,6 +116,8 @@ void ServedContainers::readRoutes(const std::string& id) {
   const std::string* serviceName =
       catalog::findLabel(entry->second.labels, "com.docker.swarm.service.name");
   served.workload = serviceName ? *serviceName : served.name;
+  const std::string* stack = catalog::findLabel(entry->second.labels, "com.docker.stack.namespace");
+  served.stack = stack ? *stack : "";
   served.invalid.clear();
   served.labeled.reset();
   try {

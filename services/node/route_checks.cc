@@ -46,7 +46,7 @@ std::vector<std::string> brokenRoutesOf(const ServiceSpec& spec, bool isUpdate,
   std::vector<std::string> problems;
   if (isUpdate) problems = balancer.warningsFor(routesOfSpec(spec, true));
   problems.push_back(balancer.rivalOf(servedRoutesOf(spec), [&](const std::string& workload) {
-    return workload == name || (!stack.empty() && workload.starts_with(stack + "_"));
+    return workload == name || balancer.isInStack(workload, stack);
   }));
   std::erase(problems, std::string());
   return problems;
@@ -65,7 +65,7 @@ std::string rivalInOwnStack(const ServiceSpec& spec, const ingress::Balancer& ba
   const std::string stack(base::text(part(spec.json, "Labels"), "com.docker.stack.namespace"));
   if (stack.empty()) return {};
   return balancer.rivalOf(servedRoutesOf(spec), [&](const std::string& workload) {
-    return workload == name || !workload.starts_with(stack + "_");
+    return workload == name || !balancer.isInStack(workload, stack);
   });
 }
 

@@ -162,6 +162,8 @@ def test_stacks_that_use_one_route_name_keep_their_own_requests(cluster, tmp_pat
     deploy(one, "d", cwd=tmp_path, env={"VERSION": "d", "HOST": "b.example"})
     assert "both would share" in plugin.error(one, "stack", "start", "b")
     assert "both would share" in deploy(one, "b", cwd=tmp_path, env={"VERSION": "b", "HOST": "b.example"}, status=1)[1]
+    deploy(one, "e_prod", cwd=tmp_path, env={"VERSION": "e", "HOST": "e.example"})
+    assert "both would share" in deploy(one, "e", cwd=tmp_path, env={"VERSION": "e", "HOST": "e.example"}, status=1)[1]
     twin["ROUTE"] = "copy"
     assert "route web of a_web already gets" in deploy(one, "c", cwd=tmp_path, env=twin, status=1)[1]
 

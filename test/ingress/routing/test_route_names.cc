@@ -71,9 +71,7 @@ Test(route_names, a_route_without_a_host_joins_only_within_its_stack) {
   cr_expect(separatedRoutes(all) == std::set<std::string>{"web!:a"});
   all["b"].state = "running";
   all["b"].standing = ingress::Served::Standing::ready;
-  catalog::ContainerFacts facts;
-  facts.labels = {{"com.docker.stack.namespace", "site"}};
-  all["a"].facts = &facts;
+  all["a"].stack = "site";
   const std::set<std::string> routes = separatedRoutes(all);
   cr_expect(routes.size() == 2 && routes.contains("web@admin.example!:b"));
 }
