@@ -89,6 +89,33 @@ bool isBeingServed(const labels::Router& router, const ingress::Balancer& balanc
   });
 }
 
+void addMiddlewareNames(const labels::Routes& routes, std::set<std::string>& defined,
+                        std::set<std::string>& used) {
+  for (const labels::Middleware& each : routes.middlewares) {
+    defined.insert(each.name);
+    used.insert(each.chained.begin(), each.chained.end());
+  }
+  for (const labels::Router& each : routes.routers)
+    used.insert(each.middlewares.begin(), each.middlewares.end());
+}
+
+// Returns the middlewares that the stack no longer defines, although a router still uses them.
+std::set<std::string> droppedMiddlewares(const ingress::AllServed& before,
+                                         const ingress::AllServed& after,
+                                         const ingress::Balancer& balancer) {
+  std::set<std::string> dropped, defined, used;
+  for (const auto& [name, served] : before) {
+    for (const labels::Middleware& each : served.routes.middlewares) dropped.insert(each.name);
+  }
+  if (dropped.empty()) return dropped;
+  for (const auto& [name, served] : after) addMiddlewareNames(served.routes, defined, used);
+  const auto isForeign = [&before](const std::string& name) { return !before.contains(name); };
+  addMiddlewareNames(balancer.runningRoutesOf(isForeign), defined, used);
+  std::erase_if(dropped,
+                [&](auto& each) { return defined.contains(each) || !used.contains(each); });
+  return dropped;
+}
+
 }  // namespace
 
 std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackSpecs& wanted,
@@ -112,6 +139,9 @@ std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackS
                             .append("; correct the label"));
     }
   }
+  for (const std::string& each : droppedMiddlewares(before, after, balancer))
+    problems.insert("middleware " + each +
+                    " would be removed, and a router still uses it; keep it");
   std::vector<std::string> messages;
   messages.reserve(problems.size());
   for (const std::string& each : problems) messages.push_back(each + ", or deploy with --force");

@@ -130,9 +130,10 @@ def test_a_traefik_route_to_the_wrong_port_fails_each_deploy(cluster, tmp_path):
 def test_a_copied_service_or_a_traefik_typo_does_not_take_the_site(cluster, tmp_path):
     one = cluster[0]
 
-    def attempt(status, *flags, rule="Host(`site.example`)", middleware="gzip", copies=()):
+    def attempt(status, *flags, rule="Host(`site.example`)", middleware="gzip", defined="gzip", copies=()):
         labels = {"traefik.enable": "true", "traefik.http.routers.site.rule": rule,
-                  "traefik.http.routers.site.middlewares": middleware, "traefik.http.middlewares.gzip.compress": "true",
+                  "traefik.http.routers.site.middlewares": middleware,
+                  f"traefik.http.middlewares.{defined}.compress": "true",
                   "traefik.http.services.site.loadbalancer.server.port": "80"}
         web = {"image": "busybox", "init": True, "command": "httpd -f", "deploy": {"update_config": {"monitor": "1ms"}}}
         services = {name: web | {"labels": {"io.drover.lb.copy.host": "site.example"}} for name in copies}
@@ -141,6 +142,7 @@ def test_a_copied_service_or_a_traefik_typo_does_not_take_the_site(cluster, tmp_
 
     attempt(0)
     assert "would lose route site" in attempt(1, middleware="gzp")
+    assert "middleware gzip would be removed" in attempt(1, defined="zip")
     assert "would lose route site" in attempt(1, rule="Host(`site.example)")
     assert "route site/copy of site_adminer already gets" in attempt(1, copies=["adminer"])
     attempt(0, rule="Host(`other.example`)", copies=["adminer"])
