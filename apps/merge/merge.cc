@@ -146,18 +146,26 @@ class VolumeMerge {
     return isChosen(path, job_.useLocal, job_.keepLive);
   }
 
+  // Returns whether `useLocal` names the path, or a directory above it that is gone as a whole.
+  bool isRemovedOnRequest(const std::string& path) const {
+    return std::ranges::any_of(job_.useLocal, [&](const std::string& each) {
+      return docker::pathBelow(path, each) && !wanted_.contains(each);
+    });
+  }
+
   // Returns whether the merge removes a file or a directory that is no longer local.
   bool isObsolete(const std::string& path, const TreeEntry& last) const {
     return !wanted_.contains(path) && !isKept(path) && !isBelowAny(path, report_.emptied) &&
            volume_.matches(path, last) && !isOfLiveDatabase(path) &&
-           (usesLocal(path) || !last.isFile() || !volume_.isApplications(path));
+           (isRemovedOnRequest(path) || !last.isFile() || !volume_.isApplications(path));
   }
 
   // A deploy from another checkout lacks the data that an earlier one copied into the volume.
   void findEmptiedDirectories() {
     FileTree gone;
     for (const auto& [path, entry] : last_) {
-      if (!isBelowAny(path, job_.removes) && isObsolete(path, entry)) gone.emplace(path, entry);
+      if (!isBelowAny(path, job_.removes) && !isRemovedOnRequest(path) && isObsolete(path, entry))
+        gone.emplace(path, entry);
     }
     std::map<std::string, size_t> remaining = fileCounts(wanted_), removed = fileCounts(gone);
     for (const auto& [directory, count] : fileCounts(last_)) {

@@ -292,3 +292,14 @@ Test(merge, an_earlier_version_does_not_undo_a_change_that_was_copied_from_the_v
   cr_expect(stage.merge({{"users", "edited rows"}}).empty());
   cr_expect_eq(stage.read().at("users"), "edited rows");
 }
+
+Test(merge, a_file_of_the_application_is_removed_only_if_it_is_named) {
+  const MergeStage stage;
+  stage.merge({{"index", "1"}});
+  for (const char* each : {"up/a", "up/b", "up/c"}) stage.write(each, "photo");
+  stage.merge({{"index", "1"}, {"up/a", "photo"}, {"up/b", "photo"}, {"up/c", "photo"}});
+  stage.merge({{"index", "1"}, {"up/b", "photo"}, {"up/c", "photo"}}, {""});
+  cr_expect_eq(stage.read().size(), 4);
+  stage.merge({{"index", "1"}}, {"up"});
+  cr_expect(stage.read() == (Texts{{"index", "1"}, {"up/a", "photo"}}));
+}
