@@ -250,6 +250,10 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
                                         " is removed: " + why + "; correct its placement");
       }
       if (!running && stopped == plan.changes.end()) warnOfUnplacedBind(service, plan);
+      if (change.action == Change::Action::recreate)
+        plan.warnings.push_back("service " + change.name +
+                                " is removed before its new mode can start, so it is down "
+                                "meanwhile; --on-failure rollback restores it after a mistake");
       if (running) warnOfReplacedImage(change.name, running->spec, text, plan);
       for (const auto& warnings : {services::warningsOf(service.asked),
                                    services::ingressWarnings(changed.back(), site_.balancer)}) {
