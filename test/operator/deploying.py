@@ -24,7 +24,8 @@ def write_files(world, app, release):
 
 
 def build(world, deployment, number, via):
-    dockerfile = f"FROM $REGISTRY/app:1\\nENV IMAGE={number}\\n"
+    # The label makes the image unique. The engine's prune untags an image with two names, even one that is in use.
+    dockerfile = f"FROM $REGISTRY/app:1\\nENV IMAGE={number}\\nLABEL test.built={deployment.app.name}\\n"
     world.shell.run(f'printf "{dockerfile}" | on {via} docker build --quiet --tag {deployment.app.built_image} -')
     deployment.build = number
 
