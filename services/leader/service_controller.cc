@@ -104,6 +104,8 @@ void ServiceController::compareNodes() {
   std::map<cluster::NodeId, std::string> fleet;
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     bool isLost = parts_.hosts.isLost(each);
+    if (!each.up) upSince_.erase(each.id);
+    if (each.up) upSince_.try_emplace(each.id, base::wallTime());
     fleet[each.id] = each.up ? "up" : isLost ? "lost" : "down";
   }
   for (const cluster::NodeView& each : parts_.nodes.nodeViews()) {
@@ -187,6 +189,7 @@ void ServiceController::resign() {
   changed_.clear();
   due_.clear();
   fleet_.clear();
+  upSince_.clear();
 }
 
 // Plans go by the wall clock. When it is set we take over from ourselves, as from a node with
@@ -300,6 +303,8 @@ PlanNodes ServiceController::nodesFor(const Service& service, bool staysWithData
     node.isLost = parts_.hosts.isLost(each);
     node.keeps = fitting.keeping.contains(id);
     node.takes = each.up && fitting.taking.contains(id);
+    if (const auto since = upSince_.find(each.id); since != upSince_.end() && each.up)
+      node.upSince = since->second;
   }
   for (const cluster::NodeView& each : parts_.nodes.nodeViews()) {
     auto node = nodes.find(std::string(each.id.text()));

@@ -73,9 +73,10 @@ class ServiceController {
   std::set<std::string> changed_;                 // services to look at
   std::map<std::string, Instant> due_;            // services, and when to look at them anyway
   std::map<cluster::NodeId, std::string> fleet_;  // the nodes as they were when we looked last
-  std::set<std::string> writing_;                 // services whose status is being written
-  std::set<std::string> removed_;                 // services that were removed while we knew them
-  std::map<std::string, base::Time> unknown_;     // of whose tasks we know, and since when
+  std::map<cluster::NodeId, Instant> upSince_;
+  std::set<std::string> writing_;              // services whose status is being written
+  std::set<std::string> removed_;              // services that were removed while we knew them
+  std::map<std::string, base::Time> unknown_;  // of whose tasks we know, and since when
   catalog::Controller planner_;
   catalog::Controller supervisor_;  // the election, deadlines and retries
 };

@@ -9,6 +9,7 @@ namespace {
 constexpr uint64_t leastKept = 2;
 constexpr Instant shortestBackoff = std::chrono::seconds(1),
                   longestBackoff = std::chrono::minutes(1);
+constexpr Instant takesTasksWithin = std::chrono::seconds(5);  // a node that has come up
 
 }  // namespace
 
@@ -77,7 +78,8 @@ std::string revisionToRun(const Service& service, const Places& places) {
   return isKnown ? latest->revision : service.revision;
 }
 
-Instant creationTime(const Service& service, const std::string& revision, const Place& place) {
+Instant creationTime(const Service& service, const std::string& revision, const Place& place,
+                     Instant nodeUp) {
   auto isRejected = [&](size_t age) {
     const Task* task = age < place.tasks.size() ? place.tasks[age] : nullptr;
     return task && task->state == State::rejected && isWanted(*task) &&
@@ -87,6 +89,7 @@ Instant creationTime(const Service& service, const std::string& revision, const 
   const Task& last = *place.tasks[0];
   // The history is too short to count the rejections, but it shows the previous pause.
   Instant previous = isRejected(1) ? last.created - place.tasks[1]->changed : Instant(0);
+  if (nodeUp.count() != 0 && last.created < nodeUp + takesTasksWithin) previous = Instant(0);
   Instant backoff = std::clamp(2 * previous, shortestBackoff, longestBackoff);
   return last.changed + std::max(backoff, service.asked.restart.delay);
 }

@@ -85,7 +85,9 @@ class Planner {
   }
   // Orders a new task, unless the pause after a rejection still lasts.
   void makeWhenDue(const PlaceKey& key, Instant notBefore, bool waits) {
-    if (const Instant due = creationTime(service_, revision_, places_.at(key)); now_ < due)
+    Instant nodeUp{0};
+    for (const auto& each : nodes_) nodeUp = std::max(nodeUp, each.second.upSince);
+    if (const Instant due = creationTime(service_, revision_, places_.at(key), nodeUp); now_ < due)
       return lookAt(due);
     lookAt(notBefore);
     if (const Task* kept = keptFor(places_.at(key))) {

@@ -51,6 +51,18 @@ Test(preparation, a_rejected_task_stops_nothing_whatever_the_failure_action) {
   }
 }
 
+Test(preparation, the_pause_after_rejections_ends_when_a_node_comes_up) {
+  ServiceWorld world(serviceOf(specJson(oneReplica, "missing")));
+  world.run(seconds(200));
+  for (const int made = world.made; world.made == made;) world.tick();
+  const int made = world.made;
+  world.run(seconds(15));
+  cr_assert_eq(world.made, made);
+  world.nodes.begin()->second.upSince = world.now;
+  world.run(seconds(1));
+  cr_expect_gt(world.made, made);
+}
+
 Test(preparation, constraints_that_no_node_meets_stop_nothing) {
   ServiceWorld world = runningWorld(oneReplica);
   const Task& old = world.tasks.begin()->second;
