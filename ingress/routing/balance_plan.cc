@@ -116,14 +116,41 @@ bool guardsPath(const Router& router, const Definitions<Router>& routers,
          std::ranges::none_of(routers.all(), isTakenOver);
 }
 
+// Sorts by priority, where a router for a path also has that of the routers for its whole hosts.
+void sortByPriority(std::vector<const Router*>& routers) {
+  std::unordered_map<std::string, int64_t> ofHost;
+  const bool hasPaths =
+      std::ranges::any_of(routers, [](auto* each) { return precedesItsHosts(*each); });
+  for (const Router* router : routers) {
+    if (!hasPaths || !hasDefaultPriority(*router)) continue;
+    for (const labels::Condition& each : router->any) {
+      const std::string host = exactHost(each);
+      if (!host.empty() && pathOf(each).empty())
+        ofHost[host] = std::max(ofHost[host], router->priority);
+    }
+  }
+  std::vector<std::tuple<int64_t, bool, int64_t, std::string_view, const Router*>> ranked;
+  for (const Router* router : routers) {
+    int64_t priority = router->priority;
+    bool isRaised = false;
+    for (const labels::Condition& each : router->any) {
+      const auto host = ofHost.empty() ? ofHost.end() : ofHost.find(exactHost(each));
+      if (host == ofHost.end() || host->second < priority || !precedesItsHosts(*router)) continue;
+      priority = host->second;
+      isRaised = true;
+    }
+    ranked.emplace_back(-priority, !isRaised, -router->priority, router->name, router);
+  }
+  std::ranges::sort(ranked);
+  for (size_t i = 0; i < ranked.size(); i++) routers[i] = std::get<const Router*>(ranked[i]);
+}
+
 // In the order in which they are asked. Those of stopped containers get only what no other wants.
 std::vector<const Router*> byPriority(const Definitions<Router>& routers,
                                       const Definitions<labels::Middleware>& middlewares) {
   std::vector<const Router*> all;
   for (const auto& [name, definition] : routers.all()) all.push_back(definition.first);
-  std::sort(all.begin(), all.end(), [](const Router* one, const Router* other) {
-    return std::tie(other->priority, one->name) < std::tie(one->priority, other->name);
-  });
+  sortByPriority(all);
   std::stable_partition(all.begin(), all.end(), [&](const Router* each) {
     return !hasExited(routers.definer(each->name)) || guardsPath(*each, routers, middlewares);
   });

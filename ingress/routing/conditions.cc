@@ -1,6 +1,7 @@
 #include "ingress/routing/conditions.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace ingress {
 namespace {
@@ -16,6 +17,17 @@ bool isRootPrefix(const Matcher& matcher) {
 bool isForAllHosts(const Matcher& matcher) {
   return matcher.kind == Matcher::Kind::host && matcher.isRegex &&
          matcher.value.find("\\.") == std::string::npos;
+}
+
+// Our labels give a router the length of its longest host and path.
+bool hasPriorityOfOurLabels(const labels::Router& router) {
+  size_t longest = 0;
+  for (const Condition& condition : router.any) {
+    size_t length = 0;
+    for (const Matcher& each : condition) length += each.value.size();
+    longest = std::max(longest, length);
+  }
+  return std::cmp_equal(router.priority, longest);
 }
 
 }  // namespace
@@ -42,6 +54,17 @@ bool sharesRequests(const labels::Router& one, const labels::Router& other) {
     }
   }
   return false;
+}
+
+// The variables of nginx-proxy cannot set a priority.
+bool hasDefaultPriority(const labels::Router& router) {
+  return hasPriorityOfOurLabels(router) || std::cmp_equal(router.priority, router.rule.size()) ||
+         router.rule.starts_with("VIRTUAL_HOST=");
+}
+
+bool precedesItsHosts(const labels::Router& router) {
+  return std::ranges::none_of(router.any, [](const auto& each) { return pathOf(each).empty(); }) &&
+         hasPriorityOfOurLabels(router);
 }
 
 }  // namespace ingress

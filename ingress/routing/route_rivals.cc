@@ -12,34 +12,20 @@ namespace {
 using labels::Condition;
 using labels::Router;
 
-// The default is the length of the rule, or of the longest host and path of our labels. The
-// variables of nginx-proxy cannot set one.
-bool hasDefaultPriority(const Router& router) {
-  size_t longest = 0;
-  for (const Condition& condition : router.any) {
-    size_t length = 0;
-    for (const labels::Matcher& each : condition) length += each.value.size();
-    longest = std::max(longest, length);
-  }
-  return std::cmp_equal(router.priority, longest) ||
-         std::cmp_equal(router.priority, router.rule.size()) ||
-         router.rule.starts_with("VIRTUAL_HOST=");
-}
-
-// A route for a whole host is asked before one for a path if it also has a longer host name.
+// Among Traefik's rules, one for a whole host is asked before one for a path if it is longer.
 bool outranks(const Router& wide, const Router& narrow) {
-  if (wide.priority <= narrow.priority) return false;
+  if (std::tie(wide.priority, narrow.name) <= std::tie(narrow.priority, wide.name)) return false;
   return std::ranges::any_of(wide.any, [&narrow](const Condition& mine) {
     const auto isCovered = [&mine](const Condition& each) { return coversRequests(mine, each); };
-    return std::ranges::any_of(narrow.any, isCovered) && !exactHost(mine).empty();
+    return std::ranges::any_of(narrow.any, isCovered) && !exactHost(mine).empty() &&
+           !(pathOf(mine).empty() && precedesItsHosts(narrow));
   });
 }
 
 bool competesWith(const Router& one, const Router& other) {
   if (one.isTcp != other.isTcp || one.isUdp != other.isUdp) return false;
-  if (one.priority == other.priority) return sharesRequests(one, other);
   return (sharesRequests(one, other) || outranks(one, other) || outranks(other, one)) &&
-         hasDefaultPriority(one) && hasDefaultPriority(other);
+         (one.priority == other.priority || (hasDefaultPriority(one) && hasDefaultPriority(other)));
 }
 
 bool redirectsToHttps(const Route& route, const Entry& entry) {

@@ -221,8 +221,26 @@ Test(route_names, a_rival_is_found_however_its_requests_are_written) {
   const labels::Labels blog{{"io.drover.lb.blog.host", "a.example"},
                             {"io.drover.lb.blog.path", "/blog"}};
   cr_expect_eq(rival(blog), "");
-  addWorkload(all, "a", "shop", webRouteTo("a.example,autodiscover.a.example"));
-  cr_expect(rival(blog).ends_with("give the other one a higher priority"));
+  addWorkload(all, "a", "shop", webRouteTo("a.example,autodiscover.of.a.very.long.name.a.example"));
+  cr_expect_eq(rival(blog), "");
+  cr_expect(rival({{router + "rule", "Host(`a.example`)&&PathPrefix(`/x`)"}})
+                .ends_with("give the other one a higher priority"));
+}
+
+Test(route_names, a_path_precedes_its_host_whatever_other_names_that_has) {
+  for (const char* hosts : {"w.example,www.w.example", "w.example,autodiscover.w.example"}) {
+    ingress::AllServed all;
+    addWorkload(all, "a", "app", {{"io.drover.lb.app.host", hosts}});
+    for (const auto& [name, path] :
+         {std::pair<std::string, std::string>("b", "/api"), {"c", "/api/2"}})
+      addWorkload(all, name, name,
+                  {{"io.drover.lb." + name + ".host", "w.example"},
+                   {"io.drover.lb." + name + ".path", path}});
+    const auto plan = balancePlan(all, {{"web", 80}}, {}, [](const std::string&) { return false; });
+    std::string order;
+    for (const ingress::Route& each : plan.routes) order += each.router.name;
+    cr_expect_eq(order, "cbapp");
+  }
 }
 
 Test(route_names, routers_that_both_redirect_to_https_are_no_rivals) {

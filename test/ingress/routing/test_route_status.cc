@@ -132,10 +132,11 @@ Test(route_status, covers_redirects_shadowed_routers_and_invalid_labels) {
   scene.add("b", ProbeResult::accepted, {{"io.drover.lb.b.host", "x"}});
   scene.add("c", ProbeResult::accepted, {{"io.drover.lb.c.host", "x"}});
   scene.expect("c", "unavailable: router b has the same rule");
-  scene.add("e", ProbeResult::accepted, {{"io.drover.lb.e.host", "y,autodiscover.y"}});
+  scene.add("e", ProbeResult::accepted,
+            {{"io.drover.lb.e.host", "y"}, {"io.drover.lb.e.priority", "900"}});
   scene.add("f", ProbeResult::accepted,
             {{"io.drover.lb.f.host", "y"}, {"io.drover.lb.f.path", "/blog"}});
-  scene.expect("f", "unavailable: router e has a higher priority");
+  scene.expect("f", "unavailable: router e has a higher priority", false);
   scene.add("g", ProbeResult::accepted,
             {{"io.drover.lb.g.host", "x"}, {"io.drover.lb.g.priority", "900"}});
   scene.expect("b", "unavailable: router g has the same rule", false);
