@@ -102,16 +102,15 @@ void addSteps(const std::vector<std::string>& names,
 // a route for the whole host, and no running container has taken its paths over.
 bool guardsPath(const Router& router, const Definitions<Router>& routers,
                 const Definitions<labels::Middleware>& middlewares) {
+  // An exited task is the history of a service, whose present tasks may no longer have the route.
+  if (const Served& definer = routers.definer(router.name); definer.workload != definer.name)
+    return false;
   Route route;
   addSteps(router.middlewares, middlewares, 0, route);
-  const auto isGuard = [](const Step& each) {
-    using enum Step::Kind;
-    return each.kind == basicAuth || each.kind == forwardAuth || each.kind == allowFrom;
-  };
   const auto isTakenOver = [&](const auto& each) {
     return !hasExited(each.second.second->second) && sharesRequests(router, *each.second.first);
   };
-  return std::ranges::any_of(route.steps, isGuard) &&
+  return std::ranges::any_of(route.steps, guardsAccess) &&
          std::ranges::none_of(router.any, [](auto& each) { return pathOf(each).empty(); }) &&
          std::ranges::none_of(routers.all(), isTakenOver);
 }
@@ -332,6 +331,11 @@ std::vector<const AllServed::value_type*> definingContainers(const AllServed& al
   sorted.reserve(ranked.size());
   for (const auto& each : ranked) sorted.push_back(std::get<const Container*>(each));
   return sorted;
+}
+
+bool guardsAccess(const Step& step) {
+  using enum Step::Kind;
+  return step.kind == basicAuth || step.kind == forwardAuth || step.kind == allowFrom;
 }
 
 std::string exactHost(const labels::Condition& condition) {

@@ -96,6 +96,9 @@ using HostAddresses = std::map<std::string, std::vector<std::string>>;
 // that has exited, or whose node is down, defines nothing once its service has a better one.
 std::vector<const AllServed::value_type*> definingContainers(const AllServed& all);
 
+// Returns whether the step asks for a password or checks the client's address.
+bool guardsAccess(const labels::Step& step);
+
 // The one host that a condition names; empty if it names none.
 std::string exactHost(const labels::Condition& condition);
 

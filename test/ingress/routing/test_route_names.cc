@@ -189,7 +189,7 @@ Test(route_names, a_router_uses_the_middleware_of_its_own_application) {
 
 Test(route_names, a_stopped_container_keeps_the_guard_of_its_path) {
   ingress::AllServed all;
-  addWorkload(all, "a", "admin",
+  addWorkload(all, "a", "a",
               {{"io.drover.lb.admin.host", "a.example"},
                {"io.drover.lb.admin.path", "/admin"},
                {"io.drover.lb.admin.allow", "10.0.0.0/8"}});
@@ -201,6 +201,9 @@ Test(route_names, a_stopped_container_keeps_the_guard_of_its_path) {
     return plan.routes.front().router.name;
   };
   cr_expect_eq(first(), "admin");
+  all["a"].workload = "service";
+  cr_expect_eq(first(), "web");
+  all["a"].workload = "a";
   addWorkload(all, "c", "next",
               {{"io.drover.lb.next.host", "a.example"}, {"io.drover.lb.next.path", "/admin"}});
   cr_expect_eq(first(), "next");
