@@ -48,38 +48,85 @@ std::set<std::string> rivalsWithin(const ingress::AllServed& all,
   return rivals;
 }
 
-// Returns why the load balancer could not serve the router with the definitions of these services.
-std::vector<std::string> whyRouterFails(const labels::Router& router,
-                                        const ingress::AllServed& stack,
-                                        const ingress::Balancer& balancer) {
-  labels::Routes routes;
-  routes.routers = {router};
-  for (const auto& [name, served] : stack) {
-    std::ranges::copy(served.routes.services, std::back_inserter(routes.services));
-    std::ranges::copy(served.routes.middlewares, std::back_inserter(routes.middlewares));
-  }
-  return balancer.warningsFor(routes);
-}
-
 std::string firstNew(const std::vector<std::string>& now, const std::vector<std::string>& before) {
   const auto found = std::ranges::find_if(
       now, [&before](const std::string& each) { return std::ranges::count(before, each) == 0; });
   return found == now.end() ? std::string() : *found;
 }
 
-// A rule that cannot be read leaves a warning, and no router for its requests.
-std::string whyRouterIsLost(const labels::Router& router, const std::string& service,
-                            const ingress::AllServed& before, const ingress::AllServed& after,
-                            const ingress::Balancer& balancer) {
-  const labels::Routes& next = after.at(service).routes;
-  auto successor = std::ranges::find(next.routers, router.name, &labels::Router::name);
-  if (successor == next.routers.end())
-    successor = std::ranges::find(next.routers, router.any, &labels::Router::any);
-  const std::string warning = firstNew(next.warnings, before.at(service).routes.warnings);
-  if (successor == next.routers.end() || (successor->any != router.any && !warning.empty()))
-    return warning;
-  if (!whyRouterFails(router, before, balancer).empty()) return {};
-  return firstNew(whyRouterFails(*successor, after, balancer), {});
+void addDefinitions(const labels::Routes& from, labels::Routes& to) {
+  std::ranges::copy(from.services, std::back_inserter(to.services));
+  std::ranges::copy(from.middlewares, std::back_inserter(to.middlewares));
+}
+
+// One version of a service's routes, among those of its stack and of the other applications.
+class RoutesInContext {
+ public:
+  RoutesInContext(const std::string& service, const ingress::AllServed& stack,
+                  const labels::Routes& foreign, const std::vector<ingress::Entry>& entries)
+      : own(stack.at(service).routes), entries_(entries) {
+    addDefinitions(own, definitions_);
+    for (const auto& each : stack) addDefinitions(each.second.routes, definitions_);
+    addDefinitions(foreign, definitions_);
+  }
+
+  std::vector<std::string> whyNotServed(const labels::Router& router) const {
+    labels::Routes routes = definitions_;
+    routes.routers = {router};
+    return ingress::whyNotServed(routes, {}, entries_, {});
+  }
+
+  bool isGuarded(const labels::Router& router) const {
+    return std::ranges::any_of(resolveRouter(router, definitions_, {}, entries_).steps,
+                               ingress::guardsAccess);
+  }
+
+  bool definesGuard() const {
+    return std::ranges::any_of(own.middlewares, [](const labels::Middleware& each) {
+      return std::ranges::any_of(each.steps, ingress::guardsAccess);
+    });
+  }
+
+  // Returns the router with these requests, or else with this name, or nullptr.
+  const labels::Router* successorOf(const labels::Router& router) const {
+    const labels::Router* best = nullptr;
+    int bestScore = 0;
+    for (const labels::Router& each : own.routers) {
+      const bool isAlike =
+          each.any == router.any && each.isTls == router.isTls && each.entries == router.entries;
+      const int score = (isAlike ? 2 : 0) + (each.name == router.name ? 1 : 0);
+      if (score > bestScore) best = &each;
+      bestScore = std::max(bestScore, score);
+    }
+    return best;
+  }
+
+  const labels::Routes& own;
+
+ private:
+  labels::Routes definitions_;
+  const std::vector<ingress::Entry>& entries_;
+};
+
+// Returns what the change does to a router by mistake, or an empty string. A label that cannot be
+// read leaves a warning. A guard that is removed on purpose leaves no definition either.
+std::string whatRouterLoses(const labels::Router& router, const RoutesInContext& before,
+                            const RoutesInContext& after) {
+  if (!before.whyNotServed(router).empty()) return {};
+  const labels::Router* successor = after.successorOf(router);
+  const std::string warning = firstNew(after.own.warnings, before.own.warnings);
+  const std::string lost = "route " + router.name + ": ";
+  if (!successor || (successor->any != router.any && !warning.empty()))
+    return warning.empty() ? warning : lost + warning;
+  if (const std::vector<std::string> why = after.whyNotServed(*successor); !why.empty())
+    return lost + why.front();
+  // Our own labels cannot be misspelled, and each of their routes has its own middleware.
+  const bool hasOurGuard = std::ranges::count(router.middlewares, router.name) > 0;
+  if (!before.isGuarded(router) || after.isGuarded(*successor) ||
+      (warning.empty() && (hasOurGuard || !after.definesGuard())))
+    return {};
+  return "the access control of " + lost +
+         (warning.empty() ? "the router no longer names its middleware" : warning);
 }
 
 bool isBeingServed(const labels::Router& router, const ingress::Balancer& balancer) {
@@ -89,31 +136,36 @@ bool isBeingServed(const labels::Router& router, const ingress::Balancer& balanc
   });
 }
 
-void addMiddlewareNames(const labels::Routes& routes, std::set<std::string>& defined,
-                        std::set<std::string>& used) {
-  for (const labels::Middleware& each : routes.middlewares) {
-    defined.insert(each.name);
-    used.insert(each.chained.begin(), each.chained.end());
-  }
-  for (const labels::Router& each : routes.routers)
-    used.insert(each.middlewares.begin(), each.middlewares.end());
-}
+struct DefinitionNames {
+  std::set<std::string> defined, used;  // such as "middleware auth"
 
-// Returns the middlewares that the stack no longer defines, although a router still uses them.
-std::set<std::string> droppedMiddlewares(const ingress::AllServed& before,
-                                         const ingress::AllServed& after,
-                                         const ingress::Balancer& balancer) {
-  std::set<std::string> dropped, defined, used;
-  for (const auto& [name, served] : before) {
-    for (const labels::Middleware& each : served.routes.middlewares) dropped.insert(each.name);
+  void add(const labels::Routes& routes) {
+    for (const labels::Middleware& each : routes.middlewares) {
+      defined.insert("middleware " + each.name);
+      for (const std::string& name : each.chained) used.insert("middleware " + name);
+    }
+    for (const labels::RoutedService& each : routes.services)
+      defined.insert("Traefik service " + each.name);
+    for (const labels::Router& each : routes.routers) {
+      used.insert("Traefik service " + each.service);
+      for (const std::string& name : each.middlewares) used.insert("middleware " + name);
+    }
   }
-  if (dropped.empty()) return dropped;
-  for (const auto& [name, served] : after) addMiddlewareNames(served.routes, defined, used);
-  const auto isForeign = [&before](const std::string& name) { return !before.contains(name); };
-  addMiddlewareNames(balancer.runningRoutesOf(isForeign), defined, used);
-  std::erase_if(dropped,
-                [&](auto& each) { return defined.contains(each) || !used.contains(each); });
-  return dropped;
+};
+
+// Returns the definitions that the stack no longer has, although another application uses them.
+std::set<std::string> droppedDefinitions(const ingress::AllServed& before,
+                                         const ingress::AllServed& after,
+                                         const labels::Routes& foreign) {
+  DefinitionNames earlier, later, others;
+  for (const auto& each : before) earlier.add(each.second.routes);
+  for (const auto& each : after) later.add(each.second.routes);
+  others.add(foreign);
+  std::erase_if(earlier.defined, [&](const std::string& each) {
+    return later.defined.contains(each) || others.defined.contains(each) ||
+           !others.used.contains(each);
+  });
+  return earlier.defined;
 }
 
 }  // namespace
@@ -124,24 +176,22 @@ std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackS
   const ingress::AllServed before = routedServices(live), after = routedServices(wanted);
   std::set<std::string> problems = rivalsWithin(after, balancer.entries());
   for (const std::string& each : rivalsWithin(before, balancer.entries())) problems.erase(each);
+  labels::Routes foreign;
+  if (!before.empty())
+    foreign = balancer.runningRoutesOf([&](auto& name) { return !live.services.contains(name); });
   // Traefik's labels only draw warnings, unless this load balancer serves their route right now.
-  for (const auto& [name, served] : before) {
-    if (!after.contains(name)) continue;
-    for (const labels::Router& router : served.routes.routers) {
-      const std::string why = whyRouterIsLost(router, name, before, after, balancer);
-      if (!why.empty() && isBeingServed(router, balancer))
-        problems.insert(std::string("service ")
-                            .append(name)
-                            .append(" would lose route ")
-                            .append(router.name)
-                            .append(": ")
-                            .append(why)
-                            .append("; correct the label"));
+  for (const auto& each : before) {
+    if (!after.contains(each.first)) continue;
+    const RoutesInContext earlier(each.first, before, foreign, balancer.entries());
+    const RoutesInContext later(each.first, after, foreign, balancer.entries());
+    for (const labels::Router& router : earlier.own.routers) {
+      const std::string loss = whatRouterLoses(router, earlier, later);
+      if (!loss.empty() && isBeingServed(router, balancer))
+        problems.insert("service " + each.first + " would lose " + loss + "; correct the label");
     }
   }
-  for (const std::string& each : droppedMiddlewares(before, after, balancer))
-    problems.insert("middleware " + each +
-                    " would be removed, and a router still uses it; keep it");
+  for (const std::string& each : droppedDefinitions(before, after, foreign))
+    problems.insert(each + " would be removed, and another application uses it; keep it");
   std::vector<std::string> messages;
   messages.reserve(problems.size());
   for (const std::string& each : problems) messages.push_back(each + ", or deploy with --force");

@@ -294,6 +294,7 @@ labels::Routes Balancer::runningRoutesOf(
     if (served.state != "running" || !isOwn(served.workload)) continue;
     const labels::Routes& own = served.labeled ? *served.labeled : served.routes;
     all.routers.insert(all.routers.end(), own.routers.begin(), own.routers.end());
+    all.services.insert(all.services.end(), own.services.begin(), own.services.end());
     all.middlewares.insert(all.middlewares.end(), own.middlewares.begin(), own.middlewares.end());
   }
   return all;

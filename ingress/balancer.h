@@ -97,7 +97,7 @@ class Balancer {
   const std::vector<Entry>& entries() const { return entries_; }
   // Returns false if another proxy has an entrypoint's port, or will have with these ports.
   bool keepsEntries(std::set<uint16_t> published) const;
-  // Returns the routers and middlewares of the running containers of these workloads.
+  // Returns the routes of the running containers of these workloads.
   labels::Routes runningRoutesOf(
       const std::function<bool(const std::string& workload)>& isOwn) const;
   // Requests by route and the ends of certificates, for Prometheus; see route_statistics.h.

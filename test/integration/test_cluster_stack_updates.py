@@ -142,11 +142,34 @@ def test_a_copied_service_or_a_traefik_typo_does_not_take_the_site(cluster, tmp_
 
     attempt(0)
     assert "would lose route site" in attempt(1, middleware="gzp")
-    assert "middleware gzip would be removed" in attempt(1, defined="zip")
+    assert "there is no middleware gzip" in attempt(1, defined="zip")
     assert "would lose route site" in attempt(1, rule="Host(`site.example)")
     assert "route site/copy of site_adminer already gets" in attempt(1, copies=["adminer"])
     attempt(0, rule="Host(`other.example`)", copies=["adminer"])
     assert "there is no middleware other@file" in attempt(0, "--force", "--detach", middleware="other@file")
+
+
+def test_a_traefik_typo_does_not_open_a_site_or_break_another(cluster, tmp_path):
+    one = cluster[0]
+    guard = "traefik.http.middlewares.inside.ipallowlist.sourcerange"
+
+    def attempt(name, status, labels):
+        labels = {"traefik.enable": "true", f"traefik.http.routers.{name}.rule": f"Host(`{name}.example`)",
+                  f"traefik.http.services.{name}.loadbalancer.server.port": "80"} | labels
+        web = {"image": "busybox", "init": True, "command": "httpd -f",
+               "deploy": {"labels": labels, "update_config": {"monitor": "1ms"}}}
+        write(tmp_path, {"compose.yaml": json.dumps({"services": {"web": web}})})
+        return deploy(one, name, cwd=tmp_path, status=status)[1]
+
+    attempt("a", 0, {"traefik.http.routers.a.middlewares": "inside", guard: "10.0.0.0/8"})
+    for typo in ({"traefik.http.routers.a.middleware": "inside", guard: "10.0.0.0/8"},
+                 {"traefik.http.routers.aa.middlewares": "inside", guard: "10.0.0.0/8"},
+                 {"traefik.http.routers.a.middlewares": "inside", guard.replace("ipallow", "ip-allow"): "10.0.0.0/8"}):
+        assert "would lose the access control of route a" in attempt("a", 1, typo)
+    attempt("b", 0, {"traefik.http.routers.b.middlewares": "inside"})
+    assert "middleware inside would be removed" in attempt("a", 1, {})
+    attempt("b", 0, {})
+    attempt("a", 0, {})
 
 
 def test_stacks_that_use_one_route_name_keep_their_own_requests(cluster, tmp_path):
