@@ -9,6 +9,7 @@
 #include <stdexcept>
 
 #include "apps/merge/volume_directory.h"
+#include "base/digest.h"
 
 namespace apps {
 namespace {
@@ -62,6 +63,16 @@ bool isIncidental(const std::string& path) {
   const std::string name = path.substr(path.rfind('/') + 1);
   return name == ".gitignore" || name == ".DS_Store" || name == "Thumbs.db" ||
          name.ends_with(".swp");
+}
+
+// A file's mark lists local versions: with "+" those that have the application's changes, and with
+// "-" those from before them.
+std::string markFor(char sign, const TreeEntry* version) {
+  constexpr size_t digits = 15;
+  if (!version) return {};
+  std::string chunks;
+  for (const std::string& each : version->chunks) chunks += each;
+  return sign + base::sha256(chunks).substr(0, digits);
 }
 
 // Returns the number of files at any depth in each directory.
@@ -157,7 +168,7 @@ class VolumeMerge {
   bool isObsolete(const std::string& path, const TreeEntry& last) const {
     return !wanted_.contains(path) && !isKept(path) && !isBelowAny(path, report_.emptied) &&
            volume_.matches(path, last) && !isOfLiveDatabase(path) &&
-           (isRemovedOnRequest(path) || !last.isFile() || !volume_.isApplications(path));
+           (isRemovedOnRequest(path) || !last.isFile() || volume_.markOf(path).empty());
   }
 
   // A deploy from another checkout lacks the data that an earlier one copied into the volume.
@@ -186,7 +197,7 @@ class VolumeMerge {
       const TreeEntry* last = entryAt(last_, path);
       if (job_.writes && entry.isFile() && !last_.empty() &&
           !(last && last->hasSameContent(entry)) && volume_.matches(path, entry))
-        volume_.markAsApplications(path, last);
+        volume_.setMark(path, markFor('+', &entry) + formerVersionsOf(path));
     }
     findEmptiedDirectories();
     if (job_.writes && isNew) {
@@ -225,7 +236,25 @@ class VolumeMerge {
     if (!job_.writes) return;
     createDirectories(docker::parentPath(path), false);
     if (isLive && wanted_.contains(database.front())) return replaceDatabase(database);
+    overwrite(path, wanted);
+  }
+
+  // Returns the mark of a file that the application has changed since all its local versions.
+  std::string formerVersionsOf(const std::string& path) const {
+    std::string mark = volume_.markOf(path);
+    std::ranges::replace(mark, '+', '-');
+    return " " + markFor('-', entryAt(last_, path)) + mark;
+  }
+
+  // A local file that replaces the application's is often an edited copy of it, so it is marked
+  // too.
+  void overwrite(const std::string& path, const TreeEntry& wanted) const {
+    const std::optional<TreeEntry> present = volume_.find(path);
+    std::string mark;
+    if (present && present->isFile() && wanted.isFile() && !isStepBack(path))
+      mark = hasData(path) ? formerVersionsOf(path) : volume_.markOf(path);
     volume_.write(path, withOwnerInVolume(path, wanted), job_.objects);
+    if (!mark.empty()) volume_.setMark(path, markFor('+', &wanted) + mark);
   }
 
   // The journals go first, so that an interrupted merge leaves none beside another main file.
@@ -236,15 +265,17 @@ class VolumeMerge {
     }
     for (const std::string& each : files) {
       const TreeEntry* wanted = entryAt(wanted_, each);
-      if (wanted && (wanted->isFile() || each == files.front()))
-        volume_.write(each, withOwnerInVolume(each, *wanted), job_.objects);
+      if (wanted && (wanted->isFile() || each == files.front())) overwrite(each, *wanted);
     }
   }
 
   // A rollback, or an outdated checkout, must not undo a change that was copied from the volume.
   bool isStepBack(const std::string& path) const {
-    return job_.isRollback ? volume_.isApplications(path)
-                           : volume_.hasReplaced(path, wanted_.at(path));
+    const std::string mark = volume_.markOf(path);
+    const auto lists = [&](char sign) {
+      return mark.find(markFor(sign, &wanted_.at(path))) != std::string::npos;
+    };
+    return !mark.empty() && !lists('+') && (job_.isRollback || lists('-'));
   }
 
   // Returns the path of the application's change that writing `path` would undo, if there is one.

@@ -19,13 +19,7 @@ namespace {
 constexpr const char* mergedAttribute = "user.drover.files";
 constexpr const char* ownAttribute = "user.drover.kept";
 constexpr const char* partialName = ".drover-partial";
-constexpr size_t maxMarkBytes = 512, versionDigits = 15;
-
-std::string versionOf(const docker::TreeEntry& entry) {
-  std::string chunks;
-  for (const std::string& each : entry.chunks) chunks += each;
-  return base::sha256(chunks).substr(0, versionDigits) + " ";
-}
+constexpr size_t maxMarkBytes = 512;
 
 void requireCall(int64_t result, const char* action, const std::string& path) {
   if (result < 0)
@@ -207,21 +201,10 @@ std::string VolumeDirectory::markOf(const std::string& path) const {
   return {buffer.data(), length < 0 ? 0 : static_cast<size_t>(length)};
 }
 
-void VolumeDirectory::markAsApplications(const std::string& path,
-                                         const docker::TreeEntry* replaced) const {
-  const std::string mark =
-      ((replaced ? versionOf(*replaced) : "1 ") + markOf(path)).substr(0, maxMarkBytes);
-  const int result =
-      ::fsetxattr(openEntry(path, O_RDONLY).get(), ownAttribute, mark.data(), mark.size(), 0);
+void VolumeDirectory::setMark(const std::string& path, std::string_view mark) const {
+  const int result = ::fsetxattr(openEntry(path, O_RDONLY).get(), ownAttribute, mark.data(),
+                                 std::min(mark.size(), maxMarkBytes), 0);
   if (result != 0 && errno != ENOTSUP) requireCall(result, "mark", path);
-}
-
-bool VolumeDirectory::isApplications(const std::string& path) const {
-  return !markOf(path).empty();
-}
-
-bool VolumeDirectory::hasReplaced(const std::string& path, const docker::TreeEntry& entry) const {
-  return markOf(path).find(versionOf(entry)) != std::string::npos;
 }
 
 }  // namespace apps

@@ -37,20 +37,16 @@ class VolumeDirectory {
   std::string mergedTree() const;
   void setMergedTree(const std::string& name) const;
 
-  // Marks a file that the application had created or changed before an equal local one was
-  // deployed. `replaced` is the local version before that, or nullptr. The mark is an extended
-  // attribute, and ends when the file is replaced.
-  void markAsApplications(const std::string& path, const docker::TreeEntry* replaced) const;
-  bool isApplications(const std::string& path) const;
-  // Returns whether the file's mark names this local version as one that it has replaced.
-  bool hasReplaced(const std::string& path, const docker::TreeEntry& entry) const;
+  // A file has a mark if its content is from the application, although it was deployed. The mark is
+  // an extended attribute, of which the end is dropped beyond 512 bytes. write() removes it.
+  std::string markOf(const std::string& path) const;
+  void setMark(const std::string& path, std::string_view mark) const;
 
  private:
   // Returns no descriptor if the path is not a directory.
   base::Fd openDirectory(const std::string& path) const;
   // Throws unless the entry is of the kind that `flags` expect.
   base::Fd openEntry(const std::string& path, int flags) const;
-  std::string markOf(const std::string& path) const;
 
   base::Fd root_;
 };

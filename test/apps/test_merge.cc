@@ -303,3 +303,19 @@ Test(merge, a_file_of_the_application_is_removed_only_if_it_is_named) {
   stage.merge({{"index", "1"}}, {"up"});
   cr_expect(stage.read() == (Texts{{"index", "1"}, {"up/a", "photo"}}));
 }
+
+Test(merge, a_rollback_does_not_undo_an_edited_copy_of_the_applications_file) {
+  const MergeStage stage;
+  const auto rollBack = [&stage](const std::string& text) {
+    apps::MergeJob job = stage.jobFor({{"users", text}});
+    job.isRollback = true;
+    apps::runMerge(job);
+    return stage.read().at("users");
+  };
+  stage.merge({{"users", "seed"}});
+  stage.write("users", "alice");
+  stage.merge({{"users", "alice bob"}}, {"users"});
+  stage.merge({{"users", "alice bob typo"}});
+  cr_expect_eq(rollBack("alice bob"), "alice bob");
+  cr_expect_eq(rollBack("seed"), "alice bob");
+}
