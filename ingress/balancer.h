@@ -58,6 +58,9 @@ class Balancer {
   base::Task<> leavePorts(std::string container, std::vector<catalog::HostPort> ports);
 
   // See ServedContainers.
+  bool awaitsLabels(const std::string& service, const std::string& container) const {
+    return keepsEntries({}) && containers_.awaitsLabels(service, container);
+  }
   void setServices(ServiceLabels services, Answerers shares) {
     if (!entries_.empty()) containers_.setServices(std::move(services), std::move(shares));
   }

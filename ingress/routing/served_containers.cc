@@ -134,6 +134,9 @@ void ServedContainers::setServices(ServiceLabels services, Answerers shares) {
   if (services == services_ && shares == shares_) return;
   shares_ = std::move(shares);
   const ServiceLabels before = std::exchange(services_, std::move(services));
+  for (const auto& [id, given] : services_) {
+    if (!before.contains(id) || before.at(id) != given) relabeled_.insert(id);
+  }
   for (const cluster::Node& node : nodes_.nodes()) {
     for (const auto& [id, entry] : index_.of(node.id)) {
       const std::string service = serviceIdOf(entry->second);
@@ -171,7 +174,22 @@ const AllServed& ServedContainers::all(
     served.weight = weightOf(served, weights);
   }
   separateRouteNames(all_);
+  relabeled_.clear();
   return all_;
+}
+
+bool ServedContainers::awaitsLabels(const std::string& service,
+                                    const std::string& container) const {
+  const auto known = all_.find(container);
+  if (known == all_.end()) return false;
+  const Served& served = known->second;
+  return relabeled_.contains(service) ||
+         std::ranges::any_of(served.routes.routers, [&served](const labels::Router& router) {
+           const auto target = std::ranges::find(served.routes.services, router.service,
+                                                 &labels::RoutedService::name);
+           return target != served.routes.services.end() && target->isOwn() && !router.isUdp &&
+                  served.external.empty() && !served.reach.contains(target->port);
+         });
 }
 
 bool ServedContainers::serves(const std::string& container) const {

@@ -45,6 +45,9 @@ class ServedContainers {
                        const std::function<std::string(const cluster::NodeId&)>& addressOf);
   // The same with only the members that labels determine.
   const AllServed& known() const { return all_; }
+  // Returns whether all() has yet to see the service's labels, or the container's node has yet to
+  // open a port that they name.
+  bool awaitsLabels(const std::string& service, const std::string& container) const;
   // Whether requests may be sent to this one.
   bool serves(const std::string& container) const;
   // TCP ports of hosts that services or containers publish, or will again when they are started.
@@ -63,6 +66,7 @@ class ServedContainers {
   std::map<std::string, std::set<uint16_t>> published_;  // by container
   std::set<uint16_t> servicePorts_;
   ServiceLabels services_;
+  std::set<std::string> relabeled_;  // the services whose labels have changed since all()
   Answerers shares_;
 };
 

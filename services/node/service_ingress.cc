@@ -5,6 +5,7 @@
 
 #include "base/wall_clock.h"
 #include "labels/problem.h"
+#include "labels/quantity.h"
 #include "labels/routes.h"
 #include "services/spec/service_labels.h"
 #include "services/spec/spec_json.h"
@@ -105,9 +106,15 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
   const std::set<std::string> lost = directory.lostNodes();
   // A new task reaches the load balancer a moment after it runs. Some, such as clones, never do.
   constexpr std::chrono::seconds routedWithin(2);
+  // Changed labels reach it a moment after the update. The port of a task on the host's network
+  // never does.
+  constexpr std::chrono::seconds relabeledWithin(30);
+  const std::chrono::seconds updated(labels::parseTime(service.updated, 0).value_or(0));
+  const bool isRecent = base::wallTime() < updated + relabeledWithin;
   std::set<std::string_view> containers, unrouted;
   for (const auto& [id, task] : directory.tasksOf(service.id)) {
     if (task.state != State::running || !isWanted(task) || lost.contains(task.node)) continue;
+    if (isRecent && balancer.awaitsLabels(service.id, task.container)) return "checking its routes";
     containers.insert(task.container);
     if (base::wallTime() < task.ran + routedWithin) unrouted.insert(task.container);
   }

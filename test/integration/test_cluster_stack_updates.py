@@ -110,6 +110,17 @@ def test_a_route_to_the_wrong_port_fails_the_deploy(cluster, tmp_path):
     wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["1"], 30)
 
 
+def test_a_wrong_port_fails_a_deploy_that_replaces_no_task(cluster, tmp_path):
+    one = cluster[0]
+    file = ROUTED_BY_SERVICE.replace('$HOST"', '$HOST", "io.drover.lb.web.port=$PORT", io.drover.update.deadline=$WAIT')
+    env = {"VERSION": "1", "HOST": "site.example", "PORT": "80", "WAIT": "10m"}
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": file}), env=env)
+    env |= {"PORT": "81", "WAIT": "10s"}
+    _, error = deploy(one, "site", "--on-failure=rollback", cwd=tmp_path, env=env, status=1)
+    assert "nothing accepts connections on port 81" in error
+    wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["1"], 30)
+
+
 def test_a_renamed_route_is_not_shadowed_by_the_history_of_its_service(cluster, tmp_path):
     one = cluster[0]
     deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": SITE.replace("lb.web.", "lb.app.")}))
