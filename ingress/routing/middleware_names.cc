@@ -16,6 +16,14 @@ std::string_view projectOf(const Served& served) {
   return {};
 }
 
+// A name without a dot means another container on each project's network.
+bool namesOwnContainer(const labels::Middleware& middleware) {
+  return std::ranges::any_of(middleware.steps, [](const labels::Step& each) {
+    return each.kind == labels::Step::Kind::forwardAuth &&
+           each.words[1].find('.') == std::string::npos;
+  });
+}
+
 // The tasks of one service differ during its update, which is no conflict.
 Owners conflictingMiddlewares(const std::vector<const AllServed::value_type*>& definers) {
   std::map<std::string_view, std::vector<std::pair<const labels::Middleware*, const Served*>>> all;
@@ -27,7 +35,9 @@ Owners conflictingMiddlewares(const std::vector<const AllServed::value_type*>& d
   for (const auto& [name, definitions] : all) {
     bool hasOtherSteps = false, hasOtherWorkload = false;
     for (const auto& [middleware, owner] : definitions) {
-      hasOtherSteps |= *middleware != *definitions.front().first;
+      hasOtherSteps |= *middleware != *definitions.front().first ||
+                       (namesOwnContainer(*middleware) &&
+                        projectOf(*owner) != projectOf(*definitions.front().second));
       hasOtherWorkload |= owner->workload != definitions.front().second->workload;
     }
     if (!hasOtherSteps || !hasOtherWorkload) continue;

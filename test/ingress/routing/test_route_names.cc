@@ -257,3 +257,19 @@ Test(route_names, routers_that_both_redirect_to_https_are_no_rivals) {
   const auto plan = balancePlan(all, {{"web", 80}}, {}, [](const std::string&) { return false; });
   cr_expect(plan.conflicts.empty());
 }
+
+Test(route_names, each_project_asks_its_own_server_for_forward_authentication) {
+  ingress::AllServed all;
+  std::map<std::string, catalog::ContainerFacts> facts;
+  for (const std::string name : {"a", "b"}) {
+    addWorkload(all, name, name,
+                {{"traefik.http.routers." + name + ".rule", "Host(`" + name + "`)"},
+                 {"traefik.http.routers." + name + ".middlewares", "sso"},
+                 {"traefik.http.middlewares.sso.forwardauth.address", "http://auth:80/"}});
+    facts[name].labels = {{"com.docker.compose.project", name}};
+    all[name].facts = &facts[name];
+  }
+  ingress::separateRouteNames(all);
+  const auto plan = balancePlan(all, {{"web", 80}}, {}, [](const std::string&) { return false; });
+  cr_expect_eq(std::ranges::count(plan.routes, true, &ingress::Route::isGuard), 2);
+}
