@@ -87,6 +87,7 @@ void addSteps(const std::vector<std::string>& names,
       route.problem = found ? "its middlewares refer to each other in a cycle"
                             : "there is no middleware " + name;
       if (name.ends_with("@file")) route.problem += "; define it with labels";
+      route.hasMistake = name.find('@') == std::string::npos;
       return;
     }
     for (const Step& each : found->steps) {
@@ -275,6 +276,7 @@ void takeService(const Services& services, Route& route) {
   const labels::RoutedService* service = services.find(route.router.service);
   if (!service) {
     route.problem = "there is no service " + route.router.service;
+    route.hasMistake = route.router.service.find('@') == std::string::npos;
     return;
   }
   route.service = *service;
@@ -446,7 +448,10 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
       if (isNew)
         guard->second =
             guardOf(step, middlewares.definer(guard->first), all, ordered, services, members);
-      if (!guard->second.problem.empty()) route.problem = guard->second.problem;
+      if (!guard->second.problem.empty()) {
+        route.problem = guard->second.problem;
+        route.hasMistake = step.words[1].find('.') == std::string::npos;
+      }
       step.words.back() = guard->second.id;
     }
     route.servers = chooseServers(members.of(route.service), route.service.locality);

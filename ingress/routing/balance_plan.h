@@ -73,6 +73,7 @@ struct Route {
   std::string problem;         // why it is not served; then the answer to its requests is 503
   bool hasOtherProxy = false;  // containers or services publish the ports of all its entries
   std::string shadowedBy;      // names the router that gets all its requests, and why
+  bool hasMistake = false;     // it names something that no proxy could find
   bool isOverridden = false;   // the user has given that router its priority
 };
 

@@ -45,6 +45,7 @@ struct RouteStatus {
   const Route* route = nullptr;            // in the plan; null for labels that cannot be read
   std::vector<ServerStatus> servers = {};  // in the order of Route::servers
   bool needsServers = true;                // false if it redirects every request
+  bool hasMistake = false;                 // as in Route, if no other program has one of its ports
 };
 
 const char* stateName(ServerStatus::State state);

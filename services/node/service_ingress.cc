@@ -127,7 +127,7 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
       const ingress::ServerStatus& server = status.servers[i];
       if (server.state == ServerState::starting) return "checking " + subject;
       if (server.state == ServerState::unreachable) return subject + ": " + server.reason;
-      if ((hasOwnLabels || !status.route->shadowedBy.empty()) &&
+      if ((hasOwnLabels || status.hasMistake || !status.route->shadowedBy.empty()) &&
           server.state == ServerState::serving &&
           status.state == ingress::RouteStatus::State::unavailable)
         return subject + ": " + status.reason;
