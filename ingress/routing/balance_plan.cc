@@ -313,8 +313,12 @@ std::vector<const AllServed::value_type*> definingContainers(const AllServed& al
     return each.standing == out ? 2 : each.standing == doubtful ? 1 : 0;
   };
   std::unordered_map<std::string_view, int> bestRank;  // by workload, without exited containers
+  std::unordered_map<std::string_view, int64_t> newestExited;
   for (const auto& [id, served] : all) {
-    if (hasExited(served)) continue;
+    if (hasExited(served)) {
+      newestExited[served.workload] = std::max(newestExited[served.workload], served.created);
+      continue;
+    }
     int& best = bestRank.try_emplace(served.workload, rankOf(served)).first->second;
     best = std::min(best, rankOf(served));
   }
@@ -325,7 +329,8 @@ std::vector<const AllServed::value_type*> definingContainers(const AllServed& al
     const bool isFormer = hasExited(served) || served.standing == doubtful;
     const auto best = isFormer ? bestRank.find(served.workload) : bestRank.end();
     const bool isReplaced = best != bestRank.end() && (hasExited(served) || best->second == 0);
-    if (served.share > 0 && !isReplaced)
+    const bool isOlder = hasExited(served) && served.created < newestExited[served.workload];
+    if (served.share > 0 && !isReplaced && !isOlder)
       ranked.emplace_back(rankOf(served), served.created, ranked.size(), &each);
   }
   std::ranges::sort(ranked);

@@ -273,3 +273,14 @@ Test(route_names, each_project_asks_its_own_server_for_forward_authentication) {
   const auto plan = balancePlan(all, {{"web", 80}}, {}, [](const std::string&) { return false; });
   cr_expect_eq(std::ranges::count(plan.routes, true, &ingress::Route::isGuard), 2);
 }
+
+Test(route_names, of_a_service_that_is_down_the_last_task_defines_the_route) {
+  ingress::AllServed all;
+  for (const std::string name : {"a", "b"}) {
+    addWorkload(all, name, "site", {{"io.drover.lb." + name + ".host", "site.example"}});
+    all[name].state = "exited";
+    all[name].standing = ingress::Served::Standing::out;
+    all[name].created = static_cast<int64_t>(all.size());
+  }
+  cr_expect(separatedRoutes(all) == std::set<std::string>{"b:"});
+}
