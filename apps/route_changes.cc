@@ -81,6 +81,14 @@ class RoutesInContext {
                                ingress::guardsAccess);
   }
 
+  // A router without a rule gets its container's name as its host.
+  bool lacksRule() const {
+    return own.routers.empty() || std::ranges::any_of(own.routers, [](const labels::Router& each) {
+             const std::string host = each.any.empty() ? "" : ingress::exactHost(each.any.front());
+             return !host.empty() && host.find('.') == std::string::npos;
+           });
+  }
+
   bool definesGuard() const {
     return std::ranges::any_of(own.middlewares, [](const labels::Middleware& each) {
       return std::ranges::any_of(each.steps, ingress::guardsAccess);
@@ -116,8 +124,9 @@ std::string whatRouterLoses(const labels::Router& router, const RoutesInContext&
   const labels::Router* successor = after.successorOf(router);
   const std::string warning = firstNew(after.own.warnings, before.own.warnings);
   const std::string lost = "route " + router.name + ": ";
-  if (!successor || (successor->any != router.any && !warning.empty()))
-    return warning.empty() ? warning : lost + warning;
+  if ((!successor || successor->any != router.any) && !warning.empty() && after.lacksRule())
+    return lost + warning;
+  if (!successor) return {};
   if (const std::vector<std::string> why = after.whyNotServed(*successor); !why.empty())
     return lost + why.front();
   // Our own labels cannot be misspelled, and each of their routes has its own middleware.

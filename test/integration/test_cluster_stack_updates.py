@@ -184,6 +184,7 @@ def test_a_traefik_typo_does_not_open_a_site_or_break_another(cluster, tmp_path)
     assert "no container auht is available" in attempt("b", 1, unknown)
     attempt("b", 0, {})
     attempt("a", 0, {})
+    attempt("a", 0, {"traefik.http.routers.a.rule": "Host(`c.example`)", "traefik.http.routers.a.tls.options": "x@file"})
 
 
 def test_stacks_that_use_one_route_name_keep_their_own_requests(cluster, tmp_path):
