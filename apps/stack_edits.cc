@@ -19,11 +19,13 @@ namespace {
 constexpr base::milliseconds tasksLeaveWithin(60'000), tasksPoll(200), taskStartsWithin(1000);
 constexpr int networkRemovalAttempts = 5;
 
-// Only its tasks show which version a service runs while its update is paused, and a stop removes
-// them. Returns the spec with that version, so that a start does not run the one that has failed.
+// Only its tasks show which version a service runs while its update is unfinished, and a stop
+// removes them. Returns the spec with that version, so that a start does not run the one that has
+// failed.
 std::string specAsItRuns(const services::Service& service,
                          const services::ServiceDirectory& directory) {
-  if (!service.status.isPaused()) return service.spec;
+  if (!service.status.isPaused() && service.status.state != services::UpdateStatus::State::updating)
+    return service.spec;
   for (const services::Template& each : service.templates) {
     const auto runsIt = [&each](const auto& task) {
       return task.second.revision == each.revision && isLive(task.second);
@@ -299,6 +301,18 @@ base::Task<> StackEdits::setStopped(std::string name, bool isStopped, bool lifts
           checkRoutes(site_, stacks_, name, services::ServiceSpec(text), stacks_.service(service));
       if (!shared.empty()) throw base::ApiError(409, shared);
     }
+  }
+  // A revision that is stopped on its way must not become the last one that has succeeded.
+  const std::function<bool(Stack&)> abandon = [](Stack& now) {
+    if (now.current().state != Revision::State::converging) return false;
+    now.revisions.back().state = Revision::State::failed;
+    now.revisions.back().error = "the stack was stopped before the deploy had ended";
+    return true;
+  };
+  if (const Stack* stack = stacks_.find(name);
+      stack && isStopped && stack->current().isUnderWay()) {
+    const std::string id = stack->id;
+    co_await stacks_.update(id, abandon);
   }
   for (const auto& each : live.services) {
     const services::Service& service = site_.services.edits.service(each.first);

@@ -100,6 +100,20 @@ def test_the_earlier_version_returns_if_the_engine_cannot_start_the_new_one(clus
     await_page(one, "1")
 
 
+def test_a_stop_ends_a_deploy_that_hangs_as_failed(cluster, tmp_path):
+    one = cluster[0]
+    file = SITE.replace("monitor: 1ms", "monitor: 1ms, order: start-first")
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": file}))
+    never_healthy = "init: true\n    healthcheck: {test: 'false', start_period: 1h}"
+    write(tmp_path, {"compose.yaml": file.replace("init: true", never_healthy)})
+    deploy(one, "site", "--detach", "--on-failure=rollback", cwd=tmp_path, env={"VERSION": "2"})
+    wait_until(lambda: any(each["Status"]["State"] == "starting" for each in tasks(one, "site_web")), 30)
+    plugin.run(one, "stack", "stop", "site")
+    plugin.run(one, "stack", "start", "site")
+    await_page(one, "1")
+    assert "the stack was stopped" in plugin.run(one, "stack", "ls")[0]
+
+
 def test_a_route_to_the_wrong_port_fails_the_deploy(cluster, tmp_path):
     one = cluster[0]
     file = SITE.replace("deploy: {", "deploy: {labels: ['io.drover.update.deadline=${DEADLINE:-10m}'], ")
