@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "apps/model/json_edit.h"
+#include "base/api_error.h"
 #include "base/url.h"
 
 namespace apps {
@@ -70,35 +71,74 @@ base::Task<bool> hasAnyFile(Site site, AnonymousUser user, std::vector<std::stri
   co_return false;
 }
 
+struct AnonymousVolume {
+  std::string name, path;
+  bool hasDatabase = false;
+
+  std::string describe(const std::string& service) const {
+    return "service " + service + (hasDatabase ? ": the database at " : ": the files at ") + path +
+           (hasDatabase ? " is" : " are") + " in the anonymous volume " + name;
+  }
+};
+
+base::Task<std::vector<AnonymousVolume>> anonymousVolumesOf(Site site,
+                                                            const services::Service* service) {
+  const AnonymousUser user = co_await inspectAnonymousUser(site, service);
+  const JsonEdit running(user.inspection);
+  std::vector<AnonymousVolume> volumes;
+  for (const Json& each : base::elements(running["Mounts"])) {
+    AnonymousVolume volume{plainText(at(each, "Name")), plainText(at(each, "Destination"))};
+    if (!isAnonymousName(volume.name)) continue;
+    volume.hasDatabase = co_await hasAnyFile(site, user, databaseMarkersIn(volume.path, running));
+    volumes.push_back(std::move(volume));
+  }
+  co_return volumes;
+}
+
+bool removesTasks(const Change& change) {
+  return change.removesObject() || std::ranges::any_of(change.fields, [](const FieldChange& each) {
+           return each.name == "Replicas" && each.after.value_or("0") == "0";
+         });
+}
+
 }  // namespace
 
 base::Task<> warnOfAnonymousVolumes(Site site, const Stacks& stacks, const StackSpecs& wanted,
                                     Plan& plan) {
   for (const Change& change : plan.changes) {
-    if (change.kind != "service" || !(change.restarts || change.createsObject())) continue;
-    const JsonEdit spec(wanted.services.at(change.name));
-    const std::string subject = "service " + change.name;
-    const AnonymousUser user = co_await inspectAnonymousUser(site, stacks.service(change.name));
-    const std::string& body = user.inspection;
-    const JsonEdit running(body);
-    for (const Json& each : base::elements(running["Mounts"])) {
-      const std::string volume(base::text(each, "Name")), path = plainText(at(each, "Destination"));
-      if (!isAnonymousName(volume) || spec.text().find(volume) != std::string::npos) continue;
-      const bool hasDatabase = co_await hasAnyFile(site, user, databaseMarkersIn(path, running));
-      std::string message = subject + (hasDatabase ? ": the database at " : ": the files at ");
-      message.append(path).append(hasDatabase ? " is" : " are");
-      message.append(" in the anonymous volume ").append(volume);
-      message.append(", which its next task does not get");
-      (hasDatabase ? plan.needsForce : plan.warnings)
-          .push_back(message + (hasDatabase ? anonymousDatabaseRemedy : anonymousVolumeRemedy));
+    const bool isGone = removesTasks(change);
+    if (change.kind != "service" || !(change.restarts || change.createsObject() || isGone))
+      continue;
+    const std::string text =
+        wanted.services.contains(change.name) ? wanted.services.at(change.name) : "";
+    const std::vector<AnonymousVolume> volumes =
+        co_await anonymousVolumesOf(site, stacks.service(change.name));
+    for (const AnonymousVolume& each : volumes) {
+      if (text.find(each.name) != std::string::npos) continue;
+      std::string message = each.describe(change.name);
+      message += isGone ? ", which is deleted with its task" : ", which its next task does not get";
+      message += each.hasDatabase ? anonymousDatabaseRemedy : anonymousVolumeRemedy;
+      (each.hasDatabase ? plan.needsForce : plan.warnings).push_back(std::move(message));
     }
+    const JsonEdit spec(text);
     for (const Json& each : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
-      if (body.empty() && base::text(each, "Type") == "volume" &&
+      if (volumes.empty() && base::text(each, "Type") == "volume" &&
           base::text(each, "Source").empty())
-        plan.warnings.push_back(subject + ": each task gets an empty volume at " +
+        plan.warnings.push_back("service " + change.name + ": each task gets an empty volume at " +
                                 plainText(at(each, "Target")) + anonymousVolumeRemedy);
     }
   }
+}
+
+base::Task<> refuseToStopAnonymousDatabase(Site site, const Stacks& stacks, std::string service) {
+  const std::vector<AnonymousVolume> volumes =
+      co_await anonymousVolumesOf(site, stacks.service(service));
+  const auto found = std::ranges::find(volumes, true, &AnonymousVolume::hasDatabase);
+  if (found != volumes.end())
+    throw base::ApiError(409, found->describe(service) +
+                                  ", which a stop deletes; move it to a named volume, or give it "
+                                  "up with \"docker service scale " +
+                                  service + "=0\"");
 }
 
 }  // namespace apps

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "apps/anonymous_volumes.h"
 #include "apps/checks.h"
 #include "apps/compose_overlap.h"
 #include "apps/model/json_edit.h"
@@ -292,7 +293,10 @@ base::Task<> StackEdits::setStopped(std::string name, bool isStopped, bool lifts
   for (const auto& each : live.services) {
     if (!liftsProtection) guardService(*stacks_.service(each.first), "update");
   }
-  if (!isStopped) {
+  if (isStopped) {
+    for (const auto& each : live.services)
+      co_await refuseToStopAnonymousDatabase(site_, stacks_, each.first);
+  } else {
     StackSpecs started = live;
     for (auto& each : started.services) each.second = startedSpec(each.second);
     refuseBesideCompose(site_.context.nodes, site_.context.index, name, started, live);

@@ -371,6 +371,9 @@ def test_the_plan_names_an_anonymous_volume_that_the_next_task_lacks(cluster, tm
     assert one.docker("run", "--rm", f"--volume={volume}:/data", "busybox", "cat", "/data/table") == "row"
     run_in(one, "loose_db", "echo 17 >/data/PG_VERSION")
     assert "the database at /data is in" in deploy(one, "loose", cwd=tmp_path, env={"VERSION": "3"}, status=1)[1]
+    assert "which a stop deletes" in plugin.error(one, "stack", "stop", "loose")
+    write(tmp_path, {"renamed.yaml": (tmp_path / "compose.yaml").read_text().replace("db:", "postgres:")})
+    assert "is deleted with its task" in deploy(one, "loose", "-f", "renamed.yaml", cwd=tmp_path, status=1)[1]
     deploy(one, "loose", "--force", cwd=tmp_path, env={"VERSION": "3"})
 
 
