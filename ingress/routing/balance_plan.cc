@@ -12,6 +12,7 @@
 #include "ingress/routing/conditions.h"
 #include "ingress/routing/route_rivals.h"
 #include "ingress/routing/route_servers.h"
+#include "ingress/routing/router_order.h"
 
 namespace ingress {
 namespace {
@@ -114,35 +115,6 @@ bool guardsPath(const Router& router, const Definitions<Router>& routers,
   return std::ranges::any_of(route.steps, guardsAccess) &&
          std::ranges::none_of(router.any, [](auto& each) { return pathOf(each).empty(); }) &&
          std::ranges::none_of(routers.all(), isTakenOver);
-}
-
-// Sorts by priority, where a router for a path also has that of the routers for its whole hosts.
-void sortByPriority(std::vector<const Router*>& routers) {
-  std::unordered_map<std::string, int64_t> ofHost;
-  const bool hasPaths =
-      std::ranges::any_of(routers, [](auto* each) { return precedesItsHosts(*each); });
-  for (const Router* router : routers) {
-    if (!hasPaths || !hasDefaultPriority(*router)) continue;
-    for (const labels::Condition& each : router->any) {
-      const std::string host = exactHost(each);
-      if (!host.empty() && pathOf(each).empty())
-        ofHost[host] = std::max(ofHost[host], router->priority);
-    }
-  }
-  std::vector<std::tuple<int64_t, bool, int64_t, std::string_view, const Router*>> ranked;
-  for (const Router* router : routers) {
-    int64_t priority = router->priority;
-    bool isRaised = false;
-    for (const labels::Condition& each : router->any) {
-      const auto host = ofHost.empty() ? ofHost.end() : ofHost.find(exactHost(each));
-      if (host == ofHost.end() || host->second < priority || !precedesItsHosts(*router)) continue;
-      priority = host->second;
-      isRaised = true;
-    }
-    ranked.emplace_back(-priority, !isRaised, -router->priority, router->name, router);
-  }
-  std::ranges::sort(ranked);
-  for (size_t i = 0; i < ranked.size(); i++) routers[i] = std::get<const Router*>(ranked[i]);
 }
 
 // In the order in which they are asked. Those of stopped containers get only what no other wants.

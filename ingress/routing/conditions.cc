@@ -19,17 +19,6 @@ bool isForAllHosts(const Matcher& matcher) {
          matcher.value.find("\\.") == std::string::npos;
 }
 
-// Our labels give a router the length of its longest host and path.
-bool hasPriorityOfOurLabels(const labels::Router& router) {
-  size_t longest = 0;
-  for (const Condition& condition : router.any) {
-    size_t length = 0;
-    for (const Matcher& each : condition) length += each.value.size();
-    longest = std::max(longest, length);
-  }
-  return std::cmp_equal(router.priority, longest);
-}
-
 }  // namespace
 
 std::string_view pathOf(const Condition& condition) {
@@ -56,15 +45,20 @@ bool sharesRequests(const labels::Router& one, const labels::Router& other) {
   return false;
 }
 
+bool hasPriorityOfOurLabels(const labels::Router& router) {
+  size_t longest = 0;
+  for (const Condition& condition : router.any) {
+    size_t length = 0;
+    for (const Matcher& each : condition) length += each.value.size();
+    longest = std::max(longest, length);
+  }
+  return std::cmp_equal(router.priority, longest);
+}
+
 // The variables of nginx-proxy cannot set a priority.
 bool hasDefaultPriority(const labels::Router& router) {
   return hasPriorityOfOurLabels(router) || std::cmp_equal(router.priority, router.rule.size()) ||
          router.rule.starts_with("VIRTUAL_HOST=");
-}
-
-bool precedesItsHosts(const labels::Router& router) {
-  return std::ranges::none_of(router.any, [](const auto& each) { return pathOf(each).empty(); }) &&
-         hasPriorityOfOurLabels(router);
 }
 
 }  // namespace ingress

@@ -18,11 +18,10 @@ bool coversRequests(const labels::Condition& wide, const labels::Condition& narr
 // because many files have one to redirect to HTTPS.
 bool sharesRequests(const labels::Router& one, const labels::Router& other);
 
+// Returns whether the priority is the length of the longest host and path, as with our labels.
+bool hasPriorityOfOurLabels(const labels::Router& router);
+
 // Returns whether the router's priority is the one that its labels get without that option.
 bool hasDefaultPriority(const labels::Router& router);
-
-// Returns whether the router has our labels for paths and no priority. It is then asked before the
-// routers without a priority for its whole hosts, however long their other host names are.
-bool precedesItsHosts(const labels::Router& router);
 
 }  // namespace ingress

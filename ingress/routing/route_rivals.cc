@@ -14,11 +14,12 @@ using labels::Router;
 
 // Among Traefik's rules, one for a whole host is asked before one for a path if it is longer.
 bool outranks(const Router& wide, const Router& narrow) {
-  if (std::tie(wide.priority, narrow.name) <= std::tie(narrow.priority, wide.name)) return false;
+  if (std::tie(wide.priority, narrow.name) <= std::tie(narrow.priority, wide.name) ||
+      hasPriorityOfOurLabels(narrow))
+    return false;
   return std::ranges::any_of(wide.any, [&narrow](const Condition& mine) {
     const auto isCovered = [&mine](const Condition& each) { return coversRequests(mine, each); };
-    return std::ranges::any_of(narrow.any, isCovered) && !exactHost(mine).empty() &&
-           !(pathOf(mine).empty() && precedesItsHosts(narrow));
+    return std::ranges::any_of(narrow.any, isCovered) && !exactHost(mine).empty();
   });
 }
 

@@ -284,3 +284,21 @@ Test(route_names, of_a_service_that_is_down_the_last_task_defines_the_route) {
   }
   cr_expect(separatedRoutes(all) == std::set<std::string>{"b:"});
 }
+
+Test(route_names, the_more_specific_of_our_routes_is_asked_first) {
+  ingress::AllServed all;
+  const std::vector<std::array<std::string, 3>> routes{
+      {"a", "w.example,*.w.example", "/"},
+      {"b", "*.eu.w.example", "/"},
+      {"c", "x.eu.w.example", "/"},
+      {"d", "x.eu.w.example,a.very.long.name.of.another.example", "/api"},
+      {"e", "x.eu.w.example", "/api/2"}};
+  for (const auto& [name, host, path] : routes)
+    addWorkload(
+        all, name, name,
+        {{"io.drover.lb." + name + ".host", host}, {"io.drover.lb." + name + ".path", path}});
+  const auto plan = balancePlan(all, {{"web", 80}}, {}, [](const std::string&) { return false; });
+  std::string order;
+  for (const ingress::Route& each : plan.routes) order += each.router.name;
+  cr_expect_eq(order, "edcba");
+}
