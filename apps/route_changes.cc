@@ -199,6 +199,13 @@ std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackS
         problems.insert("service " + each.first + " would lose " + loss + "; correct the label");
     }
   }
+  const auto isOwn = [&live](const std::string& name) { return live.services.contains(name); };
+  for (const auto& [name, served] : after) {
+    const std::string why = balancer.whyGuardIsAmbiguous(served.routes, isOwn);
+    if (!why.empty() && (!before.contains(name) ||
+                         why != balancer.whyGuardIsAmbiguous(before.at(name).routes, isOwn)))
+      problems.insert(why);
+  }
   for (const std::string& each : droppedDefinitions(before, after, foreign))
     problems.insert(each + " would be removed, and another application uses it; keep it");
   std::vector<std::string> messages;

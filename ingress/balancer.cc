@@ -9,6 +9,7 @@
 #include "base/rfc3339.h"
 #include "ingress/haproxy/route_statistics.h"
 #include "ingress/routing/external_hosts.h"
+#include "ingress/routing/middleware_names.h"
 #include "ingress/routing/route_rivals.h"
 #include "ingress/tls/ocsp.h"
 
@@ -271,6 +272,13 @@ std::string Balancer::rivalOf(const labels::Routes& routes,
                               bool isShared) const {
   if (routes.routers.empty() || !keepsEntries({})) return {};
   return ingress::rivalOf(routes, containers_.known(), entries_, isOwn, isShared);
+}
+
+std::string Balancer::whyGuardIsAmbiguous(
+    const labels::Routes& routes,
+    const std::function<bool(const std::string& workload)>& isOwn) const {
+  if (routes.middlewares.empty() || !keepsEntries({})) return {};
+  return ingress::whyGuardIsAmbiguous(routes, containers_.known(), isOwn);
 }
 
 bool Balancer::isInStack(const std::string& workload, const std::string& stack) const {

@@ -95,6 +95,10 @@ class Balancer {
   std::string rivalOf(const labels::Routes& routes,
                       const std::function<bool(const std::string& workload)>& isOwn,
                       bool isShared = false) const;
+  // See middleware_names.h.
+  std::string whyGuardIsAmbiguous(
+      const labels::Routes& routes,
+      const std::function<bool(const std::string& workload)>& isOwn) const;
   // Returns whether a service with routes is in this stack, whose name may begin that of another.
   bool isInStack(const std::string& workload, const std::string& stack) const;
   const std::vector<Entry>& entries() const { return entries_; }

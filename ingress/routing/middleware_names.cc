@@ -46,6 +46,25 @@ Owners conflictingMiddlewares(const std::vector<const AllServed::value_type*>& d
   return conflicts;
 }
 
+const labels::Middleware* middlewareNamed(const labels::Routes& routes, const std::string& name) {
+  const auto found = std::ranges::find(routes.middlewares, name, &labels::Middleware::name);
+  return found == routes.middlewares.end() ? nullptr : &*found;
+}
+
+const labels::Routes& labeledRoutesOf(const Served& served) {
+  return served.labeled ? *served.labeled : served.routes;
+}
+
+bool usesMiddleware(const Served& served, const std::string& name) {
+  const labels::Routes& routes = labeledRoutesOf(served);
+  return std::ranges::any_of(
+             routes.routers,
+             [&](auto& each) { return std::ranges::count(each.middlewares, name) > 0; }) ||
+         std::ranges::any_of(routes.middlewares, [&](auto& each) {
+           return std::ranges::count(each.chained, name) > 0;
+         });
+}
+
 const Served* ownerFor(const Served& user, const std::vector<const Served*>& owners) {
   auto found = std::ranges::find(owners, user.workload, &Served::workload);
   if (const std::string_view project = projectOf(user); found == owners.end() && !project.empty())
@@ -77,7 +96,13 @@ void separateMiddlewares(AllServed& all,
     for (labels::Router& each : served.routes.routers) resolve(each.middlewares);
     for (labels::Middleware& each : served.routes.middlewares) resolve(each.chained);
   }
-  for (const auto& [name, owners] : conflicts) {
+  for (const auto& conflict : conflicts) {
+    const std::string& name = conflict.first;
+    const std::vector<const Served*>& owners = conflict.second;
+    const bool isGuard = std::ranges::any_of(owners, [&name](const Served* each) {
+      const labels::Middleware* own = middlewareNamed(each->routes, name);
+      return own && std::ranges::any_of(own->steps, guardsAccess);
+    });
     for (const auto* definer : definers) {
       if (std::ranges::count(owners, &definer->second) == 0) continue;
       Served& served = all.at(definer->first);
@@ -87,9 +112,40 @@ void separateMiddlewares(AllServed& all,
       if (found == own.end()) continue;
       labels::Middleware plain = *found;
       found->name += "@" + served.workload;
+      if (isGuard)
+        plain = {
+            name,
+            {{labels::Step::Kind::refuse,
+              {"several applications define middleware " + name + " differently; rename one"}}}};
       if (usedByOthers.contains(name)) own.push_back(std::move(plain));
     }
   }
+}
+
+std::string whyGuardIsAmbiguous(const labels::Routes& routes, const AllServed& all,
+                                const std::function<bool(const std::string& workload)>& isOwn) {
+  if (routes.middlewares.empty()) return {};
+  const std::vector<const AllServed::value_type*> definers = definingContainers(all);
+  for (const labels::Middleware& own : routes.middlewares) {
+    std::vector<const Served*> owners;
+    bool differs = false;
+    for (const auto* each : definers) {
+      const labels::Middleware* other = middlewareNamed(labeledRoutesOf(each->second), own.name);
+      if (!other || isOwn(each->second.workload)) continue;
+      owners.push_back(&each->second);
+      differs |= (*other != own || namesOwnContainer(own)) &&
+                 (std::ranges::any_of(own.steps, guardsAccess) ||
+                  std::ranges::any_of(other->steps, guardsAccess));
+    }
+    for (const auto* each : definers) {
+      const Served& user = each->second;
+      if (differs && !isOwn(user.workload) && usesMiddleware(user, own.name) &&
+          !ownerFor(user, owners))
+        return user.workload + " uses middleware " + own.name + " of " + owners.front()->workload +
+               ", and would respond with 503 beside a second definition; rename this one";
+    }
+  }
+  return {};
 }
 
 }  // namespace ingress

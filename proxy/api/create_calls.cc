@@ -40,9 +40,6 @@ base::Task<> CreateCalls::create(Exchange& exchange, RouteMatch match) {
 // only draw warnings.
 void CreateCalls::checkRoutes(orchestrator::CreateOrder& order) const {
   const labels::Policy& policy = order.asked.policy;
-  const std::string rival =
-      parts_.balancer.rivalOf(order.asked.routes, [](const auto&) { return false; });
-  if (rival.empty()) return;
   const auto isOfOwnProject = [&](const std::string& workload) {
     const catalog::ContainerIndex::Entry* other = parts_.index.find(workload).entry;
     const std::string* project =
@@ -52,6 +49,11 @@ void CreateCalls::checkRoutes(orchestrator::CreateOrder& order) const {
     return project || isBackendOf(order.asked.routes, other->first, parts_.balancer);
   };
   const ingress::Balancer& balancer = parts_.balancer;
+  if (std::string why = balancer.whyGuardIsAmbiguous(order.asked.routes, isOfOwnProject);
+      !why.empty())
+    order.asked.warnings.push_back(std::move(why));
+  const std::string rival = balancer.rivalOf(order.asked.routes, [](const auto&) { return false; });
+  if (rival.empty()) return;
   const std::string foreign = balancer.rivalOf(order.asked.routes, isOfOwnProject);
   if (foreign.empty() && !policy.replaces.empty()) return;
   // A conflict that exists already does not block an update.

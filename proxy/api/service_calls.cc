@@ -85,8 +85,8 @@ base::Task<std::vector<std::string>> ServiceCalls::warningsFor(const services::S
     warnings.push_back(std::move(each));
   for (std::string& each : services::ingressWarnings(spec, parts_.balancer))
     warnings.push_back(std::move(each));
-  if (std::string rival = services::rivalInOwnStack(spec, parts_.balancer); !rival.empty())
-    warnings.push_back(std::move(rival));
+  for (std::string& each : services::routeConflictWarnings(spec, parts_.balancer))
+    warnings.push_back(std::move(each));
   co_return warnings;
 }
 

@@ -60,13 +60,19 @@ labels::Routes servedRoutesOf(const ServiceSpec& spec) {
   return routes.routers.empty() || hasTasks(spec) ? routes : labels::Routes();
 }
 
-std::string rivalInOwnStack(const ServiceSpec& spec, const ingress::Balancer& balancer) {
+std::vector<std::string> routeConflictWarnings(const ServiceSpec& spec,
+                                               const ingress::Balancer& balancer) {
   const std::string_view name = base::text(spec.json, "Name");
   const std::string stack(base::text(part(spec.json, "Labels"), "com.docker.stack.namespace"));
-  if (stack.empty()) return {};
-  return balancer.rivalOf(servedRoutesOf(spec), [&](const std::string& workload) {
+  const labels::Routes routes = servedRoutesOf(spec);
+  const auto isNoSibling = [&](const std::string& workload) {
     return workload == name || !balancer.isInStack(workload, stack);
-  });
+  };
+  std::vector<std::string> warnings{
+      balancer.rivalOf(routes, isNoSibling),
+      balancer.whyGuardIsAmbiguous(routes, [&](auto& workload) { return workload == name; })};
+  std::erase(warnings, std::string());
+  return warnings;
 }
 
 std::string newlySharedRoute(const ServiceSpec& spec, const Service* stored,

@@ -23,8 +23,9 @@ std::string newlySharedRoute(const ServiceSpec& spec, const Service* stored,
 // Returns the routes that the service's tasks ask for, which are none if it has no tasks.
 labels::Routes servedRoutesOf(const ServiceSpec& spec);
 
-// Names a route of the spec that competes with one of another service of its stack, or returns an
-// empty string. This is no reason to refuse, because the other service may be the next to change.
-std::string rivalInOwnStack(const ServiceSpec& spec, const ingress::Balancer& balancer);
+// Warns of a route that competes with one of another service of the spec's stack, which may be the
+// next to change, and of a middleware that would break the route of another application.
+std::vector<std::string> routeConflictWarnings(const ServiceSpec& spec,
+                                               const ingress::Balancer& balancer);
 
 }  // namespace services

@@ -193,6 +193,7 @@ def test_a_traefik_typo_does_not_open_a_site_or_break_another(cluster, tmp_path)
         assert "would lose the access control of route a" in attempt("a", 1, typo)
     attempt("b", 0, {"traefik.http.routers.b.middlewares": "inside"})
     assert "middleware inside would be removed" in attempt("a", 1, {})
+    assert "b_web uses middleware inside of a_web" in attempt("demo", 1, {guard: "0.0.0.0/0"})
     unknown = {"traefik.http.routers.b.middlewares": "sso", "io.drover.update.deadline": "10s",
                "traefik.http.middlewares.sso.forwardauth.address": "http://auht:80/"}
     assert "no container auht is available" in attempt("b", 1, unknown)

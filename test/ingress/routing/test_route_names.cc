@@ -181,9 +181,9 @@ Test(route_names, a_router_uses_the_middleware_of_its_own_application) {
     const ingress::BalancePlan plan =
         balancePlan(all, {{"web", 80}}, {}, [](const std::string&) { return false; });
     std::string networks;
-    for (const ingress::Route& each : plan.routes) networks += each.steps.at(0).words.at(0)[3];
-    cr_expect_eq(networks, hasStranger ? "1221" : "122");
-    cr_expect_eq(plan.conflicts.size(), hasStranger ? 1 : 0);
+    for (const ingress::Route& each : plan.routes)
+      networks += each.problem.empty() ? each.steps.at(0).words.at(0)[3] : '-';
+    cr_expect_eq(networks, hasStranger ? "122-" : "122");
   }
 }
 
