@@ -177,6 +177,25 @@ std::set<std::string> droppedDefinitions(const ingress::AllServed& before,
   return earlier.defined;
 }
 
+// Traefik joins the containers of all services of one name, whichever routers lead to them.
+std::set<std::string> servicesSharedWith(const ingress::AllServed& stack,
+                                         const labels::Routes& foreign) {
+  std::set<std::string> names;
+  for (const auto& each : stack) {
+    const labels::Routes& own = each.second.routes;
+    for (const labels::Router& router : own.routers) {
+      const auto isDefinedIn = [&router](const labels::Routes& routes) {
+        return std::ranges::count(routes.services, router.service, &labels::RoutedService::name) >
+               0;
+      };
+      if (isDefinedIn(own) && isDefinedIn(foreign) &&
+          std::ranges::count(foreign.routers, router.name, &labels::Router::name) == 0)
+        names.insert(router.service);
+    }
+  }
+  return names;
+}
+
 }  // namespace
 
 std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackSpecs& wanted,
@@ -186,7 +205,7 @@ std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackS
   std::set<std::string> problems = rivalsWithin(after, balancer.entries());
   for (const std::string& each : rivalsWithin(before, balancer.entries())) problems.erase(each);
   labels::Routes foreign;
-  if (!before.empty())
+  if (!before.empty() || !after.empty())
     foreign = balancer.runningRoutesOf([&](auto& name) { return !live.services.contains(name); });
   // Traefik's labels only draw warnings, unless this load balancer serves their route right now.
   for (const auto& each : before) {
@@ -205,6 +224,12 @@ std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackS
     if (!why.empty() && (!before.contains(name) ||
                          why != balancer.whyGuardIsAmbiguous(before.at(name).routes, isOwn)))
       problems.insert(why);
+  }
+  const std::set<std::string> wereShared = servicesSharedWith(before, foreign);
+  for (const std::string& each : servicesSharedWith(after, foreign)) {
+    if (!wereShared.contains(each))
+      problems.insert("another application has a Traefik service " + each +
+                      " too, and both would share their requests; rename it");
   }
   for (const std::string& each : droppedDefinitions(before, after, foreign))
     problems.insert(each + " would be removed, and another application uses it; keep it");

@@ -194,6 +194,8 @@ def test_a_traefik_typo_does_not_open_a_site_or_break_another(cluster, tmp_path)
     attempt("b", 0, {"traefik.http.routers.b.middlewares": "inside"})
     assert "middleware inside would be removed" in attempt("a", 1, {})
     assert "b_web uses middleware inside of a_web" in attempt("demo", 1, {guard: "0.0.0.0/0"})
+    shared = {"traefik.http.routers.demo.service": "b", "traefik.http.services.b.loadbalancer.server.port": "80"}
+    assert "has a Traefik service b too" in attempt("demo", 1, shared)
     unknown = {"traefik.http.routers.b.middlewares": "sso", "io.drover.update.deadline": "10s",
                "traefik.http.middlewares.sso.forwardauth.address": "http://auht:80/"}
     assert "no container auht is available" in attempt("b", 1, unknown)
