@@ -138,7 +138,7 @@ struct Step {
     maxBody,    // bytes
     compress,
     retry,   // attempts
-    refuse,  // why nothing is served: what guards access cannot be had
+    refuse,  // why nothing is served, and "mistake" if no other proxy could serve it either
   };
   Kind kind = Kind::refuse;
   std::vector<std::string> words = {};

@@ -92,7 +92,10 @@ void addSteps(const std::vector<std::string>& names,
       return;
     }
     for (const Step& each : found->steps) {
-      if (each.kind == Step::Kind::refuse) route.problem = each.words.front();
+      if (each.kind == Step::Kind::refuse) {
+        route.problem = each.words.front();
+        route.hasMistake = each.words.size() > 1;
+      }
       route.steps.push_back(each);
       if (each.kind == Step::Kind::forwardAuth) route.steps.back().words.push_back(name);
     }

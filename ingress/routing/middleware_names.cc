@@ -65,6 +65,23 @@ bool usesMiddleware(const Served& served, const std::string& name) {
          });
 }
 
+bool areDifferentGuards(const labels::Middleware& one, const labels::Middleware& other) {
+  return one != other && (std::ranges::any_of(one.steps, guardsAccess) ||
+                          std::ranges::any_of(other.steps, guardsAccess));
+}
+
+// Containers that have exited do not count.
+bool hasDifferentGuards(const std::vector<const Served*>& owners, const std::string& name) {
+  const labels::Middleware* first = nullptr;
+  for (const Served* each : owners) {
+    const labels::Middleware* own = middlewareNamed(labeledRoutesOf(*each), name);
+    if (!own || each->state == "exited") continue;
+    if (first && areDifferentGuards(*first, *own)) return true;
+    if (!first) first = own;
+  }
+  return false;
+}
+
 const Served* ownerFor(const Served& user, const std::vector<const Served*>& owners) {
   auto found = std::ranges::find(owners, user.workload, &Served::workload);
   if (const std::string_view project = projectOf(user); found == owners.end() && !project.empty())
@@ -99,10 +116,7 @@ void separateMiddlewares(AllServed& all,
   for (const auto& conflict : conflicts) {
     const std::string& name = conflict.first;
     const std::vector<const Served*>& owners = conflict.second;
-    const bool isGuard = std::ranges::any_of(owners, [&name](const Served* each) {
-      const labels::Middleware* own = middlewareNamed(each->routes, name);
-      return own && std::ranges::any_of(own->steps, guardsAccess);
-    });
+    const bool isAmbiguous = hasDifferentGuards(owners, name);
     for (const auto* definer : definers) {
       if (std::ranges::count(owners, &definer->second) == 0) continue;
       Served& served = all.at(definer->first);
@@ -112,11 +126,11 @@ void separateMiddlewares(AllServed& all,
       if (found == own.end()) continue;
       labels::Middleware plain = *found;
       found->name += "@" + served.workload;
-      if (isGuard)
-        plain = {
-            name,
-            {{labels::Step::Kind::refuse,
-              {"several applications define middleware " + name + " differently; rename one"}}}};
+      if (isAmbiguous)
+        plain = {name,
+                 {{labels::Step::Kind::refuse,
+                   {"several applications define middleware " + name + " differently; rename one",
+                    "mistake"}}}};
       if (usedByOthers.contains(name)) own.push_back(std::move(plain));
     }
   }
@@ -133,9 +147,7 @@ std::string whyGuardIsAmbiguous(const labels::Routes& routes, const AllServed& a
       const labels::Middleware* other = middlewareNamed(labeledRoutesOf(each->second), own.name);
       if (!other || isOwn(each->second.workload)) continue;
       owners.push_back(&each->second);
-      differs |= (*other != own || namesOwnContainer(own)) &&
-                 (std::ranges::any_of(own.steps, guardsAccess) ||
-                  std::ranges::any_of(other->steps, guardsAccess));
+      differs |= each->second.state != "exited" && areDifferentGuards(own, *other);
     }
     for (const auto* each : definers) {
       const Served& user = each->second;

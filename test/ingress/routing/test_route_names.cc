@@ -272,6 +272,12 @@ Test(route_names, each_project_asks_its_own_server_for_forward_authentication) {
   ingress::separateRouteNames(all);
   const auto plan = balancePlan(all, {{"web", 80}}, {}, [](const std::string&) { return false; });
   cr_expect_eq(std::ranges::count(plan.routes, true, &ingress::Route::isGuard), 2);
+  addWorkload(all, "c", "c",
+              {{"traefik.http.routers.c.rule", "Host(`c`)"},
+               {"traefik.http.routers.c.middlewares", "sso"}});
+  ingress::separateRouteNames(all);
+  for (const ingress::Route& each : balancePlan(all, {{"web", 80}}, {}, {}).routes)
+    cr_expect(!each.problem.starts_with("several"), "equal definitions are not ambiguous");
 }
 
 Test(route_names, of_a_service_that_is_down_the_last_task_defines_the_route) {
