@@ -188,8 +188,12 @@ std::set<std::string> servicesSharedWith(const ingress::AllServed& stack,
         return std::ranges::count(routes.services, router.service, &labels::RoutedService::name) >
                0;
       };
-      if (isDefinedIn(own) && isDefinedIn(foreign) &&
-          std::ranges::count(foreign.routers, router.name, &labels::Router::name) == 0)
+      // The service of a router whose name is taken gets a name of its own.
+      const auto isRenamed = [&](const labels::Router& other) {
+        return other.service == router.service &&
+               std::ranges::count(foreign.routers, other.name, &labels::Router::name) > 0;
+      };
+      if (isDefinedIn(own) && isDefinedIn(foreign) && std::ranges::none_of(own.routers, isRenamed))
         names.insert(router.service);
     }
   }

@@ -211,6 +211,8 @@ def test_stacks_that_use_one_route_name_keep_their_own_requests(cluster, tmp_pat
         deploy(one, name, cwd=tmp_path, env={"VERSION": name, "HOST": f"{name}.example"})
     for name in ("a", "b"):
         wait_until(lambda: ask(one.host, f"-H Host:{name}.example http://127.0.0.1/") == [name], 30)
+    write(tmp_path, {"tls.yaml": ROUTED_BY_SERVICE.replace('$HOST"', '$HOST", io.drover.lb.web.tls=redirect')})
+    deploy(one, "tls", "-f", "tls.yaml", cwd=tmp_path, env={"VERSION": "t", "HOST": "t.example"})
     twin = {"VERSION": "c", "HOST": "a.example"}
     assert "both would share its requests" in deploy(one, "c", cwd=tmp_path, env=twin, status=1)[1]
     assert b"already gets" in one.cli("create", "--label=io.drover.lb.copy.host=a.example", "busybox").stderr
