@@ -59,6 +59,12 @@ void addDefinitions(const labels::Routes& from, labels::Routes& to) {
   std::ranges::copy(from.middlewares, std::back_inserter(to.middlewares));
 }
 
+// Such a router gets its container's name as its host.
+bool hasNoRule(const labels::Router& router) {
+  const std::string host = router.any.empty() ? "" : ingress::exactHost(router.any.front());
+  return !host.empty() && host.find('.') == std::string::npos;
+}
+
 // One version of a service's routes, among those of its stack and of the other applications.
 class RoutesInContext {
  public:
@@ -76,23 +82,28 @@ class RoutesInContext {
     return ingress::whyNotServed(routes, {}, entries_, {});
   }
 
-  bool isGuarded(const labels::Router& router) const {
-    return std::ranges::any_of(resolveRouter(router, definitions_, {}, entries_).steps,
-                               ingress::guardsAccess);
+  std::set<labels::Step::Kind> guardsOf(const labels::Router& router) const {
+    std::set<labels::Step::Kind> kinds;
+    for (const labels::Step& each : resolveRouter(router, definitions_, {}, entries_).steps) {
+      if (ingress::guardsAccess(each)) kinds.insert(each.kind);
+    }
+    return kinds;
   }
 
-  // A router without a rule gets its container's name as its host.
   bool lacksRule() const {
-    return own.routers.empty() || std::ranges::any_of(own.routers, [](const labels::Router& each) {
-             const std::string host = each.any.empty() ? "" : ingress::exactHost(each.any.front());
-             return !host.empty() && host.find('.') == std::string::npos;
-           });
+    return own.routers.empty() || std::ranges::any_of(own.routers, hasNoRule);
   }
 
-  bool definesGuard() const {
-    return std::ranges::any_of(own.middlewares, [](const labels::Middleware& each) {
-      return std::ranges::any_of(each.steps, ingress::guardsAccess);
-    });
+  // Returns whether the labels still define such a guard, or name it for a router without a rule.
+  bool mentionsGuard(labels::Step::Kind kind) const {
+    return std::ranges::any_of(own.middlewares,
+                               [kind](const labels::Middleware& each) {
+                                 return std::ranges::count(each.steps, kind, &labels::Step::kind) >
+                                        0;
+                               }) ||
+           std::ranges::any_of(own.routers, [&](const labels::Router& each) {
+             return hasNoRule(each) && guardsOf(each).contains(kind);
+           });
   }
 
   // Returns the router with these requests, or else with this name, or nullptr.
@@ -131,9 +142,12 @@ std::string whatRouterLoses(const labels::Router& router, const RoutesInContext&
     return lost + why.front();
   // Our own labels cannot be misspelled, and each of their routes has its own middleware.
   const bool hasOurGuard = std::ranges::count(router.middlewares, router.name) > 0;
-  if (!before.isGuarded(router) || after.isGuarded(*successor) ||
-      (warning.empty() && (hasOurGuard || !after.definesGuard())))
-    return {};
+  const std::set<labels::Step::Kind> kept = after.guardsOf(*successor);
+  const auto isLostByMistake = [&](labels::Step::Kind each) {
+    return !kept.contains(each) &&
+           (!warning.empty() || (!hasOurGuard && after.mentionsGuard(each)));
+  };
+  if (std::ranges::none_of(before.guardsOf(router), isLostByMistake)) return {};
   return "the access control of " + lost +
          (warning.empty() ? "the router no longer names its middleware" : warning);
 }

@@ -192,6 +192,7 @@ def test_a_traefik_typo_does_not_open_a_site_or_break_another(cluster, tmp_path)
                  {"traefik.http.routers.a.middlewares": "inside", guard.replace("ipallow", "ip-allow"): "10.0.0.0/8"}):
         assert "would lose the access control of route a" in attempt("a", 1, typo)
     attempt("b", 0, {"traefik.http.routers.b.middlewares": "inside"})
+    assert "the access control of route b" in attempt("b", 1, {"traefik.http.routers.bb.middlewares": "inside"})
     assert "middleware inside would be removed" in attempt("a", 1, {})
     assert "b_web uses middleware inside of a_web" in attempt("demo", 1, {guard: "0.0.0.0/0"})
     shared = {"traefik.http.routers.demo.service": "b", "traefik.http.services.b.loadbalancer.server.port": "80"}
