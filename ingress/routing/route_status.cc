@@ -244,14 +244,19 @@ std::set<ProbeTarget> probeTargets(const BalancePlan& plan) {
 std::vector<RouteStatus> routeStatuses(const BalancePlan& plan, const AllServed& all,
                                        const RouteObservations& seen) {
   std::map<std::string_view, Definers> definers;
+  std::map<std::string_view, std::vector<std::string_view>> ids;
   for (const auto& [id, container] : all) {
-    for (const labels::Router& each : container.routes.routers)
+    for (const labels::Router& each : container.routes.routers) {
       definers[each.name].push_back(&container);
+      if (container.share > 0) ids[each.name].push_back(id);
+    }
   }
   std::vector<RouteStatus> statuses;
   for (const std::vector<Route>* routes : {&plan.routes, &plan.udpRoutes}) {
-    for (const Route& each : *routes)
+    for (const Route& each : *routes) {
       statuses.push_back(routeStatus(each, definers[each.router.name], all, seen));
+      statuses.back().definers = std::move(ids[each.router.name]);
+    }
   }
   applyGuards(statuses);
   addInvalid(all, statuses);

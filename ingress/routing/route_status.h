@@ -42,10 +42,11 @@ struct RouteStatus {
   // False if the user has stopped the route's containers, runs another proxy on its port, or has
   // given another route the priority.
   bool isWanted = true;
-  const Route* route = nullptr;            // in the plan; null for labels that cannot be read
-  std::vector<ServerStatus> servers = {};  // in the order of Route::servers
-  bool needsServers = true;                // false if it redirects every request
-  bool hasMistake = false;                 // as in Route, if no other program has one of its ports
+  const Route* route = nullptr;                 // in the plan; null for labels that cannot be read
+  std::vector<ServerStatus> servers = {};       // in the order of Route::servers
+  bool needsServers = true;                     // false if it redirects every request
+  std::vector<std::string_view> definers = {};  // the IDs of the containers with its labels
+  bool hasMistake = false;  // as in Route, if no other program has one of its ports
 };
 
 const char* stateName(ServerStatus::State state);

@@ -1,5 +1,6 @@
 #include "services/node/service_ingress.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -127,11 +128,19 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
       const ingress::ServerStatus& server = status.servers[i];
       if (server.state == ServerState::starting) return "checking " + subject;
       if (server.state == ServerState::unreachable) return subject + ": " + server.reason;
-      if ((hasOwnLabels || status.hasMistake || !status.route->shadowedBy.empty()) &&
+      if ((hasOwnLabels || !status.route->shadowedBy.empty()) &&
           server.state == ServerState::serving &&
           status.state == ingress::RouteStatus::State::unavailable)
         return subject + ": " + status.reason;
     }
+    // The service's labels may also send requests to other containers, or to none by mistake.
+    const bool isItsRoute = std::ranges::any_of(
+        status.definers, [&containers](std::string_view id) { return containers.contains(id); });
+    const bool hasStandby =
+        std::ranges::count(status.servers, ServerState::standby, &ingress::ServerStatus::state) > 0;
+    if (isItsRoute && !hasStandby && status.state == ingress::RouteStatus::State::unavailable &&
+        (status.hasMistake || (hasOwnLabels && !status.route->service.isOwn())))
+      return subject + ": " + status.reason;
   }
   return unrouted.empty() ? "" : "checking its routes";
 }

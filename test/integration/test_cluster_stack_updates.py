@@ -133,6 +133,8 @@ def test_a_wrong_port_fails_a_deploy_that_replaces_no_task(cluster, tmp_path):
     _, error = deploy(one, "site", "--on-failure=rollback", cwd=tmp_path, env=env, status=1)
     assert "nothing accepts connections on port 81" in error
     wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["1"], 30)
+    write(tmp_path, {"compose.yaml": file.replace("web.port=$PORT", "web.service=site_apii")})
+    assert "no container of its target" in deploy(one, "site", cwd=tmp_path, env=env, status=1)[1]
 
 
 def test_a_renamed_route_is_not_shadowed_by_the_history_of_its_service(cluster, tmp_path):
@@ -200,6 +202,8 @@ def test_a_traefik_typo_does_not_open_a_site_or_break_another(cluster, tmp_path)
     unknown = {"traefik.http.routers.b.middlewares": "sso", "io.drover.update.deadline": "10s",
                "traefik.http.middlewares.sso.forwardauth.address": "http://auht:80/"}
     assert "no container auht is available" in attempt("b", 1, unknown)
+    unknown = {"traefik.http.routers.b.service": "bb", "io.drover.update.deadline": "10s"}
+    assert "there is no service bb" in attempt("b", 1, unknown)
     attempt("b", 0, {})
     attempt("a", 0, {})
     attempt("a", 0, {"traefik.http.routers.a.rule": "Host(`c.example`)", "traefik.http.routers.a.tls.options": "x@file"})
