@@ -190,6 +190,11 @@ ServiceProgress Stacks::progressOf(const services::Service& service,
 std::vector<ServiceProgress> Stacks::progress(
     const std::string& name, const std::vector<const services::Service*>& all) const {
   const Revision* revision = find(name) ? &find(name)->current() : nullptr;
+  const bool hasChangedMiddlewares =
+      revision && std::ranges::any_of(all, [revision](const services::Service* each) {
+        return std::ranges::count(revision->changed, each->asked.name) > 0 &&
+               each->spec.find("traefik.http.middlewares.") != std::string::npos;
+      });
   std::vector<ServiceProgress> progress;
   for (const services::Service* service : all) {
     Observation seen{services::Instant(revision ? revision->appliedAt : 0), base::wallTime()};
@@ -198,6 +203,7 @@ std::vector<ServiceProgress> Stacks::progress(
                      std::ranges::count(revision->changed, service->asked.name) > 0;
     const Revision* before = revision ? find(name)->find(revision->number - 1) : nullptr;
     seen.followsFailure = before && before->state != Revision::State::deployed;
+    seen.hasChangedMiddlewares = hasChangedMiddlewares;
     progress.push_back(progressOf(*service, seen));
     // Until it is applied, the tasks are those of the earlier revision. A job may be running
     // already.

@@ -189,6 +189,7 @@ base::Task<> Balancer::reconcile() {
       staple_.wake();
     }
   }
+  containers_.markApplied();
   tell();
   reconciled_();
 }

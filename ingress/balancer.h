@@ -58,8 +58,11 @@ class Balancer {
   base::Task<> leavePorts(std::string container, std::vector<catalog::HostPort> ports);
 
   // See ServedContainers.
-  bool awaitsLabels(const std::string& service, const std::string& container) const {
-    return keepsEntries({}) && containers_.awaitsLabels(service, container);
+  bool isApplyingLabels(const std::string& service) const {
+    return containers_.isApplyingLabels(service) && keepsEntries({});
+  }
+  bool awaitsPort(const std::string& container) const {
+    return containers_.awaitsPort(container) && keepsEntries({});
   }
   void setServices(ServiceLabels services, Answerers shares) {
     if (!entries_.empty()) containers_.setServices(std::move(services), std::move(shares));

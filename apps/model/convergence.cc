@@ -104,9 +104,10 @@ ServiceProgress progressOf(const services::Service& service,
     return as(ProgressState::failed, "it has rolled back: " + status.message);
   const bool hasTasks = hasConverged(service, tally, progress.desired, seen);
   // A route of a service that the revision does not change does not hold it up, unless a failed
-  // revision may have broken it.
-  const bool awaitsRoute = hasTasks && !seen.routeProblem.empty() &&
-                           (seen.isChanged || seen.followsFailure || !seen.hasDeadline);
+  // revision or another service's middleware may have broken it.
+  const bool awaitsRoute =
+      hasTasks && !seen.routeProblem.empty() &&
+      (seen.isChanged || seen.followsFailure || seen.hasChangedMiddlewares || !seen.hasDeadline);
   if (hasTasks && !awaitsRoute) return as(ProgressState::ready, tally.warning);
   const bool isOutOfAttempts =
       tally.failed > 0 && tally.starting + tally.pending == 0 &&

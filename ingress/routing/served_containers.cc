@@ -174,22 +174,20 @@ const AllServed& ServedContainers::all(
     served.weight = weightOf(served, weights);
   }
   separateRouteNames(all_);
-  relabeled_.clear();
+  applying_.merge(std::exchange(relabeled_, {}));
   return all_;
 }
 
-bool ServedContainers::awaitsLabels(const std::string& service,
-                                    const std::string& container) const {
+bool ServedContainers::awaitsPort(const std::string& container) const {
   const auto known = all_.find(container);
   if (known == all_.end()) return false;
   const Served& served = known->second;
-  return relabeled_.contains(service) ||
-         std::ranges::any_of(served.routes.routers, [&served](const labels::Router& router) {
-           const auto target = std::ranges::find(served.routes.services, router.service,
-                                                 &labels::RoutedService::name);
-           return target != served.routes.services.end() && target->isOwn() && !router.isUdp &&
-                  served.external.empty() && !served.reach.contains(target->port);
-         });
+  return std::ranges::any_of(served.routes.routers, [&served](const labels::Router& router) {
+    const auto target =
+        std::ranges::find(served.routes.services, router.service, &labels::RoutedService::name);
+    return target != served.routes.services.end() && target->isOwn() && !router.isUdp &&
+           served.external.empty() && !served.reach.contains(target->port);
+  });
 }
 
 bool ServedContainers::serves(const std::string& container) const {

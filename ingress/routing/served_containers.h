@@ -45,9 +45,14 @@ class ServedContainers {
                        const std::function<std::string(const cluster::NodeId&)>& addressOf);
   // The same with only the members that labels determine.
   const AllServed& known() const { return all_; }
-  // Returns whether all() has yet to see the service's labels, or the container's node has yet to
-  // open a port that they name.
-  bool awaitsLabels(const std::string& service, const std::string& container) const;
+  // Returns whether the service's labels have changed since the all() before the last
+  // markApplied().
+  bool isApplyingLabels(const std::string& service) const {
+    return relabeled_.contains(service) || applying_.contains(service);
+  }
+  void markApplied() { applying_.clear(); }
+  // Returns whether the container's node has yet to open a port that its routes name.
+  bool awaitsPort(const std::string& container) const;
   // Whether requests may be sent to this one.
   bool serves(const std::string& container) const;
   // TCP ports of hosts that services or containers publish, or will again when they are started.
@@ -67,6 +72,7 @@ class ServedContainers {
   std::set<uint16_t> servicePorts_;
   ServiceLabels services_;
   std::set<std::string> relabeled_;  // the services whose labels have changed since all()
+  std::set<std::string> applying_;   // and those before it
   Answerers shares_;
 };
 

@@ -101,21 +101,22 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
   const bool hasOwnLabels = service.spec.find("\"io.drover.lb.") != std::string::npos;
   // A service that only defines a middleware has a port because Traefik asks for one, and no rule.
   const bool hasTraefikRule = service.spec.find(".rule\":") != std::string::npos;
-  if (!labels::mayAskForRoutes(service.spec) ||
-      (!hasOwnLabels && !hasTraefikRule && service.spec.find("\"traefik.") != std::string::npos))
+  if (!labels::mayAskForRoutes(service.spec)) return {};
+  if (balancer.isApplyingLabels(service.id)) return "checking its routes";
+  if (!hasOwnLabels && !hasTraefikRule && service.spec.find("\"traefik.") != std::string::npos)
     return {};
   const std::set<std::string> lost = directory.lostNodes();
   // A new task reaches the load balancer a moment after it runs. Some, such as clones, never do.
   constexpr std::chrono::seconds routedWithin(2);
-  // Changed labels reach it a moment after the update. The port of a task on the host's network
-  // never does.
+  // A task's node opens a changed port a moment after the update, but never for a task on the
+  // host's network.
   constexpr std::chrono::seconds relabeledWithin(30);
   const std::chrono::seconds updated(labels::parseTime(service.updated, 0).value_or(0));
   const bool isRecent = base::wallTime() < updated + relabeledWithin;
   std::set<std::string_view> containers, unrouted;
   for (const auto& [id, task] : directory.tasksOf(service.id)) {
     if (task.state != State::running || !isWanted(task) || lost.contains(task.node)) continue;
-    if (isRecent && balancer.awaitsLabels(service.id, task.container)) return "checking its routes";
+    if (isRecent && balancer.awaitsPort(task.container)) return "checking its routes";
     containers.insert(task.container);
     if (base::wallTime() < task.ran + routedWithin) unrouted.insert(task.container);
   }

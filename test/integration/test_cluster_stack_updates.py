@@ -209,6 +209,25 @@ def test_a_traefik_typo_does_not_open_a_site_or_break_another(cluster, tmp_path)
     attempt("a", 0, {"traefik.http.routers.a.rule": "Host(`c.example`)", "traefik.http.routers.a.tls.options": "x@file"})
 
 
+def test_a_typo_in_a_middleware_fails_the_deploy_of_the_service_that_defines_it(cluster, tmp_path):
+    def attempt(host, status):
+        def service(labels):
+            return {"image": "busybox", "init": True, "command": "httpd -f",
+                    "deploy": {"labels": {"traefik.enable": "true"} | labels, "update_config": {"monitor": "1ms"}}}
+
+        services = {
+            "auth": service({"traefik.http.middlewares.sso.forwardauth.address": f"http://{host}:80/",
+                             "traefik.http.services.auth.loadbalancer.server.port": "80"}),
+            "web": service({"traefik.http.routers.web.rule": "Host(`site.example`)", "io.drover.update.deadline": "20s",
+                            "traefik.http.routers.web.middlewares": "sso",
+                            "traefik.http.services.web.loadbalancer.server.port": "80"})}
+        write(tmp_path, {"compose.yaml": json.dumps({"services": services})})
+        return deploy(cluster[0], "site", cwd=tmp_path, status=status)[1]
+
+    attempt("auth", 0)
+    assert "no container auht is available" in attempt("auht", 1)
+
+
 def test_stacks_that_use_one_route_name_keep_their_own_requests(cluster, tmp_path):
     one = cluster[0]
     write(tmp_path, {"compose.yaml": ROUTED_BY_SERVICE})
