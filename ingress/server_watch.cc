@@ -30,16 +30,23 @@ void ServerWatch::setTargets(const std::set<ProbeTarget>& targets) {
 }
 
 base::Task<> ServerWatch::probeDue() {
+  std::map<ProbeTarget, ProbeTarget> sent;  // by the target that it stands for
   std::set<ProbeTarget> targets;
   for (auto& [target, time] : due_) {
     if (time > loop_.now() + probeEarlyBy) continue;
-    targets.insert(target);
+    // HAProxy repeats a health check that has passed once.
+    const auto last = results_.find(target);
+    const bool hasPassed = last != results_.end() && last->second == ProbeResult::accepted;
+    sent[target] = hasPassed ? ProbeTarget{target.container, target.address, target.port} : target;
+    targets.insert(sent[target]);
     time = loop_.now() + probeFailingEvery;
   }
   if (!targets.empty()) {
     auto work = [probe = probe_, targets = std::move(targets)] { return probe(targets); };
     const ProbeResults found = co_await base::offload(loop_, std::move(work));
-    for (const auto& [target, result] : found) {
+    for (const auto& [target, probed] : sent) {
+      if (!found.contains(probed)) continue;
+      const ProbeResult result = found.at(probed);
       const auto due = due_.find(target);
       if (due == due_.end()) continue;
       results_[target] = result;

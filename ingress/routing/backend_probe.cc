@@ -6,7 +6,9 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include <array>
 #include <cerrno>
+#include <charconv>
 #include <chrono>
 #include <memory>
 #include <vector>
@@ -24,7 +26,19 @@ struct PendingProbe {
   const ProbeTarget* target = nullptr;
   base::Fd socket;
   std::chrono::steady_clock::time_point deadline;
+  bool awaitsResponse = false;
 };
+
+ProbeResult checkResultOf(const PendingProbe& probe) {
+  constexpr size_t statusAt = std::string_view("HTTP/1.1 ").size();
+  std::array<char, statusAt + 3> line{};
+  uint64_t status = 0;
+  if (::recv(probe.socket.get(), line.data(), line.size(), 0) == std::ssize(line))
+    std::from_chars(line.data() + statusAt, line.data() + line.size(), status);
+  const uint64_t expected = probe.target->status;
+  const bool passes = expected ? status == expected : status >= 200 && status < 400;
+  return passes || status == 0 ? ProbeResult::accepted : ProbeResult::failsCheck;
+}
 
 ProbeResult probeResultOf(int error) {
   if (error == 0) return ProbeResult::accepted;
@@ -61,7 +75,9 @@ void startProbe(const ProbeTarget& target, std::vector<PendingProbe>& pending,
 void collectProbes(std::vector<PendingProbe>& pending, ProbeResults& results) {
   std::vector<pollfd> polled;
   polled.reserve(pending.size());
-  for (const PendingProbe& each : pending) polled.push_back({each.socket.get(), POLLOUT, 0});
+  for (const PendingProbe& each : pending)
+    polled.push_back(
+        {each.socket.get(), static_cast<int16_t>(each.awaitsResponse ? POLLIN : POLLOUT), 0});
   const auto now = std::chrono::steady_clock::now();
   ::poll(polled.data(), polled.size(), probePollMilliseconds);
   for (size_t i = 0; i < pending.size(); i++) {
@@ -69,7 +85,14 @@ void collectProbes(std::vector<PendingProbe>& pending, ProbeResults& results) {
     int error = ETIMEDOUT;
     socklen_t size = sizeof error;
     if (polled[i].revents != 0) ::getsockopt(polled[i].fd, SOL_SOCKET, SO_ERROR, &error, &size);
-    results[*pending[i].target] = probeResultOf(error);
+    const std::string& request = pending[i].target->request;
+    if (error == 0 && !request.empty() && !pending[i].awaitsResponse) {
+      ::send(polled[i].fd, request.data(), request.size(), MSG_NOSIGNAL);
+      pending[i].awaitsResponse = true;
+      continue;
+    }
+    results[*pending[i].target] =
+        pending[i].awaitsResponse ? checkResultOf(pending[i]) : probeResultOf(error);
     pending[i].socket = base::Fd();
   }
   std::erase_if(pending, [](const PendingProbe& each) { return !each.socket; });

@@ -15,10 +15,14 @@ struct ProbeTarget {
   std::string container;  // a port of the mesh can pass from one container to another
   std::string address;
   uint16_t port = 0;
+  // The route's health check. If there is one, the probe sends it over a complete connection.
+  std::string request = {};
+  uint64_t status = 0;  // 0: any from 200 to 399
   auto operator<=>(const ProbeTarget&) const = default;
 };
 
-enum class ProbeResult { accepted, refused, noResponse };
+// A check fails only by its status. A slow server is left to HAProxy.
+enum class ProbeResult { accepted, refused, noResponse, failsCheck };
 using ProbeResults = std::map<ProbeTarget, ProbeResult>;
 
 // Blocks, for up to three seconds per 512 servers that do not respond. A target is missing from the

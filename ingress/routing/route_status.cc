@@ -37,15 +37,30 @@ std::string whySilent(const Server& server, const Served* container) {
          " does not respond; run \"docker drover doctor\" to check that node's engine and network";
 }
 
+// HAProxy runs its first check up to an interval later, which is after the deploy has ended.
+ProbeTarget probeTargetOf(const Route& route, const Server& server) {
+  ProbeTarget target{server.container, server.address, server.port};
+  const labels::ServerCheck& check = route.service.check;
+  if (check.path.empty() || route.service.scheme != "http" || route.service.proxyProtocol)
+    return target;
+  target.request = check.method + " " + check.path + " HTTP/1.0\r\n";
+  for (const auto& [name, value] : check.headers)
+    target.request.append(name).append(": ").append(value).append("\r\n");
+  target.request += "\r\n";
+  target.status = check.status;
+  return target;
+}
+
 ServerStatus serverStatus(const Route& route, const Server& server, const AllServed& all,
                           const RouteObservations& seen) {
   if (server.isStopping) return {ServerState::stopping};
   if (server.weight == 0) return {ServerState::standby};
   const Served* container = containerOf(server, all);
-  const auto probe = seen.probes.find({server.container, server.address, server.port});
+  const auto probe = seen.probes.find(probeTargetOf(route, server));
   const bool isProbed = probe != seen.probes.end();
+  const bool failsCheck = isProbed && probe->second == ProbeResult::failsCheck;
   // Containers keep serving while only the droverd of their node is down.
-  if (!isProbed || probe->second != ProbeResult::accepted) {
+  if (!isProbed || (probe->second != ProbeResult::accepted && !failsCheck)) {
     if (container && container->standing == Served::Standing::doubtful)
       return {ServerState::unreachable, nodeIsDown(*container)};
     if (!isProbed) return {route.router.isUdp ? ServerState::serving : ServerState::starting};
@@ -53,10 +68,12 @@ ServerStatus serverStatus(const Route& route, const Server& server, const AllSer
     return {ServerState::unreachable, (isRefused ? whyRefused : whySilent)(server, container)};
   }
   const auto check = seen.failedChecks.find({route.id, server.container});
-  if (check == seen.failedChecks.end()) return {ServerState::serving};
+  const bool isDown = check != seen.failedChecks.end();
+  if (!isDown && !failsCheck) return {ServerState::serving};
   return {ServerState::unreachable,
           (container ? "container " + container->name : server.container) +
-              " fails the health check " + route.service.check.path + ": " + check->second};
+              " fails the health check " + route.service.check.path +
+              (isDown ? ": " + check->second : "")};
 }
 
 // A container that restarts after a crash is still meant to run.
@@ -235,7 +252,7 @@ std::set<ProbeTarget> probeTargets(const BalancePlan& plan) {
   std::set<ProbeTarget> targets;
   for (const Route& route : plan.routes) {
     for (const Server& each : route.servers) {
-      if (!each.isStopping) targets.insert({each.container, each.address, each.port});
+      if (!each.isStopping) targets.insert(probeTargetOf(route, each));
     }
   }
   return targets;

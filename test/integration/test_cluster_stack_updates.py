@@ -202,6 +202,8 @@ def test_a_traefik_typo_does_not_open_a_site_or_break_another(cluster, tmp_path)
     unknown = {"traefik.http.routers.b.middlewares": "sso", "io.drover.update.deadline": "10s",
                "traefik.http.middlewares.sso.forwardauth.address": "http://auht:80/"}
     assert "no container auht is available" in attempt("b", 1, unknown)
+    unknown = {"traefik.http.services.b.loadbalancer.healthcheck.path": "/helth", "io.drover.update.deadline": "10s"}
+    assert "fails the health check /helth" in attempt("b", 1, unknown)
     unknown = {"traefik.http.routers.b.service": "bb", "io.drover.update.deadline": "10s"}
     assert "there is no service bb" in attempt("b", 1, unknown)
     attempt("b", 0, {})
