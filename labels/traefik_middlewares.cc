@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "base/spelling.h"
 #include "labels/pattern.h"
 #include "labels/quantity.h"
 #include "labels/route_rule.h"
@@ -228,6 +229,12 @@ Middleware readMiddleware(LabelGroup group, Routes& routes) {
         middleware.chained.push_back(ownName(each));
     } else if (guards(kind)) {
       add(Kind::refuse, {group.label + "." + kind + " is not supported"});
+    } else if (const std::string meant = base::nearest(
+                   kind, {"basicauth", "digestauth", "forwardauth", "ipallowlist", "ipwhitelist"});
+               !meant.empty()) {
+      add(Kind::refuse,
+          {(group.label + "." + kind).append(" is unknown; did you mean ").append(meant),
+           "mistake"});
     }
   }
   tellOfRest(group, routes);
