@@ -159,36 +159,11 @@ bool isBeingServed(const labels::Router& router, const ingress::Balancer& balanc
   });
 }
 
-struct DefinitionNames {
-  std::set<std::string> defined, used;  // such as "middleware auth"
-
-  void add(const labels::Routes& routes) {
-    for (const labels::Middleware& each : routes.middlewares) {
-      defined.insert("middleware " + each.name);
-      for (const std::string& name : each.chained) used.insert("middleware " + name);
-    }
-    for (const labels::RoutedService& each : routes.services)
-      defined.insert("Traefik service " + each.name);
-    for (const labels::Router& each : routes.routers) {
-      used.insert("Traefik service " + each.service);
-      for (const std::string& name : each.middlewares) used.insert("middleware " + name);
-    }
-  }
-};
-
-// Returns the definitions that the stack no longer has, although another application uses them.
-std::set<std::string> droppedDefinitions(const ingress::AllServed& before,
-                                         const ingress::AllServed& after,
-                                         const labels::Routes& foreign) {
-  DefinitionNames earlier, later, others;
-  for (const auto& each : before) earlier.add(each.second.routes);
-  for (const auto& each : after) later.add(each.second.routes);
-  others.add(foreign);
-  std::erase_if(earlier.defined, [&](const std::string& each) {
-    return later.defined.contains(each) || others.defined.contains(each) ||
-           !others.used.contains(each);
-  });
-  return earlier.defined;
+// Returns why the routers of other applications could not be served beside these services.
+std::vector<std::string> whyOthersFail(const ingress::AllServed& stack, labels::Routes foreign,
+                                       const std::vector<ingress::Entry>& entries) {
+  for (const auto& each : stack) addDefinitions(each.second.routes, foreign);
+  return whyNotServed(foreign, {}, entries, {});
 }
 
 // Traefik joins the containers of all services of one name, whichever routers lead to them.
@@ -249,8 +224,13 @@ std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackS
       problems.insert("another application has a Traefik service " + each +
                       " too, and both would share their requests; rename it");
   }
-  for (const std::string& each : droppedDefinitions(before, after, foreign))
-    problems.insert(each + " would be removed, and another application uses it; keep it");
+  const std::string broken = before.empty()
+                                 ? std::string()
+                                 : firstNew(whyOthersFail(after, foreign, balancer.entries()),
+                                            whyOthersFail(before, foreign, balancer.entries()));
+  if (!broken.empty())
+    problems.insert("another application uses a definition of this stack, and with this change " +
+                    broken + "; correct the label");
   std::vector<std::string> messages;
   messages.reserve(problems.size());
   for (const std::string& each : problems) messages.push_back(each + ", or deploy with --force");

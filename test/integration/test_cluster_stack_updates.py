@@ -196,7 +196,9 @@ def test_a_traefik_typo_does_not_open_a_site_or_break_another(cluster, tmp_path)
     assert "did you mean ipallowlist" in attempt("a", 1, typo)
     attempt("b", 0, {"traefik.http.routers.b.middlewares": "inside"})
     assert "the access control of route b" in attempt("b", 1, {"traefik.http.routers.bb.middlewares": "inside"})
-    assert "middleware inside would be removed" in attempt("a", 1, {})
+    assert "does not serve router b: there is no middleware inside" in attempt("a", 1, {})
+    unchecked = {"traefik.http.middlewares.inside.basicauth.users": "user:$$apr1$$salt$$hash"}
+    assert "another application uses a definition of this stack" in attempt("a", 1, unchecked)
     assert "b_web uses middleware inside of a_web" in attempt("demo", 1, {guard: "0.0.0.0/0"})
     shared = {"traefik.http.routers.demo.service": "b", "traefik.http.services.b.loadbalancer.server.port": "80"}
     assert "has a Traefik service b too" in attempt("demo", 1, shared)
