@@ -94,16 +94,17 @@ class RoutesInContext {
     return own.routers.empty() || std::ranges::any_of(own.routers, hasNoRule);
   }
 
-  // Returns whether the labels still define such a guard, or name it for a router without a rule.
-  bool mentionsGuard(labels::Step::Kind kind) const {
-    return std::ranges::any_of(own.middlewares,
-                               [kind](const labels::Middleware& each) {
-                                 return std::ranges::count(each.steps, kind, &labels::Step::kind) >
-                                        0;
-                               }) ||
-           std::ranges::any_of(own.routers, [&](const labels::Router& each) {
-             return hasNoRule(each) && guardsOf(each).contains(kind);
-           });
+  // Returns whether the labels have such a guard that no router with a rule uses.
+  bool hasIdleGuard(labels::Step::Kind kind) const {
+    bool isMentioned = std::ranges::any_of(own.middlewares, [kind](const labels::Middleware& each) {
+      return std::ranges::count(each.steps, kind, &labels::Step::kind) > 0;
+    });
+    for (const labels::Router& each : own.routers) {
+      if (!guardsOf(each).contains(kind)) continue;
+      if (!hasNoRule(each)) return false;
+      isMentioned = true;
+    }
+    return isMentioned;
   }
 
   // Returns the router with these requests, or else with this name, or nullptr.
@@ -128,7 +129,7 @@ class RoutesInContext {
 };
 
 // Returns what the change does to a router by mistake, or an empty string. A label that cannot be
-// read leaves a warning. A guard that is removed on purpose leaves no definition either.
+// read leaves a warning. A guard that is removed on purpose leaves no unused definition either.
 std::string whatRouterLoses(const labels::Router& router, const RoutesInContext& before,
                             const RoutesInContext& after) {
   if (!before.whyNotServed(router).empty()) return {};
@@ -142,14 +143,14 @@ std::string whatRouterLoses(const labels::Router& router, const RoutesInContext&
     return lost + why.front();
   // Our own labels cannot be misspelled, and each of their routes has its own middleware.
   const bool hasOurGuard = std::ranges::count(router.middlewares, router.name) > 0;
+  const bool isBlamed = !warning.empty() && warning.find(".tls") == std::string::npos;
   const std::set<labels::Step::Kind> kept = after.guardsOf(*successor);
   const auto isLostByMistake = [&](labels::Step::Kind each) {
-    return !kept.contains(each) &&
-           (!warning.empty() || (!hasOurGuard && after.mentionsGuard(each)));
+    return !kept.contains(each) && (isBlamed || (!hasOurGuard && after.hasIdleGuard(each)));
   };
   if (std::ranges::none_of(before.guardsOf(router), isLostByMistake)) return {};
   return "the access control of " + lost +
-         (warning.empty() ? "the router no longer names its middleware" : warning);
+         (isBlamed ? warning : "the router no longer names its middleware");
 }
 
 bool isBeingServed(const labels::Router& router, const ingress::Balancer& balancer) {

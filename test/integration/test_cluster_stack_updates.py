@@ -210,7 +210,8 @@ def test_a_traefik_typo_does_not_open_a_site_or_break_another(cluster, tmp_path)
     unknown = {"traefik.http.routers.b.service": "bb", "io.drover.update.deadline": "10s"}
     assert "there is no service bb" in attempt("b", 1, unknown)
     attempt("b", 0, {})
-    attempt("a", 0, {})
+    attempt("a", 0, {"traefik.http.routers.admin.rule": "Host(`a.example`) && PathPrefix(`/admin`)",
+                     "traefik.http.routers.admin.middlewares": "inside", guard: "10.0.0.0/8"})
     attempt("a", 0, {"traefik.http.routers.a.rule": "Host(`c.example`)", "traefik.http.routers.a.tls.options": "x@file"})
 
 
