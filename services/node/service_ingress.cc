@@ -140,7 +140,8 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
     const bool hasStandby =
         std::ranges::count(status.servers, ServerState::standby, &ingress::ServerStatus::state) > 0;
     if (isItsRoute && !hasStandby && status.state == ingress::RouteStatus::State::unavailable &&
-        (status.hasMistake || (hasOwnLabels && !status.route->service.isOwn())))
+        (status.hasMistake ||
+         (hasOwnLabels && (!status.route->service.isOwn() || status.servers.empty()))))
       return subject + ": " + status.reason;
   }
   return unrouted.empty() ? "" : "checking its routes";
