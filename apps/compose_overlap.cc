@@ -85,4 +85,37 @@ void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIn
   }
 }
 
+std::string whyTwinWrites(const std::string& stack, const StackSpecs& wanted,
+                          const StackSpecs& live, const services::ServiceDirectory& directory) {
+  const std::set<std::string> before = writtenSources(live);
+  const auto repositoryOf = [](const JsonEdit& spec) {
+    const std::string image = plainText(spec["TaskTemplate.ContainerSpec.Image"]);
+    return image.substr(0, image.find_first_of(":@", image.rfind('/') + 1));
+  };
+  for (const auto& [name, text] : wanted.services) {
+    const std::string suffix = name.substr(stack.size());
+    for (const auto& [id, other] : directory.services()) {
+      if (other.asked.name == name || !other.asked.name.ends_with(suffix)) continue;
+      const JsonEdit spec(other.spec);
+      if (std::string(base::text(spec["Labels"], stackLabel)) + suffix != other.asked.name ||
+          repositoryOf(spec) != repositoryOf(JsonEdit(text)))
+        continue;
+      StackSpecs own, twin;
+      own.services[name] = text;
+      twin.services[other.asked.name] = other.spec;
+      const std::set<std::string> taken = writtenSources(twin);
+      for (const std::string& each : writtenSources(own)) {
+        if (taken.contains(each) && !before.contains(each))
+          return std::string("service ")
+                     .append(other.asked.name)
+                     .append(" writes to ")
+                     .append(each) +
+                 " too, and two writers can damage the data; give each stack its own, or deploy "
+                 "with --force";
+      }
+    }
+  }
+  return {};
+}
+
 }  // namespace apps

@@ -425,6 +425,13 @@ def test_a_prune_spares_the_volumes_of_a_stopped_stack(cluster, tmp_path):
     assert run_in(one, "idle_db", "cat /data/table /named/table").split() == ["row", "row"]
 
 
+def test_one_file_under_two_names_starts_no_second_writer(cluster, tmp_path):
+    file = f"services: {{db: {{{SLEEPER}, volumes: ['data:/data']}}}}\nvolumes: {{data: {{name: fixed}}}}"
+    deploy(cluster[0], "prod", cwd=write(tmp_path, {"compose.yaml": file}))
+    assert "service prod_db writes to fixed too" in deploy(cluster[0], "staging", cwd=tmp_path, status=1)[1]
+    deploy(cluster[0], "backup", cwd=write(tmp_path, {"compose.yaml": file.replace("db:", "copy:")}))
+
+
 def test_a_stack_does_not_start_beside_the_compose_project_with_its_volume(cluster, tmp_path):
     one = cluster[0]
     file = f"services: {{db: {{{SLEEPER}, volumes: ['data:/data']}}}}\nvolumes: {{data: {{}}}}"
