@@ -368,7 +368,8 @@ base::Task<> MountPlanner::checkVolume(const DeployRequest& request, MergeJob jo
     const auto keeps = choiceFor(file, request.keepLive), uses = choiceFor(file, request.useLocal);
     if (uses > keeps) {
       draft.plan.warnings.push_back(file + " overwrites the application's version in volume " +
-                                    job.volume);
+                                    job.volume +
+                                    "; a rollback keeps it, unless it has --use-local");
     } else if (keeps > uses) {
       draft.plan.warnings.push_back(file + " is not deployed; volume " + job.volume +
                                     " keeps the application's version");

@@ -65,6 +65,8 @@ bool isIncidental(const std::string& path) {
          name.ends_with(".swp");
 }
 
+constexpr const char* skippedMark = "!";  // starts the mark of a file that a rollback has kept
+
 // A file's mark lists local versions: with "+" those that have the application's changes, and with
 // "-" those from before them.
 std::string markFor(char sign, const TreeEntry* version) {
@@ -108,6 +110,7 @@ class VolumeMerge {
     if (report_.isDeferred) return report_;
     if (job_.tree != lastName_) mergeTree();
     if (!job_.writes) return report_;
+    if (!job_.useLocal.empty()) writeSkippedFiles();
     for (const std::string& each : job_.mounted) createDirectories(each, true);
     for (const std::string& each : job_.writable) letUserWrite(each);
     return report_;
@@ -231,12 +234,25 @@ class VolumeMerge {
     const std::string obstacle = isLive ? database.front() : obstacleTo(path, last);
     if (!obstacle.empty() && !usesLocal(obstacle)) {
       if (!isBelowAny(obstacle, report_.conflicts)) report_.conflicts.push_back(obstacle);
+      if (job_.writes && obstacle == path && !hasData(path) && volume_.find(path))
+        volume_.setMark(path, skippedMark + volume_.markOf(path));
       return;
     }
     if (!job_.writes) return;
     createDirectories(docker::parentPath(path), false);
     if (isLive && wanted_.contains(database.front())) return replaceDatabase(database);
     overwrite(path, wanted);
+  }
+
+  // An automatic rollback cannot ask, and its tree counts as merged although it has kept files.
+  void writeSkippedFiles() const {
+    for (const auto& [path, entry] : wanted_) {
+      const std::optional<TreeEntry> present = usesLocal(path) ? volume_.find(path) : std::nullopt;
+      if (present && present->isFile() && entry.isFile() &&
+          volume_.markOf(path).starts_with(skippedMark))
+        replaceDatabase(databaseFilesOf(path).front() == path ? databaseFilesOf(path)
+                                                              : std::vector{path});
+    }
   }
 
   // Returns the mark of a file that the application has changed since all its local versions.
