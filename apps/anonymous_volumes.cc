@@ -138,7 +138,7 @@ base::Task<> refuseToStopAnonymousDatabase(Site site, const Stacks& stacks, std:
     throw base::ApiError(409, found->describe(service) +
                                   ", which a stop deletes; move it to a named volume, or give it "
                                   "up with \"docker service scale " +
-                                  service + "=0\"");
+                                  service + "=0\", and scale it back after the start");
 }
 
 }  // namespace apps
