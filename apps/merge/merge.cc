@@ -234,7 +234,7 @@ class VolumeMerge {
     const std::string obstacle = isLive ? database.front() : obstacleTo(path, last);
     if (!obstacle.empty() && !usesLocal(obstacle)) {
       if (!isBelowAny(obstacle, report_.conflicts)) report_.conflicts.push_back(obstacle);
-      if (job_.writes && obstacle == path && !hasData(path) && volume_.find(path))
+      if (job_.writes && obstacle == path && !isLive && !hasData(path) && volume_.find(path))
         volume_.setMark(path, skippedMark + volume_.markOf(path));
       return;
     }
@@ -245,13 +245,14 @@ class VolumeMerge {
   }
 
   // An automatic rollback cannot ask, and its tree counts as merged although it has kept files.
+  // The plan does not list them, so each has to be named.
   void writeSkippedFiles() const {
-    for (const auto& [path, entry] : wanted_) {
-      const std::optional<TreeEntry> present = usesLocal(path) ? volume_.find(path) : std::nullopt;
-      if (present && present->isFile() && entry.isFile() &&
-          volume_.markOf(path).starts_with(skippedMark))
-        replaceDatabase(databaseFilesOf(path).front() == path ? databaseFilesOf(path)
-                                                              : std::vector{path});
+    for (const std::string& path : job_.useLocal) {
+      const TreeEntry* entry = entryAt(wanted_, path);
+      const std::optional<TreeEntry> present = entry ? volume_.find(path) : std::nullopt;
+      if (present && present->isFile() && entry->isFile() &&
+          databaseFilesOf(path).front() == path && volume_.markOf(path).starts_with(skippedMark))
+        replaceDatabase(databaseFilesOf(path));
     }
   }
 

@@ -318,6 +318,8 @@ Test(merge, a_rollback_does_not_undo_an_edited_copy_of_the_applications_file) {
   stage.merge({{"users", "alice bob typo"}});
   cr_expect_eq(rollBack("alice bob"), "alice bob");
   cr_expect_eq(rollBack("seed"), "alice bob");
+  stage.merge({{"users", "seed"}}, {""});
+  cr_expect_eq(stage.read().at("users"), "alice bob");
   stage.merge({{"users", "seed"}}, {"users"});
   cr_expect_eq(stage.read().at("users"), "seed");
   stage.write("users", "carol");
