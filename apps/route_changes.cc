@@ -94,17 +94,17 @@ class RoutesInContext {
     return own.routers.empty() || std::ranges::any_of(own.routers, hasNoRule);
   }
 
-  // Returns whether the labels have such a guard that no router with a rule uses.
+  // Returns whether a router without a rule names such a guard, or no router uses its definition.
   bool hasIdleGuard(labels::Step::Kind kind) const {
-    bool isMentioned = std::ranges::any_of(own.middlewares, [kind](const labels::Middleware& each) {
-      return std::ranges::count(each.steps, kind, &labels::Step::kind) > 0;
-    });
+    bool isUsed = false;
     for (const labels::Router& each : own.routers) {
       if (!guardsOf(each).contains(kind)) continue;
-      if (!hasNoRule(each)) return false;
-      isMentioned = true;
+      if (hasNoRule(each)) return true;
+      isUsed = true;
     }
-    return isMentioned;
+    return !isUsed && std::ranges::any_of(own.middlewares, [kind](const labels::Middleware& each) {
+      return std::ranges::count(each.steps, kind, &labels::Step::kind) > 0;
+    });
   }
 
   // Returns the router with these requests, or else with this name, or nullptr.

@@ -190,7 +190,9 @@ def test_a_traefik_typo_does_not_open_a_site_or_break_another(cluster, tmp_path)
 
     attempt("a", 0, {"traefik.http.routers.a.middlewares": "inside", guard: "10.0.0.0/8"})
     for typo in ({"traefik.http.routers.a.middleware": "inside", guard: "10.0.0.0/8"},
-                 {"traefik.http.routers.aa.middlewares": "inside", guard: "10.0.0.0/8"}):
+                 {"traefik.http.routers.aa.middlewares": "inside", guard: "10.0.0.0/8",
+                  "traefik.http.routers.api.rule": "Host(`api.example`)",
+                  "traefik.http.routers.api.middlewares": "inside"}):
         assert "would lose the access control of route a" in attempt("a", 1, typo)
     typo = {"traefik.http.routers.a.middlewares": "inside", guard.replace("ipallow", "ip-allow"): "10.0.0.0/8"}
     assert "did you mean ipallowlist" in attempt("a", 1, typo)
