@@ -148,6 +148,13 @@ bool guards(std::string_view kind) {
   return all.contains(kind);
 }
 
+// Returns the type of middleware for access control that an unknown one resembles, if any.
+std::string guardMeantBy(const std::string& kind) {
+  if (kind == "basic" || kind == "auth") return "basicauth";
+  return base::nearest(
+      kind, {"basicauth", "chain", "digestauth", "forwardauth", "ipallowlist", "ipwhitelist"});
+}
+
 }  // namespace
 
 std::string ownName(std::string_view name) {
@@ -227,11 +234,12 @@ Middleware readMiddleware(LabelGroup group, Routes& routes) {
     } else if (kind == "chain") {
       for (const std::string& each : listOf(group, of + "middlewares"))
         middleware.chained.push_back(ownName(each));
+      // A chain often has a guard among its members.
+      if (middleware.chained.empty())
+        add(Kind::refuse, {group.label + ".chain.middlewares is missing", "mistake"});
     } else if (guards(kind)) {
       add(Kind::refuse, {group.label + "." + kind + " is not supported"});
-    } else if (const std::string meant = base::nearest(
-                   kind, {"basicauth", "digestauth", "forwardauth", "ipallowlist", "ipwhitelist"});
-               !meant.empty()) {
+    } else if (const std::string meant = guardMeantBy(kind); !meant.empty()) {
       add(Kind::refuse,
           {(group.label + "." + kind).append(" is unknown; did you mean ").append(meant),
            "mistake"});

@@ -212,3 +212,15 @@ Test(routes, timeouts_apply_to_a_route_or_to_the_traefik_router_of_that_name) {
     cr_expect(has(problemOf({{"io.drover.lb.a.idle-timeout", bad}}), "is not a duration"), "%s",
               bad);
 }
+
+Test(routes, a_misspelled_guard_refuses_and_an_option_without_effect_does_not) {
+  const auto stepsOf = [](const std::string& option) {
+    const Labels given{{"traefik.http.middlewares.m." + option, "x"}};
+    return routesOf({given, {}, {}, "web"}).middlewares.at(0).steps;
+  };
+  for (const char* each :
+       {"basic-auth.users", "basic.users", "chain.middleware", "chian.middlewares"})
+    cr_expect(stepsOf(each).at(0).kind == Step::Kind::refuse, "%s", each);
+  for (const char* each : {"errors.service", "circuitbreaker.expression", "inflightreq.amount"})
+    cr_expect(stepsOf(each).empty(), "%s", each);
+}
