@@ -212,11 +212,17 @@ std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackS
         problems.insert("service " + each.first + " would lose " + loss + "; correct the label");
     }
   }
+  std::set<std::string> servers;
+  for (const auto& each : wanted.services) {
+    const JsonEdit spec(each.second);
+    servers.insert(each.first.substr(base::text(spec["Labels"], stackLabel).size() + 1));
+  }
   const auto isOwn = [&live](const std::string& name) { return live.services.contains(name); };
   for (const auto& [name, served] : after) {
-    const std::string why = balancer.whyGuardIsAmbiguous(served.routes, isOwn);
-    if (!why.empty() && (!before.contains(name) ||
-                         why != balancer.whyGuardIsAmbiguous(before.at(name).routes, isOwn)))
+    const std::string why = balancer.whyGuardIsAmbiguous(served.routes, isOwn, servers);
+    if (!why.empty() &&
+        (!before.contains(name) ||
+         why != balancer.whyGuardIsAmbiguous(before.at(name).routes, isOwn, servers)))
       problems.insert(why);
   }
   const std::set<std::string> wereShared = servicesSharedWith(before, foreign);

@@ -276,10 +276,10 @@ std::string Balancer::rivalOf(const labels::Routes& routes,
 }
 
 std::string Balancer::whyGuardIsAmbiguous(
-    const labels::Routes& routes,
-    const std::function<bool(const std::string& workload)>& isOwn) const {
+    const labels::Routes& routes, const std::function<bool(const std::string& workload)>& isOwn,
+    const std::set<std::string>& ownServers) const {
   if (routes.middlewares.empty() || !keepsEntries({})) return {};
-  return ingress::whyGuardIsAmbiguous(routes, containers_.known(), isOwn);
+  return ingress::whyGuardIsAmbiguous(routes, containers_.known(), isOwn, ownServers);
 }
 
 bool Balancer::isInStack(const std::string& workload, const std::string& stack) const {

@@ -99,9 +99,9 @@ class Balancer {
                       const std::function<bool(const std::string& workload)>& isOwn,
                       bool isShared = false) const;
   // See middleware_names.h.
-  std::string whyGuardIsAmbiguous(
-      const labels::Routes& routes,
-      const std::function<bool(const std::string& workload)>& isOwn) const;
+  std::string whyGuardIsAmbiguous(const labels::Routes& routes,
+                                  const std::function<bool(const std::string& workload)>& isOwn,
+                                  const std::set<std::string>& ownServers = {}) const;
   // Returns whether a service with routes is in this stack, whose name may begin that of another.
   bool isInStack(const std::string& workload, const std::string& stack) const;
   const std::vector<Entry>& entries() const { return entries_; }

@@ -70,14 +70,31 @@ bool areDifferentGuards(const labels::Middleware& one, const labels::Middleware&
                           std::ranges::any_of(other.steps, guardsAccess));
 }
 
-// Containers that have exited do not count.
+bool shareNetwork(const Served& one, const Served& other) {
+  if (!one.facts || !other.facts) return true;
+  return std::ranges::any_of(one.facts->endpoints, [&other](const auto& here) {
+    return std::ranges::any_of(other.facts->endpoints, [&here](const auto& there) {
+      return here.network == there.network;
+    });
+  });
+}
+
+// Containers that have exited do not count. Equal definitions ask different servers if their
+// projects have no network in common.
 bool hasDifferentGuards(const std::vector<const Served*>& owners, const std::string& name) {
   const labels::Middleware* first = nullptr;
+  const Served* firstOwner = nullptr;
   for (const Served* each : owners) {
     const labels::Middleware* own = middlewareNamed(labeledRoutesOf(*each), name);
     if (!own || each->state == "exited") continue;
-    if (first && areDifferentGuards(*first, *own)) return true;
-    if (!first) first = own;
+    if (!first) {
+      first = own;
+      firstOwner = each;
+    } else if (areDifferentGuards(*first, *own) ||
+               (namesOwnContainer(*own) && projectOf(*each) != projectOf(*firstOwner) &&
+                !shareNetwork(*each, *firstOwner))) {
+      return true;
+    }
   }
   return false;
 }
@@ -137,17 +154,22 @@ void separateMiddlewares(AllServed& all,
 }
 
 std::string whyGuardIsAmbiguous(const labels::Routes& routes, const AllServed& all,
-                                const std::function<bool(const std::string& workload)>& isOwn) {
+                                const std::function<bool(const std::string& workload)>& isOwn,
+                                const std::set<std::string>& ownServers) {
   if (routes.middlewares.empty()) return {};
   const std::vector<const AllServed::value_type*> definers = definingContainers(all);
   for (const labels::Middleware& own : routes.middlewares) {
     std::vector<const Served*> owners;
+    const bool asksOwnServer = std::ranges::any_of(own.steps, [&](const labels::Step& each) {
+      return each.kind == labels::Step::Kind::forwardAuth && ownServers.contains(each.words[1]);
+    });
     bool differs = false;
     for (const auto* each : definers) {
       const labels::Middleware* other = middlewareNamed(labeledRoutesOf(each->second), own.name);
       if (!other || isOwn(each->second.workload)) continue;
       owners.push_back(&each->second);
-      differs |= each->second.state != "exited" && areDifferentGuards(own, *other);
+      differs |=
+          each->second.state != "exited" && (asksOwnServer || areDifferentGuards(own, *other));
     }
     for (const auto* each : definers) {
       const Served& user = each->second;

@@ -14,8 +14,10 @@ namespace ingress {
 void separateMiddlewares(AllServed& all, const std::vector<const AllServed::value_type*>& definers);
 
 // Names a workload that would get that 503 because of `routes`, or returns an empty string. The
-// workloads for which `isOwn` is true are left out.
+// workloads for which `isOwn` is true are left out. `ownServers` has the names of the containers
+// that come with `routes`.
 std::string whyGuardIsAmbiguous(const labels::Routes& routes, const AllServed& all,
-                                const std::function<bool(const std::string& workload)>& isOwn);
+                                const std::function<bool(const std::string& workload)>& isOwn,
+                                const std::set<std::string>& ownServers);
 
 }  // namespace ingress

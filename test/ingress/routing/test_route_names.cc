@@ -275,9 +275,15 @@ Test(route_names, each_project_asks_its_own_server_for_forward_authentication) {
   addWorkload(all, "c", "c",
               {{"traefik.http.routers.c.rule", "Host(`c`)"},
                {"traefik.http.routers.c.middlewares", "sso"}});
-  ingress::separateRouteNames(all);
-  for (const ingress::Route& each : balancePlan(all, {{"web", 80}}, {}, {}).routes)
-    cr_expect(!each.problem.starts_with("several"), "equal definitions are not ambiguous");
+  for (const std::string network : {"a", "b"}) {
+    facts["a"].endpoints.resize(1);
+    facts["b"].endpoints.resize(1);
+    facts["a"].endpoints[0].network = "a";
+    facts["b"].endpoints[0].network = network;
+    ingress::separateRouteNames(all);
+    const ingress::BalancePlan next = balancePlan(all, {{"web", 80}}, {}, {});
+    cr_expect_eq(next.routes.at(2).problem.starts_with("several"), network == "b");
+  }
 }
 
 Test(route_names, of_a_service_that_is_down_the_last_task_defines_the_route) {
