@@ -214,9 +214,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
     throw base::ApiError(400, "a stack's networks require the setting overlay_networks");
   checkData(wanted, live);
   refuseBesideCompose(site_.context.nodes, site_.context.index, plan.stack, wanted, live);
-  if (std::string twin = whyTwinWrites(plan.stack, wanted, live, site_.services.directory);
-      !twin.empty())
-    plan.needsForce.push_back(std::move(twin));
+  checkTwinWriters(wanted, site_.services.directory, plan);
   std::vector<services::ServiceSpec> changed;
   const auto stopped = std::ranges::find_if(plan.changes, [this](const Change& each) {
     return each.kind == "service" && each.removesObject() &&

@@ -41,6 +41,26 @@ std::string sharedData(const catalog::ContainerFacts& container, bool hasStackNa
   return hasStackName && path != container.binds.end() ? "directory " + *path : "";
 }
 
+std::set<std::string> sourcesOfService(const std::string& spec, bool includesStopped) {
+  StackSpecs specs;
+  specs.services[""] = spec;
+  return writtenSources(specs, includesStopped);
+}
+
+std::string imageRepositoryOf(const JsonEdit& spec) {
+  const std::string image = plainText(spec["TaskTemplate.ContainerSpec.Image"]);
+  return image.substr(0, image.find_first_of(":@", image.rfind('/') + 1));
+}
+
+// `suffix` is the service's name without that of its stack.
+bool isTwinService(const services::Service& other, const std::string& name,
+                   const std::string& suffix, const std::string& text) {
+  if (other.asked.name == name || !other.asked.name.ends_with(suffix)) return false;
+  const JsonEdit spec(other.spec);
+  return std::string(base::text(spec["Labels"], stackLabel)) + suffix == other.asked.name &&
+         imageRepositoryOf(spec) == imageRepositoryOf(JsonEdit(text));
+}
+
 }  // namespace
 
 void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIndex& index,
@@ -85,37 +105,35 @@ void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIn
   }
 }
 
-std::string whyTwinWrites(const std::string& stack, const StackSpecs& wanted,
-                          const StackSpecs& live, const services::ServiceDirectory& directory) {
-  const std::set<std::string> before = writtenSources(live);
-  const auto repositoryOf = [](const JsonEdit& spec) {
-    const std::string image = plainText(spec["TaskTemplate.ContainerSpec.Image"]);
-    return image.substr(0, image.find_first_of(":@", image.rfind('/') + 1));
-  };
+void checkTwinWriters(const StackSpecs& wanted, const services::ServiceDirectory& directory,
+                      Plan& plan) {
   for (const auto& [name, text] : wanted.services) {
-    const std::string suffix = name.substr(stack.size());
+    const services::Service* stored = directory.service(name).object;
     for (const auto& [id, other] : directory.services()) {
-      if (other.asked.name == name || !other.asked.name.ends_with(suffix)) continue;
-      const JsonEdit spec(other.spec);
-      if (std::string(base::text(spec["Labels"], stackLabel)) + suffix != other.asked.name ||
-          repositoryOf(spec) != repositoryOf(JsonEdit(text)))
-        continue;
-      StackSpecs own, twin;
-      own.services[name] = text;
-      twin.services[other.asked.name] = other.spec;
-      const std::set<std::string> taken = writtenSources(twin);
-      for (const std::string& each : writtenSources(own)) {
-        if (taken.contains(each) && !before.contains(each))
-          return std::string("service ")
-                     .append(other.asked.name)
-                     .append(" writes to ")
-                     .append(each) +
-                 " too, and two writers can damage the data; give each stack its own, or deploy "
-                 "with --force";
+      if (!isTwinService(other, name, name.substr(plan.stack.size()), text)) continue;
+      std::set<std::string> taken = sourcesOfService(other.spec, false);
+      // A twin that has not changed since this service was stopped has shared its data before.
+      if (stored && stored->asked.name == name) {
+        for (const std::string& each :
+             sourcesOfService(stored->spec, other.updated < stored->updated))
+          taken.erase(each);
+      }
+      for (const std::string& each : sourcesOfService(text, false)) {
+        if (!taken.contains(each) || each.starts_with("/etc/")) continue;
+        std::string message = "service " + other.asked.name;
+        message.append(" writes to ")
+            .append(each)
+            .append(" too, and two writers can damage the data");
+        // A directory is often shared on purpose, or is on another node.
+        if (each.starts_with('/')) {
+          plan.warnings.push_back(std::move(message));
+        } else {
+          plan.needsForce.push_back(
+              message + "; stop that stack, give each its own volume, or deploy with --force");
+        }
       }
     }
   }
-  return {};
 }
 
 }  // namespace apps

@@ -2,6 +2,7 @@
 
 // Keeps a stack from starting beside a Compose project that uses the same data.
 
+#include "apps/model/plan.h"
 #include "apps/model/specs.h"
 #include "catalog/container_index.h"
 #include "cluster/nodes.h"
@@ -16,10 +17,10 @@ void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIn
                          const std::string& stack, const StackSpecs& wanted,
                          const StackSpecs& live);
 
-// Names a service of another stack with the short name and the image of one in `wanted`, as from
-// the same file, if that one would begin to write to its data. Otherwise it returns an empty
-// string.
-std::string whyTwinWrites(const std::string& stack, const StackSpecs& wanted,
-                          const StackSpecs& live, const services::ServiceDirectory& directory);
+// Looks for services of other stacks with the short name and the image of one in `wanted`, as from
+// the same file. Beginning to write to the volume of such a service needs --force, and to its
+// directory draws a warning.
+void checkTwinWriters(const StackSpecs& wanted, const services::ServiceDirectory& directory,
+                      Plan& plan);
 
 }  // namespace apps

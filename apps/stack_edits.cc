@@ -300,6 +300,10 @@ base::Task<> StackEdits::setStopped(std::string name, bool isStopped, bool lifts
     StackSpecs started = live;
     for (auto& each : started.services) each.second = startedSpec(each.second);
     refuseBesideCompose(site_.context.nodes, site_.context.index, name, started, live);
+    Plan plan;
+    plan.stack = name;
+    checkTwinWriters(started, site_.services.directory, plan);
+    if (!plan.needsForce.empty()) throw base::ApiError(409, plan.needsForce.front());
     for (const auto& [service, text] : started.services) {
       const std::string shared =
           checkRoutes(site_, stacks_, name, services::ServiceSpec(text), stacks_.service(service));

@@ -431,6 +431,9 @@ def test_one_file_under_two_names_starts_no_second_writer(cluster, tmp_path):
     file = f"services: {{db: {{{SLEEPER}, volumes: ['data:/data']}}}}\nvolumes: {{data: {{name: fixed}}}}"
     deploy(cluster[0], "prod", cwd=write(tmp_path, {"compose.yaml": file}))
     assert "service prod_db writes to fixed too" in deploy(cluster[0], "staging", cwd=tmp_path, status=1)[1]
+    plugin.run(cluster[0], "stack", "stop", "prod")
+    deploy(cluster[0], "staging", cwd=tmp_path)
+    assert "service staging_db writes to fixed too" in plugin.error(cluster[0], "stack", "start", "prod")
     deploy(cluster[0], "backup", cwd=write(tmp_path, {"compose.yaml": file.replace("db:", "copy:")}))
 
 
