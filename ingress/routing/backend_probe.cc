@@ -37,7 +37,7 @@ ProbeResult checkResultOf(const PendingProbe& probe) {
     std::from_chars(line.data() + statusAt, line.data() + line.size(), status);
   const uint64_t expected = probe.target->status;
   const bool passes = expected ? status == expected : status >= 200 && status < 400;
-  return passes || status == 0 ? ProbeResult::accepted : ProbeResult::failsCheck;
+  return passes ? ProbeResult::accepted : ProbeResult::failsCheck;
 }
 
 ProbeResult probeResultOf(int error) {
@@ -89,6 +89,7 @@ void collectProbes(std::vector<PendingProbe>& pending, ProbeResults& results) {
     if (error == 0 && !request.empty() && !pending[i].awaitsResponse) {
       ::send(polled[i].fd, request.data(), request.size(), MSG_NOSIGNAL);
       pending[i].awaitsResponse = true;
+      pending[i].deadline = now + pending[i].target->timeout;
       continue;
     }
     results[*pending[i].target] =

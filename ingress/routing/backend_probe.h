@@ -3,6 +3,7 @@
 // Finds out whether the servers of routes accept connections from this node, on the path that
 // HAProxy uses. The TCP handshake is not completed, so an application sees no connection.
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -17,16 +18,16 @@ struct ProbeTarget {
   uint16_t port = 0;
   // The route's health check. If there is one, the probe sends it over a complete connection.
   std::string request = {};
-  uint64_t status = 0;  // 0: any from 200 to 399
+  uint64_t status = 0;                   // 0: any from 200 to 399
+  std::chrono::milliseconds timeout{0};  // for the response
   auto operator<=>(const ProbeTarget&) const = default;
 };
 
-// A check fails only by its status. A slow server is left to HAProxy.
 enum class ProbeResult { accepted, refused, noResponse, failsCheck };
 using ProbeResults = std::map<ProbeTarget, ProbeResult>;
 
-// Blocks, for up to three seconds per 512 servers that do not respond. A target is missing from the
-// result if this host could not open a socket for it.
+// Blocks, for up to three seconds and the timeout of a check per 512 servers that do not respond. A
+// target is missing from the result if this host could not open a socket for it.
 using BackendProbe = std::function<ProbeResults(const std::set<ProbeTarget>&)>;
 ProbeResults probeServers(const std::set<ProbeTarget>& targets);
 

@@ -41,13 +41,16 @@ std::string whySilent(const Server& server, const Served* container) {
 ProbeTarget probeTargetOf(const Route& route, const Server& server) {
   ProbeTarget target{server.container, server.address, server.port};
   const labels::ServerCheck& check = route.service.check;
-  if (check.path.empty() || route.service.scheme != "http" || route.service.proxyProtocol)
+  constexpr std::chrono::seconds longestTimeout(10);  // other probes wait meanwhile
+  if (check.path.empty() || route.service.scheme != "http" || route.service.proxyProtocol ||
+      check.timeout > longestTimeout)
     return target;
   target.request = check.method + " " + check.path + " HTTP/1.0\r\n";
   for (const auto& [name, value] : check.headers)
     target.request.append(name).append(": ").append(value).append("\r\n");
   target.request += "\r\n";
   target.status = check.status;
+  target.timeout = check.timeout;
   return target;
 }
 
