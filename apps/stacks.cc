@@ -183,7 +183,8 @@ ServiceProgress Stacks::progressOf(const services::Service& service,
                                    const Observation& seen) const {
   Observation now = seen;
   now.lostNodes = site_.services.directory.lostNodes();
-  now.routeProblem = services::routeProblemOf(service, site_.services.directory, site_.balancer);
+  now.routeProblem = services::routeProblemOf(service, site_.services.directory, site_.balancer,
+                                              seen.followsFailure);
   return apps::progressOf(service, tasksOf(site_, service), now);
 }
 
@@ -193,7 +194,7 @@ std::vector<ServiceProgress> Stacks::progress(
   const bool hasChangedMiddlewares =
       revision && std::ranges::any_of(all, [revision](const services::Service* each) {
         return std::ranges::count(revision->changed, each->asked.name) > 0 &&
-               each->spec.find("traefik.http.middlewares.") != std::string::npos;
+               services::hasChangedLabels(*each, "traefik.http.middlewares.");
       });
   std::vector<ServiceProgress> progress;
   for (const services::Service* service : all) {

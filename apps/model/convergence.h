@@ -36,7 +36,7 @@ struct Observation {
   std::set<std::string> lostNodes = {};  // by ID
   std::string routeProblem = {};         // why a route does not reach the service's tasks
   bool followsFailure = false;           // the revision before this one was not deployed
-  bool hasChangedMiddlewares = false;    // the revision changes a service that defines one
+  bool hasChangedMiddlewares = false;    // the revision changes one of Traefik's
 };
 
 ServiceProgress progressOf(const services::Service& service,

@@ -95,8 +95,20 @@ std::vector<std::string> ingressWarnings(const ServiceSpec& spec,
   return warnings;
 }
 
+bool hasChangedLabels(const Service& service, std::string_view prefix) {
+  const auto labelsIn = [prefix](const std::string& text) {
+    if (text.find(prefix) == std::string::npos) return std::map<std::string, std::string>();
+    const rapidjson::Document spec = base::parseJson(text);
+    std::map<std::string, std::string> all = base::textMap(spec, "Labels");
+    all.merge(base::textMap(part(part(spec, "TaskTemplate"), "ContainerSpec"), "Labels"));
+    std::erase_if(all, [prefix](const auto& each) { return !each.first.starts_with(prefix); });
+    return all;
+  };
+  return labelsIn(service.spec) != labelsIn(service.previous);
+}
+
 std::string routeProblemOf(const Service& service, const ServiceDirectory& directory,
-                           const ingress::Balancer& balancer) {
+                           const ingress::Balancer& balancer, bool followsFailure) {
   using ServerState = ingress::ServerStatus::State;
   const bool hasOwnLabels = service.spec.find("\"io.drover.lb.") != std::string::npos;
   // A service that only defines a middleware has a port because Traefik asks for one, and no rule.
@@ -134,15 +146,17 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
           status.state == ingress::RouteStatus::State::unavailable)
         return subject + ": " + status.reason;
     }
-    // The service's labels may also send requests to other containers, or to none by mistake.
-    const bool isItsRoute = std::ranges::any_of(
-        status.definers, [&containers](std::string_view id) { return containers.contains(id); });
-    const bool hasStandby =
-        std::ranges::count(status.servers, ServerState::standby, &ingress::ServerStatus::state) > 0;
-    if (isItsRoute && !hasStandby && status.state == ingress::RouteStatus::State::unavailable &&
-        (status.hasMistake ||
-         (hasOwnLabels && (!status.route->service.isOwn() || status.servers.empty()))))
-      return subject + ": " + status.reason;
+    if (status.state != ingress::RouteStatus::State::unavailable ||
+        std::ranges::count(status.servers, ServerState::standby, &ingress::ServerStatus::state) >
+            0 ||
+        std::ranges::none_of(status.definers, [&](auto id) { return containers.contains(id); }))
+      continue;
+    // The service's labels may also send requests elsewhere, or nowhere by mistake.
+    const labels::RoutedService& target = status.route->service;
+    const bool counts = target.isOwn() ? status.servers.empty()
+                                       : hasChangedLabels(service, "io.drover.lb.") ||
+                                             (followsFailure && target.host.empty());
+    if (status.hasMistake || (hasOwnLabels && counts)) return subject + ": " + status.reason;
   }
   return unrouted.empty() ? "" : "checking its routes";
 }

@@ -19,10 +19,15 @@ void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
 std::vector<std::string> ingressWarnings(const ServiceSpec& spec,
                                          const ingress::Balancer& balancer);
 
-// Returns why a route of the service does not reach one of its running tasks from this node, or an
-// empty string. Another proxy may serve the labels of other dialects, so for those only a task that
-// does not respond counts.
+// Returns why a route of the service does not serve from this node, or an empty string. Another
+// proxy may serve the labels of other dialects, so for those only a task that does not respond and
+// a mistake count. A route to other servers counts if its labels have changed, and one to other
+// containers also if the deploy follows one that has failed.
 std::string routeProblemOf(const Service& service, const ServiceDirectory& directory,
-                           const ingress::Balancer& balancer);
+                           const ingress::Balancer& balancer, bool followsFailure);
+
+// Returns whether the service is new, or its last update has changed a label with this prefix, on
+// the service or on its containers.
+bool hasChangedLabels(const Service& service, std::string_view prefix);
 
 }  // namespace services

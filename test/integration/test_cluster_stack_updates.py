@@ -134,7 +134,9 @@ def test_a_wrong_port_fails_a_deploy_that_replaces_no_task(cluster, tmp_path):
     assert "nothing accepts connections on port 81" in error
     wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["1"], 30)
     write(tmp_path, {"compose.yaml": file.replace("web.port=$PORT", "web.service=site_apii")})
-    assert "no container of its target" in deploy(one, "site", cwd=tmp_path, env=env, status=1)[1]
+    for version in "12":
+        _, error = deploy(one, "site", cwd=tmp_path, env=env | {"VERSION": version}, status=1)
+        assert "no container of its target" in error
 
 
 def test_a_renamed_route_is_not_shadowed_by_the_history_of_its_service(cluster, tmp_path):
