@@ -247,6 +247,13 @@ RoutedService readService(LabelGroup group, const std::string& protocol, Routes&
   std::string strategy = lowered(textOf(group, "loadbalancer.strategy"));
   service.usesLeast = strategy == "p2c" || strategy == "leasttime";
   service.check = readCheck(group);
+  // Sent to the port of the requests, a check for another port would take the servers out.
+  const uint64_t checkPort = countOf(group, "loadbalancer.healthcheck.port", service.port);
+  if (checkPort != service.port && !service.check.path.empty()) {
+    service.check = {};
+    routes.warnings.push_back(labelOf(group, "loadbalancer.healthcheck.port") +
+                              ": a check on another port is not supported, so none is sent");
+  }
   tellOfRest(group, routes);
   return service;
 }

@@ -224,3 +224,14 @@ Test(routes, a_misspelled_guard_refuses_and_an_option_without_effect_does_not) {
   for (const char* each : {"errors.service", "circuitbreaker.expression", "inflightreq.amount"})
     cr_expect(stepsOf(each).empty(), "%s", each);
 }
+
+Test(routes, a_health_check_for_another_port_is_not_sent) {
+  for (const std::string port : {"8080", "9090"}) {
+    const Labels given{{"traefik.http.services.web.loadbalancer.server.port", "8080"},
+                       {"traefik.http.services.web.loadbalancer.healthcheck.path", "/health"},
+                       {"traefik.http.services.web.loadbalancer.healthcheck.port", port}};
+    const Routes routes = routesOf({given, {}, {}, "web"});
+    cr_expect_eq(routes.services.at(0).check.path.empty(), port == "9090");
+    cr_expect_eq(routes.warnings.size(), port == "9090" ? 1 : 0);
+  }
+}
