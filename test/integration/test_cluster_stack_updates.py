@@ -216,7 +216,8 @@ def test_a_traefik_typo_does_not_open_a_site_or_break_another(cluster, tmp_path)
     attempt("b", 0, {})
     attempt("a", 0, {"traefik.http.routers.admin.rule": "Host(`a.example`) && PathPrefix(`/admin`)",
                      "traefik.http.routers.admin.middlewares": "inside", guard: "10.0.0.0/8"})
-    attempt("a", 0, {"traefik.http.routers.a.rule": "Host(`c.example`)", "traefik.http.routers.a.tls.options": "x@file"})
+    attempt("a", 0, {"traefik.http.routers.a.rule": "Host(`c.example`)",
+                     "traefik.http.routers.a.tls.options": "x@file"})
 
 
 def test_a_typo_in_a_middleware_fails_the_deploy_of_the_service_that_defines_it(cluster, tmp_path):
