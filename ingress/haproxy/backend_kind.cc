@@ -108,6 +108,7 @@ RouteBackend backendOf(const Route& route, const std::string& cookieKey) {
   Writer out;
   if (route.isGuard) {
     out.line("  bind " + innerSocket(route.id));
+    out.line("  http-after-response set-header x-drover-guard " + format(innerSocket(route.id)));
   } else if (route.router.isTcp) {
     out.line("  mode tcp");
     out.line("  no option abortonclose");

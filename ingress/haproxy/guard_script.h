@@ -8,7 +8,7 @@
 // which asks for URL by way of SOCKET, with the request's headers, or those that TOLD names, and
 // what X-Forwarded- tells of it. An answer of 2xx lets it pass, with the headers of that answer
 // that KEPT names, which it cannot bring itself. Any other is the answer to the request; without
-// one that is 503. "-" stands for no names.
+// one, or if its header x-drover-guard does not name SOCKET, that is 503. "-" stands for no names.
 
 #include <string_view>
 
@@ -17,7 +17,7 @@ namespace ingress {
 inline constexpr std::string_view guardScript = R"lua(
 -- Made by droverd.
 local own = {}  -- of one connection, and not for the next one
-for name in ("connection content-length expect host keep-alive te trailer transfer-encoding upgrade"):gmatch("%S+") do
+for name in ("connection content-length expect host keep-alive te trailer transfer-encoding upgrade x-drover-guard"):gmatch("%S+") do
   own[name] = true
 end
 
@@ -42,11 +42,15 @@ local function told(txn, only)
   headers["x-forwarded-for"] = { (before and table.concat(before, ", ") .. ", " or "") .. txn.sf:src() }
   headers["x-forwarded-method"] = { txn.sf:method() }
   headers["x-forwarded-uri"] = { txn.sf:pathq() }
+  -- HAProxy's client reuses an idle connection whichever socket it leads to.
+  headers["connection"] = { "close" }
   return headers
 end
 
 core.register_action("ask-guard", { "http-req" }, function(txn, url, socket, only, kept)
   local answer = core.httpclient():get({ url = url, headers = told(txn, names(only)), dst = socket, timeout = 10000 })
+  local from = answer and answer.headers and answer.headers["x-drover-guard"]
+  if not from or from[0] ~= socket then answer = nil end
   local status = answer and answer.status or 0
   if status >= 200 and status < 300 then
     for _, name in ipairs(names(kept)) do

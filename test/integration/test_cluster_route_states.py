@@ -130,3 +130,19 @@ def test_a_route_is_unavailable_while_its_host_is_lost(cluster):
     finally:
         three.host.mend()
     await_route(one, "shop", "active")
+
+
+def test_each_route_asks_only_its_own_server_for_forward_authentication(cluster):
+    one = cluster[0]
+    one.docker("network", "create", "--driver=overlay", "--attachable", "guarded")
+    for name in ("left", "right"):
+        labels = shop(name, f"Host(`{name}.example`)", **{
+            f"routers.{name}.middlewares": name, f"middlewares.{name}.forwardauth.address": f"http://{name}:81/"})
+        script = f"cd /home; echo page >index.html; echo /:{name}:secret >/users; httpd -p 81 -c /users; httpd -f"
+        one.docker("run", "--detach", "--init", f"--name={name}", "--network=guarded", "--expose=81",
+                   *(f"--label={key}={value}" for key, value in labels.items()), "busybox", "sh", "-c", script)
+    for name in ("left", "right"):
+        wait_until(lambda: ask(one, f"{name}.example", "/", "--user", f"{name}:secret")[0] == 200, 30, what=name)
+    for _ in range(10):
+        assert ask(one, "right.example", "/", "--user", "right:secret")[0] == 200
+        assert ask(one, "left.example", "/", "--user", "right:secret")[0] == 401
