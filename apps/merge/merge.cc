@@ -234,7 +234,8 @@ class VolumeMerge {
     const std::string obstacle = isLive ? database.front() : obstacleTo(path, last);
     if (!obstacle.empty() && !usesLocal(obstacle)) {
       if (!isBelowAny(obstacle, report_.conflicts)) report_.conflicts.push_back(obstacle);
-      if (job_.writes && obstacle == path && !isLive && !hasData(path) && volume_.find(path))
+      const std::optional<TreeEntry> present = volume_.find(path);
+      if (job_.writes && job_.isRollback && obstacle == path && present && present->isFile())
         volume_.setMark(path, skippedMark + volume_.markOf(path));
       return;
     }

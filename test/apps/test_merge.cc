@@ -318,8 +318,11 @@ Test(merge, a_rollback_does_not_undo_an_edited_copy_of_the_applications_file) {
   stage.merge({{"users", "alice bob typo"}});
   cr_expect_eq(rollBack("alice bob"), "alice bob");
   cr_expect_eq(rollBack("seed"), "alice bob");
+  stage.merge({{"users", "alice bob"}});
+  stage.write("users", "alice bob rewritten");
+  cr_expect_eq(rollBack("seed"), "alice bob rewritten");
   stage.merge({{"users", "seed"}}, {""});
-  cr_expect_eq(stage.read().at("users"), "alice bob");
+  cr_expect_eq(stage.read().at("users"), "alice bob rewritten");
   stage.merge({{"users", "seed"}}, {"users"});
   cr_expect_eq(stage.read().at("users"), "seed");
   stage.write("users", "carol");
