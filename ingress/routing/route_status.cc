@@ -157,7 +157,7 @@ void applyEntries(RouteStatus& status, const Route& route, const RouteObservatio
   if (route.router.isUdp) return;
   auto isTaken = [&](const Entry& each) { return seen.takenPorts.contains(each.port); };
   const auto taken = std::ranges::find_if(route.entries, isTaken);
-  status.hasMistake = route.hasMistake && !route.entries.empty() && taken == route.entries.end();
+  status.hasOwnPorts = !route.entries.empty() && taken == route.entries.end();
   if (taken != route.entries.end())
     worsen(status,
            std::ranges::all_of(route.entries, isTaken) ? RouteState::unavailable

@@ -46,7 +46,7 @@ struct RouteStatus {
   std::vector<ServerStatus> servers = {};       // in the order of Route::servers
   bool needsServers = true;                     // false if it redirects every request
   std::vector<std::string_view> definers = {};  // the IDs of the containers with its labels
-  bool hasMistake = false;  // as in Route, if no other program has one of its ports
+  bool hasOwnPorts = false;  // it has entries, and no other program listens on one
 };
 
 const char* stateName(ServerStatus::State state);

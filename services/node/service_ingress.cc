@@ -86,6 +86,15 @@ std::vector<std::string> routeWarnings(const ServiceSpec& spec, const ingress::B
   }
 }
 
+bool hasChangedNetworks(const Service& service) {
+  const auto networksIn = [](const std::string& text) {
+    const rapidjson::Document spec = base::parseJson(text);
+    const rapidjson::Value* networks = base::member(part(spec, "TaskTemplate"), "Networks");
+    return networks ? textOf(*networks) : std::string();
+  };
+  return !service.previous.empty() && networksIn(service.previous) != networksIn(service.spec);
+}
+
 }  // namespace
 
 std::vector<std::string> ingressWarnings(const ServiceSpec& spec,
@@ -156,7 +165,10 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
     const bool counts = target.isOwn() ? status.servers.empty()
                                        : hasChangedLabels(service, "io.drover.lb.") ||
                                              (followsFailure && target.host.empty());
-    if (status.hasMistake || (hasOwnLabels && counts)) return subject + ": " + status.reason;
+    const bool hasMistake =
+        status.route->hasMistake || (counts && target.isOwn() && hasChangedNetworks(service));
+    if (hasOwnLabels ? counts || hasMistake : hasMistake && status.hasOwnPorts)
+      return subject + ": " + status.reason;
   }
   return unrouted.empty() ? "" : "checking its routes";
 }

@@ -156,6 +156,17 @@ def test_a_traefik_route_to_the_wrong_port_fails_each_deploy(cluster, tmp_path):
         assert "nothing accepts connections on port 81" in deploy(cluster[0], "site", cwd=tmp_path, status=1)[1]
 
 
+def test_a_route_that_its_task_leaves_for_the_hosts_network_fails_the_deploy(cluster, tmp_path):
+    labels = {"traefik.enable": "true", "traefik.http.routers.site.rule": "Host(`site.example`)",
+              "traefik.http.services.site.loadbalancer.server.port": "5141"}
+    web = {"image": "busybox", "init": True, "command": "httpd -f -p 5141", "deploy": {"labels": labels}}
+    deploy(cluster[0], "site", cwd=write(tmp_path, {"compose.yaml": json.dumps({"services": {"web": web}})}))
+    web["network_mode"] = "host"
+    labels["io.drover.update.deadline"] = "40s"
+    write(tmp_path, {"compose.yaml": json.dumps({"services": {"web": web}})})
+    assert "service site_web" in deploy(cluster[0], "site", cwd=tmp_path, status=1)[1]
+
+
 def test_a_copied_service_or_a_traefik_typo_does_not_take_the_site(cluster, tmp_path):
     one = cluster[0]
 
