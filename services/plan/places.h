@@ -37,7 +37,7 @@ std::string revisionToRun(const Service& service, const Places& places);
 
 // Returns when the next task of this revision may be created in `place`. A task is created at once
 // and only started after the restart delay, unless its predecessor was rejected: then creating it
-// is the step that fails, and the pause doubles with each rejection in a row. It starts anew when a
+// is the step that fails, and the pause doubles with each rejection in a row. It is reset when a
 // node comes up, at `nodeUp`, because that node may have what the others lack.
 Instant creationTime(const Service& service, const std::string& revision, const Place& place,
                      Instant nodeUp = Instant(0));
