@@ -11,6 +11,7 @@ import pytest
 from harness import plugin
 from harness.cluster import clustered
 from harness.endpoint import Endpoint
+from harness.engine import wait_until
 from harness.stacks import SLEEPER, compose_option, deploy, remove_all, write
 
 pytestmark = pytest.mark.current_docker
@@ -85,7 +86,9 @@ class Both:
         self.compose.endpoint.docker("compose", "--project-name", NAME, *flags, "up", "--detach",
                                      cwd=self.compose.folder, env=shell)
         deploy(self.node, NAME, *flags, cwd=self.stack.folder, env=shell)
-        assert self.stack.containers().keys() == self.compose.containers().keys()
+        # As in swarm mode, the tasks of a removed service end after the command has returned.
+        wait_until(lambda: self.stack.containers().keys() == self.compose.containers().keys(), 30,
+                   what=self.stack.containers)
 
     def same(self, service, command):
         """Returns the output of a command that has the same result on both sides."""
