@@ -62,7 +62,8 @@ TaskTally tallyTasks(const services::Service& service, std::span<const services:
       tally.failed += task->changed >= seen.since;
       if (task->created < progress.lastFailure) continue;
       progress.lastFailure = task->created;
-      tally.error = isComplete ? whyExitIsFailure(service) : task->error;
+      const bool wasStopped = service.asked.isStep && !task->error.empty();
+      tally.error = isComplete && !wasStopped ? whyExitIsFailure(service) : task->error;
     } else if (isCurrent && tally.error.empty() && task->changed >= seen.since) {
       tally.error = task->error;  // of a task that was abandoned for lack of a node
     }

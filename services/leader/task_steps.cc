@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/json.h"
+#include "services/leader/container_end.h"
 #include "services/node/task_containers.h"
 #include "services/node/task_user.h"
 #include "services/spec/task_request.h"
@@ -294,12 +295,18 @@ base::Task<> TaskRunner::end(std::string id) {
   const Task* task = tasks_.find(id);
   std::optional<cluster::Node> node = parts_.locator.node(*cluster::NodeId::parse(task->node));
   if (!node) co_return;
-  catalog::NodeReply reply =
-      co_await parts_.nodeClient.inspect(std::move(*node), std::string(task->container));
-  Task* now = tasks_.find(id);
-  if (!now || isOver(now->state)) co_return;
+  const Service* service = parts_.directory.service(task->service).object;
+  const bool mayFinish = service && service->asked.isStep && !isToldToStop(*task);
+  const std::string container = task->container;
+  const catalog::NodeReply reply = co_await parts_.nodeClient.inspect(*node, container);
   const rapidjson::Document json = base::parseJson(reply.body);
   const rapidjson::Value* state = base::member(json, "State");
+  bool isInterrupted = false;
+  if (mayFinish && state && !base::isTrue(*state, "Running") &&
+      base::number(*state, "ExitCode") == 0)
+    isInterrupted = co_await wasInterrupted(parts_.nodeClient, *node, container);
+  Task* now = tasks_.find(id);
+  if (!now || isOver(now->state)) co_return;
   bool runsAgain = state && base::isTrue(*state, "Running") && !unhealthy_.contains(id);
   if (runsAgain) co_return;
   bool wasUnhealthy = unhealthy_.erase(id) > 0;
@@ -310,7 +317,7 @@ base::Task<> TaskRunner::end(std::string id) {
   if (isToldToStop(*now)) {
     tasks_.enter(*now, State::shutdown);
   } else if (now->exitCode == 0 && why.empty()) {
-    tasks_.enter(*now, State::complete);
+    tasks_.enter(*now, State::complete, isInterrupted ? "it was stopped before it finished" : "");
   } else {
     std::string error = "task: non-zero exit (" + std::to_string(now->exitCode) + ")";
     tasks_.enter(*now, State::failed, why.empty() ? error : error + ": " + why);

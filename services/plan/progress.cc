@@ -4,10 +4,11 @@
 
 namespace services {
 
-// A server also exits with status 0 when its host shuts down, but it has usually run for longer.
+// A worker also exits with status 0 when it is stopped, which gives its task an error. One that
+// gives up by itself has usually run for longer than a step.
 bool isFinishedStep(const Service& service, const Task& task) {
   return service.asked.isStep && task.state == State::complete && isWanted(task) &&
-         task.revision == service.revision &&
+         task.revision == service.revision && task.error.empty() &&
          (task.ran.count() == 0 || task.changed < task.ran + service.asked.progressDeadline);
 }
 

@@ -352,6 +352,26 @@ services:
     assert "has been rebuilt" in plugin.run(one, "stack", "rollback", "built", timeout=180)[1]
 
 
+def test_a_stopped_worker_is_not_a_finished_step(cluster, tmp_path):
+    one = cluster[0]
+    worker = {"image": "busybox", "restart": "on-failure",
+              "command": ["sh", "-c", "trap 'exit 0' TERM; sleep 1d & wait"],
+              "deploy": {"mode": "global", "update_config": {"monitor": "1ms"}}}
+    seed = {**worker, "command": "true"}
+    write(tmp_path, {"compose.yaml": json.dumps({"services": {"worker": worker, "seed": seed}})})
+    deploy(one, "queue", cwd=tmp_path)
+    wait_until(lambda: [each["Status"]["State"] for each in tasks(one, "queue_seed")] == ["complete"] * 3)
+    assert not any(each["Status"].get("Err") for each in tasks(one, "queue_seed"))
+
+    for each in running(one, "queue_worker").values():
+        one.docker("stop", each["Status"]["ContainerStatus"]["ContainerID"])
+    wait_until(lambda: [each["Status"].get("Err") for each in tasks(one, "queue_worker")]
+               == ["it was stopped before it finished"] * 3)
+    deploy(one, "queue", cwd=tmp_path)
+    assert len(running(one, "queue_worker")) == 3
+    assert len(tasks(one, "queue_seed")) == 3
+
+
 @pytest.mark.parametrize("depends_on", [{}, {"migrate": {"condition": "service_completed_successfully"}}])
 def test_the_same_deploy_runs_a_failed_step_again(cluster, tmp_path, depends_on):
     one = cluster[0]
