@@ -200,7 +200,7 @@ HaproxyConfig soundConfig(HaproxyOrder& order, const Layout& before,
     if (checked.status == 0) return config;
     std::string why = firstAlert(checked.err + checked.out);
     std::optional<size_t> line = lineIn(why, files.candidate);
-    std::string id = line && *line < config.routeOfLine.size() ? config.routeOfLine[*line] : "";
+    std::string id = line ? config.routeOfLine(*line) : "";
     auto bad = std::find_if(plan.routes.begin(), plan.routes.end(), [&](const Route& each) {
       return each.id == id && !each.router.any.empty();
     });

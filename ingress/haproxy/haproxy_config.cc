@@ -145,6 +145,7 @@ void findRoute(Writer& out, const std::string& rule, const std::vector<std::stri
                const std::vector<const Route*>& routes, const std::string& table) {
   std::map<std::string, std::string> users;
   for (const Route* route : routes) {
+    if (users.size() == acls.size()) break;
     for (const std::string& each : aclsOf(route->router)) users.try_emplace(each, route->id);
   }
   out.line(rule + "set-var(txn.acls) str(-)");
@@ -226,12 +227,15 @@ void writeEntry(Writer& out, const EntryRoutes& routes, const BalancePlan& plan,
 void writeServers(Writer& out, const std::string& options, const Slots& slots) {
   for (size_t place = 0; place < slots.size(); place++) {
     const Server& slot = slots[place];
-    std::string begin = "  server " + slotName(place) + " ";
-    bool isThere = !slot.container.empty();
-    std::string at = isThere ? slot.address + ":" + std::to_string(slot.port) : "127.0.0.1:1";
-    std::string state = isThere ? " weight " + std::to_string(slot.weight) : "";
-    if (!isThere || slot.isStopping) state += " disabled";
-    out.both(begin + at + options + state, begin + options);
+    const std::string name = slotName(place);
+    if (slot.container.empty()) {
+      out.both({"  server ", name, " 127.0.0.1:1", options, " disabled"},
+               {"  server ", name, " ", options});
+      continue;
+    }
+    out.both({"  server ", name, " ", slot.address, ":", std::to_string(slot.port), options,
+              " weight ", std::to_string(slot.weight), slot.isStopping ? " disabled" : ""},
+             {"  server ", name, " ", options});
   }
 }
 
@@ -248,13 +252,19 @@ void writePool(Writer& out, const BackendPool& pool, const AllSlots& slots,
   }
   for (const Backend& each : pool.backends) {
     out.begin((pool.kind.isGuard ? "listen " : "backend ") + each.name, each.route);
-    out.both("  # " + (each.route.empty() ? "spare" : each.route), "");
+    out.both({"  # ", each.route.empty() ? "spare" : each.route}, {});
     out.lines(pool.kind.lines);
     writeServers(out, pool.kind.serverOptions, slots.at(each.name));
   }
 }
 
 }  // namespace
+
+std::string HaproxyConfig::routeOfLine(size_t line) const {
+  const auto next = std::find_if(sections.begin(), sections.end(),
+                                 [line](const auto& each) { return each.first > line; });
+  return next == sections.begin() ? "" : std::prev(next)->second;
+}
 
 std::string haproxyWord(std::string_view text, bool isFormat) {
   std::string quoted = "'";

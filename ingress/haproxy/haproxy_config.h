@@ -39,7 +39,11 @@ struct HaproxyConfig {
   // Changes whenever a reload is needed, and stands in the text as its description: a hash, and the
   // ports that are open.
   std::string structure;
-  std::vector<std::string> routeOfLine;  // for each line the id of its route; may be empty
+  size_t lines = 0;
+  std::vector<std::pair<size_t, std::string>> sections;  // the first line, and the route's ID
+
+  // Returns the ID of the route that the line belongs to, or nothing. The first line is 0.
+  std::string routeOfLine(size_t line) const;
 };
 HaproxyConfig haproxyConfig(const BalancePlan& plan, const Layout& layout, const AllSlots& slots,
                             const HaproxySettings& settings);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <initializer_list>
 #include <set>
 #include <string>
 #include <string_view>
@@ -40,26 +41,29 @@ inline std::string innerSocket(const std::string& id) {
 
 class Writer {
  public:
-  void line(std::string text) { both(text, text); }
-  // `kept`: what of it counts for whether a reload is needed.
-  void both(const std::string& text, const std::string& kept) {
-    config_.text.append(text).append("\n");
-    structure_.append(kept).append("\n");
-    config_.routeOfLine.push_back(route_);
+  void line(std::string_view text) { both({text}, {text}); }
+  // Writes one line from its parts. `kept`: what of it counts for whether a reload is needed.
+  using Parts = std::initializer_list<std::string_view>;
+  void both(Parts text, Parts kept) {
+    for (const std::string_view each : text) config_.text += each;
+    for (const std::string_view each : kept) structure_ += each;
+    config_.text += '\n';
+    structure_ += '\n';
+    config_.lines++;
   }
   // Writes each line of `text`.
   void lines(std::string_view text) {
     while (!text.empty()) {
       const size_t end = std::min(text.find('\n'), text.size() - 1);
-      line(std::string(text.substr(0, end)));
+      line(text.substr(0, end));
       text.remove_prefix(end + 1);
     }
   }
   const std::string& text() const { return config_.text; }
   void opens(uint16_t port) { ports_.insert(port); }
-  void begin(std::string section, std::string route = {}) {
-    route_ = std::move(route);
-    line(std::move(section));
+  void begin(std::string_view section, std::string route = {}) {
+    config_.sections.emplace_back(config_.lines, std::move(route));
+    line(section);
   }
   HaproxyConfig finish() {
     char text[24];
@@ -74,7 +78,7 @@ class Writer {
 
  private:
   HaproxyConfig config_;
-  std::string structure_, route_;
+  std::string structure_;
   std::set<uint16_t> ports_;
 };
 

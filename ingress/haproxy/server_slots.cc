@@ -1,6 +1,7 @@
 #include "ingress/haproxy/server_slots.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 namespace ingress {
@@ -19,6 +20,10 @@ std::vector<size_t> inOrderOfReuse(const Slots& slots) {
 }
 
 Slots placeServers(const std::vector<Server>& servers, Slots slots) {
+  if (std::ranges::equal(servers, std::span(slots).first(servers.size())) &&
+      std::ranges::all_of(std::span(slots).subspan(servers.size()),
+                          [](const Server& each) { return each.container.empty(); }))
+    return slots;
   const std::vector<size_t> order = inOrderOfReuse(slots);
   std::map<std::string_view, const Server*> coming;
   for (const Server& each : servers) coming[each.container] = &each;

@@ -49,6 +49,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     lines += each == '\n';
     fuzz::require(each == '\n' || (static_cast<unsigned char>(each) >= ' ' && each != 127));
   }
-  fuzz::require(lines == config.routeOfLine.size());
+  fuzz::require(lines == config.lines);
   return 0;
 }
