@@ -142,7 +142,8 @@ constexpr Option options[] = {
      [](Asked& asked, std::string_view value) { asked.router.entries = names(value); }},
     {"tls", "`true` for HTTPS; `redirect` also redirects HTTP there.", readTls},
     {"priority",
-     "Routes with a higher priority are matched first. Default: the length of the rule.",
+     "Routes with a higher priority are matched first. By default, the longer path comes first, "
+     "then an exact host before a wildcard.",
      [](Asked& asked, std::string_view value) {
        asked.router.priority = static_cast<int64_t>(countUpTo(value, 1'000'000));
      }},
