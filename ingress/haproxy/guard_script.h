@@ -47,8 +47,17 @@ local function told(txn, only)
   return headers
 end
 
-core.register_action("ask-guard", { "http-req" }, function(txn, url, socket, only, kept)
-  local answer = core.httpclient():get({ url = url, headers = told(txn, names(only)), dst = socket, timeout = 10000 })
+local function count(headers)
+  local lines = 0
+  for _, values in pairs(headers) do lines = lines + #values end
+  return lines
+end
+
+local function ask(txn, url, socket, only, kept)
+  local headers = told(txn, names(only))
+  -- The client of HAProxy 2.6 crashes near tune.http.maxhdr, which is 1024.
+  if count(headers) > 900 then return txn:reply({ status = 431 }) end
+  local answer = core.httpclient():get({ url = url, headers = headers, dst = socket, timeout = 10000 })
   local from = answer and answer.headers and answer.headers["x-drover-guard"]
   if not from or from[0] ~= socket then answer = nil end
   local status = answer and answer.status or 0
@@ -67,7 +76,14 @@ core.register_action("ask-guard", { "http-req" }, function(txn, url, socket, onl
     end
   end
   reply:set_body(answer and answer.body or "")
-  txn:done(reply)
+  return reply
+end
+
+-- HAProxy lets a request continue after an error in an action.
+core.register_action("ask-guard", { "http-req" }, function(txn, ...)
+  local succeeded, reply = pcall(ask, txn, ...)
+  if not succeeded then reply = txn:reply({ status = 503 }) end
+  if reply then txn:done(reply) end
 end, 4)
 )lua";
 

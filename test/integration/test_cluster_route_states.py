@@ -146,3 +146,7 @@ def test_each_route_asks_only_its_own_server_for_forward_authentication(cluster)
     for _ in range(10):
         assert ask(one, "right.example", "/", "--user", "right:secret")[0] == 200
         assert ask(one, "left.example", "/", "--user", "right:secret")[0] == 401
+    for lines in range(1005, 1025):
+        headers = [f"-Hx{number}:1" for number in range(lines)]
+        assert ask(one, "left.example", "/", "--user", "left:secret", *headers)[0] in (400, 431)
+    assert ask(one, "left.example", "/", "--user", "left:secret")[0] == 200
