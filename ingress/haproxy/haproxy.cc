@@ -378,6 +378,8 @@ void apply(HaproxyOrder& order, HaproxyDone& before, HaproxyDone& done) {
     std::filesystem::permissions(order.directory, std::filesystem::perms::owner_all);
   HaproxySettings settings = settingsOf(order, files);
   const std::optional<std::string> running = runningStructure(files);
+  if (!running && !before.structure.empty())
+    done.problems.emplace_back("HAProxy has ended unexpectedly, and is started again");
   BalancePlan& plan = order.plan;
   done.taken = leaveTaken(plan, running ? portsIn(*running) : std::set<uint16_t>());
   writeCertificates(order, files, settings, done);
