@@ -1,6 +1,7 @@
 #include "ingress/haproxy/certificate_list.h"
 
 #include <algorithm>
+#include <ctime>
 #include <filesystem>
 #include <set>
 
@@ -142,7 +143,10 @@ CertificateList certificateList(const BalancePlan& plan, const Certificates& cer
       }
     }
   }
-  for (const Certificate& each : certificates.all) list.addStored(each, "");
+  // An expired certificate would hide its successor.
+  for (const Certificate& each : certificates.all) {
+    if (each.until > std::time(nullptr)) list.addStored(each, "");
+  }
   return list.finish();
 }
 

@@ -11,6 +11,8 @@
 
 #include "base/command.h"
 #include "base/private_file.h"
+#include "cluster/ca/certificates.h"
+#include "ingress/haproxy/certificate_list.h"
 #include "ingress/tls/acme.h"
 
 using namespace ingress;
@@ -53,6 +55,23 @@ Test(certificates, are_found_by_host) {
   found.all[0].since -= 7 * 24 * 3'600;
   found.all[0].until = std::time(nullptr) + 2 * 24 * 3'600;
   cr_expect(found.has("a.example") && !found.has("a.example", true));
+  std::filesystem::remove_all(folder);
+}
+
+Test(certificates, an_expired_one_does_not_hide_its_successor) {
+  char directory[] = "/tmp/drover-certificates-XXXXXX";
+  cr_assert(::mkdtemp(directory));
+  const std::string folder = directory, successor = made("DNS:*.example.com");
+  base::writePrivateFile(folder + "/a.pem", made("DNS:shop.example.com"));
+  base::writePrivateFile(folder + "/b.pem", successor);
+  Certificates found = readCertificates({folder}, {});
+  found.all[0].until = std::time(nullptr) - 1;
+  const cluster::Credentials own = cluster::makeAuthority(cluster::wallNow());
+  std::vector<std::string> problems;
+  const CertificateList list = certificateList(
+      {}, found, {"test", own.certificate, std::string(own.key.reveal())}, folder, problems);
+  cr_assert_eq(list.size(), 2);  // after the default certificate
+  cr_expect(fileContent(list[1].file) == successor);
   std::filesystem::remove_all(folder);
 }
 
