@@ -10,12 +10,23 @@
 namespace apps {
 namespace {
 
+// Returns the files at or below the path, by the names that they have through its links.
+std::vector<docker::FileEntry> filesThroughLinks(const GitCommit& commit, const std::string& path) {
+  const std::optional<std::string> target = commit.resolve(path);
+  if (!target) return {};
+  std::vector<docker::FileEntry> files = docker::filesWithin(commit.files(), *target);
+  if (*target == path) return files;
+  for (docker::FileEntry& each : files)
+    each.path = path + (target->empty() ? "/" : "") + each.path.substr(target->size());
+  return files;
+}
+
 // Returns the paths in the repository for paths below the link's directory.
 std::vector<std::string> repositoryPaths(const GitCommit& commit, const GitLink& link,
                                          std::vector<std::string> paths) {
   for (std::string& each : paths) {
     std::optional<std::string> path = docker::resolvePath(link.remote.directory, each);
-    if (!path || docker::filesWithin(commit.files(), *path).empty())
+    if (!path || filesThroughLinks(commit, *path).empty())
       throw base::ApiError(400, labels::shown(each) + " does not exist in " + link.remote.text() +
                                     "; with --git, paths start at the directory in the repository");
     each = std::move(*path);
@@ -23,16 +34,20 @@ std::vector<std::string> repositoryPaths(const GitCommit& commit, const GitLink&
   return paths;
 }
 
-docker::ProjectSearch searchCommit(const GitCommit& commit, const GitLink& link,
-                                   const Draft& draft) {
+docker::ProjectSearch searchCommit(const GitCommit& commit, const GitLink& link, Draft& draft) {
   docker::ProjectOptions options = optionsOf(draft.stack.name, draft.content.source);
   options.directory = link.remote.directory;
   options.composeFiles = repositoryPaths(commit, link, link.files);
   options.envFiles = {};
   if (!link.envFiles.empty()) options.envFiles.named = repositoryPaths(commit, link, link.envFiles);
   options.extra = repositoryPaths(commit, link, link.included);
-  return {std::move(options),
-          [&commit](const std::string& path) { return docker::filesWithin(commit.files(), path); }};
+  return {std::move(options), [&commit, &warnings = draft.plan.warnings](const std::string& path) {
+            const std::string warning =
+                labels::shown(path) + " is ignored: it is a link that leaves the repository";
+            if (!commit.resolve(path) && std::ranges::count(warnings, warning) == 0)
+              warnings.push_back(warning);
+            return filesThroughLinks(commit, path);
+          }};
 }
 
 // Gives the source of a stack that is not from a template the variables and profiles of a request.
@@ -115,8 +130,11 @@ base::Task<> Sources::readGit(GitLink link, Draft& draft) {
   source.files.clear();
   docker::ProjectSearch search = searchCommit(commit, link, draft);
   for (std::vector<std::string> paths; !(paths = search.next(source.files)).empty();) {
-    docker::Files files = co_await commit.read(std::move(paths));
-    source.files.merge(files);
+    std::vector<std::string> targets;
+    targets.reserve(paths.size());
+    for (const std::string& each : paths) targets.push_back(commit.resolve(each).value_or(each));
+    const docker::Files files = co_await commit.read(targets);
+    for (size_t i = 0; i < paths.size(); i++) source.files.emplace(paths[i], files.at(targets[i]));
   }
   source.composeFiles = search.composeFiles();
   source.envFiles = search.envFiles();

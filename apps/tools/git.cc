@@ -203,6 +203,20 @@ GitCommit::GitCommit(std::unique_ptr<GitSession> session) : session_(std::move(s
 GitCommit::GitCommit(GitCommit&&) noexcept = default;
 GitCommit::~GitCommit() = default;
 
+std::optional<std::string> GitCommit::resolve(std::string path) const {
+  constexpr int maxLinksFollowed = 16;
+  for (int followed = 0; followed < maxLinksFollowed; followed++) {
+    std::string link = path;
+    while (!link.empty() && !links_.contains(link)) link = docker::directoryOf(link);
+    if (link.empty()) return path;
+    const std::optional<std::string> target =
+        docker::resolvePath(docker::directoryOf(link), links_.at(link) + path.substr(link.size()));
+    if (!target) break;
+    path = *target;
+  }
+  return std::nullopt;
+}
+
 base::Task<docker::Files> GitCommit::read(std::vector<std::string> paths) {
   std::string ids;
   size_t bytes = 0;
@@ -273,6 +287,7 @@ base::Task<GitCommit> Git::fetch(GitRemote remote, std::string id) {
   const std::string tree = co_await commit.session_->run(words, "", gitFetchTimeout);
   const RE2 entry(R"((\d+) \w+ (\w+) +(\S+)\t([^\x00]*)\x00)", RE2::Latin1);
   re2::StringPiece rest(tree);
+  std::vector<std::string> links;
   for (std::string mode, blob, size, path;
        RE2::Consume(&rest, entry, &mode, &blob, &size, &path);) {
     if (docker::resolvePath("", path) != path) continue;
@@ -284,7 +299,9 @@ base::Task<GitCommit> Git::fetch(GitRemote remote, std::string id) {
     const size_t bytes = labels::parseCount(size).value_or(0);
     commit.entries_[path] = {kind, blob, bytes};
     if (kind <= Kind::program) commit.files_.push_back({path, bytes});
+    if (kind == Kind::link) links.push_back(path);
   }
+  if (!links.empty()) commit.links_ = co_await commit.read(std::move(links));
   std::ranges::sort(commit.files_, {}, &docker::FileEntry::path);
   co_return commit;
 }

@@ -7,6 +7,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,9 @@ class GitCommit {
   const std::vector<docker::FileEntry>& files() const { return files_; }
   // Everything but directories, by path.
   const std::map<std::string, GitEntry>& entries() const { return entries_; }
+  // Returns the path without symbolic links, which need not exist. Returns nothing if a link leads
+  // out of the repository or in a circle.
+  std::optional<std::string> resolve(std::string path) const;
   // `paths` are of files or links, with 256 MiB in all at most. The content of a link is its
   // target.
   base::Task<docker::Files> read(std::vector<std::string> paths);
@@ -47,6 +51,7 @@ class GitCommit {
   std::unique_ptr<GitSession> session_;
   std::vector<docker::FileEntry> files_;
   std::map<std::string, GitEntry> entries_;
+  docker::Files links_;  // their targets
 };
 
 class Git {

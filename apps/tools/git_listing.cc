@@ -7,31 +7,20 @@
 namespace apps {
 namespace {
 
-constexpr int maxLinksFollowed = 16;
 constexpr size_t bytesPerGitRead = size_t{32} << 20;
 
 // Returns the path without links.
-base::Task<std::string> followLinks(GitCommit& commit, std::string given) {
-  std::string path = given;
-  for (int followed = 0; followed < maxLinksFollowed; followed++) {
-    std::string above = path;
-    while (!above.empty() && !commit.entries().contains(above)) above = docker::parentPath(above);
-    const GitEntry::Kind kind =
-        above.empty() ? GitEntry::Kind::file : commit.entries().at(above).kind;
-    if (kind == GitEntry::Kind::submodule)
-      throw base::ApiError(400,
-                           std::string("cannot mount ").append(given).append(": ") + above +
-                               " is a Git submodule; commit its files, or put them in an image");
-    if (kind != GitEntry::Kind::link) co_return path;
-    std::vector<std::string> link{above};
-    const docker::Files read = co_await commit.read(std::move(link));
-    const std::optional<std::string> target =
-        docker::resolvePath(docker::parentPath(above), read.at(above));
-    if (!target) break;
-    path = docker::childPath(*target, path.substr(std::min(above.size() + 1, path.size())));
-  }
-  throw base::ApiError(
-      400, "cannot mount " + given + ": it is a link that leads to no file of the repository");
+std::string followLinks(const GitCommit& commit, const std::string& given) {
+  const std::optional<std::string> path = commit.resolve(given);
+  if (!path)
+    throw base::ApiError(
+        400, "cannot mount " + given + ": it is a link that leads to no file of the repository");
+  std::string above = *path;
+  while (!above.empty() && !commit.entries().contains(above)) above = docker::parentPath(above);
+  if (!above.empty() && commit.entries().at(above).kind == GitEntry::Kind::submodule)
+    throw base::ApiError(400, "cannot mount " + given + ": " + above +
+                                  " is a Git submodule; commit its files, or put them in an image");
+  return *path;
 }
 
 // Returns the entry of each file. It blocks.
@@ -61,7 +50,7 @@ void refuseLfsPointer(const std::string& path, std::string_view content) {
 
 base::Task<GitListing> listGitPath(base::Loop& loop, GitCommit& commit, std::string given,
                                    ContentStore store) {
-  const std::string root = co_await followLinks(commit, given);
+  const std::string root = followLinks(commit, given);
   GitListing listing;
   std::vector<std::vector<std::string>> batches;
   uint64_t bytes = 0, count = 0;

@@ -70,6 +70,18 @@ def test_a_webhook_syncs_a_stack(one, two, git):
     await_revision(one, "site", 2)
 
 
+def test_links_within_a_repository_are_followed(one, git):
+    git.commit("linked", {"deploy/compose.yaml": f"services: {{app: {{{SLEEPER}, environment: ['A=${{A:-dev}}']}}}}",
+                          "stages/v1/prod.env": "A=prod\n"})
+    (git.root / "linked/current").symlink_to("stages/v1")
+    (git.root / "linked/deploy/.env").symlink_to("../current/prod.env")
+    (git.root / "linked/deploy/compose.override.yaml").symlink_to("/etc/os-release")
+    git.commit("linked", {})
+    _, warnings = deploy(one, "linked", "--git", git.url("linked") + "#:deploy", "--ca", git.ca, "--poll=off")
+    assert run_in(one, "linked_app", "echo $A") == "prod"
+    assert "a link that leaves the repository" in warnings
+
+
 def test_a_repository_cannot_reach_the_host(one, git):
     git.commit("links", {"compose.yaml": "services: {a: {image: x, env_file: host.env}}"})
     (git.root / "links/host.env").symlink_to("/etc/os-release")
