@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { Change, Plan, Question, StackRecord, TemplateSummary } from "../api/apps";
+import type { Service } from "../api/types";
 import { categoriesOf, isInlineImage, isWebLink, searchTemplates } from "./catalog";
 import {
   answerChanges,
@@ -88,6 +89,22 @@ test("a stack with revisions is listed without services", () => {
   expect(stacksOf([], [], [record]).map((each) => [sourceOf(each), stackState(each).text])).toEqual([
     ["c/n 1", "Removed"],
   ]);
+});
+
+test("a stack is not green while its record says that a running service is not ready", () => {
+  const service = {
+    Spec: { Name: "blog_web", Labels: { "com.docker.stack.namespace": "blog" }, Mode: {} },
+    ServiceStatus: { RunningTasks: 1, DesiredTasks: 1 },
+  } as unknown as Service;
+  const textFor = (State: string) => {
+    const record = {
+      Name: "blog",
+      State: "deployed",
+      Services: [{ Name: "blog_web", State }],
+    } as StackRecord;
+    return stacksOf([service], [], [record]).map((each) => stackState(each).text);
+  };
+  expect(["ready", "waiting"].flatMap(textFor)).toEqual(["Running", "blog_web: Not ready"]);
 });
 
 test("only a current plan without an error can be deployed", () => {

@@ -63,13 +63,21 @@ function worstOf(states: State[]): State {
   return worst ?? { tone: "off", text: "Stopped" };
 }
 
+/** A service whose tasks run is not ready if its route fails, which only the stack's record tells. */
+function memberState(service: Service, record: StackRecord | undefined): State {
+  const counted = serviceState(service);
+  const recorded = record?.Services.find((each) => each.Name === service.Spec.Name)?.State;
+  const isReady = recorded !== "waiting" && recorded !== "failed";
+  return counted.tone !== "ok" || isReady ? counted : { tone: "warn", text: "Not ready" };
+}
+
 export function membersOf(stack: Stack): Member[] {
   const tasks = groupBy(stack.containers, (each) => each.Labels["com.docker.swarm.service.id"]);
   const composed = groupBy(stack.containers, (each) => each.Labels["com.docker.compose.service"]);
   return [
     ...stack.services.map((service) => ({
       name: service.Spec.Name,
-      state: serviceState(service),
+      state: memberState(service, stack.record),
       service,
       containers: tasks.get(service.ID) ?? [],
     })),

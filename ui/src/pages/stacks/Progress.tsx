@@ -8,10 +8,11 @@ import { sentence } from "../../model/format";
 
 const tones = { ready: "ok", waiting: "warn", failed: "bad", stopped: "off" } as const;
 
-/** Shows each service while a revision is deployed, and after it has failed. */
+/** Shows each service while a revision is deployed, after it has failed, and while a service is not ready. */
 export function Progress({ record }: { record: StackRecord }): ReactNode {
   const { State, Revision, Services, Error } = record;
-  if (State !== "deploying" && State !== "failed") return null;
+  const hasProblem = Services.some((each) => each.State === "waiting" || each.State === "failed");
+  if (State !== "deploying" && State !== "failed" && !(State === "deployed" && hasProblem)) return null;
   const ready = Services.filter((each) => each.State === "ready").length;
   return (
     <section className="progress" aria-label="Deployment">
@@ -19,7 +20,8 @@ export function Progress({ record }: { record: StackRecord }): ReactNode {
         <Failure error={`Revision ${Revision} failed: ${Error}`} />
       ) : (
         <strong role="status">
-          Deploying revision {Revision}: {ready} of {Services.length} ready
+          {State === "deploying" ? "Deploying revision" : "Revision"} {Revision}: {ready} of {Services.length}{" "}
+          ready
         </strong>
       )}
       <ul className="steps">
