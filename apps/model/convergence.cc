@@ -78,6 +78,7 @@ bool hasConverged(const services::Service& service, const TaskTally& tally, uint
   const uint64_t done = (isJob(spec.mode) ? 0 : tally.stable) + tally.completed;
   if (!isGlobal(spec.mode)) return done >= spec.replicas;
   if (isJob(spec.mode) && tally.stable > 0) return false;
+  if (!isJob(spec.mode) && done < desired) return false;
   return done > 0 || (desired + tally.failed == 0 && seen.now > seen.since + firstTasksWithin);
 }
 

@@ -201,6 +201,9 @@ class Planner {
     if (best != here.end()) return keep(**best, place, here);
     if (key.first == 0 && !node(key.second).keeps) {
       for (const Task* each : here) stop(*each);
+      // A task that has ended no longer counts as missing on a node that is not eligible.
+      const Task* last = place.tasks.empty() ? nullptr : place.tasks.front();
+      if (last && isOver(last->state) && !isFinishedStep(service_, *last)) stop(*last);
       return;
     }
     if (here.empty()) return fill(key, place);

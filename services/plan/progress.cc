@@ -1,5 +1,8 @@
 // Counts the tasks of a service for its status.
 
+#include <algorithm>
+
+#include "services/plan/places.h"
 #include "services/plan/plan.h"
 
 namespace services {
@@ -28,6 +31,13 @@ Progress progressOf(const Service& service, std::span<const Task* const> tasks,
   }
   progress.completed += finished.size();
   progress.desired = service.asked.replicas;
+  // A node counts although its task has ended.
+  if (service.asked.mode == Mode::global) {
+    for (const auto& [key, place] : placesOf(service, tasks)) {
+      if (!isWanted(*place.tasks.front()) || lostNodes.contains(key.second)) continue;
+      wanted += std::ranges::none_of(place.tasks, [](const Task* each) { return isLive(*each); });
+    }
+  }
   // A global service is complete without the lost nodes, unless it ran on no other.
   if (isGlobal(service.asked.mode)) progress.desired = wanted > 0 ? wanted : lost;
   if (service.asked.mode == Mode::replicatedJob) progress.desired = service.asked.concurrency;

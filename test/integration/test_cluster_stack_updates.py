@@ -367,6 +367,7 @@ def test_a_stopped_worker_is_not_a_finished_step(cluster, tmp_path):
         one.docker("stop", each["Status"]["ContainerStatus"]["ContainerID"])
     wait_until(lambda: [each["Status"].get("Err") for each in tasks(one, "queue_worker")]
                == ["it was stopped before it finished"] * 3)
+    assert one.docker("service", "ls", "--filter=name=queue_worker", "--format={{.Replicas}}").strip() == "0/3"
     deploy(one, "queue", cwd=tmp_path)
     assert len(running(one, "queue_worker")) == 3
     assert len(tasks(one, "queue_seed")) == 3
