@@ -130,9 +130,12 @@ bool writeLocalProject(Context& context, docker::Variables kept, base::JsonWrite
     json.member("OuterEnvFile", outer.substr(skipped));
   json.object("Environment");
   for (const std::string& name : search.variables()) {
-    // On the server, PWD is the project's directory.
-    if (const char* value = std::getenv(name.c_str()); value && name != "PWD")
+    if (name == "PWD") {
+      json.member(docker::clientDirectoryVariable, "/" + docker::directoryOf(composeFiles.front()));
+    } else if (const char* value = std::getenv(name.c_str());
+               value && name != docker::clientDirectoryVariable) {
       json.member(name, value);
+    }
   }
   json.endObject();
   return true;

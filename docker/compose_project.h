@@ -19,6 +19,9 @@ using Files = std::map<std::string, std::string>;
 
 inline constexpr size_t maxProjectBytes = size_t{512} * 1024, maxProjectFiles = 256;
 
+// The client sends the directory of the Compose file in this variable if the project uses ${PWD}.
+inline constexpr const char* clientDirectoryVariable = "DROVER_PROJECT_DIRECTORY";
+
 // The files that define the variables of a project.
 struct EnvFiles {
   // As for `docker compose --env-file`. By default, it is the .env beside the first Compose file.

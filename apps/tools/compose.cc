@@ -8,6 +8,7 @@
 #include "apps/model/compose_errors.h"
 #include "apps/model/json_edit.h"
 #include "apps/model/mapping.h"
+#include "apps/model/working_directory.h"
 #include "apps/tools/shipped_files.h"
 #include "base/api_error.h"
 #include "base/sandbox.h"
@@ -129,7 +130,7 @@ std::vector<std::string> envFileOptions(const base::SandboxDirectory& directory,
   if (std::ranges::none_of(project.files,
                            [&](const auto& each) { return docker::isWithin(each.first, own); }))
     directory.write("project/" + own, text);
-  const std::string variables = "--env-file=" + directory.write("variables.env", "PWD=.\n" + text);
+  const std::string variables = "--env-file=" + directory.write("variables.env", text);
   std::vector<std::string> options{variables};
   docker::Variables overriding = project.variables;
   overriding.emplace("PWD", ".");
@@ -206,6 +207,8 @@ base::Task<LoadedProject> loadProject(base::Loop& loop, std::string program, std
   // In memory, because the files may contain secrets.
   const base::SandboxDirectory directory("/dev/shm", base::sandboxUser);
   for (const auto& [path, content] : project.files) directory.write("project/" + path, content);
+  const std::string marked = markDirectory(directory.path() + "/" + command.workingDirectory);
+  if (!project.variables.contains("PWD")) command.environment.push_back("PWD=" + marked);
   LoadedProject loaded;
   if (project.isRancher)
     loaded.warnings = co_await convertRancherFiles(loop, directory, project, name);
@@ -238,7 +241,9 @@ base::Task<LoadedProject> loadProject(base::Loop& loop, std::string program, std
   std::string root = ".";
   for (std::string rest = projectDirectory; !rest.empty(); rest = docker::directoryOf(rest))
     root += "/..";
-  loaded.json = replaced(std::move(result.out), directory.path() + "/project", root);
+  std::string json =
+      withWorkingDirectory(std::move(result.out), marked, project.variables, loaded.warnings);
+  loaded.json = replaced(std::move(json), directory.path() + "/project", root);
   co_return loaded;
 }
 

@@ -188,6 +188,15 @@ def test_a_stack_has_the_variables_of_compose(both, case):
             assert "PATH=" in both.same(service, "env | grep -v ^HOSTNAME= | sort; grep -rs . /run/secrets | sort")
 
 
+def test_pwd_is_the_directory_of_the_project(both):
+    keys = "environment: {HERE: '${PWD}/www'}, env_file: '${PWD}/app.env', volumes: ['${PWD}/www:/www:ro']"
+    both.write({"compose.yaml": services(app=keys), "app.env": "A=1\n", "www/index.html": "page"})
+    both.up(shell={"PWD": str(both.compose.folder)})
+    assert both.same("app", "echo $A; cat /www/index.html") == "1\npage"
+    for side in (both.compose, both.stack):
+        assert side.run("app", "echo $HERE")[1] == f"{side.folder}/www\n"
+
+
 def test_read_only_content_has_the_same_files_modes_and_links(both):
     both.write({"compose.yaml": services(web="volumes: ['./www:/www:ro', './www/css:/etc/css:ro']"),
                 "www/index.html": "first", "www/old.html": "old", "www/empty": "", "www/.gitkeep": "",
