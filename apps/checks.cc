@@ -61,12 +61,16 @@ void guardService(const services::Service& service, std::string_view action) {
                          docker::whyProtected(action, "service", service.asked.name, protection));
 }
 
-// Returns the node of the service's volumes, of its earlier pin or of its task, or else this node.
-std::string Checks::loopbackNodeOf(const std::string& name, const JsonEdit& spec) const {
+// Returns the node of the service's volumes, of its earlier pin, of its task or of its bind mounts,
+// or else this node. The leader deploys from Git, so such a stack keeps the node that it has.
+std::string Checks::loopbackNodeOf(const std::string& stack, const std::string& name,
+                                   const JsonEdit& spec) const {
   const catalog::Context& context = site_.context;
-  std::vector<std::string> nodes;
+  std::vector<std::string> nodes, bindKeys;
   for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
     const std::string volume(base::text(mount, "Source"));
+    if (base::text(mount, "Type") == "bind" && services::mayHoldData(mount))
+      bindKeys.push_back(services::bindKeyOf(name, 1, volume));
     if (base::text(mount, "Type") != "volume" || volume.empty()) continue;
     if (context.objects.holders(docker::ObjectKind::volume, volume).size() <= 1)
       nodes.push_back(site_.services.volumeHomes.find(volume, nullptr, {}).node);
@@ -76,6 +80,11 @@ std::string Checks::loopbackNodeOf(const std::string& name, const JsonEdit& spec
     for (const auto& [id, task] : site_.services.directory.tasksOf(running->id)) {
       if (isLive(task)) nodes.push_back(task.node);
     }
+  }
+  nodes.push_back(site_.services.volumeHomes.bindHomeOf(stack, bindKeys));
+  if (const Stack* stored = stacks_.find(stack); stored && stored->git) {
+    const StackSpecs live = stacks_.live(stack).specs;
+    for (const auto& each : live.services) nodes.push_back(pinnedNodeOf(JsonEdit(each.second)));
   }
   const auto member = std::ranges::find_if(nodes, [this](const std::string& each) {
     return !site_.services.volumeHomes.nameOf(each).empty();
@@ -87,7 +96,7 @@ void Checks::pinLoopbackPorts(StackSpecs& wanted, Plan& plan) const {
   for (auto& [name, text] : wanted.services) {
     JsonEdit spec(text);
     if (!needsLoopbackPin(spec)) continue;
-    const std::string node = loopbackNodeOf(name, spec);
+    const std::string node = loopbackNodeOf(plan.stack, name, spec);
     pinToNode(spec, node);
     text = spec.text();
     plan.warnings.push_back("service " + name + " runs only on node " +

@@ -29,7 +29,8 @@ class Checks {
                      Plan& plan);
 
  private:
-  std::string loopbackNodeOf(const std::string& name, const JsonEdit& spec) const;
+  std::string loopbackNodeOf(const std::string& stack, const std::string& name,
+                             const JsonEdit& spec) const;
   bool runsOtherImage(const std::string& name, const std::string& imageId) const;
   void markRebuiltImage(const std::string& name, const JsonEdit& running, JsonEdit& spec,
                         ResolveImages mode) const;

@@ -138,10 +138,16 @@ bool VolumeHomes::hasService(const std::string& name) const {
 
 std::string VolumeHomes::bindHomeOf(const Service& service, const Task& task,
                                     const TaskVolumes& volumes) const {
+  if (volumes.boundData.empty()) return {};
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  const std::string stack(base::text(part(spec, "Labels"), "com.docker.stack.namespace"));
+  return bindHomeOf(stack, bindKeysOf(service, task, volumes));
+}
+
+std::string VolumeHomes::bindHomeOf(const std::string& stack,
+                                    const std::vector<std::string>& keys) const {
   const StoredHome* latest = nullptr;
-  for (const std::string& key : bindKeysOf(service, task, volumes)) {
-    const rapidjson::Document spec = base::parseJson(service.spec);
-    const std::string stack(base::text(part(spec, "Labels"), "com.docker.stack.namespace"));
+  for (const std::string& key : keys) {
     const StoredHome* home =
         findBindHome(stored_, key, stack, std::bind_front(&VolumeHomes::hasService, this));
     if (home && (!latest || home->since > latest->since)) latest = home;

@@ -59,6 +59,8 @@ class VolumeHomes : public orchestrator::TaskPins {
   // Returns the node on which the task's slot last started with its bind mount, or an empty string.
   std::string bindHomeOf(const Service& service, const Task& task,
                          const TaskVolumes& volumes) const;
+  // The same for keys of bindKeyOf(), whose service need not exist yet.
+  std::string bindHomeOf(const std::string& stack, const std::vector<std::string>& keys) const;
 
   // Returns an empty string for a node that has left the cluster.
   std::string nameOf(const std::string& node) const;

@@ -20,10 +20,13 @@ std::vector<std::string> bindKeysOf(const Service& service, const Task& task,
   std::vector<std::string> keys;
   for (const std::string& path : volumes.boundData) {
     if (task.slot != 0 && task.slot <= maxRememberedSlot && keys.size() < maxRememberedPaths)
-      keys.push_back(service.asked.name + "/" + std::to_string(task.slot) +
-                     path.substr(0, maxPathInKey));
+      keys.push_back(bindKeyOf(service.asked.name, task.slot, path));
   }
   return keys;
+}
+
+std::string bindKeyOf(const std::string& service, uint64_t slot, std::string_view path) {
+  return (service + "/" + std::to_string(slot)).append(path.substr(0, maxPathInKey));
 }
 
 bool isBindKey(const std::string& key) {

@@ -20,6 +20,7 @@ using ServiceExists = std::function<bool(const std::string& name)>;
 // directories. High slots have none, so that a large service does not fill the stored object.
 std::vector<std::string> bindKeysOf(const Service& service, const Task& task,
                                     const TaskVolumes& volumes);
+std::string bindKeyOf(const std::string& service, uint64_t slot, std::string_view path);
 bool isBindKey(const std::string& key);
 
 // Returns the key's home, or else that of a removed service of the same stack with this slot and

@@ -292,6 +292,17 @@ def test_a_loopback_port_stays_on_the_node_that_was_asked(cluster, tmp_path):
         await_page(cluster[1], version)
 
 
+def test_a_loopback_port_returns_to_its_bind_mount(cluster, tmp_path):
+    keys = "ports: ['127.0.0.1:5141:80'], volumes: ['/run/pinned:/data']"
+    write(tmp_path, {"compose.yaml": f"services: {{db: {{{SLEEPER}, {keys}}}}}"})
+    for node in cluster:
+        on_host(node, "mkdir", "-p", "/run/pinned")
+    for node in cluster[1:]:
+        deploy(node, "pinned", cwd=tmp_path)
+        assert task_of(node, "pinned_db")["NodeID"] == cluster[1].id()
+        remove_all(node)
+
+
 def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):
     one, _, home = cluster
     on_host(home, "mkdir", "-p", "/run/bound")
