@@ -61,6 +61,20 @@ bool isTwinService(const services::Service& other, const std::string& name,
          imageRepositoryOf(spec) == imageRepositoryOf(JsonEdit(text));
 }
 
+// Returns whether the service mounts the directory where the official images of databases have
+// their data, and has the constraints of the other one.
+bool sharesDatabaseDirectory(const JsonEdit& spec, const JsonEdit& other, const std::string& path) {
+  constexpr const char* constraints = "TaskTemplate.Placement.Constraints";
+  if (jsonText(spec[constraints]) != jsonText(other[constraints])) return false;
+  const auto isDatabase = [&path](const Json& mount) {
+    const std::string target(base::text(mount, "Target"));
+    return base::text(mount, "Source") == path &&
+           (docker::isWithin(target, "/var/lib/postgresql") || target == "/var/lib/mysql" ||
+            target == "/data/db");
+  };
+  return std::ranges::any_of(base::elements(spec["TaskTemplate.ContainerSpec.Mounts"]), isDatabase);
+}
+
 }  // namespace
 
 void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIndex& index,
@@ -125,7 +139,8 @@ void checkTwinWriters(const StackSpecs& wanted, const services::ServiceDirectory
             .append(each)
             .append(" too, and two writers can damage the data");
         // A directory is often shared on purpose, or is on another node.
-        if (each.starts_with('/')) {
+        if (each.starts_with('/') &&
+            !sharesDatabaseDirectory(JsonEdit(text), JsonEdit(other.spec), each)) {
           plan.warnings.push_back(std::move(message));
         } else {
           plan.needsForce.push_back(

@@ -18,8 +18,8 @@ void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIn
                          const StackSpecs& live);
 
 // Looks for services of other stacks with the short name and the image of one in `wanted`, as from
-// the same file. Beginning to write to the volume of such a service needs --force, and to its
-// directory draws a warning.
+// the same file. Beginning to write to the volume or the database directory of such a service needs
+// --force, and to another directory draws a warning.
 void checkTwinWriters(const StackSpecs& wanted, const services::ServiceDirectory& directory,
                       Plan& plan);
 

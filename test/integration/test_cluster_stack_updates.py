@@ -303,6 +303,14 @@ def test_a_loopback_port_returns_to_its_bind_mount(cluster, tmp_path):
         remove_all(node)
 
 
+def test_a_second_stack_does_not_write_to_the_directory_of_a_database(cluster, tmp_path):
+    one = cluster[0]
+    write(tmp_path, {"compose.yaml": f"services: {{db: {{{SLEEPER}, volumes: ['/run/pg:/var/lib/postgresql/data']}}}}"})
+    on_host(one, "mkdir", "-p", "/run/pg")
+    deploy(one, "first", cwd=tmp_path)
+    assert "first_db writes to /run/pg too" in deploy(one, "second", cwd=tmp_path, status=1)[1]
+
+
 def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):
     one, _, home = cluster
     on_host(home, "mkdir", "-p", "/run/bound")
