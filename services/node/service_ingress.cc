@@ -166,7 +166,8 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
                                        : hasChangedLabels(service, "io.drover.lb.") ||
                                              (followsFailure && target.host.empty());
     const bool hasMistake =
-        status.route->hasMistake || (counts && target.isOwn() && hasChangedNetworks(service));
+        status.route->hasMistake ||
+        (counts && target.isOwn() && (followsFailure || hasChangedNetworks(service)));
     if (hasOwnLabels ? counts || hasMistake : hasMistake && status.hasOwnPorts)
       return subject + ": " + status.reason;
   }
