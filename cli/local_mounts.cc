@@ -33,10 +33,7 @@ std::string readLocalChunk(const LocalChunk& chunk) {
 
 class LocalMounts {
  public:
-  explicit LocalMounts(const Words& excluded) {
-    for (const std::string& each : excluded)
-      excluded_.push_back((std::filesystem::absolute(each) / "").lexically_normal().parent_path());
-  }
+  explicit LocalMounts(Words excluded) : excluded_(std::move(excluded)) {}
 
   // Returns the hash of the path's listing, or an empty string if it does not exist. Throws
   // std::runtime_error.
@@ -86,9 +83,7 @@ class LocalMounts {
   void addEntries(const std::string& path, const std::string& below, docker::FileTree& tree,
                   uint64_t& bytes) const {
     using Kind = docker::TreeEntry::Kind;
-    if (std::ranges::any_of(excluded_,
-                            [&](auto& each) { return docker::pathBelow(path, each).has_value(); }))
-      return;
+    if (isExcluded(path, excluded_)) return;
     struct stat status {};
     if ((below.empty() ? ::stat : ::lstat)(path.c_str(), &status) != 0) {
       if (errno == ENOENT) return;
@@ -143,10 +138,22 @@ class LocalMounts {
 
 }  // namespace
 
+Words excludedPaths(const Context& context) {
+  Words paths;
+  for (const std::string& each : context.values("exclude"))
+    paths.push_back((std::filesystem::absolute(each) / "").lexically_normal().parent_path());
+  return paths;
+}
+
+bool isExcluded(const std::string& path, const Words& excluded) {
+  return std::ranges::any_of(excluded,
+                             [&](auto& each) { return docker::pathBelow(path, each).has_value(); });
+}
+
 bool writeLocalMounts(Context& context, const std::string& stack, const std::string& directory,
                       const std::vector<std::string>& paths, base::JsonWriter& json) {
   if (paths.empty()) return true;
-  LocalMounts mounts(context.values("exclude"));
+  LocalMounts mounts(excludedPaths(context));
   std::map<std::string, std::string> listings, errors;
   Words hashes;
   for (const std::string& path : paths) {

@@ -9,6 +9,11 @@
 
 namespace cli {
 
+// Returns the absolute paths of the option --exclude.
+Words excludedPaths(const Context& context);
+// Returns whether an absolute path is one of those, or is below one.
+bool isExcluded(const std::string& path, const Words& excluded);
+
 // Writes the member Mounts into the open object. `directory` is the project's, and `paths` are
 // those that its Compose files mount; all are absolute. No other file is read, whatever the server
 // asks for. Returns false, and writes nothing, if the server is of a release that cannot receive

@@ -88,9 +88,15 @@ bool writeLocalProject(Context& context, docker::Variables kept, base::JsonWrite
   docker::Files files;
   docker::ProjectOptions options = readNamedFiles(context, files);
   options.variables = localVariables(context, std::move(kept));
-  docker::ProjectSearch search(std::move(options), [&files](const std::string& path) {
-    if (!files.contains(path)) return localFilesAt(path);
-    return std::vector<docker::FileEntry>{{path, files.at(path).size()}};
+  const Words excluded = excludedPaths(context);
+  docker::ProjectSearch search(std::move(options), [&](const std::string& path) {
+    if (files.contains(path)) return std::vector<docker::FileEntry>{{path, files.at(path).size()}};
+    std::vector<docker::FileEntry> found = localFilesAt(path);
+    // A file that the project names itself, such as .env, is needed although no mount gets it.
+    std::erase_if(found, [&](const docker::FileEntry& each) {
+      return each.path != path && isExcluded("/" + each.path, excluded);
+    });
+    return found;
   });
   for (Words paths; !(paths = search.next(files)).empty();) {
     for (const std::string& each : paths) {

@@ -12,7 +12,7 @@ from harness import access, plugin
 from harness.cluster import await_agreement, await_voters, clustered, lose
 from harness.engine import wait_until
 from harness.services import inspect
-from harness.stacks import await_revision, compose_option, deploy, git_server, plan, run_in, write
+from harness.stacks import SLEEPER, await_revision, compose_option, deploy, git_server, plan, run_in, write
 
 KEY = "-----BEGIN PRIVATE KEY-----\nnot-for-viewers\n"
 PHOTO = random.Random(1).randbytes(9 << 20)  # several chunks, and more than one pack
@@ -421,3 +421,12 @@ def test_content_is_copied_again_when_a_holder_is_lost(cluster, tmp_path):
     finally:
         lost.start()
     await_agreement(cluster)
+
+
+def test_an_excluded_file_stays_on_the_client(cluster, tmp_path):
+    one = cluster[0]
+    write(tmp_path, {"compose.yaml": f"services: {{web: {{{SLEEPER}, volumes: ['./www:/www:ro']}}}}",
+                     "www/index.html": "page", "www/id_rsa": "private"})
+    deploy(one, "partial", "--exclude=www/id_rsa", cwd=tmp_path)
+    stored = json.dumps(one.api.get("/drover/stacks/partial/files").json())
+    assert "index.html" in stored and "id_rsa" not in stored
