@@ -59,7 +59,7 @@ function Risks({ plan, consent, setConsent }: ConsentProps & { plan: Plan }): Re
   if (Drift.length + NeedsForce.length + Conflicts.length === 0) return null;
   const overridden = [
     Drift.length > 0 && "overwrite the manual changes",
-    NeedsForce.length > 0 && "deploy although data is detached or hidden",
+    NeedsForce.length > 0 && "deploy despite the risks above",
   ].filter(Boolean);
   return (
     <div className="drift">
