@@ -121,6 +121,9 @@ base::Task<> Deployer::finish(const Stack& stack, std::string error) {
     if (error.empty() || !revision.rollsBackOnFailure || revision.rollbackTo || !now.lastGood() ||
         !hasServices)
       return true;
+    // The rollback hides the revision's error, and the commit is not deployed again.
+    if (now.git && revision.commit.ends_with("@" + now.git->commit))
+      now.git->error = "commit " + now.git->commit.substr(0, 12) + ": " + error;
     Revision back = rollbackTo(*now.lastGood());
     back.author = revision.author;
     back.isRestricted = revision.isRestricted;

@@ -61,6 +61,15 @@ def test_a_stack_follows_its_repository(cluster, git):
     assert all(TOKEN.partition(":")[2] not in each.log() for each in cluster)
 
 
+def test_a_commit_that_was_rolled_back_keeps_its_error(one, git):
+    git.commit("undone", site(1))
+    deploy(one, "site", "--git", git.url("undone") + "#:site", "--ca", git.ca, "--poll=off", "--on-failure=rollback")
+    git.commit("undone", {"site/compose.yaml": "services: {app: {image: busybox, command: 'false', restart: 'no'}}"})
+    plugin.error(one, "stack", "sync", "site", timeout=180)
+    await_revision(one, "site", 3)
+    assert "non-zero exit" in stack(one, "site")["Git"]["Error"]
+
+
 def test_a_webhook_syncs_a_stack(one, two, git):
     git.commit("hooked", site(1))
     deploy(one, "site", "--git", git.url("hooked") + "#:site", "--ca", git.ca, "--poll=off")
