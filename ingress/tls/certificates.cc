@@ -69,12 +69,15 @@ std::vector<std::string> hostsIn(const X509* certificate) {
 }
 
 // HAProxy rejects its whole configuration for one certificate below OpenSSL's security level.
-bool meetsSecurityLevel(X509* certificate, X509* issuer) {
+bool meetsSecurityLevel(X509* certificate, const std::vector<std::shared_ptr<X509>>& issuers) {
   static const std::unique_ptr<SSL_CTX, decltype(&::SSL_CTX_free)> context(
       ::SSL_CTX_new(::TLS_server_method()), ::SSL_CTX_free);
   const std::unique_ptr<SSL, decltype(&::SSL_free)> trial(::SSL_new(context.get()), ::SSL_free);
+  const auto isAdded = [&trial](const std::shared_ptr<X509>& each) {
+    return SSL_add1_chain_cert(trial.get(), each.get()) == 1;
+  };
   const bool isAccepted = !trial || (::SSL_use_certificate(trial.get(), certificate) == 1 &&
-                                     (!issuer || SSL_add1_chain_cert(trial.get(), issuer) == 1));
+                                     std::ranges::all_of(issuers, isAdded));
   ::ERR_clear_error();
   return isAccepted;
 }
@@ -91,7 +94,9 @@ Certificate parseCertificate(const std::string& pem) {
     return std::shared_ptr<X509>(::PEM_read_bio_X509(chain.get(), nullptr, nullptr, nullptr),
                                  ::X509_free);
   };
-  std::shared_ptr<X509> certificate = next(), issuer = next();
+  std::shared_ptr<X509> certificate = next();
+  std::vector<std::shared_ptr<X509>> issuers;
+  while (std::shared_ptr<X509> each = next()) issuers.push_back(std::move(each));
   // Nobody is there to type a password.
   char noPassword[] = "";
   std::unique_ptr<EVP_PKEY, decltype(&::EVP_PKEY_free)> key(
@@ -102,15 +107,16 @@ Certificate parseCertificate(const std::string& pem) {
   if (!key)
     throw std::runtime_error("it contains no private key, or the key is password-protected");
   if (!isPair) throw std::runtime_error("the private key does not match the first certificate");
-  if (!meetsSecurityLevel(certificate.get(), issuer.get()))
+  if (!meetsSecurityLevel(certificate.get(), issuers))
     throw std::runtime_error(
-        "its key or its signature is too weak for OpenSSL; use at least RSA 2048 and SHA-256");
+        "a key or a signature of its chain is too weak for OpenSSL; use at least RSA 2048 and "
+        "SHA-256");
   return {{},
           secondsOf(::X509_get0_notBefore(certificate.get())),
           secondsOf(::X509_get0_notAfter(certificate.get())),
           hostsIn(certificate.get()),
           std::move(certificate),
-          std::move(issuer),
+          issuers.empty() ? nullptr : issuers.front(),
           base::sha256(pem),
           {}};
 }

@@ -75,6 +75,16 @@ Test(certificates, an_expired_one_does_not_hide_its_successor) {
   std::filesystem::remove_all(folder);
 }
 
+Test(certificates, a_weak_key_is_refused_anywhere_in_the_chain) {
+  const std::string weak =
+      base::runCommand({"openssl", "req", "-x509", "-newkey", "rsa:1024", "-nodes", "-subj",
+                        "/CN=x", "-keyout", "/dev/null", "-out", "-"})
+          .out;
+  const std::string chain = made("DNS:a") + made("DNS:b");
+  cr_expect(faultOf(chain).empty());
+  cr_expect(faultOf(chain + weak).find("too weak") != std::string::npos);
+}
+
 Test(certificates, what_cannot_be_used_is_refused) {
   std::string one = made("DNS:a"), other = made("DNS:b");
   auto part = [](const std::string& pem, const char* begin) {
