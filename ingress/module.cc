@@ -154,7 +154,7 @@ base::Task<> Module::changeWeights(std::string changes) {
 std::map<std::string, std::string> Module::failingRoutes() const {
   std::map<std::string, std::string> failing;
   for (const RouteStatus& each : balancer.routeStatuses()) {
-    if (each.isWanted && each.state >= RouteStatus::State::unavailable)
+    if (each.isWanted && (each.state >= RouteStatus::State::unavailable || each.isOutdated))
       failing[each.name] = each.reason;
     if (!each.isWanted || !each.route || !each.route->router.isTls) continue;
     for (const labels::Condition& condition : each.route->router.any) {

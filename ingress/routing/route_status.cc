@@ -164,6 +164,7 @@ void applyEntries(RouteStatus& status, const Route& route, const RouteObservatio
                                                        : RouteState::degraded,
            "another program listens on port " + std::to_string(taken->port) +
                "; stop that program, or change the setting lb_entrypoints");
+  status.isOutdated = status.hasOwnPorts && !seen.fault.empty();
   if (!seen.fault.empty())
     worsen(status, seen.servesEarlierPlan ? RouteState::degraded : RouteState::unavailable,
            "cannot configure HAProxy: " + seen.fault);
