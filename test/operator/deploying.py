@@ -56,6 +56,7 @@ def apply(world, deployment, release, command, may_fail):
     """Runs a command that puts `release` in place. If it fails, the application must not notice anything."""
     result = world.shell.attempt(command)
     deployment.has_failed = result.status != 0
+    deployment.has_failed_since_history |= deployment.has_failed
     if deployment.has_failed and not may_fail:
         raise Violation("deploy", f"a correct deploy of {deployment.app.name} failed with {result}")
     if not deployment.has_failed:
@@ -63,6 +64,7 @@ def apply(world, deployment, release, command, may_fail):
         deployment.release = release
         if revision := re.search(r"Deployed revision (\d+)", result.out + result.err):
             deployment.history.append((int(revision[1]), release))
+            deployment.has_failed_since_history = False
 
 
 def deploy_broken(world, deployment, release, via, defect, options=""):

@@ -22,6 +22,7 @@ class Deployment:
     release: Release  # the one that must be served
     history: list = field(default_factory=list)  # the revision and release of each successful stack deploy
     build: str | None = None  # the number of the build that has the tag, if the image is built
+    has_failed_since_history: bool = False  # the stack may have later revisions than the history
     has_failed: bool = False  # the last deploy failed
     matches_files: bool = False  # a deploy of `release` would change nothing
 

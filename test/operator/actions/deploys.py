@@ -65,7 +65,7 @@ def roll_back(world, app, via):
         # There is nothing to return to yet: a rollback cannot restore an image that was rebuilt under its tag.
         deploy(world, deployment, next_release(deployment), via)
     (revision, release), (latest, _) = deployment.history[-2:]
-    is_default = revision + 1 == latest and not deployment.has_failed
+    is_default = revision + 1 == latest and not deployment.has_failed_since_history
     command = f"on {via} docker drover stack rollback {app}" + ("" if is_default else f" --to {revision}")
     apply(world, deployment, release, command, may_fail=not is_default)  # Only ten revisions are kept.
     deployment.matches_files = False
