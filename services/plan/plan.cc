@@ -293,7 +293,14 @@ class Planner {
 
   // Nobody is there.
   void fill(const PlaceKey& key, const Place& place) {
-    if (key.first == 0 && !node(key.second).takes) return;
+    if (key.first == 0 && !node(key.second).takes) {
+      // A paused node gets no other task, so neither the counts nor a deploy wait for it.
+      const Task* last = place.tasks.empty() ? nullptr : place.tasks.front();
+      if (last && node(key.second).upSince.count() != 0 && isOver(last->state) &&
+          !isFinishedStep(service_, *last))
+        stop(*last);
+      return;
+    }
     bool hasEnded = !place.tasks.empty() && isWanted(*place.tasks.front()) &&
                     isOver(place.tasks.front()->state);
     std::optional<Instant> again = Instant(0);

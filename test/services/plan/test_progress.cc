@@ -31,17 +31,19 @@ Test(progress, a_global_service_is_degraded_only_if_all_its_nodes_are_lost) {
 }
 
 Test(progress, a_global_service_misses_a_task_that_is_not_restarted) {
-  ServiceWorld world(serviceOf(specJson(R"({"Global":{}})")));
-  world.service.asked.restart.condition = RestartPolicy::Condition::none;
-  world.run(seconds(2));
-  const std::string node = world.tasks.begin()->second.node;
-  world.enter(world.tasks.begin()->second, State::failed);
-  world.run(seconds(2));
-  const Progress some = progressOf(world.service, world.all());
-  cr_expect(some.running == 2 && some.desired == 3);
-  world.nodes[node] = {.isLost = false, .keeps = false, .takes = false};
-  world.run(seconds(2));
-  cr_expect_eq(progressOf(world.service, world.all()).desired, 2);
+  for (const bool isPaused : {false, true}) {
+    ServiceWorld world(serviceOf(specJson(R"({"Global":{}})")));
+    world.service.asked.restart.condition = RestartPolicy::Condition::none;
+    world.run(seconds(2));
+    const std::string node = world.tasks.begin()->second.node;
+    world.enter(world.tasks.begin()->second, State::failed);
+    world.run(seconds(2));
+    const Progress some = progressOf(world.service, world.all());
+    cr_expect(some.running == 2 && some.desired == 3);
+    world.nodes[node] = {.keeps = isPaused, .takes = false, .upSince = seconds(1)};
+    world.run(seconds(2));
+    cr_expect_eq(progressOf(world.service, world.all()).desired, 2);
+  }
 }
 
 Test(progress, a_step_that_exits_with_0_completes_its_update) {
