@@ -122,7 +122,8 @@ base::Task<> Deployer::finish(const Stack& stack, std::string error) {
         !hasServices)
       return true;
     // The rollback hides the revision's error, and the commit is not deployed again.
-    if (now.git && revision.commit.ends_with("@" + now.git->commit))
+    if (now.git && revision.commit != now.lastGood()->commit &&
+        revision.commit.ends_with("@" + now.git->commit))
       now.git->error = "commit " + now.git->commit.substr(0, 12) + ": " + error;
     Revision back = rollbackTo(*now.lastGood());
     back.author = revision.author;
