@@ -362,6 +362,10 @@ std::set<std::string> Balancer::withoutCertificate(const std::set<std::string>& 
 std::vector<RouteStatus> Balancer::routeStatuses() const {
   RouteObservations seen{servers_.results(), failedChecks_, {},
                          done_.taken,        done_.fault,   done_.servesEarlierPlan};
+  if (seen.fault.empty() && parts_.otherFault) {
+    seen.fault = parts_.otherFault();
+    seen.servesEarlierPlan = true;
+  }
   for (const auto& [id, refused] : done_.refused) seen.rejected[id] = refused.why;
   const auto isOpen = [this](const cluster::NodeView& node) {
     return node.status <= cluster::Status::suspect && opensEntriesWith(node.record.labels);

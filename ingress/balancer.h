@@ -43,6 +43,7 @@ class Balancer {
     BackendProbe probe = {};
     // Whether the cluster orders certificates with this name from an ACME server.
     std::function<bool(const std::string& name)> isOrdered = {};
+    std::function<std::string()> otherFault = {};  // BalancerFaults::ofOtherNode
   };
   // All must outlive it.
   explicit Balancer(Parts parts);

@@ -93,6 +93,7 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
               stateDir + "/acme",
               [this](const auto& outdated) { return balancer.withoutCertificate(outdated); },
               [this] { return withdrawal.tellAll(); }}),
+      faults(c),
       balancer({c, c.index, c.store, settings, stateDir + "/balance", overlay.isOn,
                 [&overlay] { return overlay.dataPath.isSynced(); },
                 std::bind_front(&PortService::addressOf, &ports),
@@ -100,7 +101,8 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
                 [this] { return authorityOf(c.agent.config()); },
                 [this] { return orders.challenge(); }, [this] { return orders.thumbprint(); },
                 options.webhooks, options.haproxy, options.probe,
-                [this](const std::string& name) { return orders.orders().contains(name); }}),
+                [this](const std::string& name) { return orders.orders().contains(name); },
+                [this] { return faults.ofOtherNode(); }}),
       withdrawal(
           {c, c.nodeClient, c.causality, c.index, c.publisher, [this] { return settled(); },
            clientsOf,
@@ -112,7 +114,10 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
   orders.follow(c.feed);
   balancer.follow(c.feed);
   orders.onChange([this] { balancer.changed(); });
-  balancer.onReconciled([this] { orders.wantedChanged(); });
+  balancer.onReconciled([this] {
+    orders.wantedChanged();
+    faults.publish(balancer.done().servesEarlierPlan ? balancer.done().fault : "");
+  });
   if (overlay.isOn) c.local.beforeStops(std::bind_front(&Withdrawal::withdraw, &withdrawal));
   c.warnings.emplace_back([this] { return balancer.warnings(); });
   addMetrics(ports, balancer, c.metrics);

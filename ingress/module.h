@@ -6,6 +6,7 @@
 #include <string>
 
 #include "ingress/balancer.h"
+#include "ingress/balancer_faults.h"
 #include "ingress/ports/container_ports.h"
 #include "ingress/ports/loopback_relay.h"
 #include "ingress/ports/port_service.h"
@@ -41,6 +42,7 @@ struct Module {
   LoopbackRelay loopbackRelay;
   ContainerPorts containerPorts;
   CertificateOrders orders;
+  BalancerFaults faults;
   Balancer balancer;
   Withdrawal withdrawal;
 };
