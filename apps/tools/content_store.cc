@@ -31,7 +31,8 @@ void requireWritten(int64_t result, const fs::path& path) {
 
 void requireSpace(const fs::path& directory, uint64_t bytes) {
   if (fs::space(directory).available < bytes + reservedDiskBytes)
-    throw std::system_error(ENOSPC, std::generic_category(), "cannot write " + directory.string());
+    throw std::system_error(ENOSPC, std::generic_category(),
+                            "cannot write " + directory.string() + " and keep 256 MiB free");
 }
 
 void appendBytes(int file, std::string_view bytes, const fs::path& path) {

@@ -81,10 +81,14 @@ TaskPlacement::Choice TaskPlacement::choosePrevious(const Service& service, cons
 
 bool TaskPlacement::triesAnotherNode(const Service& service, const Task& task,
                                      const labels::Policy& policy, const std::string& error) {
-  if (!task.slot || error.find("bind source path does not exist") == std::string::npos)
+  const bool isFull = error.find("No space left on device") != std::string::npos;
+  if (!task.slot || (!isFull && error.find("bind source path does not exist") == std::string::npos))
     return false;
   const TaskVolumes volumes = homes_.localVolumesOf(service, task);
-  if (!volumes.hasBinds || previousOf(task)) return false;
+  const bool isFree = isFull && policy.volumes.empty() && !volumes.hasBinds &&
+                      !volumes.hasPerNode &&
+                      std::ranges::none_of(service.asked.ports, &ServicePort::onHost);
+  if (!isFree && (!volumes.hasBinds || previousOf(task))) return false;
   auto hasHome = [this](const std::string& each) {
     return !homes_.find(each, nullptr, {}).node.empty();
   };

@@ -38,7 +38,8 @@ class TaskPlacement {
   // The task's node has failed to create or start it.
   void rejected(const Task& task) { rejections_.add(task, loop_.now()); }
   // Returns whether the task's rejection is expected on some nodes, and another node is yet to be
-  // tried: a new service does not know which node has the source of its bind mount.
+  // tried: a new service does not know which node has the source of its bind mount, and a task
+  // without data can avoid a full disk.
   bool triesAnotherNode(const Service& service, const Task& task, const labels::Policy& policy,
                         const std::string& error);
 
