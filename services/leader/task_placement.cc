@@ -36,9 +36,7 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
   const bool prefersPrevious = volumes.hasPerNode || volumes.hasBinds ||
                                std::ranges::any_of(service.asked.ports, &ServicePort::onHost);
   const Task* previous = prefersPrevious && task.slot ? previousOf(task) : nullptr;
-  std::string home = previous ? previous->node : homes_.bindHomeOf(service, task, volumes);
-  // The user may have moved the directory since the service was removed.
-  if (!previous && rejections_.contains(task, home)) home.clear();
+  const std::string home = previous ? previous->node : homes_.bindHomeOf(service, task, volumes);
   if (choice.node.empty() && !home.empty() && task.node.empty())
     choice = choosePrevious(service, task, policy, home, previous && isLive(*previous));
   if (!choice.why.empty()) return choice;
@@ -89,6 +87,8 @@ bool TaskPlacement::triesAnotherNode(const Service& service, const Task& task,
                       !volumes.hasPerNode &&
                       std::ranges::none_of(service.asked.ports, &ServicePort::onHost);
   if (!isFree && (!volumes.hasBinds || previousOf(task))) return false;
+  // A directory that is missing on its home may be on a disk that is not mounted yet.
+  if (homes_.bindHomeOf(service, task, volumes) == task.node) return false;
   auto hasHome = [this](const std::string& each) {
     return !homes_.find(each, nullptr, {}).node.empty();
   };

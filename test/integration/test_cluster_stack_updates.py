@@ -326,7 +326,10 @@ def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):
                    "sleep", "1d")
         plugin.run(one, "stack", "stop", "bound")
         wait_until(lambda: not tasks(one, "bound_db"), 30)
+        on_host(home, "mv", "/run/bound", "/run/unmounted")
         plugin.run(one, "stack", "start", "bound")
+        wait_until(lambda: len(tasks(one, "bound_db")) > 1, 30)
+        on_host(home, "mv", "/run/unmounted", "/run/bound")
         assert run_in(one, "bound_db", "cat /data/table") == "row"
         plugin.run(one, "stack", "stop", "bound")
         deploy(one, "bound", cwd=write(tmp_path, {"compose.yaml": file.replace("['/run", "['/run:/added', '/run")}))
