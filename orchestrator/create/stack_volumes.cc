@@ -1,18 +1,32 @@
 #include "orchestrator/create/stack_volumes.h"
 
 #include <algorithm>
+#include <array>
 
 #include "base/json.h"
+#include "docker/image_reference.h"
 #include "orchestrator/model/container_labels.h"
 
 namespace orchestrator {
 namespace {
 
-std::string secondWriterError(const std::string& project, const std::string& volume) {
-  return "volume " + volume + " is in use by stack " + project + ", so Compose project " + project +
+// `data` is "volume NAME" or "directory PATH".
+std::string secondWriterError(const std::string& project, const std::string& stack,
+                              const std::string& data) {
+  return data + " is in use by stack " + stack + ", so Compose project " + project +
          " would start a second writer on it; update the stack with \"docker drover stack deploy " +
-         project + "\", or first run \"docker drover stack rm " + project +
+         stack + "\", or first run \"docker drover stack rm " + stack +
          "\", which keeps the volumes";
+}
+
+bool isReadOnlyBind(const std::string& bind) {
+  const std::string options = "," + bind.substr(bind.rfind(':') + 1) + ",";
+  return std::ranges::count(bind, ':') == 2 && options.find(",ro,") != std::string::npos;
+}
+
+std::string repositoryOf(const std::string& image) {
+  const std::optional<docker::ImageReference> reference = docker::parseImageReference(image);
+  return reference ? reference->repository() : image;
 }
 
 }  // namespace
@@ -25,9 +39,7 @@ std::vector<std::string> writableVolumes(const docker::CreateRequest& request) {
   const rapidjson::Document json = base::parseJson(request.body());
   const rapidjson::Value& host = base::child(json, "HostConfig");
   for (const std::string& bind : base::texts(host, "Binds")) {
-    const std::string options = "," + bind.substr(bind.rfind(':') + 1) + ",";
-    if (std::ranges::count(bind, ':') == 2 && options.find(",ro,") != std::string::npos)
-      dropOne(bind.substr(0, bind.find(':')));
+    if (isReadOnlyBind(bind)) dropOne(bind.substr(0, bind.find(':')));
   }
   for (const rapidjson::Value& mount : base::elements(host, "Mounts")) {
     if (base::text(mount, "Type") == "volume" && base::child(mount, "ReadOnly").IsTrue())
@@ -36,21 +48,55 @@ std::vector<std::string> writableVolumes(const docker::CreateRequest& request) {
   return volumes;
 }
 
+std::vector<std::string> writableDirectories(const docker::CreateRequest& request) {
+  std::vector<std::string> paths;
+  const rapidjson::Document json = base::parseJson(request.body());
+  const rapidjson::Value& host = base::child(json, "HostConfig");
+  for (const std::string& bind : base::texts(host, "Binds")) {
+    if (!isReadOnlyBind(bind)) paths.push_back(bind.substr(0, bind.find(':')));
+  }
+  for (const rapidjson::Value& mount : base::elements(host, "Mounts")) {
+    if (!base::child(mount, "ReadOnly").IsTrue()) paths.emplace_back(base::text(mount, "Source"));
+  }
+  std::erase_if(paths, [](const std::string& path) {
+    const auto isBelow = [&path](const char* top) { return (path + "/").starts_with(top); };
+    return !path.starts_with('/') || path.ends_with(".sock") ||
+           std::ranges::any_of(std::array{"/dev/", "/etc/", "/proc/", "/sys/"}, isBelow);
+  });
+  for (std::string& each : paths) {
+    if (each.size() > 1 && each.ends_with('/')) each.pop_back();
+  }
+  return paths;
+}
+
 std::string whyNotBesideStack(const docker::CreateRequest& request,
                               const catalog::ContainerIndex& index, const cluster::Nodes& nodes) {
-  if (request.volumes().empty()) return {};
   catalog::LabelList labels = request.labels();
   std::ranges::sort(labels);
   const std::string* project = catalog::findLabel(labels, "com.docker.compose.project");
   if (!project || isTask(labels)) return {};
-  const std::vector<std::string> written = writableVolumes(request);
+  const std::vector<std::string> volumes = writableVolumes(request);
+  const std::vector<std::string> directories = writableDirectories(request);
+  if (volumes.empty() && directories.empty()) return {};
+  const std::string* service = catalog::findLabel(labels, "com.docker.compose.service");
   for (const cluster::Node& node : nodes.nodes()) {
     for (const auto& [id, entry] : index.of(node.id)) {
       const catalog::ContainerFacts& task = entry->second;
       const std::string* stack = catalog::findLabel(task.labels, "com.docker.stack.namespace");
-      if (!task.running || !stack || *stack != *project || !isTask(task.labels)) continue;
-      const auto shared = std::ranges::find_first_of(written, task.volumes);
-      if (shared != written.end()) return secondWriterError(*project, *shared);
+      if (!task.running || !stack || !isTask(task.labels)) continue;
+      const std::string* name = catalog::findLabel(task.labels, "com.docker.swarm.service.name");
+      const bool hasSameService = service && name && *name == *stack + "_" + *service;
+      const bool hasSameName = *stack == *project;
+      // The same file can run under another name. Other projects often share a directory on
+      // purpose.
+      const auto volume = std::ranges::find_first_of(volumes, task.volumes);
+      if (volume != volumes.end() &&
+          (hasSameName ||
+           (hasSameService && repositoryOf(task.image) == repositoryOf(request.image()))))
+        return secondWriterError(*project, *stack, "volume " + *volume);
+      const auto directory = std::ranges::find_first_of(directories, task.binds);
+      if (directory != directories.end() && hasSameName && hasSameService)
+        return secondWriterError(*project, *stack, "directory " + *directory);
     }
   }
   return {};

@@ -311,6 +311,21 @@ def test_a_second_stack_does_not_write_to_the_directory_of_a_database(cluster, t
     assert "first_db writes to /run/pg too" in deploy(one, "second", cwd=tmp_path, status=1)[1]
 
 
+@pytest.mark.parametrize("source, project, shared", [("/run/habit", "habit", "directory /run/habit"),
+                                                     ("data", "other", "volume habit-data")])
+def test_compose_starts_no_second_writer_beside_a_stack(cluster, tmp_path, source, project, shared):
+    one = cluster[0]
+    on_host(one, "mkdir", "-p", "/run/habit")
+    write(tmp_path, {"compose.yaml": f"""
+services: {{db: {{{SLEEPER}, volumes: ['{source}:/data']}}}}
+volumes: {{data: {{name: habit-data}}}}
+"""})
+    deploy(one, "habit", cwd=tmp_path)
+    refused = one.cli("compose", "--project-name", project, "up", "--detach", cwd=tmp_path)
+    one.docker("compose", "--project-name", project, "down", "--timeout=1", cwd=tmp_path)
+    assert f"{shared} is in use by stack habit" in refused.stderr.decode()
+
+
 def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):
     one, _, home = cluster
     on_host(home, "mkdir", "-p", "/run/bound")
