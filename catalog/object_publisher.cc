@@ -126,6 +126,12 @@ void ObjectPublisher::changed(docker::ObjectKind kind) {
   }
 }
 
+void ObjectPublisher::tagged(std::string_view name, std::string_view image) {
+  if (!ourTags_) return;
+  const auto known = ourTags_->find(name);
+  if (known != ourTags_->end() && known->second == image) ourTags_->erase(known);
+}
+
 void ObjectPublisher::allChanged() {
   for (docker::ObjectKind kind : docker::allHeld) changed(kind);
 }

@@ -51,6 +51,9 @@ class ObjectPublisher {
 
   // Something about this kind may have changed.
   void changed(docker::ObjectKind kind);
+  // The engine has given an image a name. That is news to other nodes even if it had that name
+  // here.
+  void tagged(std::string_view name, std::string_view image);
   // Events may have been lost.
   void allChanged();
   // Repeats from now on what other nodes tell of tags that our engine has. The feed must be closed

@@ -50,6 +50,12 @@ std::optional<std::string> removedVolume(const EventHead& event) {
   return destroyed(event, "volume");
 }
 
+std::optional<std::string> givenTag(const EventHead& event, std::string_view json) {
+  if (event.type != "image" || event.action != "tag") return std::nullopt;
+  const rapidjson::Document parsed = base::parseJson(json);
+  return std::string(base::text(base::child(base::child(parsed, "Actor"), "Attributes"), "name"));
+}
+
 bool isReload(const EventHead& event) {
   return event.type == "daemon" && event.action == "reload";
 }

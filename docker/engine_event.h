@@ -29,6 +29,9 @@ bool isUrgent(const EventHead& event);
 std::optional<std::string> removedContainer(const EventHead& event);
 std::optional<std::string> removedVolume(const EventHead& event);
 
+// Returns the name that an event "tag" gives to its image, and otherwise nothing.
+std::optional<std::string> givenTag(const EventHead& event, std::string_view json);
+
 // Whether its configuration, and with it its labels, may have changed.
 bool isReload(const EventHead& event);
 

@@ -189,6 +189,14 @@ def test_images_before_and_since_one_of_another_host(cluster, one, two, third):
             assert (ours.returncode, ours.stderr) == (theirs.returncode, theirs.stderr)
 
 
+def test_a_build_from_the_cache_moves_a_tag_back(one, two, third):
+    first = build(one, "reverted:1", "old")
+    build(two, "reverted:1", "new")
+    assert run_printing(two, two, "reverted:1") == "new"
+    assert build(one, "reverted:1", "old") == first
+    assert run_printing(one, third, "reverted:1") == "old"
+
+
 def test_tag_and_rmi_reach_all_holders(cluster, one, two, third):
     make_image(one, "both:1")
     archive = one.direct.cli("save", "both:1").stdout
