@@ -7,6 +7,7 @@
 #include "apps/model/stopping.h"
 #include "base/api_error.h"
 #include "docker/compose_project.h"
+#include "docker/database_directories.h"
 #include "services/spec/task_volumes.h"
 
 namespace apps {
@@ -61,18 +62,27 @@ bool isTwinService(const services::Service& other, const std::string& name,
          imageRepositoryOf(spec) == imageRepositoryOf(JsonEdit(text));
 }
 
-// Returns whether the service mounts the directory where the official images of databases have
-// their data, and has the constraints of the other one.
+bool hasDatabaseIn(const JsonEdit& spec, const std::string& path) {
+  return std::ranges::any_of(base::elements(spec["TaskTemplate.ContainerSpec.Mounts"]),
+                             [&path](const Json& mount) {
+                               return base::text(mount, "Source") == path &&
+                                      docker::isDatabaseDirectory(base::text(mount, "Target"));
+                             });
+}
+
+// Services with different constraints may have the path on different nodes.
 bool sharesDatabaseDirectory(const JsonEdit& spec, const JsonEdit& other, const std::string& path) {
   constexpr const char* constraints = "TaskTemplate.Placement.Constraints";
-  if (jsonText(spec[constraints]) != jsonText(other[constraints])) return false;
-  const auto isDatabase = [&path](const Json& mount) {
-    const std::string target(base::text(mount, "Target"));
-    return base::text(mount, "Source") == path &&
-           (docker::isWithin(target, "/var/lib/postgresql") || target == "/var/lib/mysql" ||
-            target == "/data/db");
-  };
-  return std::ranges::any_of(base::elements(spec["TaskTemplate.ContainerSpec.Mounts"]), isDatabase);
+  return jsonText(spec[constraints]) == jsonText(other[constraints]) && hasDatabaseIn(spec, path);
+}
+
+// Returns "directory PATH" if the container has the database of the service, or an empty string.
+std::string sharedDatabase(const catalog::ContainerFacts& container, const JsonEdit& spec,
+                           const std::set<std::string>& sources) {
+  for (const std::string& each : container.binds) {
+    if (sources.contains(each) && hasDatabaseIn(spec, each)) return "directory " + each;
+  }
+  return {};
 }
 
 }  // namespace
@@ -105,6 +115,9 @@ void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIn
           *project == ownProject || (service && wanted.services.contains(stack + "_" + *service));
       std::string data =
           sharedData(container, *project == ownProject, isTwin ? sources : newSources);
+      if (data.empty() && isTwin && *project != ownProject && container.running)
+        data = sharedDatabase(container, JsonEdit(wanted.services.at(stack + "_" + *service)),
+                              sources);
       // The stack would copy a relative bind mount while the project is still writing to it.
       if (data.empty() && copiesData && *project == ownProject && container.running &&
           !container.binds.empty())

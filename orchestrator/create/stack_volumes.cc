@@ -4,7 +4,7 @@
 #include <array>
 
 #include "base/json.h"
-#include "docker/image_reference.h"
+#include "docker/database_directories.h"
 #include "orchestrator/model/container_labels.h"
 
 namespace orchestrator {
@@ -24,9 +24,22 @@ bool isReadOnlyBind(const std::string& bind) {
   return std::ranges::count(bind, ':') == 2 && options.find(",ro,") != std::string::npos;
 }
 
-std::string repositoryOf(const std::string& image) {
-  const std::optional<docker::ImageReference> reference = docker::parseImageReference(image);
-  return reference ? reference->repository() : image;
+// Returns the volumes and directories that are mounted where a database has its data.
+std::vector<std::string> databaseSources(const docker::CreateRequest& request) {
+  std::vector<std::string> sources;
+  const rapidjson::Document json = base::parseJson(request.body());
+  const rapidjson::Value& host = base::child(json, "HostConfig");
+  for (const std::string& bind : base::texts(host, "Binds")) {
+    const std::string_view rest = std::string_view(bind).substr(bind.find(':') + 1);
+    if (!isReadOnlyBind(bind) && docker::isDatabaseDirectory(rest.substr(0, rest.find(':'))))
+      sources.push_back(bind.substr(0, bind.find(':')));
+  }
+  for (const rapidjson::Value& mount : base::elements(host, "Mounts")) {
+    if (!base::child(mount, "ReadOnly").IsTrue() &&
+        docker::isDatabaseDirectory(base::text(mount, "Target")))
+      sources.emplace_back(base::text(mount, "Source"));
+  }
+  return sources;
 }
 
 }  // namespace
@@ -78,6 +91,7 @@ std::string whyNotBesideStack(const docker::CreateRequest& request,
   const std::vector<std::string> volumes = writableVolumes(request);
   const std::vector<std::string> directories = writableDirectories(request);
   if (volumes.empty() && directories.empty()) return {};
+  const std::vector<std::string> databases = databaseSources(request);
   const std::string* service = catalog::findLabel(labels, "com.docker.compose.service");
   for (const cluster::Node& node : nodes.nodes()) {
     for (const auto& [id, entry] : index.of(node.id)) {
@@ -87,15 +101,14 @@ std::string whyNotBesideStack(const docker::CreateRequest& request,
       const std::string* name = catalog::findLabel(task.labels, "com.docker.swarm.service.name");
       const bool hasSameService = service && name && *name == *stack + "_" + *service;
       const bool hasSameName = *stack == *project;
-      // The same file can run under another name. Other projects often share a directory on
-      // purpose.
-      const auto volume = std::ranges::find_first_of(volumes, task.volumes);
-      if (volume != volumes.end() &&
-          (hasSameName ||
-           (hasSameService && repositoryOf(task.image) == repositoryOf(request.image()))))
+      // The same file can run under another name, but other projects often share data on purpose.
+      const std::vector<std::string>& ownVolumes = hasSameName ? volumes : databases;
+      const auto volume = std::ranges::find_first_of(ownVolumes, task.volumes);
+      if (volume != ownVolumes.end() && (hasSameName || hasSameService))
         return secondWriterError(*project, *stack, "volume " + *volume);
-      const auto directory = std::ranges::find_first_of(directories, task.binds);
-      if (directory != directories.end() && hasSameName && hasSameService)
+      const std::vector<std::string>& ownDirectories = hasSameName ? directories : databases;
+      const auto directory = std::ranges::find_first_of(ownDirectories, task.binds);
+      if (directory != ownDirectories.end() && hasSameService)
         return secondWriterError(*project, *stack, "directory " + *directory);
     }
   }
