@@ -7,6 +7,7 @@
 #include "apps/model/stopping.h"
 #include "apps/route_changes.h"
 #include "base/base64.h"
+#include "labels/routes.h"
 #include "services/node/route_checks.h"
 #include "services/node/service_ingress.h"
 #include "services/plan/unplaced.h"
@@ -246,6 +247,10 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       if (std::string shared = checkRoutes(site_, stacks_, plan.stack, changed.back(), running);
           !shared.empty())
         plan.needsForce.push_back(std::move(shared));
+      if (const std::string why = site_.balancer.whyOutdated();
+          !why.empty() && labels::mayAskForRoutes(text))
+        plan.needsForce.push_back("service " + change.name + " has routes, but a HAProxy takes " +
+                                  "no change: " + why + "; repair that, or deploy with --force");
       change.unplaced = whyUnplaced(service, !running);
       // A global task stops as soon as its node is ineligible, without waiting for a successor.
       if (running && isGlobal(service.asked.mode) && !change.unplaced.empty() &&

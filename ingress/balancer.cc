@@ -359,11 +359,16 @@ std::set<std::string> Balancer::withoutCertificate(const std::set<std::string>& 
   return lacking;
 }
 
+std::string Balancer::whyOutdated() const {
+  if (done_.servesEarlierPlan) return done_.fault;
+  return parts_.otherFault ? parts_.otherFault() : "";
+}
+
 std::vector<RouteStatus> Balancer::routeStatuses() const {
   RouteObservations seen{servers_.results(), failedChecks_, {},
                          done_.taken,        done_.fault,   done_.servesEarlierPlan};
-  if (seen.fault.empty() && parts_.otherFault) {
-    seen.fault = parts_.otherFault();
+  if (seen.fault.empty()) {
+    seen.fault = whyOutdated();
     seen.servesEarlierPlan = true;
   }
   for (const auto& [id, refused] : done_.refused) seen.rejected[id] = refused.why;

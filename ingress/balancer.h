@@ -119,6 +119,8 @@ class Balancer {
   size_t routes() const { return plan_.routes.size(); }
   const BalancePlan& currentPlan() const { return plan_; }
   const AllServed& containers() const { return containers_.known(); }
+  // Returns why the HAProxy of this or another node keeps an earlier configuration, if one does.
+  std::string whyOutdated() const;
   const HaproxyDone& done() const { return done_; }
 
  private:
