@@ -7,6 +7,7 @@
 #include "apps/model/stopping.h"
 #include "apps/route_changes.h"
 #include "base/base64.h"
+#include "docker/mount_source.h"
 #include "labels/routes.h"
 #include "services/node/route_checks.h"
 #include "services/node/service_ingress.h"
@@ -71,7 +72,7 @@ std::string Checks::loopbackNodeOf(const std::string& stack, const std::string& 
   for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
     const std::string volume(base::text(mount, "Source"));
     if (base::text(mount, "Type") == "bind" && services::mayHoldData(mount))
-      bindKeys.push_back(services::bindKeyOf(name, 1, volume));
+      bindKeys.push_back(services::bindKeyOf(name, 1, docker::cleanSource(volume)));
     if (base::text(mount, "Type") != "volume" || volume.empty()) continue;
     if (context.objects.holders(docker::ObjectKind::volume, volume).size() <= 1)
       nodes.push_back(site_.services.volumeHomes.find(volume, nullptr, {}).node);

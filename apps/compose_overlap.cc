@@ -8,6 +8,7 @@
 #include "base/api_error.h"
 #include "docker/compose_project.h"
 #include "docker/database_directories.h"
+#include "docker/mount_source.h"
 #include "services/spec/task_volumes.h"
 
 namespace apps {
@@ -23,7 +24,8 @@ std::set<std::string> writtenSources(const StackSpecs& specs, bool includesStopp
         replicas.IsUint64() ? replicas.GetUint64() == 0 : isStopped(service.second);
     if (hasNoTasks && !includesStopped) continue;
     for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
-      if (services::mayHoldData(mount)) sources.emplace(base::text(mount, "Source"));
+      if (services::mayHoldData(mount))
+        sources.emplace(docker::cleanSource(base::text(mount, "Source")));
     }
   }
   sources.erase("");
@@ -65,7 +67,7 @@ bool isTwinService(const services::Service& other, const std::string& name,
 bool hasDatabaseIn(const JsonEdit& spec, const std::string& path) {
   return std::ranges::any_of(base::elements(spec["TaskTemplate.ContainerSpec.Mounts"]),
                              [&path](const Json& mount) {
-                               return base::text(mount, "Source") == path &&
+                               return docker::cleanSource(base::text(mount, "Source")) == path &&
                                       docker::isDatabaseDirectory(base::text(mount, "Target"));
                              });
 }

@@ -4,7 +4,9 @@
 #include <array>
 
 #include "base/json.h"
+#include "docker/compose_project.h"
 #include "docker/database_directories.h"
+#include "docker/mount_source.h"
 #include "orchestrator/model/container_labels.h"
 
 namespace orchestrator {
@@ -39,6 +41,7 @@ std::vector<std::string> databaseSources(const docker::CreateRequest& request) {
         docker::isDatabaseDirectory(base::text(mount, "Target")))
       sources.emplace_back(base::text(mount, "Source"));
   }
+  for (std::string& each : sources) each = docker::cleanSource(each);
   return sources;
 }
 
@@ -76,9 +79,7 @@ std::vector<std::string> writableDirectories(const docker::CreateRequest& reques
     return !path.starts_with('/') || path.ends_with(".sock") ||
            std::ranges::any_of(std::array{"/dev/", "/etc/", "/proc/", "/sys/"}, isBelow);
   });
-  for (std::string& each : paths) {
-    if (each.size() > 1 && each.ends_with('/')) each.pop_back();
-  }
+  for (std::string& each : paths) each = docker::cleanSource(each);
   return paths;
 }
 
@@ -100,7 +101,7 @@ std::string whyNotBesideStack(const docker::CreateRequest& request,
       if (!task.running || !stack || !isTask(task.labels)) continue;
       const std::string* name = catalog::findLabel(task.labels, "com.docker.swarm.service.name");
       const bool hasSameService = service && name && *name == *stack + "_" + *service;
-      const bool hasSameName = *stack == *project;
+      const bool hasSameName = docker::composeProjectName(*stack) == *project;
       // The same file can run under another name, but other projects often share data on purpose.
       const std::vector<std::string>& ownVolumes = hasSameName ? volumes : databases;
       const auto volume = std::ranges::find_first_of(ownVolumes, task.volumes);

@@ -37,6 +37,8 @@ const StoredHome* findBindHome(const StoredHomes& homes, const std::string& key,
                                const std::string& stack, const ServiceExists& exists) {
   if (!isBindKey(key)) return nullptr;
   if (const auto own = homes.find(key); own != homes.end()) return &own->second;
+  // Earlier versions stored a path as the user had written it.
+  if (const auto own = homes.find(key + "/"); own != homes.end()) return &own->second;
   if (stack.empty()) return nullptr;
   const std::string mount = key.substr(key.find('/'));
   const StoredHome* latest = nullptr;

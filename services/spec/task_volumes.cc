@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "docker/mount_source.h"
 #include "labels/storage_policy.h"
 #include "labels/text.h"
 #include "services/spec/spec_json.h"
@@ -45,7 +46,8 @@ TaskVolumes volumesOf(const Service& service, const Task& task) {
     const VolumeScope scope = scopeOf(mount, service.asked);
     if (base::text(mount, "Type") == "bind") {
       volumes.hasBinds = true;
-      if (mayHoldData(mount)) volumes.boundData.emplace_back(base::text(mount, "Source"));
+      if (mayHoldData(mount))
+        volumes.boundData.push_back(docker::cleanSource(base::text(mount, "Source")));
     }
     volumes.hasPerNode = volumes.hasPerNode || scope == VolumeScope::perNode;
     if (scope == VolumeScope::single)

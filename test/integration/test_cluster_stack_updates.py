@@ -312,7 +312,7 @@ def test_a_second_stack_does_not_write_to_the_directory_of_a_database(cluster, t
 
 
 @pytest.mark.parametrize("source, project, shared", [("/run/habit", "habit", "directory /run/habit"),
-                                                     ("/run/habit", "other", "directory /run/habit"),
+                                                     ("/run/habit/", "other", "directory /run/habit"),
                                                      ("data", "other", "volume habit-data")])
 def test_compose_starts_no_second_writer_beside_a_stack(cluster, tmp_path, source, project, shared):
     one = cluster[0]
@@ -329,7 +329,7 @@ volumes: {{data: {{name: habit-data}}}}
 
 def test_a_stack_of_another_name_starts_no_second_database_in_a_directory(cluster, tmp_path):
     one = cluster[0]
-    write(tmp_path, {"compose.yaml": f"services: {{db: {{{SLEEPER}, volumes: ['/run/habit:/var/lib/mysql']}}}}"})
+    write(tmp_path, {"compose.yaml": f"services: {{db: {{{SLEEPER}, volumes: ['/run/./habit/:/var/lib/mysql']}}}}"})
     one.docker("compose", "--project-name=other", "up", "--detach", cwd=tmp_path)
     try:
         assert "other uses directory /run/habit" in deploy(one, "habit", cwd=tmp_path, status=1)[1]
