@@ -294,10 +294,12 @@ class Planner {
   // Nobody is there.
   void fill(const PlaceKey& key, const Place& place) {
     if (key.first == 0 && !node(key.second).takes) {
-      // A paused node gets no other task, so neither the counts nor a deploy wait for it.
+      // A paused node gets no other task, so neither the counts nor a deploy wait for it, unless
+      // the service has no other node.
       const Task* last = place.tasks.empty() ? nullptr : place.tasks.front();
       if (last && node(key.second).upSince.count() != 0 && isOver(last->state) &&
-          !isFinishedStep(service_, *last))
+          !isFinishedStep(service_, *last) &&
+          std::ranges::any_of(nodes_, [](const auto& each) { return each.second.takes; }))
         stop(*last);
       return;
     }
