@@ -160,7 +160,7 @@ void Checks::checkPorts(const StackSpecs& wanted, const StackSpecs& live) const 
     take(services::readSpec(services::ServiceSpec(spec)).ports, name);
 }
 
-void Checks::checkVolumeNodes(const services::Service& service) const {
+void Checks::checkVolumeNodes(const services::Service& service, Plan& plan) const {
   const services::VolumeHomes& homes = site_.services.volumeHomes;
   services::Task task;
   task.slot = 1;
@@ -184,6 +184,14 @@ void Checks::checkVolumeNodes(const services::Service& service) const {
         .append(" " + first.nodeName + "\"");
     throw base::ApiError(400, why);
   }
+  const services::TaskVolumes volumes = services::volumesOf(service, task);
+  const std::string bindHome = homes.bindHomeOf(service, task, volumes);
+  if (first.node.empty() || first.node == bindHome || volumes.mayStartEmpty) return;
+  if (const std::string name = homes.nameOf(bindHome); !name.empty())
+    plan.needsForce.push_back("service " + service.asked.name + " would leave " +
+                              volumes.boundData.front() + " on node " + name + ", because volume " +
+                              first.volume + " is on node " + first.nodeName +
+                              "; move that volume, or deploy with --force");
 }
 
 void Checks::warnOfUnplacedBind(const services::Service& service, Plan& plan) const {
@@ -244,7 +252,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       checkReferences(text, wanted);
       if (change.action == Change::Action::none) continue;
       const services::Service service = site_.services.edits.check(changed.emplace_back(text));
-      checkVolumeNodes(service);
+      checkVolumeNodes(service, plan);
       if (std::string shared = checkRoutes(site_, stacks_, plan.stack, changed.back(), running);
           !shared.empty())
         plan.needsForce.push_back(std::move(shared));

@@ -38,7 +38,7 @@ class Checks {
                            const std::string& wanted, Plan& plan) const;
   void checkData(const StackSpecs& wanted, const StackSpecs& live) const;
   void checkReferences(const std::string& spec, const StackSpecs& wanted) const;
-  void checkVolumeNodes(const services::Service& service) const;
+  void checkVolumeNodes(const services::Service& service, Plan& plan) const;
   void warnOfUnplacedBind(const services::Service& service, Plan& plan) const;
   void checkPorts(const StackSpecs& wanted, const StackSpecs& live) const;
   std::string whyUnplaced(const services::Service& service, bool isNew);

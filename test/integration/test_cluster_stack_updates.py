@@ -337,6 +337,19 @@ def test_a_stack_of_another_name_starts_no_second_database_in_a_directory(cluste
         one.docker("compose", "--project-name=other", "down", "--timeout=1", cwd=tmp_path)
 
 
+def test_a_volume_does_not_pull_a_task_from_its_bind_mount(cluster, tmp_path):
+    one, two, _ = cluster
+    on_host(one, "mkdir", "-p", "/run/rooted")
+    backup = {"image": "busybox", "init": True, "command": "sleep 1d", "volumes": ["dumps:/dumps"],
+              "deploy": {"placement": {"constraints": [f"node.id=={two.id()}"]}, "update_config": {"monitor": "1ms"}}}
+    db = {**backup, "volumes": ["/run/rooted:/data"], "deploy": {"update_config": {"monitor": "1ms"}}}
+    project = {"services": {"db": db, "backup": backup}, "volumes": {"dumps": {}}}
+    deploy(one, "rooted", cwd=write(tmp_path, {"compose.yaml": json.dumps(project)}))
+    db["volumes"].append("dumps:/dumps")
+    _, error = deploy(one, "rooted", cwd=write(tmp_path, {"compose.yaml": json.dumps(project)}), status=1)
+    assert f"would leave /run/rooted on node {one.name}" in error
+
+
 def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):
     one, _, home = cluster
     on_host(home, "mkdir", "-p", "/run/bound")
