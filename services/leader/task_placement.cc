@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "labels/text.h"
 #include "services/leader/volume_groups.h"
 #include "services/plan/unplaced.h"
 #include "services/spec/constraint.h"
@@ -79,7 +80,7 @@ TaskPlacement::Choice TaskPlacement::choosePrevious(const Service& service, cons
 
 bool TaskPlacement::triesAnotherNode(const Service& service, const Task& task,
                                      const labels::Policy& policy, const std::string& error) {
-  const bool isFull = error.find("No space left on device") != std::string::npos;
+  const bool isFull = labels::lowered(error).find("no space left on device") != std::string::npos;
   if (!task.slot || (!isFull && error.find("bind source path does not exist") == std::string::npos))
     return false;
   const TaskVolumes volumes = homes_.localVolumesOf(service, task);
