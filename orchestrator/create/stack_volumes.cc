@@ -98,7 +98,8 @@ std::string whyNotBesideStack(const docker::CreateRequest& request,
     for (const auto& [id, entry] : index.of(node.id)) {
       const catalog::ContainerFacts& task = entry->second;
       const std::string* stack = catalog::findLabel(task.labels, "com.docker.stack.namespace");
-      if (!task.running || !stack || !isTask(task.labels)) continue;
+      // A task that has exited may be replaced at any moment.
+      if (!stack || !isTask(task.labels)) continue;
       const std::string* name = catalog::findLabel(task.labels, "com.docker.swarm.service.name");
       const bool hasSameService = service && name && *name == *stack + "_" + *service;
       const bool hasSameName = docker::composeProjectName(*stack) == *project;
@@ -111,6 +112,12 @@ std::string whyNotBesideStack(const docker::CreateRequest& request,
       const auto directory = std::ranges::find_first_of(ownDirectories, task.binds);
       if (directory != ownDirectories.end() && hasSameService)
         return secondWriterError(*project, *stack, "directory " + *directory);
+      // The stack has its own copy of a relative bind mount, and both would serve under one name.
+      const auto copy = std::ranges::find_if(task.volumes, [&](const std::string& each) {
+        return each.starts_with(*stack + "_dir-");
+      });
+      if (copy != task.volumes.end() && hasSameName && hasSameService && !directories.empty())
+        return secondWriterError(*project, *stack, "the data of volume " + *copy);
     }
   }
   return {};

@@ -33,7 +33,8 @@ void guardStackVolumes(const ApiContext& context, const RouteMatch& match) {
   const std::string_view action = match.route().action;
   if (action != "container.start" && action != "container.restart") return;
   const catalog::ContainerIndex::Entry* entry = context.index.find(match.object).entry;
-  if (!entry || entry->second.running || entry->second.volumes.empty()) return;
+  if (!entry || entry->second.running) return;
+  if (entry->second.volumes.empty() && entry->second.binds.empty()) return;
   const cluster::Record* spec =
       context.records.find(entry->second.owner, catalog::specRecordOf(entry->first));
   if (!spec) return;

@@ -313,7 +313,8 @@ def test_a_second_stack_does_not_write_to_the_directory_of_a_database(cluster, t
 
 @pytest.mark.parametrize("source, project, shared", [("/run/habit", "habit", "directory /run/habit"),
                                                      ("/run/habit/", "other", "directory /run/habit"),
-                                                     ("data", "other", "volume habit-data")])
+                                                     ("data", "other", "volume habit-data"),
+                                                     ("./data", "habit", "volume habit_dir-data")])
 def test_compose_starts_no_second_writer_beside_a_stack(cluster, tmp_path, source, project, shared):
     one = cluster[0]
     on_host(one, "mkdir", "-p", "/run/habit")
