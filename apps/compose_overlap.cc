@@ -78,13 +78,17 @@ bool sharesDatabaseDirectory(const JsonEdit& spec, const JsonEdit& other, const 
   return jsonText(spec[constraints]) == jsonText(other[constraints]) && hasDatabaseIn(spec, path);
 }
 
-// Returns "directory PATH" if the container has the database of the service, or an empty string.
-std::string sharedDatabase(const catalog::ContainerFacts& container, const JsonEdit& spec,
-                           const std::set<std::string>& sources) {
-  for (const std::string& each : container.binds) {
-    if (sources.contains(each) && hasDatabaseIn(spec, each)) return "directory " + each;
-  }
-  return {};
+// Returns the container's volume or directory that has the service's database, as sharedData()
+// does.
+std::string sharedDatabase(const catalog::ContainerFacts& container, const JsonEdit& spec) {
+  const std::set<std::string> sources = sourcesOfService(spec.text(), false);
+  const auto isShared = [&](const std::string& each) {
+    return sources.contains(each) && hasDatabaseIn(spec, each);
+  };
+  if (auto path = std::ranges::find_if(container.binds, isShared); path != container.binds.end())
+    return "directory " + *path;
+  const auto volume = std::ranges::find_if(container.volumes, isShared);
+  return volume == container.volumes.end() ? "" : "volume " + *volume;
 }
 
 }  // namespace
@@ -92,15 +96,14 @@ std::string sharedDatabase(const catalog::ContainerFacts& container, const JsonE
 void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIndex& index,
                          const std::string& stack, const StackSpecs& wanted,
                          const StackSpecs& live) {
-  std::set<std::string> sources = writtenSources(wanted);
+  const std::set<std::string> allSources = writtenSources(wanted);
+  if (allSources.empty()) return;
+  std::set<std::string> sources = allSources;
   for (const std::string& each : writtenSources(live)) sources.erase(each);
-  if (sources.empty()) return;
   // Another project, such as one for backups, may have shared them before the stack was stopped.
   std::set<std::string> newSources = sources;
   for (const std::string& each : writtenSources(live, true)) newSources.erase(each);
   const std::string ownProject = docker::composeProjectName(stack);
-  const bool copiesData = std::ranges::any_of(
-      sources, [&stack](const std::string& each) { return each.starts_with(stack + "_dir-"); });
   for (const cluster::Node& node : nodes.nodes()) {
     for (const auto& each : index.of(node.id)) {
       const catalog::ContainerFacts& container = each.second->second;
@@ -113,16 +116,20 @@ void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIn
       // The same file can run under another project's name.
       const std::string* service =
           catalog::findLabel(container.labels, "com.docker.compose.service");
-      const bool isTwin =
-          *project == ownProject || (service && wanted.services.contains(stack + "_" + *service));
-      std::string data =
-          sharedData(container, *project == ownProject, isTwin ? sources : newSources);
-      if (data.empty() && isTwin && *project != ownProject && container.running)
-        data = sharedDatabase(container, JsonEdit(wanted.services.at(stack + "_" + *service)),
-                              sources);
+      const auto twin =
+          service ? wanted.services.find(stack + "_" + *service) : wanted.services.end();
+      const bool isTwin = twin != wanted.services.end(), isOwn = *project == ownProject;
+      // The user may have gone back to Compose after a deploy that failed.
+      const std::set<std::string>& checked = isOwn && isTwin && container.running ? allSources
+                                             : isOwn || isTwin                    ? sources
+                                                                                  : newSources;
+      std::string data = sharedData(container, isOwn, checked);
+      if (data.empty() && isTwin && container.running)
+        data = sharedDatabase(container, JsonEdit(twin->second));
       // The stack would copy a relative bind mount while the project is still writing to it.
-      if (data.empty() && copiesData && *project == ownProject && container.running &&
-          !container.binds.empty())
+      const auto isCopy = [&stack](const auto& name) { return name.starts_with(stack + "_dir-"); };
+      if (data.empty() && isOwn && container.running && !container.binds.empty() &&
+          std::ranges::any_of(checked, isCopy))
         data = "directory " + container.binds.front();
       if (data.empty()) continue;
       throw base::ApiError(

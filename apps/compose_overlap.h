@@ -12,7 +12,7 @@ namespace apps {
 
 // Throws base::ApiError if `wanted` would begin to write to a volume or a directory that a
 // container of a Compose project can write to as well. What the tasks of `live` mount already is
-// not checked.
+// checked only against running containers of the same service.
 void refuseBesideCompose(const cluster::Nodes& nodes, const catalog::ContainerIndex& index,
                          const std::string& stack, const StackSpecs& wanted,
                          const StackSpecs& live);

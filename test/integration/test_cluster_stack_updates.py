@@ -351,6 +351,20 @@ def test_a_volume_does_not_pull_a_task_from_its_bind_mount(cluster, tmp_path):
     assert f"would leave /run/rooted on node {one.name}" in error
 
 
+def test_a_corrected_deploy_starts_no_second_writer_beside_compose(cluster, tmp_path):
+    one = cluster[0]
+    db = {"image": "busybox", "init": True, "command": "sleep 1d", "volumes": ["data:/data"]}
+    typo = {"placement": {"constraints": ["node.labels.tpyo==1"]}, "labels": {"io.drover.update.deadline": "2s"}}
+    write(tmp_path, {"compose.yaml": json.dumps({"services": {"db": {**db, "deploy": typo}}, "volumes": {"data": {}}})})
+    deploy(one, "again", cwd=tmp_path, status=1)
+    write(tmp_path, {"compose.yaml": json.dumps({"services": {"db": db}, "volumes": {"data": {}}})})
+    one.docker("compose", "--project-name=again", "up", "--detach", cwd=tmp_path)
+    try:
+        assert "again uses volume again_data" in deploy(one, "again", cwd=tmp_path, status=1)[1]
+    finally:
+        one.docker("compose", "--project-name=again", "down", "--timeout=1", cwd=tmp_path)
+
+
 def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):
     one, _, home = cluster
     on_host(home, "mkdir", "-p", "/run/bound")
