@@ -1,11 +1,11 @@
 #include "apps/checks.h"
 
 #include "apps/anonymous_volumes.h"
-#include "apps/compose_overlap.h"
 #include "apps/model/json_edit.h"
 #include "apps/model/loopback.h"
 #include "apps/model/stopping.h"
 #include "apps/route_changes.h"
+#include "apps/second_writers.h"
 #include "base/base64.h"
 #include "docker/mount_source.h"
 #include "labels/routes.h"
@@ -232,8 +232,9 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
   if (!wanted.networks.empty() && !site_.overlay.isOn)
     throw base::ApiError(400, "a stack's networks require the setting overlay_networks");
   checkData(wanted, live);
-  refuseBesideCompose(site_.context.nodes, site_.context.index, plan.stack, wanted, live);
-  checkTwinWriters(wanted, site_.services.directory, plan);
+  const catalog::Context& context = site_.context;
+  refuseBesideContainers({context.nodes, context.index, context.records}, wanted, live);
+  checkOtherServices(wanted, site_.services.directory, plan);
   std::vector<services::ServiceSpec> changed;
   const auto stopped = std::ranges::find_if(plan.changes, [this](const Change& each) {
     return each.kind == "service" && each.removesObject() &&

@@ -4,9 +4,9 @@
 
 #include "apps/anonymous_volumes.h"
 #include "apps/checks.h"
-#include "apps/compose_overlap.h"
 #include "apps/model/json_edit.h"
 #include "apps/model/stopping.h"
+#include "apps/second_writers.h"
 #include "base/base64.h"
 #include "base/wall_clock.h"
 #include "catalog/unprotected.h"
@@ -299,10 +299,11 @@ base::Task<> StackEdits::setStopped(std::string name, bool isStopped, bool lifts
   } else {
     StackSpecs started = live;
     for (auto& each : started.services) each.second = startedSpec(each.second);
-    refuseBesideCompose(site_.context.nodes, site_.context.index, name, started, live);
+    const catalog::Context& context = site_.context;
+    refuseBesideContainers({context.nodes, context.index, context.records}, started, live);
     Plan plan;
     plan.stack = name;
-    checkTwinWriters(started, site_.services.directory, plan);
+    checkOtherServices(started, site_.services.directory, plan);
     if (!plan.needsForce.empty()) throw base::ApiError(409, plan.needsForce.front());
     for (const auto& [service, text] : started.services) {
       const std::string shared =

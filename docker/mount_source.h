@@ -14,4 +14,11 @@ inline std::string cleanSource(std::string_view source) {
   return (std::filesystem::path(source) / "").lexically_normal().parent_path();
 }
 
+// Returns false for sockets, devices and the kernel's file systems.
+inline bool isDataSource(std::string_view source) {
+  const std::string path = std::string(source) + "/";
+  return !path.ends_with(".sock/") && !path.starts_with("/dev/") && !path.starts_with("/proc/") &&
+         !path.starts_with("/sys/");
+}
+
 }  // namespace docker

@@ -13,7 +13,6 @@
 #include "labels/bounds.h"
 #include "orchestrator/create/create_headers.h"
 #include "orchestrator/create/link_environment.h"
-#include "orchestrator/create/stack_volumes.h"
 #include "orchestrator/images/image_source.h"
 #include "orchestrator/model/container_labels.h"
 #include "scheduler/placement_answers.h"
@@ -86,10 +85,6 @@ base::Task<ContainerCreate::Created> ContainerCreate::create(CreateOrder order,
   if (refusal.ok() && networkService_.isOn()) {
     std::string why = scheduler::whyNotPublished(policy);
     if (!why.empty()) refusal = {400, std::move(why)};
-  }
-  if (refusal.ok()) {
-    std::string why = whyNotBesideStack(order.request, index_, nodes_);
-    if (!why.empty()) refusal = {409, std::move(why)};
   }
   if (refusal.ok()) refusal = co_await claimed.takeName(order.name);
   if (refusal.ok())

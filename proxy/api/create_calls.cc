@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "apps/second_writers.h"
 #include "base/offload.h"
 #include "base/url.h"
 #include "orchestrator/create/create_headers.h"
@@ -76,6 +77,9 @@ base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
   for (std::string& each : parts_.balancer.warningsFor(order.asked.routes))
     order.asked.warnings.push_back(std::move(each));
   checkRoutes(order);
+  if (!order.asked.policy.identity.project.empty())
+    apps::refuseBesideStacks(apps::writerOfRequest(order.request),
+                             {parts_.nodes, parts_.index, parts_.records}, parts_.services);
   if (exchange.seesOneNode) order.asked.policy.node = parts_.creation.ownNode();
   orchestrator::ContainerCreate::Created created =
       co_await parts_.creation.create(std::move(order), exchange.upstream);

@@ -3,11 +3,10 @@
 #include <algorithm>
 #include <optional>
 
+#include "apps/second_writers.h"
 #include "base/api_error.h"
 #include "base/json.h"
-#include "catalog/container_spec.h"
 #include "orchestrator/container_removal.h"
-#include "orchestrator/create/stack_volumes.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
@@ -29,18 +28,14 @@ std::string targetFor(const RouteMatch& match, const std::string& id) {
 }
 
 // `docker compose up` starts the stopped containers of a project without creating them.
-void guardStackVolumes(const ApiContext& context, const RouteMatch& match) {
+void guardStackVolumes(const GlobalCalls::Parts& context, const RouteMatch& match) {
   const std::string_view action = match.route().action;
   if (action != "container.start" && action != "container.restart") return;
   const catalog::ContainerIndex::Entry* entry = context.index.find(match.object).entry;
   if (!entry || entry->second.running) return;
   if (entry->second.volumes.empty() && entry->second.binds.empty()) return;
-  const cluster::Record* spec =
-      context.records.find(entry->second.owner, catalog::specRecordOf(entry->first));
-  if (!spec) return;
-  const std::string why = orchestrator::whyNotBesideStack(docker::CreateRequest(spec->value),
-                                                          context.index, context.nodes);
-  if (!why.empty()) throw base::ApiError(409, why);
+  const apps::ClusterContainers containers{context.nodes, context.index, context.records};
+  apps::refuseBesideStacks(containers.writerOf(*entry), containers, context.services);
 }
 
 }  // namespace

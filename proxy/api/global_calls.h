@@ -13,6 +13,7 @@
 #include "proxy/api/api_context.h"
 #include "proxy/api/compose_client.h"
 #include "proxy/api/object_calls.h"
+#include "services/store/service_directory.h"
 
 namespace proxy {
 
@@ -23,6 +24,7 @@ class GlobalCalls {
     orchestrator::NameClaims& names;
     ObjectCalls& objects;
     CancelledStops& stops;
+    const services::ServiceDirectory& services;
   };
   explicit GlobalCalls(Parts parts) : parts_(parts) {}
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "apps/compose_overlap.h"
+#include "apps/second_writers.h"
 #include "base/api_error.h"
 #include "base/json.h"
 #include "base/url.h"
@@ -40,15 +40,14 @@ std::string objectOf(const RouteMatch& match) {
 }
 
 // `docker stack deploy` sends the services of a stack one by one.
-void refuseBesideCompose(const ApiContext& context, const services::ServiceDirectory& directory,
-                         const services::ServiceSpec& spec) {
-  const std::string stack(base::text(base::child(spec.json, "Labels"), apps::stackLabel));
-  if (stack.empty()) return;
+void refuseBesideContainers(const ApiContext& context, const services::ServiceDirectory& directory,
+                            const services::ServiceSpec& spec) {
+  if (base::text(base::child(spec.json, "Labels"), apps::stackLabel).empty()) return;
   const std::string name(base::text(spec.json, "Name"));
   apps::StackSpecs wanted, live;
   wanted.services[name] = spec.text();
   if (const Service* running = directory.service(name).object) live.services[name] = running->spec;
-  apps::refuseBesideCompose(context.nodes, context.index, stack, wanted, live);
+  apps::refuseBesideContainers({context.nodes, context.index, context.records}, wanted, live);
 }
 
 }  // namespace
@@ -95,7 +94,7 @@ base::Task<> ServiceCalls::create(Exchange& exchange, RouteMatch) {
   std::string body = co_await readBody(exchange, maxSpec);
   services::ServiceSpec spec(understoodObject(body, docker::serviceSpecType));
   const std::vector<std::string> warnings = co_await warningsFor(spec);
-  refuseBesideCompose(parts_, parts_.directory, spec);
+  refuseBesideContainers(parts_, parts_.directory, spec);
   services::refuseBrokenRoutes(spec, nullptr, parts_.balancer);
   const services::Rights rights = services::rightsOf(exchange.principal);
   std::string id = co_await parts_.edits.createService(std::move(spec), std::move(auth), rights);
@@ -137,7 +136,7 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
   const std::vector<std::string> warnings = co_await warningsFor(spec);
   std::string answer = scheduler::withWarnings(R"({"Warnings":null})", warnings) + "\n";
   guardService(exchange, parts_.edits.service(service));
-  refuseBesideCompose(parts_, parts_.directory, spec);
+  refuseBesideContainers(parts_, parts_.directory, spec);
   if (!update.rollsBack)
     services::refuseBrokenRoutes(spec, &parts_.edits.service(service), parts_.balancer);
   co_await parts_.edits.updateService(std::move(service), std::move(spec), std::move(update));

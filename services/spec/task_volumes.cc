@@ -11,9 +11,7 @@
 namespace services {
 
 bool mayHoldData(const rapidjson::Value& mount) {
-  const std::string path = std::string(base::text(mount, "Source")) + "/";
-  return !base::isTrue(mount, "ReadOnly") && !path.ends_with(".sock/") &&
-         !path.starts_with("/dev/") && !path.starts_with("/proc/") && !path.starts_with("/sys/");
+  return !base::isTrue(mount, "ReadOnly") && docker::isDataSource(base::text(mount, "Source"));
 }
 
 VolumeScope scopeOf(const rapidjson::Value& mount, const Spec& spec) {

@@ -7,7 +7,7 @@ from harness import plugin
 from harness.cluster import clustered
 from harness.engine import wait_until
 from harness.services import ask, await_running, await_update, running, tasks
-from harness.stacks import QUICK, SLEEPER, compose_option, deploy, remove_all, run_in, write
+from harness.stacks import QUICK, SLEEPER, compose_option, deploy, on_host, remove_all, run_in, write
 
 # Nothing listens on port 1, so a pull fails at once.
 MISSING = "localhost:1/shop:misspelled"
@@ -48,11 +48,6 @@ def nothing_left(cluster):
 
 def await_page(node, text):
     wait_until(lambda: ask(node.host, "http://127.0.0.1:5140/") == [text], 30, what=f"page {text} on {node.name}")
-
-
-def on_host(node, *command):
-    """Runs the command with the host's own /run."""
-    node.host.run(*node.host.inside("mount"), *command)
 
 
 def task_of(node, service):
@@ -303,41 +298,6 @@ def test_a_loopback_port_returns_to_its_bind_mount(cluster, tmp_path):
         remove_all(node)
 
 
-def test_a_second_stack_does_not_write_to_the_directory_of_a_database(cluster, tmp_path):
-    one = cluster[0]
-    write(tmp_path, {"compose.yaml": f"services: {{db: {{{SLEEPER}, volumes: ['/run/pg:/var/lib/postgresql/data']}}}}"})
-    on_host(one, "mkdir", "-p", "/run/pg")
-    deploy(one, "first", cwd=tmp_path)
-    assert "first_db writes to /run/pg too" in deploy(one, "second", cwd=tmp_path, status=1)[1]
-
-
-@pytest.mark.parametrize("source, project, shared", [("/run/habit", "habit", "directory /run/habit"),
-                                                     ("/run/habit/", "other", "directory /run/habit"),
-                                                     ("data", "other", "volume habit-data"),
-                                                     ("./data", "habit", "volume habit_dir-data")])
-def test_compose_starts_no_second_writer_beside_a_stack(cluster, tmp_path, source, project, shared):
-    one = cluster[0]
-    on_host(one, "mkdir", "-p", "/run/habit")
-    write(tmp_path, {"compose.yaml": f"""
-services: {{db: {{{SLEEPER}, volumes: ['{source}:/var/lib/mysql']}}}}
-volumes: {{data: {{name: habit-data}}}}
-"""})
-    deploy(one, "habit", cwd=tmp_path)
-    refused = one.cli("compose", "--project-name", project, "up", "--detach", cwd=tmp_path)
-    one.docker("compose", "--project-name", project, "down", "--timeout=1", cwd=tmp_path)
-    assert f"{shared} is in use by stack habit" in refused.stderr.decode()
-
-
-def test_a_stack_of_another_name_starts_no_second_database_in_a_directory(cluster, tmp_path):
-    one = cluster[0]
-    write(tmp_path, {"compose.yaml": f"services: {{db: {{{SLEEPER}, volumes: ['/run/./habit/:/var/lib/mysql']}}}}"})
-    one.docker("compose", "--project-name=other", "up", "--detach", cwd=tmp_path)
-    try:
-        assert "other uses directory /run/habit" in deploy(one, "habit", cwd=tmp_path, status=1)[1]
-    finally:
-        one.docker("compose", "--project-name=other", "down", "--timeout=1", cwd=tmp_path)
-
-
 def test_a_volume_does_not_pull_a_task_from_its_bind_mount(cluster, tmp_path):
     one, two, _ = cluster
     on_host(one, "mkdir", "-p", "/run/rooted")
@@ -349,20 +309,6 @@ def test_a_volume_does_not_pull_a_task_from_its_bind_mount(cluster, tmp_path):
     db["volumes"].append("dumps:/dumps")
     _, error = deploy(one, "rooted", cwd=write(tmp_path, {"compose.yaml": json.dumps(project)}), status=1)
     assert f"would leave /run/rooted on node {one.name}" in error
-
-
-def test_a_corrected_deploy_starts_no_second_writer_beside_compose(cluster, tmp_path):
-    one = cluster[0]
-    db = {"image": "busybox", "init": True, "command": "sleep 1d", "volumes": ["data:/data"]}
-    typo = {"placement": {"constraints": ["node.labels.tpyo==1"]}, "labels": {"io.drover.update.deadline": "2s"}}
-    write(tmp_path, {"compose.yaml": json.dumps({"services": {"db": {**db, "deploy": typo}}, "volumes": {"data": {}}})})
-    deploy(one, "again", cwd=tmp_path, status=1)
-    write(tmp_path, {"compose.yaml": json.dumps({"services": {"db": db}, "volumes": {"data": {}}})})
-    one.docker("compose", "--project-name=again", "up", "--detach", cwd=tmp_path)
-    try:
-        assert "again uses volume again_data" in deploy(one, "again", cwd=tmp_path, status=1)[1]
-    finally:
-        one.docker("compose", "--project-name=again", "down", "--timeout=1", cwd=tmp_path)
 
 
 def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):

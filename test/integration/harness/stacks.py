@@ -54,6 +54,11 @@ def run_in(node, service, command):
     return node.docker("exec", found[0], "sh", "-c", command)
 
 
+def on_host(node, *command):
+    """Runs the command with the host's own /run."""
+    node.host.run(*node.host.inside("mount"), *command)
+
+
 def remove_all(node):
     for each in node.api.get("/drover/stacks").json():
         response = node.api.call("DELETE", f"/drover/stacks/{each['Name']}", headers={"Drover-System": "true"},

@@ -1,0 +1,168 @@
+#include "apps/model/writers.h"
+
+#include <algorithm>
+
+#include "apps/model/json_edit.h"
+#include "apps/model/specs.h"
+#include "docker/compose_project.h"
+#include "docker/mount_source.h"
+#include "services/spec/task.h"
+
+namespace apps {
+namespace {
+
+bool isBelow(std::string_view path, std::string_view top) {
+  return path.starts_with(top) && (path.size() == top.size() || path[top.size()] == '/');
+}
+
+// The official images of PostgreSQL, MySQL, MariaDB and MongoDB have their files there.
+bool isDatabaseDirectory(std::string_view target) {
+  return isBelow(target, "/var/lib/postgresql") || isBelow(target, "/var/lib/mysql") ||
+         isBelow(target, "/data/db");
+}
+
+// Unrelated applications mount these, often without ":ro".
+bool isSystemDirectory(const std::string& source) {
+  return source == "/" || source == "/tmp" || isBelow(source, "/etc") ||
+         isBelow(source, "/var/log");
+}
+
+std::string repositoryOf(std::string_view image) {
+  image = image.substr(image.rfind('/') + 1);
+  return std::string(image.substr(0, image.find_first_of(":@")));
+}
+
+void addSource(Writer& writer, std::string_view source, std::string_view target) {
+  if (!source.empty() && docker::isDataSource(source))
+    writer.sources[docker::cleanSource(source)] |= isDatabaseDirectory(target);
+}
+
+// Adds the mounts of a service's spec or of a create request, which have the same form.
+void addMounts(Writer& writer, const Json& mounts) {
+  if (!mounts.IsArray()) return;
+  for (const Json& mount : mounts.GetArray()) {
+    if (base::isTrue(mount, "ReadOnly")) continue;
+    addSource(writer, base::text(mount, "Source"), base::text(mount, "Target"));
+    // Volumes with different names can stand for one directory.
+    const Json& options = at(mount, "VolumeOptions.DriverConfig.Options");
+    if (base::text(options, "o").find("bind") != std::string_view::npos)
+      addSource(writer, base::text(options, "device"), base::text(mount, "Target"));
+  }
+}
+
+// `bind` is SOURCE:TARGET or SOURCE:TARGET:OPTIONS.
+void addBind(Writer& writer, const std::string& bind) {
+  const size_t first = bind.find(':');
+  if (first == std::string::npos) return;
+  const size_t second = std::min(bind.find(':', first + 1), bind.size());
+  const std::string options = "," + bind.substr(std::min(second + 1, bind.size())) + ",";
+  if (options.find(",ro,") == std::string::npos)
+    addSource(writer, bind.substr(0, first), bind.substr(first + 1, second - first - 1));
+}
+
+Writer serviceNamed(const std::string& stack, const std::string& name, std::string_view image) {
+  const bool isInStack = !stack.empty() && name.starts_with(stack + "_");
+  return {stack.empty() ? Writer::Kind::standalone : Writer::Kind::stack,
+          stack,
+          isInStack ? name.substr(stack.size() + 1) : name,
+          repositoryOf(image),
+          {}};
+}
+
+Writer containerNamed(const catalog::LabelList& labels, const std::string& name,
+                      std::string_view image) {
+  const auto label = [&labels](std::string_view key) {
+    const std::string* value = catalog::findLabel(labels, key);
+    return value ? *value : std::string();
+  };
+  // Compose also labels the images that it builds, and all their containers inherit those labels.
+  if (!label(services::label::taskId).empty())
+    return serviceNamed(label(stackLabel), label(services::label::serviceName), image);
+  const std::string project = label("com.docker.compose.project");
+  if (project.empty() || label("com.docker.compose.config-hash").empty())
+    return serviceNamed("", name, image);
+  return {
+      Writer::Kind::compose, project, label("com.docker.compose.service"), repositoryOf(image), {}};
+}
+
+std::optional<Overlap::Risk> riskOfSharing(const Writer& one, const Writer& other,
+                                           const std::string& source) {
+  const bool isVolume = !source.starts_with('/');
+  const bool isOneService = one.service == other.service, isOneImage = one.image == other.image;
+  const bool isDatabase = one.sources.at(source) && other.sources.at(source);
+  if (isDatabase && (isOneService || isOneImage)) return Overlap::Risk::certain;
+  if (isOneProject(one, other)) {
+    const bool isCertain = isVolume || isDatabase || (isOneService && !isSystemDirectory(source));
+    return isCertain ? Overlap::Risk::certain : Overlap::Risk::possible;
+  }
+  if (isSystemDirectory(source)) return std::nullopt;
+  if (isOneService && isOneImage) return Overlap::Risk::likely;
+  return isVolume || isDatabase ? std::optional(Overlap::Risk::possible) : std::nullopt;
+}
+
+// A stack copies a relative bind mount into a volume. Beside the project's container, the two would
+// serve different data under one name.
+std::optional<Overlap> copyOverlap(const Writer& service, const Writer& other) {
+  if (other.kind != Writer::Kind::compose || !isOneProject(service, other)) return std::nullopt;
+  const auto copy = std::ranges::find_if(service.sources, [&service](const auto& each) {
+    return each.first.starts_with(service.project + "_dir-");
+  });
+  const bool hasDirectory = std::ranges::any_of(other.sources, [](const auto& each) {
+    return each.first.starts_with('/') && !isSystemDirectory(each.first);
+  });
+  if (copy == service.sources.end() || !hasDirectory) return std::nullopt;
+  const bool isCertain = service.service == other.service || service.image == other.image;
+  return Overlap{isCertain ? Overlap::Risk::certain : Overlap::Risk::possible, copy->first, true};
+}
+
+}  // namespace
+
+Writer writerOfService(const std::string& spec) {
+  const JsonEdit json(spec);
+  Writer writer =
+      serviceNamed(std::string(base::text(json["Labels"], stackLabel)), plainText(json["Name"]),
+                   plainText(json["TaskTemplate.ContainerSpec.Image"]));
+  addMounts(writer, json["TaskTemplate.ContainerSpec.Mounts"]);
+  return writer;
+}
+
+Writer writerOfRequest(const docker::CreateRequest& request) {
+  catalog::LabelList labels = request.labels();
+  std::ranges::sort(labels);
+  Writer writer = containerNamed(labels, "", request.image());
+  const JsonEdit json(request.body());
+  for (const std::string& bind : base::texts(json["HostConfig"], "Binds")) addBind(writer, bind);
+  addMounts(writer, json["HostConfig.Mounts"]);
+  return writer;
+}
+
+Writer writerOfContainer(const catalog::ContainerFacts& facts, std::string_view entry) {
+  Writer writer =
+      containerNamed(facts.labels, facts.names.empty() ? "" : facts.names.front(), facts.image);
+  const JsonEdit json(entry);
+  for (const Json& mount : base::elements(json["Mounts"])) {
+    const bool isVolume = base::text(mount, "Type") == "volume";
+    if (base::isTrue(mount, "RW"))
+      addSource(writer, base::text(mount, isVolume ? "Name" : "Source"),
+                base::text(mount, "Destination"));
+  }
+  return writer;
+}
+
+bool isOneProject(const Writer& one, const Writer& other) {
+  return !one.project.empty() &&
+         docker::composeProjectName(one.project) == docker::composeProjectName(other.project);
+}
+
+std::optional<Overlap> overlapOf(const Writer& service, const Writer& other) {
+  std::optional<Overlap> worst;
+  for (const auto& each : service.sources) {
+    if (!other.sources.contains(each.first)) continue;
+    const std::optional<Overlap::Risk> risk = riskOfSharing(service, other, each.first);
+    if (risk && (!worst || *risk > worst->risk)) worst = Overlap{*risk, each.first};
+  }
+  const std::optional<Overlap> copy = copyOverlap(service, other);
+  return copy && (!worst || copy->risk > worst->risk) ? copy : worst;
+}
+
+}  // namespace apps

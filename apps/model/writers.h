@@ -1,0 +1,53 @@
+#pragma once
+
+// Decides whether two workloads would damage each other's data. Stacks, Compose projects and plain
+// containers are all judged by this one rule. Pure.
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "catalog/container_record.h"
+#include "docker/create_request.h"
+
+namespace apps {
+
+// A service or a container, with the volumes and directories that it can write to.
+struct Writer {
+  enum class Kind { stack, compose, standalone };
+  Kind kind = Kind::standalone;
+  std::string project;  // the name of its stack or Compose project
+  std::string service;  // its name within that project, or else its own name
+  std::string image;    // without registry, namespace, tag and digest
+  // The names of volumes and the paths of directories. A value is true if the source is mounted
+  // where a database has its files.
+  std::map<std::string, bool> sources;
+};
+
+Writer writerOfService(const std::string& spec);
+Writer writerOfRequest(const docker::CreateRequest& request);
+// `entry` is the container's entry in the engine's list.
+Writer writerOfContainer(const catalog::ContainerFacts& facts, std::string_view entry);
+
+// Returns whether a stack and a Compose project have one name, as Compose spells it.
+bool isOneProject(const Writer& one, const Writer& other);
+
+struct Overlap {
+  enum class Risk {
+    possible,  // different applications often share data on purpose
+    likely,    // one Compose file seems to run under two names
+    certain,   // they are one project, or two servers of one database
+  };
+  Risk risk = Risk::possible;
+  std::string source;   // of the first writer
+  bool isCopy = false;  // the source is a stack's copy of a directory that the other one mounts
+
+  // Returns "volume NAME" or "directory PATH".
+  std::string data() const { return (source.starts_with('/') ? "directory " : "volume ") + source; }
+};
+
+// Returns the overlap with the highest risk, if there is any.
+std::optional<Overlap> overlapOf(const Writer& service, const Writer& other);
+
+}  // namespace apps

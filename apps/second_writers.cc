@@ -1,0 +1,185 @@
+#include "apps/second_writers.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "apps/model/json_edit.h"
+#include "apps/model/stopping.h"
+#include "base/api_error.h"
+#include "catalog/container_spec.h"
+
+namespace apps {
+namespace {
+
+using ContainerEntry = catalog::ContainerIndex::Entry;
+using SharingRisk = Overlap::Risk;
+
+bool wantsTasks(const std::string& spec) {
+  const JsonEdit json(spec);
+  const Json& replicas = json["Mode.Replicated.Replicas"];
+  return replicas.IsUint64() ? replicas.GetUint64() > 0 : !isStopped(spec);
+}
+
+void dropSources(Writer& writer, const std::string& spec) {
+  for (const auto& each : writerOfService(spec).sources) writer.sources.erase(each.first);
+}
+
+// A service of a deploy, with three views of its data.
+struct WantedWriter {
+  Writer all;
+  Writer started;  // without what the stack's tasks write to now
+  Writer added;    // also without what its stopped services have
+};
+
+WantedWriter wantedWriter(const std::string& spec, const StackSpecs& live) {
+  const Writer all = writerOfService(spec);
+  WantedWriter wanted{all, all, all};
+  for (const auto& each : live.services) {
+    if (wantsTasks(each.second)) dropSources(wanted.started, each.second);
+    dropSources(wanted.added, each.second);
+  }
+  return wanted;
+}
+
+// An engine starts a stopped container with the restart policy "always" when it boots.
+bool runsUnasked(const ContainerEntry& container, const cluster::Records& records) {
+  if (container.second.running) return true;
+  const cluster::Record* spec =
+      records.find(container.second.owner, catalog::specRecordOf(container.first));
+  return spec && docker::CreateRequest(spec->value).restartPolicy() == "always";
+}
+
+std::optional<Overlap> forbiddenOverlap(const WantedWriter& service, const Writer& container,
+                                        bool runs) {
+  const auto atLeast = [&container](const Writer& writer, SharingRisk risk) {
+    const std::optional<Overlap> overlap = overlapOf(writer, container);
+    return overlap && overlap->risk >= risk ? overlap : std::nullopt;
+  };
+  if (container.kind != Writer::Kind::compose)
+    return runs ? atLeast(service.started, SharingRisk::certain) : std::nullopt;
+  // One "docker compose start" would run the stopped containers of the stack's own project.
+  const bool isOwn = isOneProject(service.all, container);
+  if (!runs && !isOwn) return std::nullopt;
+  // The user may have gone back to Compose while the service had no task.
+  const bool isTwin = runs && container.service == service.all.service;
+  std::optional<Overlap> overlap =
+      isTwin ? atLeast(service.all, SharingRisk::certain) : std::nullopt;
+  if (!overlap)
+    overlap = atLeast(service.started, isOwn ? SharingRisk::possible : SharingRisk::likely);
+  // Another project, such as one for backups, may have shared it before the stack was stopped.
+  if (!overlap) overlap = atLeast(service.added, SharingRisk::possible);
+  return overlap && overlap->isCopy && !runs ? std::nullopt : overlap;
+}
+
+std::string wayToShare(const Overlap& overlap) {
+  return overlap.risk == SharingRisk::likely
+             ? "; if the two services share it on purpose, rename one of them"
+             : "";
+}
+
+std::string whyNotBesideContainer(const Writer& container, const Overlap& overlap,
+                                  const std::string& node) {
+  const std::string harm =
+      " uses " + (overlap.isCopy ? "the directory of " + overlap.data() : overlap.data()) +
+      " on node " + node + ", and two writers would damage the data; ";
+  if (container.kind != Writer::Kind::compose)
+    return "container " + container.service + harm + "remove that container, and deploy again";
+  return "the Compose project " + container.project + harm +
+         "to convert the project to a stack, run \"docker compose -p " + container.project +
+         " down\", which keeps its volumes, and deploy again" + wayToShare(overlap);
+}
+
+void refuseBesideStack(const Writer& container, const Writer& service) {
+  if (service.kind != Writer::Kind::stack) return;
+  const std::optional<Overlap> overlap = overlapOf(service, container);
+  if (!overlap || overlap->risk == SharingRisk::possible) return;
+  const std::string& stack = service.project;
+  throw base::ApiError(
+      409, (overlap->isCopy ? "the data of " : "") + overlap->data() + " is in use by stack " +
+               stack + ", so Compose project " + container.project +
+               " would start a second writer on it; update the stack with \"docker drover stack " +
+               "deploy " + stack + "\", or first run \"docker drover stack stop " + stack + "\"" +
+               (overlap->isCopy ? ", after which Compose would use its own, older files" : "") +
+               wayToShare(*overlap));
+}
+
+bool hasSameConstraints(const std::string& spec, const std::string& other) {
+  constexpr const char* constraints = "TaskTemplate.Placement.Constraints";
+  return jsonText(JsonEdit(spec)[constraints]) == jsonText(JsonEdit(other)[constraints]);
+}
+
+}  // namespace
+
+Writer ClusterContainers::writerOf(const ContainerEntry& container) const {
+  const cluster::Record* record = records.find(
+      container.second.owner, std::string(catalog::containerRecords) + container.first);
+  return writerOfContainer(container.second, record ? std::string_view(record->value) : "{}");
+}
+
+void refuseBesideContainers(const ClusterContainers& containers, const StackSpecs& wanted,
+                            const StackSpecs& live) {
+  std::vector<WantedWriter> writers;
+  for (const auto& each : wanted.services) {
+    if (wantsTasks(each.second)) writers.push_back(wantedWriter(each.second, live));
+  }
+  std::erase_if(writers, [](const WantedWriter& each) { return each.all.sources.empty(); });
+  if (writers.empty()) return;
+  for (const cluster::Node& node : containers.nodes.nodes()) {
+    for (const auto& [id, entry] : containers.index.of(node.id)) {
+      const catalog::ContainerFacts& facts = entry->second;
+      if (catalog::findLabel(facts.labels, services::label::taskId) ||
+          (facts.volumes.empty() && facts.binds.empty()))
+        continue;
+      const Writer container = containers.writerOf(*entry);
+      const bool runs = runsUnasked(*entry, containers.records);
+      for (const WantedWriter& each : writers) {
+        if (const std::optional<Overlap> overlap = forbiddenOverlap(each, container, runs))
+          throw base::ApiError(409, whyNotBesideContainer(container, *overlap, node.name));
+      }
+    }
+  }
+}
+
+void refuseBesideStacks(const Writer& container, const ClusterContainers& containers,
+                        const services::ServiceDirectory& directory) {
+  if (container.kind != Writer::Kind::compose || container.sources.empty()) return;
+  for (const auto& [id, service] : directory.services()) {
+    if (wantsTasks(service.spec)) refuseBesideStack(container, writerOfService(service.spec));
+  }
+  for (const cluster::Node& node : containers.nodes.nodes()) {
+    for (const auto& [id, entry] : containers.index.of(node.id)) {
+      if (entry->second.running && catalog::findLabel(entry->second.labels, stackLabel))
+        refuseBesideStack(container, containers.writerOf(*entry));
+    }
+  }
+}
+
+void checkOtherServices(const StackSpecs& wanted, const services::ServiceDirectory& directory,
+                        Plan& plan) {
+  for (const auto& [name, spec] : wanted.services) {
+    const Writer own = writerOfService(spec);
+    if (own.sources.empty() || !wantsTasks(spec)) continue;
+    const services::Service* stored = directory.service(name).object;
+    for (const auto& [id, other] : directory.services()) {
+      Writer rival = writerOfService(other.spec);
+      if (rival.project == plan.stack || !wantsTasks(other.spec)) continue;
+      // One that has not changed since this service was stopped has shared its data before.
+      if (stored && stored->asked.name == name &&
+          (wantsTasks(stored->spec) || other.updated < stored->updated))
+        dropSources(rival, stored->spec);
+      const std::optional<Overlap> overlap = overlapOf(own, rival);
+      if (!overlap || overlap->risk == SharingRisk::possible) continue;
+      std::string message = "service " + other.asked.name + " writes to " + overlap->source +
+                            " too, and two writers can damage the data";
+      // Services with different constraints may have the directory on different nodes.
+      if (overlap->source.starts_with('/') && !hasSameConstraints(spec, other.spec)) {
+        plan.warnings.push_back(std::move(message));
+      } else {
+        plan.needsForce.push_back(
+            message + "; stop that service, give each its own volume, or deploy with --force");
+      }
+    }
+  }
+}
+
+}  // namespace apps

@@ -1,0 +1,39 @@
+#pragma once
+
+// Keeps stacks and Compose projects from starting a second writer on the same data. The rule is in
+// model/writers.h; these functions decide which workloads it is applied to.
+
+#include "apps/model/plan.h"
+#include "apps/model/specs.h"
+#include "apps/model/writers.h"
+#include "catalog/container_index.h"
+#include "cluster/nodes.h"
+#include "cluster/records.h"
+#include "services/store/service_directory.h"
+
+namespace apps {
+
+// The containers of all nodes.
+struct ClusterContainers {
+  const cluster::Nodes& nodes;
+  const catalog::ContainerIndex& index;
+  const cluster::Records& records;
+
+  Writer writerOf(const catalog::ContainerIndex::Entry& container) const;
+};
+
+// Throws base::ApiError if `wanted` would write to the data of a container that is no task. What
+// `live` writes to already is checked only against containers of the same service.
+void refuseBesideContainers(const ClusterContainers& containers, const StackSpecs& wanted,
+                            const StackSpecs& live);
+
+// Throws base::ApiError if `container` belongs to a Compose project and would write to the data of
+// a stack. A service counts as soon as it wants a task, and a task for as long as it runs.
+void refuseBesideStacks(const Writer& container, const ClusterContainers& containers,
+                        const services::ServiceDirectory& directory);
+
+// Makes the plan need --force if `wanted` would begin to write to the data of another stack.
+void checkOtherServices(const StackSpecs& wanted, const services::ServiceDirectory& directory,
+                        Plan& plan);
+
+}  // namespace apps

@@ -1,0 +1,89 @@
+"""Stacks, Compose projects and plain containers start no second writer on each other's data."""
+
+import json
+
+import pytest
+from harness import plugin
+from harness.cluster import clustered
+from harness.stacks import compose_option, deploy, on_host, remove_all, write
+
+DATABASE = "/var/lib/mysql"
+
+
+@pytest.fixture(scope="module")
+def cluster(lab, workdir, config_dir):
+    with clustered(lab, workdir, config_dir, compose_option()) as nodes:
+        for node in nodes:
+            on_host(node, "mkdir", "-p", "/run/habit")
+        yield nodes
+
+
+@pytest.fixture
+def one(cluster):
+    yield cluster[0]
+    for container in cluster[0].docker("ps", "--all", "--quiet", "--filter=label=com.docker.compose.project").split():
+        cluster[0].docker("rm", "--force", container)
+    remove_all(cluster[0])
+
+
+def project(directory, mount, **keys):
+    db = {"image": "busybox", "init": True, "command": "sleep 1d", "volumes": [mount],
+          "deploy": {"update_config": {"monitor": "1ms"}}, **keys}
+    content = {"services": {"db": db}, "volumes": {"data": {"name": f"data-{directory.name}"}}}
+    return write(directory, {"compose.yaml": json.dumps(content)})
+
+
+def compose(node, directory, name, *words):
+    """Returns Compose's error, or nothing if it has succeeded."""
+    done = node.cli("compose", "--project-name", name, *words, cwd=directory)
+    return done.stderr.decode() if done.returncode else ""
+
+
+@pytest.mark.parametrize("mount, name, shared", [("/run/habit:/data", "habit", "directory /run/habit"),
+                                                 (f"/run/habit/:{DATABASE}", "other", "directory /run/habit"),
+                                                 ("/run/habit:/data", "other", "directory /run/habit"),
+                                                 (f"data:{DATABASE}", "other", "volume data-"),
+                                                 ("./data:/data", "habit", "volume habit_dir-data")])
+def test_compose_is_refused_beside_a_stack(one, tmp_path, mount, name, shared):
+    deploy(one, "habit", cwd=project(tmp_path, mount))
+    error = compose(one, tmp_path, name, "up", "--detach")
+    assert shared in error and "is in use by stack habit" in error
+
+
+@pytest.mark.parametrize("target", [DATABASE, "/data"])
+def test_a_stack_is_refused_beside_a_project_of_another_name(one, tmp_path, target):
+    assert not compose(one, project(tmp_path, f"/run/./habit/:{target}"), "other", "up", "--detach")
+    assert "other uses directory /run/habit" in deploy(one, "habit", cwd=tmp_path, status=1)[1]
+    assert not compose(one, tmp_path, "other", "stop")
+    deploy(one, "habit", cwd=tmp_path)
+    assert "is in use by stack habit" in compose(one, tmp_path, "other", "start")
+
+
+def test_a_stopped_container_that_returns_at_a_reboot_counts(one, tmp_path):
+    assert not compose(one, project(tmp_path, f"data:{DATABASE}", restart="always"), "other", "up", "--detach")
+    assert not compose(one, tmp_path, "other", "stop")
+    assert "other uses volume data-" in deploy(one, "habit", cwd=tmp_path, status=1)[1]
+
+
+def test_compose_may_take_over_only_after_a_failed_stack_is_stopped(one, tmp_path):
+    typo = {"placement": {"constraints": ["node.labels.tpyo==1"]}, "labels": {"io.drover.update.deadline": "2s"}}
+    deploy(one, "again", cwd=project(tmp_path, "data:/data", deploy=typo), status=1)
+    assert "is in use by stack again" in compose(one, project(tmp_path, "data:/data"), "again", "up", "--detach")
+    plugin.run(one, "stack", "stop", "again")
+    assert not compose(one, tmp_path, "again", "up", "--detach")
+    assert "again uses volume data-" in deploy(one, "again", cwd=tmp_path, status=1)[1]
+    assert "again uses volume data-" in plugin.error(one, "stack", "start", "again")
+
+
+def test_a_second_stack_needs_force(one, tmp_path):
+    deploy(one, "first", cwd=project(tmp_path, "/run/habit:/var/lib/postgresql/data"))
+    assert "first_db writes to /run/habit too" in deploy(one, "second", cwd=tmp_path, status=1)[1]
+
+
+def test_a_stack_is_refused_beside_the_database_of_a_plain_container(one, tmp_path):
+    one.docker("run", "--detach", "--init", "--name=plain", f"--volume=/run/habit:{DATABASE}", "busybox", "sleep", "1d")
+    try:
+        _, error = deploy(one, "habit", cwd=project(tmp_path, f"/run/habit:{DATABASE}"), status=1)
+        assert "container plain uses directory /run/habit" in error
+    finally:
+        one.docker("rm", "--force", "plain")
