@@ -39,13 +39,56 @@ bool Objects::Impl::take(const Slots& slots) {
   uint64_t generation = collection == slots.end() ? 0 : collection->second.committed.index();
   if (generation > generation_)
     return generation == generation_ + 1 && advance({*collection}) && slots.size() == 1;
+  if (!hasRoomFor(slots)) return false;
+  if (store(slots, {})) return true;
+  holdInMemory(slots);
+  return false;
+}
+
+bool Objects::Impl::hasRoomFor(const Slots& slots) const {
   size_t fresh = 0;
   for (const auto& [key, slot] : slots) fresh += key != collectedKey && !acceptor_.find(key);
-  return fresh <= capacityLeft() && store(slots, {});
+  return fresh <= capacityLeft();
+}
+
+// A committed version is a fact whether or not this disk has it, so the node acts on it. It never
+// offers such a version to another member.
+void Objects::Impl::holdInMemory(const Slots& slots) {
+  for (const auto& [key, slot] : slots) {
+    const Accepted* known = committed(key);
+    const Accepted& news = slot.committed;
+    if (isInternalKey(key) || !news.version || (known && news.ballot <= known->ballot)) continue;
+    if (!known && unsaved_.size() >= capacityLeft()) continue;
+    unsaved_[key] = {news.ballot, news, news};
+    listener_.objectChanged(key, *news.version);
+  }
+}
+
+const Accepted* Objects::Impl::committed(const std::string& key) const {
+  const auto unsaved = unsaved_.find(key);
+  const Slot* slot = unsaved == unsaved_.end() ? acceptor_.find(key) : &unsaved->second;
+  return slot && slot->committed.version ? &slot->committed : nullptr;
+}
+
+void Objects::Impl::each(std::string_view prefix, const ObjectService::TakeObject& take) const {
+  const Slots* slots = &acceptor_.slots();
+  Slots merged;
+  if (!unsaved_.empty()) {
+    merged = unsaved_;
+    merged.insert(slots->begin(), slots->end());
+    slots = &merged;
+  }
+  for (auto slot = slots->lower_bound(std::string(prefix));
+       slot != slots->end() && slot->first.starts_with(prefix); ++slot) {
+    const ObjectVersion* version = slot->second.committed.version.get();
+    if (!isInternalKey(slot->first) && version && !version->deleted) take(slot->first, *version);
+  }
 }
 
 // Deletes `dropped`, merges `slots`, and notifies the listener.
 bool Objects::Impl::store(const Slots& slots, const std::set<std::string>& dropped) {
+  if (!acceptor_.take(unsaved_)) return false;
+  unsaved_.clear();
   std::map<std::string, Accepted> known;
   for (const auto& [key, slot] : slots) known[key];
   for (const std::string& key : dropped) known[key];
@@ -221,18 +264,11 @@ void Objects::erase(Time now, const std::string& key, uint64_t index, Done done)
   impl_->edit(now, key, index, std::move(next), std::move(done));
 }
 const ObjectVersion* Objects::find(const std::string& key) const {
-  const Slot* slot = impl_->acceptor().find(key);
-  bool isThere = slot && slot->committed.version && !slot->committed.version->deleted;
-  return isThere ? slot->committed.version.get() : nullptr;
+  const Accepted* committed = impl_->committed(key);
+  return committed && !committed->version->deleted ? committed->version.get() : nullptr;
 }
 void Objects::each(std::string_view prefix, const ObjectService::TakeObject& take) const {
-  const Slots& slots = impl_->acceptor().slots();
-  for (auto slot = slots.lower_bound(std::string(prefix));
-       slot != slots.end() && slot->first.starts_with(prefix); ++slot) {
-    const Accepted& committed = slot->second.committed;
-    if (!isInternalKey(slot->first) && committed.version && !committed.version->deleted)
-      take(slot->first, *committed.version);
-  }
+  impl_->each(prefix, take);
 }
 uint64_t Objects::hash() const {
   return impl_->acceptor().hash();

@@ -80,6 +80,7 @@ void Objects::Impl::begin(Time now, const std::string& key) {
   }
   const Slot* slot = acceptor_.find(key);
   uint64_t highest = std::max(proposal.ballot.counter, slot ? slot->promised.counter : 0);
+  if (const Accepted* last = committed(key)) highest = std::max(highest, last->ballot.counter);
   proposal.ballot = {std::max(highest, counterFloor()) + 1, self_};
   proposal.phase = Phase::preparing;
   ask(now, key, asked(key, proposal), false);
@@ -297,8 +298,8 @@ void Objects::Impl::giveUp(Time now, const std::string& key) {
     return finish(now, key, proposal.mayBeIn ? Verdict::unknown : Verdict::unreachable, 0);
   // Nobody else can decide anything else about it.
   Accepted first{{1, self_}, std::make_shared<const ObjectVersion>(proposal.next)};
-  if (!take({{key, {first.ballot, first, first}}}))
-    return finish(now, key, Verdict::unreachable, 0);
+  const Slots slots = {{key, {first.ballot, first, first}}};
+  if (!hasRoomFor(slots) || !store(slots, {})) return finish(now, key, Verdict::unreachable, 0);
   tellAll(key, first);
   proposal.said.insert(self_);
   finish(now, key, Verdict::done, first.index());

@@ -38,6 +38,9 @@ class Objects::Impl {
   void tick(Time now);
   Time nextTick() const;
   const Acceptor& acceptor() const { return acceptor_; }
+  // Returns the latest committed version that this member knows of, or nullptr.
+  const Accepted* committed(const std::string& key) const;
+  void each(std::string_view prefix, const ObjectService::TakeObject& take) const;
   // Those that are committed, and their index; none and 0 while we know of none.
   const Voters& voters() const { return voters_; }
   uint64_t generation() const { return generation_; }
@@ -112,6 +115,8 @@ class Objects::Impl {
   // Copies these, as Acceptor::take does, and tells of what was committed.
   bool take(const Slots& slots);
   bool store(const Slots& slots, const std::set<std::string>& dropped);
+  bool hasRoomFor(const Slots& slots) const;
+  void holdInMemory(const Slots& slots);
   size_t capacityLeft() const;
   // A tenth of the capacity is for revocations, so that no workload can block them.
   size_t reserve() const { return options_.maxObjects / 10; }
@@ -187,6 +192,7 @@ class Objects::Impl {
   Network& network_;
   ObjectListener& listener_;
   Acceptor acceptor_;
+  Slots unsaved_;  // committed versions that the disk has refused; they are stored before any other
   Members members_;
   Voters voters_;
   uint64_t votersIndex_ = 0;

@@ -70,6 +70,7 @@ struct CollectionWorld::Site : Host,
       if (seenErased.contains(identity)) world.fail(name() + " reports " + key + " again");
     } else if (version.edit != 0) {
       seenErased.insert(identity);
+      if (world.network_.now() < diskFullUntil) erasedInMemory.insert(identity);
       if (world.erased_.insert(identity).second) world.lastErased_[key] = identity;
       uint64_t& highest = world.highestErased_[version.creator];
       highest = std::max(highest, version.serial);
@@ -82,6 +83,7 @@ struct CollectionWorld::Site : Host,
     uint64_t before = generation();
     for (const auto& [key, slot] : changes) {
       if (slot.isEmpty()) world.checkDeletion(*this, key);
+      if (slot.isTombstone()) erasedInMemory.erase(identityOf(key, *slot.committed.version));
       disk[key] = slot;
       if (slot.isEmpty()) disk.erase(key);
     }
@@ -109,6 +111,7 @@ struct CollectionWorld::Site : Host,
   int starts = 0;
   std::map<size_t, Time> lastReached;  // by place
   std::set<Identity> seenErased;
+  std::set<Identity> erasedInMemory;  // a restart forgets these, because the disk was full
 };
 
 CollectionWorld::CollectionWorld(uint64_t seed) : network_(seed) {
@@ -155,6 +158,7 @@ std::string CollectionWorld::summary() const {
 
 void CollectionWorld::start(Site& site) {
   site.starts++;
+  for (const Identity& each : std::exchange(site.erasedInMemory, {})) site.seenErased.erase(each);
   site.objects = std::make_unique<cluster::Objects>(site.id, collectionOptions(),
                                                     network_.random()(), site, site);
   site.objects->start(network_.now(), site.disk, &site);

@@ -149,12 +149,33 @@ Test(object_sync, whose_disk_takes_nothing_promises_nothing) {
   stage.run(Time(50));
   EditResult own = stage.end(stage.edit(2, "a", 2, "three"));
   cr_expect(own.verdict == EditVerdict::done);
-  cr_expect(isUntouched(2), "it does not see what it does not keep");
+  cr_expect_eq(stage.sites[2]->disk.at("a").accepted.index(), 1);
+  cr_expect_eq(stage.shown(2, "a"), "3=three", "it sees what it cannot store");
   stage.run(Time(50));
   cr_expect_eq(stage.shown(0, "a"), "3=three");
   stage.sites[2]->isDiskFull = false;
   stage.run(2 * stage.options.compareEvery);
   cr_expect(stage.allShow("a", "3=three") && stage.allAgree());
+}
+
+Test(object_sync, a_member_with_a_full_disk_follows_all_changes_and_stores_them_later) {
+  ObjectStage stage(3);
+  stage.makeDone(stage.create(0, "a", "one"));
+  stage.makeDone(stage.create(0, "c", "three"));
+  stage.run(Time(50));
+  stage.sites[2]->isDiskFull = true;
+  stage.makeDone(stage.erase(0, "a", 1));
+  stage.makeDone(stage.create(0, "b", "two"));
+  stage.run(2 * stage.options.compareEvery);
+  std::string listed;
+  stage[2].each("", [&listed](const std::string& key, const auto&) { listed += key; });
+  cr_expect_eq(listed, "bc");
+  cr_expect(stage.allShow("a", "") && stage.allShow("b", "1=two"));
+  cr_expect_not(stage.sites[2]->disk.contains("b"));
+  stage.sites[2]->isDiskFull = false;
+  stage.run(2 * stage.options.compareEvery);
+  stage.start(2);
+  cr_expect(stage.allShow("a", "") && stage.allShow("b", "1=two") && stage.allAgree());
 }
 
 Test(object_sync, one_that_cannot_be_kept_is_not_made_alone) {
