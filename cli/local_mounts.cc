@@ -9,6 +9,7 @@
 #include "base/digest.h"
 #include "cli/deployment.h"
 #include "docker/file_tree.h"
+#include "docker/mount_source.h"
 
 namespace cli {
 namespace {
@@ -141,7 +142,7 @@ class LocalMounts {
 Words excludedPaths(const Context& context) {
   Words paths;
   for (const std::string& each : context.values("exclude"))
-    paths.push_back((std::filesystem::absolute(each) / "").lexically_normal().parent_path());
+    paths.push_back(docker::cleanSource(std::filesystem::absolute(each).string()));
   return paths;
 }
 
