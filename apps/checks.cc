@@ -4,11 +4,11 @@
 #include "apps/model/json_edit.h"
 #include "apps/model/loopback.h"
 #include "apps/model/stopping.h"
+#include "apps/node_checks.h"
 #include "apps/route_changes.h"
 #include "apps/second_writers.h"
 #include "base/base64.h"
 #include "docker/mount_source.h"
-#include "labels/routes.h"
 #include "services/node/route_checks.h"
 #include "services/node/service_ingress.h"
 #include "services/plan/unplaced.h"
@@ -257,10 +257,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       if (std::string shared = checkRoutes(site_, stacks_, plan.stack, changed.back(), running);
           !shared.empty())
         plan.needsForce.push_back(std::move(shared));
-      if (const std::string why = site_.balancer.whyOutdated();
-          !why.empty() && labels::mayAskForRoutes(text))
-        plan.needsForce.push_back("service " + change.name + " has routes, but a HAProxy takes " +
-                                  "no change: " + why + "; repair that, or deploy with --force");
+      checkNodesFollow(site_, change, text, running, plan);
       change.unplaced = whyUnplaced(service, !running);
       // A global task stops as soon as its node is ineligible, without waiting for a successor.
       if (running && isGlobal(service.asked.mode) && !change.unplaced.empty() &&

@@ -1,7 +1,7 @@
 #pragma once
 
-// Tells all nodes of a HAProxy that runs but takes no change, as on a full disk. Its clients reach
-// former tasks and bypass new passwords, whichever node judges the deploy.
+// Tells all nodes of a HAProxy that runs but cannot apply its configuration, as on a full disk.
+// Its clients reach former tasks and bypass new passwords, whichever node judges the deploy.
 
 #include <map>
 #include <string>

@@ -212,7 +212,8 @@ class Planner {
     if (mustLeave) {
       makeWhenDue(key, Instant(0), isEvicted(*here.front()));
       inFlight_++;
-    } else {
+    } else if (key.first != 0 || !node(key.second).isPaused) {
+      // As in swarm mode, a paused node keeps its task of a global service.
       outdated_.push_back(key);
     }
   }

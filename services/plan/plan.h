@@ -29,6 +29,7 @@ struct PlanNode {
   bool takes = true;                   // one of each global service
   std::set<std::string> evicted = {};  // tasks whose volume is being moved or restored, or has left
   Instant upSince{0};                  // as far as this leader has seen
+  bool isPaused = false;
 };
 using PlanNodes = std::map<std::string, PlanNode>;  // by id
 

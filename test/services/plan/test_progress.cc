@@ -67,3 +67,20 @@ Test(progress, a_step_that_exits_with_0_completes_its_update) {
     cr_expect_eq(progressOf(world.service, world.all()).completed, isServer ? 0 : 1);
   }
 }
+
+Test(progress, an_update_of_a_global_service_skips_a_paused_node_until_it_is_active) {
+  ServiceWorld world(serviceOf(specJson(R"({"Global":{}})")));
+  world.run(seconds(2));
+  const Task old = world.tasks.begin()->second;
+  const PlanNode active = world.nodes[old.node];
+  world.nodes[old.node].takes = false;
+  world.nodes[old.node].isPaused = true;
+  world.write(specJson(R"({"Global":{}})", "other"));
+  world.run(seconds(60));
+  cr_expect(world.service.status.state == UpdateStatus::State::completed);
+  cr_expect(world.tasks.at(old.id).state == State::running);
+  world.nodes[old.node] = active;
+  world.run(seconds(60));
+  cr_expect(isOver(world.tasks.at(old.id).state));
+  cr_expect_eq(world.running().size(), 3);
+}
