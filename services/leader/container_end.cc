@@ -1,6 +1,5 @@
 #include "services/leader/container_end.h"
 
-#include "base/json.h"
 #include "base/url.h"
 #include "docker/engine_event.h"
 #include "docker/status_text.h"
@@ -8,9 +7,10 @@
 
 namespace services {
 
-// The engine keeps its latest events in memory, so after a restart it has no event "die".
+// The engine keeps its latest 256 events in memory. It has no event "die" after a restart, but also
+// none for a step that finished long ago.
 base::Task<bool> wasInterrupted(catalog::NodeClient client, cluster::Node node,
-                                std::string container) {
+                                std::string container, bool wasSeenRunning) {
   // The stream has to end at a time of the node's own clock.
   const catalog::NodeReply info = co_await client.get(node, "/info");
   const rapidjson::Document json = base::parseJson(info.body);
@@ -27,7 +27,12 @@ base::Task<bool> wasInterrupted(catalog::NodeClient client, cluster::Node node,
     hasExited |= action == "die";
     hasSignal |= action == "kill";
   }
-  co_return events.done && (hasSignal || !hasExited);
+  co_return events.done && (hasSignal || (wasSeenRunning && !hasExited));
+}
+
+std::chrono::nanoseconds runTimeOf(const rapidjson::Value& state) {
+  return std::chrono::nanoseconds(docker::parseTime(base::text(state, "FinishedAt")) -
+                                  docker::parseTime(base::text(state, "StartedAt")));
 }
 
 }  // namespace services

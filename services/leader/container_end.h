@@ -2,15 +2,21 @@
 
 // Tells a command that has finished from one that was stopped. Both can exit with status 0.
 
+#include <chrono>
 #include <string>
 
+#include "base/json.h"
 #include "catalog/node_client.h"
 
 namespace services {
 
-// Returns whether the exited container was sent a signal, or ended with its engine or its host.
-// Returns false if the node does not respond.
+// Returns whether the exited container was sent a signal, or ended with its engine or its host. The
+// latter can be told only of one that this leader has seen running. Returns false if the node does
+// not respond.
 base::Task<bool> wasInterrupted(catalog::NodeClient client, cluster::Node node,
-                                std::string container);
+                                std::string container, bool wasSeenRunning);
+
+// `state` is the member State of an exited container's inspection.
+std::chrono::nanoseconds runTimeOf(const rapidjson::Value& state);
 
 }  // namespace services

@@ -297,14 +297,23 @@ base::Task<> TaskRunner::end(std::string id) {
   if (!node) co_return;
   const Service* service = parts_.directory.service(task->service).object;
   const bool mayFinish = service && service->asked.isStep && !isToldToStop(*task);
+  const Instant stepDeadline = mayFinish ? service->asked.progressDeadline : Instant(0);
+  const bool wasSeenRunning = task->ran.count() != 0;
   const std::string container = task->container;
   const catalog::NodeReply reply = co_await parts_.nodeClient.inspect(*node, container);
   const rapidjson::Document json = base::parseJson(reply.body);
   const rapidjson::Value* state = base::member(json, "State");
-  bool isInterrupted = false;
+  std::string whyUnfinished;
   if (mayFinish && state && !base::isTrue(*state, "Running") &&
-      base::number(*state, "ExitCode") == 0)
-    isInterrupted = co_await wasInterrupted(parts_.nodeClient, *node, container);
+      base::number(*state, "ExitCode") == 0) {
+    const bool isInterrupted =
+        co_await wasInterrupted(parts_.nodeClient, *node, container, wasSeenRunning);
+    if (isInterrupted) {
+      whyUnfinished = "it was stopped before it finished";
+    } else if (!wasSeenRunning && runTimeOf(*state) >= stepDeadline) {
+      whyUnfinished = "it has stopped after the time that io.drover.update.deadline gives a step";
+    }
+  }
   Task* now = tasks_.find(id);
   if (!now || isOver(now->state)) co_return;
   bool runsAgain = state && base::isTrue(*state, "Running") && !unhealthy_.contains(id);
@@ -317,7 +326,7 @@ base::Task<> TaskRunner::end(std::string id) {
   if (isToldToStop(*now)) {
     tasks_.enter(*now, State::shutdown);
   } else if (now->exitCode == 0 && why.empty()) {
-    tasks_.enter(*now, State::complete, isInterrupted ? "it was stopped before it finished" : "");
+    tasks_.enter(*now, State::complete, std::move(whyUnfinished));
   } else {
     std::string error = "task: non-zero exit (" + std::to_string(now->exitCode) + ")";
     tasks_.enter(*now, State::failed, why.empty() ? error : error + ": " + why);
