@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "services/plan/places.h"
+#include "services/spec/task_volumes.h"
 
 namespace services {
 namespace {
@@ -45,6 +46,7 @@ class Planner {
     // On one host two of them cannot have the same port.
     for (const ServicePort& each : service.asked.ports)
       policy_.startsFirst = policy_.startsFirst && !each.onHost;
+    hasOneWriter_ = !policy_.startsFirst && hasExclusiveData(service);
     for (const auto& [key, place] : places_)
       running_ += std::any_of(place.tasks.begin(), place.tasks.end(), isRunning);
     trial_ = isProven() ? Instant(0) : firstRun;
@@ -54,7 +56,8 @@ class Planner {
     choosePlaces();
     for (const auto& [key, place] : places_) settle(key, place);
     update();
-    if (service_.asked.rebalancesAfter && !staysWithData_ && plan_.orders.empty() && !plan_.status)
+    const bool mayMove = service_.asked.rebalancesAfter && !staysWithData_ && !hasOneWriter_;
+    if (mayMove && plan_.orders.empty() && !plan_.status)
       planMove(service_, places_, nodes_, now_, plan_);
     forgetKept();
     forgetOld(service_, places_, kept_, plan_.orders);
@@ -210,7 +213,7 @@ class Planner {
     bool mustLeave = std::all_of(here.begin(), here.end(),
                                  [this](const Task* each) { return isLeaving(*each); });
     if (mustLeave) {
-      makeWhenDue(key, Instant(0), isEvicted(*here.front()));
+      makeWhenDue(key, Instant(0), hasOneWriter_ || isEvicted(*here.front()));
       inFlight_++;
     } else if (key.first != 0 || !node(key.second).isPaused) {
       // As in swarm mode, a paused node keeps its task of a global service.
@@ -258,7 +261,7 @@ class Planner {
     if (task.slot && !task.node.empty() && hasNoNode) stop(task);
     if (task.desired == Desired::ready) {
       bool isDue = othersEnd || (isPrepared && now_ >= waitsSince(task) + stopWait);
-      if (staysWithData_) isDue = othersEnd && task.state == State::ready;
+      if (staysWithData_ || hasOneWriter_) isDue = othersEnd && task.state == State::ready;
       if (isDue && now_ >= task.notBefore)
         plan_.orders.push_back({.what = What::start, .task = task.id});
       lookAt(isDue ? task.notBefore : waitsSince(task) + stopWait);
@@ -415,8 +418,9 @@ class Planner {
   const uint64_t kept_;  // tasks that have ended
   const bool staysWithData_;
   UpdatePolicy policy_;
-  Instant trial_{0};      // for so long a new task has to run before anything goes by it
-  uint64_t running_ = 0;  // places in which a task does
+  bool hasOneWriter_ = false;  // no two tasks of a slot may run at once
+  Instant trial_{0};           // for so long a new task has to run before anything goes by it
+  uint64_t running_ = 0;       // places in which a task does
   Plan plan_;
   std::vector<PlaceKey> outdated_;            // whose task another spec has made
   uint64_t inFlight_ = 0;                     // places in which one task gives way to another

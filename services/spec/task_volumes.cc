@@ -58,6 +58,19 @@ TaskVolumes volumesOf(const Service& service, const Task& task) {
   return volumes;
 }
 
+bool hasExclusiveData(const Service& service) {
+  const std::string_view text = service.templateOf(service.revision);
+  if (isGlobal(service.asked.mode) || text.find("\"Mounts\"") == std::string_view::npos)
+    return false;
+  const rapidjson::Document json = base::parseJson(text);
+  const auto isExclusive = [&service](const rapidjson::Value& mount) {
+    const std::string_view source = base::text(mount, "Source");
+    return !source.empty() && mayHoldData(mount) &&
+           (service.asked.replicas == 1 || source.find(".Task.Slot") != std::string_view::npos);
+  };
+  return std::ranges::any_of(base::elements(part(json, "ContainerSpec"), "Mounts"), isExclusive);
+}
+
 std::set<std::string> namedVolumesOf(const Service& service) {
   constexpr uint64_t listedSlots = 100;
   std::set<std::string> names;

@@ -34,6 +34,10 @@ struct TaskVolumes {
 };
 TaskVolumes volumesOf(const Service& service, const Task& task);
 
+// Returns whether each slot has data to itself, which all nodes may be able to reach, as over NFS.
+// Its next task must then wait for the previous one on whichever node.
+bool hasExclusiveData(const Service& service);
+
 // Returns the names of the volumes that the service mounts, also while it has no tasks. A name that
 // has the slot in it is listed for the first 100 slots.
 std::set<std::string> namedVolumesOf(const Service& service);

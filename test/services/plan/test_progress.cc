@@ -84,3 +84,22 @@ Test(progress, an_update_of_a_global_service_skips_a_paused_node_until_it_is_act
   cr_expect(isOver(world.tasks.at(old.id).state));
   cr_expect_eq(world.running().size(), 3);
 }
+
+Test(progress, the_only_writer_of_a_directory_stops_before_it_starts_on_another_node) {
+  for (const bool isReadOnly : {false, true}) {
+    ServiceWorld world(serviceOf(
+        std::string(R"({"Name":"db","TaskTemplate":{"ContainerSpec":{"Image":"busybox","Mounts":)"
+                    R"([{"Type":"bind","Source":"/mnt/nfs","Target":"/data","ReadOnly":)") +
+        (isReadOnly ? "true" : "false") + "}]}}}"));
+    world.run(seconds(2));
+    const Task old = world.tasks.begin()->second;
+    world.nodes[old.node] = {.keeps = false, .takes = false};
+    int most = 0;
+    for (int i = 0; i < 200; i++) {
+      world.tick();
+      most = std::max(most, world.running()["1"]);
+    }
+    cr_expect_eq(most, isReadOnly ? 2 : 1);
+    cr_expect(isOver(world.tasks.at(old.id).state) && world.running()["1"] == 1);
+  }
+}
