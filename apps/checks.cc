@@ -266,7 +266,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
                              "all its tasks would stop: " + change.unplaced +
                                  "; correct its placement, or use \"docker drover stack stop\"");
       // The service that is removed frees its ports and reservations.
-      if (change.createsObject() && stopped != plan.changes.end()) {
+      if ((change.createsObject() || change.restarts) && stopped != plan.changes.end()) {
         if (const std::string why = whyUnplaced(service, false); !why.empty())
           throw base::ApiError(400, "it could not start after service " + stopped->name +
                                         " is removed: " + why + "; correct its placement");

@@ -3,6 +3,7 @@
 #include "apps/model/data_changes.h"
 #include "apps/sources.h"
 #include "base/wall_clock.h"
+#include "labels/routes.h"
 
 namespace apps {
 namespace {
@@ -40,6 +41,33 @@ Deployer::Deployer(Site site, Stacks& stacks, StackEdits& edits, MountDelivery& 
   stacks.onChange([this] { controller_.wake(); });
 }
 
+// The services that the revision drops are removed when the others are ready, and stay if it fails.
+std::optional<Deployer::Step> Deployer::stepWhileConverging(const Stack& stack) const {
+  const std::optional<Content> content =
+      site_.context.store.get(contentKind, stack.current().content);
+  if (!content) return std::nullopt;
+  std::vector<const services::Service*> kept;
+  std::vector<std::string> dropped;
+  bool dropsRoutes = false;
+  auto all = stacks_.services(stack.name);
+  for (const services::Service* each : all[stack.name]) {
+    if (content->specs.services.contains(each->asked.name)) {
+      kept.push_back(each);
+    } else {
+      dropped.push_back(each->asked.name);
+      dropsRoutes |= labels::mayAskForRoutes(each->spec);
+    }
+  }
+  if (kept.empty()) return Step{{true, "its services were removed"}};
+  const std::vector<ServiceProgress> progress = stacks_.progress(stack.name, kept);
+  const Verdict verdict = verdictOf(progress);
+  // The route of a dropped service can shadow that of its successor.
+  const bool isRelieved =
+      verdict.isFinal || (dropsRoutes && std::ranges::all_of(progress, &ServiceProgress::hasTasks));
+  if (!dropped.empty() && verdict.error.empty() && isRelieved) return Step{{}, std::move(dropped)};
+  return verdict.isFinal ? std::optional(Step{verdict}) : std::nullopt;
+}
+
 void Deployer::reconcile() {
   if (!controller_.hasTasks()) busy_.clear();  // leaving the cluster cancels them
   if (!site_.context.leadership.hasQuorum()) return;
@@ -47,22 +75,24 @@ void Deployer::reconcile() {
     if (!stack.current().isUnderWay()) continue;
     controller_.wakeAfter(convergencePoll);
     if (busy_.contains(name)) continue;
-    Verdict verdict;
-    if (stack.current().state == Revision::State::converging) {
-      auto services = stacks_.services(name);
-      verdict = services.empty() ? Verdict{true, "its services were removed"}
-                                 : verdictOf(stacks_.progress(name, services[name]));
-      if (!verdict.isFinal) continue;
-    }
+    std::optional<Step> step =
+        stack.current().state == Revision::State::converging ? stepWhileConverging(stack) : Step();
+    if (!step) continue;
     busy_.insert(name);
-    controller_.spawn(work(stack, std::move(verdict)));
+    controller_.spawn(work(stack, std::move(*step)));
   }
 }
 
-base::Task<> Deployer::work(Stack stack, Verdict verdict) {
+base::Task<> Deployer::removeServices(std::vector<std::string> names) {
+  for (const std::string& each : names) co_await site_.services.edits.removeService(each);
+}
+
+base::Task<> Deployer::work(Stack stack, Step step) {
   co_await base::sleepFor(site_.context.loop, base::milliseconds(0));  // after the pass
-  base::Task<> step = verdict.isFinal ? finish(stack, verdict.error) : apply(stack);
-  const base::Status done = co_await base::statusOf(std::move(step));
+  base::Task<> next = !step.removals.empty() ? removeServices(step.removals)
+                      : step.verdict.isFinal ? finish(stack, step.verdict.error)
+                                             : apply(stack);
+  const base::Status done = co_await base::statusOf(std::move(next));
   if (!done.ok()) {
     site_.context.log.warn("failed to continue the deploy of a stack, retrying",
                            {{"stack", stack.name}, {"reason", done.why()}});

@@ -20,8 +20,15 @@ class Deployer {
            hooks::Module& hooks);
 
  private:
+  // What the leader does next for a revision. With neither member set, it applies the revision.
+  struct Step {
+    Verdict verdict = {};
+    std::vector<std::string> removals = {};  // names of services
+  };
+  std::optional<Step> stepWhileConverging(const Stack& stack) const;
   void reconcile();
-  base::Task<> work(Stack stack, Verdict verdict);
+  base::Task<> work(Stack stack, Step step);
+  base::Task<> removeServices(std::vector<std::string> names);
   base::Task<> apply(const Stack& stack);
   base::Task<> finish(const Stack& stack, std::string error);
   base::Task<> collectContent();

@@ -5,6 +5,7 @@
 #include "apps/anonymous_volumes.h"
 #include "apps/checks.h"
 #include "apps/model/json_edit.h"
+#include "apps/model/removals.h"
 #include "apps/model/stopping.h"
 #include "apps/second_writers.h"
 #include "base/base64.h"
@@ -191,9 +192,11 @@ base::Task<> StackEdits::apply(Stack stack, std::function<bool()> isWanted) {
   }
   const LiveStack live = stacks_.live(stack.name);
   const StackSpecs wanted = withKeptValues(specs, live.specs, stack.current().replicas);
-  // Removals come first, because a new service may publish the port of an old one.
+  // The deployer removes the other dropped services when the rest of the stack runs.
   for (const auto& each : live.specs.services) {
-    if (isWanted() && !wanted.services.contains(each.first))
+    const services::Service* dropped = stacks_.service(each.first);
+    if (!isWanted() || !dropped || wanted.services.contains(each.first)) continue;
+    if (!nodeThatRuns(site_, *dropped) || isInTheWay(each.first, live.specs, wanted))
       co_await site_.services.edits.removeService(each.first);
   }
   // A service that fails does not stop the others, one of which may hold the port that it needs.

@@ -375,6 +375,29 @@ services:
     assert "has been rebuilt" in plugin.run(one, "stack", "rollback", "built", timeout=180)[1]
 
 
+def test_a_dropped_service_serves_until_the_rest_of_the_stack_is_ready(cluster, tmp_path):
+    one = cluster[0]
+
+    def server(text, port, **keys):
+        return {"image": "busybox", "init": True, "deploy": {"update_config": {"monitor": "1ms"}}, **keys,
+                "command": ["sh", "-c", f"echo {text} >/home/index.html; exec httpd -f -p {port} -h /home"]}
+
+    def route(port):
+        return {"io.drover.lb.web.host": "drop.example", "io.drover.lb.web.port": str(port)}
+
+    def attempt(status, **services):
+        deploy(one, "drop", cwd=write(tmp_path, {"compose.yaml": json.dumps({"services": services})}), status=status)
+        wait_until(lambda: ask(one.host, "-H Host:drop.example http://127.0.0.1/") == [expected], 30)
+        return sorted(one.docker("service", "ls", "--format={{.Name}}").split())
+
+    expected = "front"
+    attempt(0, front=server("front", 80, labels=route(80)), app=server("app", 81))
+    mistake = server("app", 81, labels=route(81), volumes=["/srv/tpyo:/data:ro"])
+    assert attempt(1, app=mistake) == ["drop_app", "drop_front"]
+    expected = "app"
+    assert attempt(0, app=server("app", 81, labels=route(81))) == ["drop_app"]
+
+
 def test_a_stopped_worker_is_not_a_finished_step(cluster, tmp_path):
     one = cluster[0]
     worker = {"image": "busybox", "restart": "on-failure",

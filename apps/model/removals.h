@@ -1,0 +1,16 @@
+#pragma once
+
+// Decides when a deploy removes a service that its files no longer have. The old tasks of the other
+// services may need it, so it stays until their successors run, unless it is in their way. Pure.
+
+#include <string>
+
+#include "apps/model/specs.h"
+
+namespace apps {
+
+// Returns whether the service `name` of `live` holds a port, a reservation, data or an alias that a
+// service of `wanted` may need.
+bool isInTheWay(const std::string& name, const StackSpecs& live, const StackSpecs& wanted);
+
+}  // namespace apps

@@ -1,0 +1,24 @@
+// When a deploy removes a service that it drops.
+
+#include "apps/model/removals.h"
+
+#include <criterion/criterion.h>
+
+Test(removals, a_dropped_service_is_in_the_way_only_of_what_another_one_gains) {
+  const std::string plain = R"({"Name":"a","TaskTemplate":{"ContainerSpec":{"Image":"a"}}})";
+  const std::string holders[] = {
+      R"({"Name":"a","EndpointSpec":{"Ports":[{"PublishedPort":8080,"TargetPort":80}]}})",
+      R"({"Name":"a","TaskTemplate":{"Networks":[{"Target":"n","Aliases":["db"]}]}})",
+      R"({"Name":"a","TaskTemplate":{"ContainerSpec":{"Mounts":[{"Source":"v","Target":"/v"}]}}})",
+      R"({"Name":"a","TaskTemplate":{"Resources":{"Reservations":{"MemoryBytes":1000000000}}}})"};
+  for (const std::string& holder : holders) {
+    apps::StackSpecs live, wanted;
+    live.services = {{"old", holder}};
+    wanted.services = {{"new", plain}};
+    cr_expect_not(apps::isInTheWay("old", live, wanted), "%s", holder.c_str());
+    wanted.services["new"] = holder;
+    cr_expect(apps::isInTheWay("old", live, wanted), "%s", holder.c_str());
+    live.services["new"] = holder;
+    cr_expect_not(apps::isInTheWay("old", live, wanted), "%s", holder.c_str());
+  }
+}
