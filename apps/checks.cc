@@ -5,6 +5,7 @@
 #include "apps/model/loopback.h"
 #include "apps/model/stopping.h"
 #include "apps/node_checks.h"
+#include "apps/port_checks.h"
 #include "apps/route_changes.h"
 #include "apps/second_writers.h"
 #include "base/base64.h"
@@ -235,6 +236,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
   const catalog::Context& context = site_.context;
   refuseBesideContainers({context.nodes, context.index, context.records}, wanted, live);
   checkOtherServices(wanted, site_.services.directory, plan);
+  const PortChecks ports{context.nodes, context.index, site_.services.directory, site_.balancer};
   std::vector<services::ServiceSpec> changed;
   const auto stopped = std::ranges::find_if(plan.changes, [this](const Change& each) {
     return each.kind == "service" && each.removesObject() &&
@@ -257,6 +259,12 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       if (std::string shared = checkRoutes(site_, stacks_, plan.stack, changed.back(), running);
           !shared.empty())
         plan.needsForce.push_back(std::move(shared));
+      ports.refuseContainerPorts(text, running);
+      // A proxy that watches the engine's socket serves the routes of its own labels.
+      if (const std::string why = ports.lostRoute(text, running, text.find(".sock") != text.npos);
+          !why.empty())
+        plan.needsForce.push_back("service " + change.name + ": " + why +
+                                  ", or deploy with --force to take it over");
       checkNodesFollow(site_, change, text, running, plan);
       change.unplaced = whyUnplaced(service, !running);
       // A global task stops as soon as its node is ineligible, without waiting for a successor.

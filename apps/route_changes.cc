@@ -190,14 +190,19 @@ std::set<std::string> servicesSharedWith(const ingress::AllServed& stack,
   return names;
 }
 
+std::vector<std::string> withWayOut(const std::set<std::string>& problems) {
+  std::vector<std::string> messages;
+  messages.reserve(problems.size());
+  for (const std::string& each : problems) messages.push_back(each + ", or deploy with --force");
+  return messages;
+}
+
 }  // namespace
 
 std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackSpecs& wanted,
                                             const ingress::Balancer& balancer) {
-  if (!balancer.keepsEntries(publishedPorts(wanted))) return {};
   const ingress::AllServed before = routedServices(live), after = routedServices(wanted);
-  std::set<std::string> problems = rivalsWithin(after, balancer.entries());
-  for (const std::string& each : rivalsWithin(before, balancer.entries())) problems.erase(each);
+  std::set<std::string> problems;
   labels::Routes foreign;
   if (!before.empty() || !after.empty())
     foreign = balancer.runningRoutesOf([&](auto& name) { return !live.services.contains(name); });
@@ -212,6 +217,10 @@ std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackS
         problems.insert("service " + each.first + " would lose " + loss + "; correct the label");
     }
   }
+  if (!balancer.keepsEntries(publishedPorts(wanted))) return withWayOut(problems);
+  std::set<std::string> rivals = rivalsWithin(after, balancer.entries());
+  for (const std::string& each : rivalsWithin(before, balancer.entries())) rivals.erase(each);
+  problems.merge(rivals);
   std::set<std::string> servers;
   for (const auto& each : wanted.services) {
     const JsonEdit spec(each.second);
@@ -238,10 +247,7 @@ std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackS
   if (!broken.empty())
     problems.insert("another application uses a definition of this stack, and with this change " +
                     broken + "; correct the label");
-  std::vector<std::string> messages;
-  messages.reserve(problems.size());
-  for (const std::string& each : problems) messages.push_back(each + ", or deploy with --force");
-  return messages;
+  return withWayOut(problems);
 }
 
 }  // namespace apps

@@ -8,7 +8,8 @@
 namespace apps {
 
 // Returns one message, which ends with the way out, for each route that the change would keep from
-// its requests. It returns none if another proxy has the load balancer's ports, or gets them.
+// its requests. If another proxy has one of the load balancer's ports, or gets it, only the routes
+// that are being served count.
 std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackSpecs& wanted,
                                             const ingress::Balancer& balancer);
 

@@ -14,12 +14,6 @@ namespace {
 using ContainerEntry = catalog::ContainerIndex::Entry;
 using SharingRisk = Overlap::Risk;
 
-bool wantsTasks(const std::string& spec) {
-  const JsonEdit json(spec);
-  const Json& replicas = json["Mode.Replicated.Replicas"];
-  return replicas.IsUint64() ? replicas.GetUint64() > 0 : !isStopped(spec);
-}
-
 void dropSources(Writer& writer, const std::string& spec) {
   for (const auto& each : writerOfService(spec).sources) writer.sources.erase(each.first);
 }

@@ -18,6 +18,12 @@ bool isStopped(const std::string& spec) {
          base::member(JsonEdit(spec)["Labels"], stoppedLabel);
 }
 
+bool wantsTasks(const std::string& spec) {
+  const JsonEdit json(spec);
+  const Json& replicas = json["Mode.Replicated.Replicas"];
+  return replicas.IsUint64() ? replicas.GetUint64() > 0 : !isStopped(spec);
+}
+
 std::string stoppedSpec(const std::string& text) {
   JsonEdit spec(startedSpec(text));
   const std::string count = plainText(spec["Mode.Replicated.Replicas"]);

@@ -8,6 +8,8 @@
 namespace apps {
 
 bool isStopped(const std::string& spec);
+// Returns false for a service that is stopped or has no replicas.
+bool wantsTasks(const std::string& spec);
 // Both return the spec unchanged if there is nothing to do. A job is not stopped.
 std::string stoppedSpec(const std::string& spec);
 std::string startedSpec(const std::string& spec);

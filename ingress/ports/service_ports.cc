@@ -71,6 +71,8 @@ void addServicePorts(const ServiceWorld& world, const cluster::NodeId& self,
                      const std::set<cluster::NodeId>& up, const MeshHosts& hosts,
                      const MeshPorts& own, SharedPorts& ports, PortHolders& holders) {
   using Tasks = std::vector<std::pair<const std::string*, const ServiceTask*>>;
+  // `ports` has no entry for what only this node's containers publish.
+  const PortHolders ofContainers = holders;
   std::map<std::string, Tasks> byService;
   for (const auto& [id, task] : world.tasks) byService[task.service].emplace_back(&id, &task);
   for (const auto& [service, published] : world.ports) {
@@ -89,6 +91,9 @@ void addServicePorts(const ServiceWorld& world, const cluster::NodeId& self,
     if (std::any_of(tasks.begin(), tasks.end(), isUp))
       std::erase_if(tasks, [&](const auto& each) { return !isUp(each); });
     for (const ServicePort& each : published) {
+      if (const auto held = ofContainers.find(each.port);
+          held != ofContainers.end() && held->second.contains(self))
+        continue;
       Targets targets;
       targets.isChosenBySource = each.isChosenBySource;
       targets.keepsSource =

@@ -48,6 +48,7 @@ struct Served {
   std::string workload = {};                   // the name of its service, or its own
   std::string stack = {};                      // of its service
   std::string invalid = {};                    // why its route labels cannot be read
+  bool hasOwnLabels = false;                   // io.drover.lb.*, which no other proxy reads
   std::optional<labels::Routes> labeled = {};  // `routes` before separateRouteNames() changed them
 };
 using AllServed = std::map<std::string, Served>;  // by id

@@ -195,8 +195,10 @@ RouteStatus routeStatus(const Route& route, const Definers& definers, const AllS
     status.servers.push_back(serverStatus(route, each, all, seen));
   const bool isElsewhere =
       route.service.locality == labels::Locality::onlyLocal && route.servers.empty();
+  const bool isForOtherProxy =
+      route.hasOtherProxy && std::ranges::none_of(definers, &Served::hasOwnLabels);
   status.isWanted =
-      !route.hasOtherProxy && !isElsewhere && !route.isOverridden &&
+      !isForOtherProxy && !isElsewhere && !route.isOverridden &&
       std::ranges::any_of(definers, [](const Served* each) { return isMeantToRun(*each); });
   if (!route.problem.empty()) worsen(status, RouteState::unavailable, route.problem);
   if (const auto rejected = seen.rejected.find(route.id); rejected != seen.rejected.end())

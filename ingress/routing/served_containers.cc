@@ -78,7 +78,13 @@ void ServedContainers::follow(catalog::RecordFeed& feed) {
 }
 
 void ServedContainers::learn(const std::string& id, const catalog::ContainerFacts& facts) {
-  publishes(id, facts.reserves.ports);
+  std::vector<catalog::HostPort> ports = facts.reserves.ports;
+  // A loopback port is in the way on its own node only.
+  if (const catalog::ContainerIndex::Entry* entry = index_.find(id).entry;
+      entry && entry->second.owner != nodes_.self())
+    std::erase_if(ports,
+                  [](const auto& each) { return each.ip == "127.0.0.1" || each.ip == "::1"; });
+  publishes(id, ports);
   bool isMeant = all_.contains(id) || sources_.contains(id) ||
                  services_.contains(serviceIdOf(facts)) ||
                  catalog::findLabel(facts.labels, externalLabel);
@@ -118,6 +124,8 @@ void ServedContainers::readRoutes(const std::string& id) {
   served.workload = serviceName ? *serviceName : served.name;
   const std::string* stack = catalog::findLabel(entry->second.labels, "com.docker.stack.namespace");
   served.stack = stack ? *stack : "";
+  served.hasOwnLabels = std::ranges::any_of(
+      source.labels, [](const auto& each) { return each.first.starts_with("io.drover.lb."); });
   served.invalid.clear();
   served.labeled.reset();
   try {

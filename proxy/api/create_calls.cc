@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "apps/port_checks.h"
 #include "apps/second_writers.h"
 #include "base/offload.h"
 #include "base/url.h"
@@ -80,6 +81,8 @@ base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
   if (!order.asked.policy.identity.project.empty())
     apps::refuseBesideStacks(apps::writerOfRequest(order.request),
                              {parts_.nodes, parts_.index, parts_.records}, parts_.services);
+  const apps::PortChecks ports{parts_.nodes, parts_.index, parts_.services, parts_.balancer};
+  ports.refuseTakenPorts(order.asked.policy);
   if (exchange.seesOneNode) order.asked.policy.node = parts_.creation.ownNode();
   orchestrator::ContainerCreate::Created created =
       co_await parts_.creation.create(std::move(order), exchange.upstream);

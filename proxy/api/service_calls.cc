@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "apps/port_checks.h"
 #include "apps/second_writers.h"
 #include "base/api_error.h"
 #include "base/json.h"
@@ -50,6 +51,14 @@ void refuseBesideContainers(const ApiContext& context, const services::ServiceDi
   apps::refuseBesideContainers({context.nodes, context.index, context.records}, wanted, live);
 }
 
+void refuseTakenPorts(const ServiceCalls::Parts& parts, const services::ServiceSpec& spec,
+                      const Service* running) {
+  const apps::PortChecks ports{parts.nodes, parts.index, parts.directory, parts.balancer};
+  ports.refuseContainerPorts(spec.text(), running);
+  if (const std::string why = ports.lostRoute(spec.text(), running, true); !why.empty())
+    throw ApiError(409, why);
+}
+
 }  // namespace
 
 // ---- services
@@ -95,6 +104,7 @@ base::Task<> ServiceCalls::create(Exchange& exchange, RouteMatch) {
   services::ServiceSpec spec(understoodObject(body, docker::serviceSpecType));
   const std::vector<std::string> warnings = co_await warningsFor(spec);
   refuseBesideContainers(parts_, parts_.directory, spec);
+  refuseTakenPorts(parts_, spec, nullptr);
   services::refuseBrokenRoutes(spec, nullptr, parts_.balancer);
   const services::Rights rights = services::rightsOf(exchange.principal);
   std::string id = co_await parts_.edits.createService(std::move(spec), std::move(auth), rights);
@@ -137,8 +147,10 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
   std::string answer = scheduler::withWarnings(R"({"Warnings":null})", warnings) + "\n";
   guardService(exchange, parts_.edits.service(service));
   refuseBesideContainers(parts_, parts_.directory, spec);
-  if (!update.rollsBack)
+  if (!update.rollsBack) {
+    refuseTakenPorts(parts_, spec, &parts_.edits.service(service));
     services::refuseBrokenRoutes(spec, &parts_.edits.service(service), parts_.balancer);
+  }
   co_await parts_.edits.updateService(std::move(service), std::move(spec), std::move(update));
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), answer);
 }

@@ -144,6 +144,16 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
   for (const ingress::RouteStatus& status : balancer.routeStatuses()) {
     if (!status.route || !status.isWanted || !status.needsServers) continue;
     const std::string subject = "route " + status.name;
+    if (status.route->hasOtherProxy) {
+      const bool isOwn =
+          std::ranges::any_of(status.definers, [&](auto id) { return containers.contains(id); });
+      // A service that publishes an entrypoint's port gets its requests there.
+      const bool hasPort = std::ranges::any_of(balancer.entries(), [&](const ingress::Entry& each) {
+        return std::ranges::count(service.ports, each.port, &ServicePort::published) > 0;
+      });
+      if (isOwn && !hasPort) return subject + ": " + status.reason;
+      continue;
+    }
     for (size_t i = 0; i < status.servers.size(); i++) {
       if (!containers.contains(status.route->servers[i].container)) continue;
       unrouted.erase(status.route->servers[i].container);

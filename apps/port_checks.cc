@@ -1,0 +1,125 @@
+#include "apps/port_checks.h"
+
+#include <algorithm>
+#include <functional>
+
+#include "apps/model/stopping.h"
+#include "apps/model/writers.h"
+#include "base/api_error.h"
+#include "scheduler/homes.h"
+#include "services/spec/spec_json.h"
+
+namespace apps {
+namespace {
+
+using IsOwnBackend = std::function<bool(const ingress::Served&)>;
+
+std::vector<services::ServicePort> addedPorts(const std::string& spec,
+                                              const services::Service* running) {
+  std::vector<services::ServicePort> ports = services::readSpec(services::ServiceSpec(spec)).ports;
+  std::erase_if(ports, [running](const services::ServicePort& port) {
+    const auto isSame = [&port](const services::ServicePort& each) {
+      return each.published == port.published && each.protocol == port.protocol &&
+             each.onHost == port.onHost;
+    };
+    return port.published == 0 || (running && std::ranges::any_of(running->ports, isSame));
+  });
+  return ports;
+}
+
+std::string allocated(uint16_t port, const std::string& protocol) {
+  return "port " + std::to_string(port) + "/" + protocol + " is already allocated: ";
+}
+
+std::string routeOnPort(const ingress::Balancer& balancer, uint16_t port, bool onlyOwnLabels,
+                        const IsOwnBackend& isOwn) {
+  const auto hasPort = [port](const ingress::Entry& each) { return each.port == port; };
+  if (balancer.routes() == 0) return {};
+  for (const ingress::RouteStatus& status : balancer.routeStatuses()) {
+    if (!status.route || !status.isWanted || !status.hasOwnPorts ||
+        std::ranges::none_of(status.route->entries, hasPort))
+      continue;
+    for (const std::string_view id : status.definers) {
+      const ingress::Served& definer = balancer.containers().at(std::string(id));
+      if (isOwn(definer) || (onlyOwnLabels && !definer.hasOwnLabels)) continue;
+      return allocated(port, "tcp") + "drover's load balancer serves route " + status.name +
+             " on it; use the label io.drover.lb.NAME.host instead of that port, or publish "
+             "another one";
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+void PortChecks::refuseContainerPorts(const std::string& spec,
+                                      const services::Service* running) const {
+  for (const services::ServicePort& port : addedPorts(spec, running)) {
+    const auto isSame = [&port](const catalog::HostPort& each) {
+      return each.port == port.published && each.protocol == port.protocol &&
+             !scheduler::isLoopbackAddress(each.ip);
+    };
+    if (port.onHost) continue;
+    for (const cluster::Node& node : nodes.nodes()) {
+      for (const auto& [id, entry] : index.of(node.id)) {
+        const catalog::ContainerFacts& facts = entry->second;
+        if (!facts.running || facts.names.empty() || std::ranges::none_of(facts.ports, isSame))
+          continue;
+        // A project may serve until its stack runs, and a service may change a port's mode.
+        const Writer holder = writerOfContainer(facts, "{}"), own = writerOfService(spec);
+        if (isOneProject(own, holder) || (holder.project.empty() && holder.service == own.service))
+          continue;
+        throw base::ApiError(409, allocated(port.published, port.protocol) + "container " +
+                                      facts.names.front() + " on node " + node.name +
+                                      " publishes it; stop that container, or use another port");
+      }
+    }
+  }
+}
+
+std::string PortChecks::lostRoute(const std::string& spec, const services::Service* running,
+                                  bool onlyOwnLabels) const {
+  for (const services::ServicePort& port : addedPorts(spec, running)) {
+    if (port.protocol != "tcp") continue;
+    const Writer own = writerOfService(spec);
+    const IsOwnBackend isOwn = [&own](const ingress::Served& each) {
+      return own.project.empty() ? each.workload == own.service : each.stack == own.project;
+    };
+    if (std::string why = routeOnPort(balancer, port.published, onlyOwnLabels, isOwn); !why.empty())
+      return why;
+  }
+  return {};
+}
+
+void PortChecks::refuseTakenPorts(const labels::Policy& policy) const {
+  const catalog::ContainerIndex::Entry* replaced =
+      policy.replaces.empty() ? nullptr : index.find(policy.replaces).entry;
+  const IsOwnBackend isOwn = [&policy](const ingress::Served& each) {
+    const std::string* project =
+        each.facts ? catalog::findLabel(each.facts->labels, "com.docker.compose.project") : nullptr;
+    return project && *project == policy.identity.project;
+  };
+  for (const labels::PortRequest& port : policy.ports) {
+    if (port.first != port.last ||
+        (replaced &&
+         std::ranges::count(replaced->second.reserves.ports, port.first, &catalog::HostPort::port)))
+      continue;
+    const std::string protocol(labels::protocolName(port.protocol));
+    if (protocol == "tcp") {
+      const std::string why = routeOnPort(balancer, port.first, true, isOwn);
+      if (!why.empty()) throw base::ApiError(409, why);
+    }
+    if (scheduler::isLoopbackAddress(port.ip)) continue;
+    const auto isSame = [&](const services::ServicePort& each) {
+      return !each.onHost && each.published == port.first && each.protocol == protocol;
+    };
+    for (const auto& [id, service] : directory.services()) {
+      if (std::ranges::any_of(service.ports, isSame) && wantsTasks(service.spec))
+        throw base::ApiError(409, allocated(port.first, protocol) + "service " +
+                                      service.asked.name +
+                                      " publishes it; stop that service, or use another port");
+    }
+  }
+}
+
+}  // namespace apps

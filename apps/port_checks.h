@@ -1,0 +1,35 @@
+#pragma once
+
+// Keeps a workload from taking a port on which clients reach another one. A single engine would
+// refuse such a port as allocated.
+
+#include <string>
+#include <vector>
+
+#include "catalog/container_index.h"
+#include "cluster/nodes.h"
+#include "ingress/balancer.h"
+#include "labels/policy.h"
+#include "services/store/service_directory.h"
+
+namespace apps {
+
+struct PortChecks {
+  const cluster::Nodes& nodes;
+  const catalog::ContainerIndex& index;
+  const services::ServiceDirectory& directory;
+  const ingress::Balancer& balancer;
+
+  // Throws base::ApiError if the service would begin to publish the port of a running container.
+  // `running` is null for a new service.
+  void refuseContainerPorts(const std::string& spec, const services::Service* running) const;
+  // Returns which route of another application would lose its entrypoint to the service, or an
+  // empty string. With `onlyOwnLabels`, routes that another proxy could serve do not count.
+  std::string lostRoute(const std::string& spec, const services::Service* running,
+                        bool onlyOwnLabels) const;
+  // Throws base::ApiError if a new container would take a service's port, or the entrypoint of a
+  // route with drover's own labels.
+  void refuseTakenPorts(const labels::Policy& policy) const;
+};
+
+}  // namespace apps

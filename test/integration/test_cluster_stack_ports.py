@@ -1,0 +1,74 @@
+"""No workload takes a port on which clients reach another one."""
+
+import json
+
+import pytest
+from harness.cluster import clustered
+from harness.engine import wait_until
+from harness.services import ask
+from harness.stacks import compose_option, deploy, remove_all, write
+
+ROUTE = {"io.drover.lb.web.host": "site.example", "io.drover.lb.web.port": "80", "io.drover.update.deadline": "5s"}
+
+
+@pytest.fixture(scope="module")
+def cluster(lab, workdir, config_dir):
+    with clustered(lab, workdir, config_dir, compose_option()) as nodes:
+        yield nodes
+
+
+@pytest.fixture
+def one(cluster):
+    yield cluster[0]
+    cluster[0].cli("rm", "--force", "plain")
+    remove_all(cluster[0])
+
+
+def serve(text):
+    return ["sh", "-c", f"echo {text} >/home/index.html; exec httpd -f -h /home"]
+
+
+def project(directory, text, labels=None, **keys):
+    web = {"image": "busybox", "init": True, "command": serve(text), **keys,
+           "deploy": {"update_config": {"monitor": "1ms"}, "labels": labels or {}}}
+    return write(directory, {"compose.yaml": json.dumps({"services": {"web": web}})})
+
+
+def run_plain(node, *options):
+    return node.cli("run", "--detach", "--init", "--name=plain", *options, "busybox", *serve("plain"))
+
+
+def test_port_80_is_taken_from_a_route_only_by_force(one, tmp_path):
+    deploy(one, "site", cwd=project(tmp_path, "site", ROUTE))
+    refusal = "load balancer serves route web on it"
+    assert refusal in run_plain(one, "--publish=127.0.0.1:80:80").stderr.decode()
+    assert refusal in one.cli("service", "create", "--detach", "--publish=80:80", "busybox").stderr.decode()
+    assert refusal in deploy(one, "nginx", cwd=project(tmp_path, "nginx", ports=["80:80"]), status=1)[1]
+    wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["site"], 30)
+
+    deploy(one, "nginx", "--force", cwd=tmp_path)
+    assert "port 80 is published" in deploy(one, "site", cwd=project(tmp_path, "new", ROUTE), status=1)[1]
+
+
+def test_a_loopback_port_closes_the_entrypoint_of_its_own_node_only(cluster, one, tmp_path):
+    labels = {"traefik.http.routers.web.rule": "Host(`site.example`)", "traefik.enable": "true",
+              "traefik.http.services.web.loadbalancer.server.port": "80"}
+    assert run_plain(cluster[2], "--publish=127.0.0.1:80:80").returncode == 0
+    deploy(one, "site", cwd=project(tmp_path, "site", labels))
+    for node, page in zip(cluster, ["site", "site", "plain"]):
+        wait_until(lambda: ask(node.host, "-H Host:site.example http://127.0.0.1/") == [page], 30)  # noqa: B023
+
+
+def test_a_container_and_a_stack_do_not_share_a_port(cluster, one, tmp_path):
+    assert run_plain(one, "--publish=7021:80", "--label=com.docker.compose.project=shop",
+                     "--label=com.docker.compose.config-hash=0").returncode == 0
+    project(tmp_path, "stack", ports=["7021:80"])
+    assert "already allocated: container plain" in deploy(one, "other", cwd=tmp_path, status=1)[1]
+
+    # The project of the stack's name keeps the port until it is removed.
+    deploy(one, "shop", cwd=tmp_path)
+    for node in cluster:
+        assert ask(cluster[1].host, f"http://{node.host.address}:7021/", 3) == ["plain"] * 3
+    one.docker("rm", "--force", "plain")
+    wait_until(lambda: all(ask(node.host, "http://127.0.0.1:7021/") == ["stack"] for node in cluster), 30)
+    assert b"already allocated: service shop_web" in run_plain(one, "--publish=7021:80").stderr
