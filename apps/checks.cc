@@ -256,6 +256,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       if (change.action == Change::Action::none) continue;
       const services::Service service = site_.services.edits.check(changed.emplace_back(text));
       checkVolumeNodes(service, plan);
+      if (!running || change.restarts) checkUpdateOrder(service, plan);
       if (std::string shared = checkRoutes(site_, stacks_, plan.stack, changed.back(), running);
           !shared.empty())
         plan.needsForce.push_back(std::move(shared));

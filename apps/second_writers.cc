@@ -7,6 +7,7 @@
 #include "apps/model/stopping.h"
 #include "base/api_error.h"
 #include "catalog/container_spec.h"
+#include "labels/text.h"
 
 namespace apps {
 namespace {
@@ -107,7 +108,16 @@ bool hasSameConstraints(const std::string& spec, const std::string& other) {
 Writer ClusterContainers::writerOf(const ContainerEntry& container) const {
   const cluster::Record* record = records.find(
       container.second.owner, std::string(catalog::containerRecords) + container.first);
-  return writerOfContainer(container.second, record ? std::string_view(record->value) : "{}");
+  return onNode(
+      writerOfContainer(container.second, record ? std::string_view(record->value) : "{}"),
+      container.second.owner);
+}
+
+Writer ClusterContainers::onNode(Writer writer, const cluster::NodeId& id) const {
+  for (const cluster::Node& node : nodes.nodes()) {
+    if (node.id == id) writer.node = {std::string(id.text()), labels::lowered(node.name)};
+  }
+  return writer;
 }
 
 void refuseBesideContainers(const ClusterContainers& containers, const StackSpecs& wanted,
@@ -146,6 +156,15 @@ void refuseBesideStacks(const Writer& container, const ClusterContainers& contai
         refuseBesideStack(container, containers.writerOf(*entry));
     }
   }
+}
+
+void checkUpdateOrder(const services::Service& service, Plan& plan) {
+  const auto isDatabase = [](const auto& each) { return each.second; };
+  if ((service.asked.update.startsFirst || service.asked.rollback.startsFirst) &&
+      std::ranges::any_of(writerOfService(service.spec).sources, isDatabase))
+    plan.needsForce.push_back("service " + service.asked.name +
+                              " has the order start-first, so each update would run two databases "
+                              "on the same files; use stop-first, or deploy with --force");
 }
 
 void checkOtherServices(const StackSpecs& wanted, const services::ServiceDirectory& directory,

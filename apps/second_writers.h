@@ -20,6 +20,7 @@ struct ClusterContainers {
   const cluster::Records& records;
 
   Writer writerOf(const catalog::ContainerIndex::Entry& container) const;
+  Writer onNode(Writer writer, const cluster::NodeId& id) const;
 };
 
 // Throws base::ApiError if `wanted` would write to the data of a container that is no task. What
@@ -31,6 +32,9 @@ void refuseBesideContainers(const ClusterContainers& containers, const StackSpec
 // a stack. A service counts as soon as it wants a task, and a task for as long as it runs.
 void refuseBesideStacks(const Writer& container, const ClusterContainers& containers,
                         const services::ServiceDirectory& directory);
+
+// Makes the plan need --force if an update of the service would overlap two of its databases.
+void checkUpdateOrder(const services::Service& service, Plan& plan);
 
 // Makes the plan need --force if `wanted` would begin to write to the data of another stack.
 void checkOtherServices(const StackSpecs& wanted, const services::ServiceDirectory& directory,

@@ -6,6 +6,7 @@
 #include "apps/model/specs.h"
 #include "docker/compose_project.h"
 #include "docker/mount_source.h"
+#include "labels/text.h"
 #include "services/spec/task.h"
 
 namespace apps {
@@ -24,7 +25,7 @@ bool isDatabaseDirectory(std::string_view target) {
 // Unrelated applications mount these, often without ":ro".
 bool isSystemDirectory(const std::string& source) {
   return source == "/" || source == "/tmp" || isBelow(source, "/etc") ||
-         isBelow(source, "/var/log");
+         isBelow(source, "/usr/share") || isBelow(source, "/var/log");
 }
 
 std::string repositoryOf(std::string_view image) {
@@ -85,18 +86,31 @@ Writer containerNamed(const catalog::LabelList& labels, const std::string& name,
       Writer::Kind::compose, project, label("com.docker.compose.service"), repositoryOf(image), {}};
 }
 
+// Such a service is another instance, which shares a directory for dumps or certificates.
+bool hasOtherDatabase(const Writer& one, const Writer& other) {
+  return std::ranges::any_of(one.sources, [&other](const auto& each) {
+    return each.second && !other.sources.contains(each.first);
+  });
+}
+
+bool isOnOtherNode(const Writer& service, const Writer& other) {
+  return other.kind != Writer::Kind::stack && !service.node.empty() && !other.node.empty() &&
+         std::ranges::find_first_of(service.node, other.node) == service.node.end();
+}
+
 std::optional<Overlap::Risk> riskOfSharing(const Writer& one, const Writer& other,
                                            const std::string& source) {
   const bool isVolume = !source.starts_with('/');
   const bool isOneService = one.service == other.service, isOneImage = one.image == other.image;
   const bool isDatabase = one.sources.at(source) && other.sources.at(source);
+  if (!isVolume && !isOneProject(one, other) && isOnOtherNode(one, other)) return std::nullopt;
   if (isDatabase && (isOneService || isOneImage)) return Overlap::Risk::certain;
   if (isOneProject(one, other)) {
     const bool isCertain = isVolume || isDatabase || (isOneService && !isSystemDirectory(source));
     return isCertain ? Overlap::Risk::certain : Overlap::Risk::possible;
   }
   if (isSystemDirectory(source)) return std::nullopt;
-  if (isOneService && isOneImage) return Overlap::Risk::likely;
+  if (isOneService && isOneImage && !hasOtherDatabase(one, other)) return Overlap::Risk::likely;
   return isVolume || isDatabase ? std::optional(Overlap::Risk::possible) : std::nullopt;
 }
 
@@ -123,6 +137,11 @@ Writer writerOfService(const std::string& spec) {
       serviceNamed(std::string(base::text(json["Labels"], stackLabel)), plainText(json["Name"]),
                    plainText(json["TaskTemplate.ContainerSpec.Image"]));
   addMounts(writer, json["TaskTemplate.ContainerSpec.Mounts"]);
+  for (const std::string& each : base::texts(json["TaskTemplate.Placement"], "Constraints")) {
+    const std::string rule = labels::lowered(replaced(each, " ", ""));
+    if (rule.starts_with("node.hostname==") || rule.starts_with("node.id=="))
+      writer.node.insert(rule.substr(rule.find("==") + 2));
+  }
   return writer;
 }
 

@@ -5,6 +5,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -23,6 +24,9 @@ struct Writer {
   // The names of volumes and the paths of directories. A value is true if the source is mounted
   // where a database has its files.
   std::map<std::string, bool> sources;
+  // The ID and the name of a container's node, or the one of them that a service is constrained to.
+  // They are in lower case.
+  std::set<std::string> node = {};
 };
 
 Writer writerOfService(const std::string& spec);

@@ -78,9 +78,14 @@ base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
   for (std::string& each : parts_.balancer.warningsFor(order.asked.routes))
     order.asked.warnings.push_back(std::move(each));
   checkRoutes(order);
-  if (!order.asked.policy.identity.project.empty())
-    apps::refuseBesideStacks(apps::writerOfRequest(order.request),
-                             {parts_.nodes, parts_.index, parts_.records}, parts_.services);
+  if (!order.asked.policy.identity.project.empty()) {
+    // A container with a bind mount runs on this node, unless a label says otherwise.
+    const apps::ClusterContainers containers{parts_.nodes, parts_.index, parts_.records};
+    apps::Writer writer = apps::writerOfRequest(order.request);
+    if (order.asked.policy.node.empty())
+      writer = containers.onNode(std::move(writer), parts_.nodes.self());
+    apps::refuseBesideStacks(writer, containers, parts_.services);
+  }
   const apps::PortChecks ports{parts_.nodes, parts_.index, parts_.services, parts_.balancer};
   ports.refuseTakenPorts(order.asked.policy);
   if (exchange.seesOneNode) order.asked.policy.node = parts_.creation.ownNode();

@@ -98,3 +98,15 @@ Test(writers, the_copy_of_a_relative_bind_mount_conflicts_with_its_own_project_o
   cr_expect_not(riskBetween(service, composeWriter("staging", "app", "app", original)));
   cr_expect_not(riskBetween(service, composeWriter("shop", "app", "app", {{"/etc/tz", false}})));
 }
+
+Test(writers, other_instances_of_an_image_may_share_a_directory) {
+  apps::Writer service = stackWriter("db", "postgres", {{"/backups", false}, {"own", true}});
+  apps::Writer other = composeWriter("blog", "db", "postgres", {{"/backups", false}});
+  cr_expect_not(riskBetween(service, other));
+  service.sources = other.sources = {{"/srv/pg", true}};
+  service.node = {"one"};
+  other.node = {"id", "two"};
+  cr_expect_not(riskBetween(service, other));
+  other.node = {"id", "one"};
+  cr_expect(riskBetween(service, other) == WriterRisk::certain);
+}

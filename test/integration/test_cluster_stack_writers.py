@@ -80,6 +80,11 @@ def test_a_second_stack_needs_force(one, tmp_path):
     assert "first_db writes to /run/habit too" in deploy(one, "second", cwd=tmp_path, status=1)[1]
 
 
+def test_a_database_that_starts_first_needs_force(one, tmp_path):
+    project(tmp_path, f"data:{DATABASE}", deploy={"update_config": {"order": "start-first"}})
+    assert "would run two databases" in deploy(one, "eager", cwd=tmp_path, status=1)[1]
+
+
 def test_a_stack_is_refused_beside_the_database_of_a_plain_container(one, tmp_path):
     one.docker("run", "--detach", "--init", "--name=plain", f"--volume=/run/habit:{DATABASE}", "busybox", "sleep", "1d")
     try:
