@@ -29,7 +29,7 @@ void checkPausedNodes(const Site& site, const services::Service& service, Plan& 
       if (task.node != node.id.text() || !isLive(task)) continue;
       plan.needsForce.push_back("node " + node.name + " is paused, so it would keep its task of " +
                                 "the global service " + service.asked.name +
-                                "; activate or drain it, or deploy with --force and --detach");
+                                "; activate or drain it, or deploy with --force");
       break;
     }
   }

@@ -183,6 +183,17 @@ ServiceProgress Stacks::progressOf(const services::Service& service,
                                    const Observation& seen) const {
   Observation now = seen;
   now.lostNodes = site_.services.directory.lostNodes();
+  // The user has agreed that a paused node keeps its task of a global service.
+  if (service.asked.mode == services::Mode::global) {
+    for (const cluster::NodeView& node : site_.context.nodes.nodeViews()) {
+      const auto isOutdated = [&](const services::Task* each) {
+        return each->node == node.id.text() && isLive(*each) && each->revision != service.revision;
+      };
+      if (node.record.availability == "pause" &&
+          std::ranges::any_of(tasksOf(site_, service), isOutdated))
+        now.lostNodes.emplace(node.id.text());
+    }
+  }
   now.routeProblem = services::routeProblemOf(service, site_.services.directory, site_.balancer,
                                               seen.followsFailure);
   return apps::progressOf(service, tasksOf(site_, service), now);

@@ -398,6 +398,22 @@ def test_a_dropped_service_serves_until_the_rest_of_the_stack_is_ready(cluster, 
     assert attempt(0, app=server("app", 81, labels=route(81))) == ["drop_app"]
 
 
+def test_a_global_service_is_updated_beside_a_paused_node_only_by_force(cluster, tmp_path):
+    one, _, paused = cluster
+    agent = {"image": "busybox", "init": True, "command": "sleep 1d", "environment": ["VERSION"],
+             "deploy": {"mode": "global", "update_config": {"monitor": "1ms"}}}
+    deploy(one, "all", cwd=write(tmp_path, {"compose.yaml": json.dumps({"services": {"agent": agent}})}))
+    before = {each["ID"] for each in running(one, "all_agent").values()}
+    one.docker("node", "update", "--availability=pause", paused.name)
+    try:
+        assert f"node {paused.name} is paused" in deploy(one, "all", cwd=tmp_path, env={"VERSION": "2"}, status=1)[1]
+        deploy(one, "all", "--force", cwd=tmp_path, env={"VERSION": "2"})
+        assert [each["NodeID"] for each in running(one, "all_agent").values() if each["ID"] in before] == [paused.id()]
+    finally:
+        one.docker("node", "update", "--availability=active", paused.name)
+    wait_until(lambda: before.isdisjoint(each["ID"] for each in running(one, "all_agent").values()), 60)
+
+
 def test_a_stopped_worker_is_not_a_finished_step(cluster, tmp_path):
     one = cluster[0]
     worker = {"image": "busybox", "restart": "on-failure",
