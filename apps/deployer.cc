@@ -3,7 +3,6 @@
 #include "apps/model/data_changes.h"
 #include "apps/sources.h"
 #include "base/wall_clock.h"
-#include "labels/routes.h"
 
 namespace apps {
 namespace {
@@ -48,22 +47,25 @@ std::optional<Deployer::Step> Deployer::stepWhileConverging(const Stack& stack) 
   if (!content) return std::nullopt;
   std::vector<const services::Service*> kept;
   std::vector<std::string> dropped;
-  bool dropsRoutes = false;
+  bool freesResources = false;
   auto all = stacks_.services(stack.name);
   for (const services::Service* each : all[stack.name]) {
     if (content->specs.services.contains(each->asked.name)) {
       kept.push_back(each);
     } else {
       dropped.push_back(each->asked.name);
-      dropsRoutes |= labels::mayAskForRoutes(each->spec);
+      freesResources |= each->asked.reserve != labels::Resources();
     }
   }
   if (kept.empty()) return Step{{true, "its services were removed"}};
   const std::vector<ServiceProgress> progress = stacks_.progress(stack.name, kept);
   const Verdict verdict = verdictOf(progress);
-  // The route of a dropped service can shadow that of its successor.
+  const auto lacksResources = [](const ServiceProgress& each) {
+    return each.state == ServiceProgress::State::blocked &&
+           each.message.find("insufficient resources") != std::string::npos;
+  };
   const bool isRelieved =
-      verdict.isFinal || (dropsRoutes && std::ranges::all_of(progress, &ServiceProgress::hasTasks));
+      verdict.isFinal || (freesResources && std::ranges::any_of(progress, lacksResources));
   if (!dropped.empty() && verdict.error.empty() && isRelieved) return Step{{}, std::move(dropped)};
   return verdict.isFinal ? std::optional(Step{verdict}) : std::nullopt;
 }

@@ -105,7 +105,6 @@ ServiceProgress progressOf(const services::Service& service,
   if (status.isRollback() && seen.isChanged && seen.hasDeadline)
     return as(ProgressState::failed, "it has rolled back: " + status.message);
   const bool hasTasks = hasConverged(service, tally, progress.desired, seen);
-  progress.hasTasks = hasTasks;
   // A route of a service that the revision does not change does not hold it up, unless a failed
   // revision or another service's middleware may have broken it.
   const bool awaitsRoute =

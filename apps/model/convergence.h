@@ -27,7 +27,6 @@ struct ServiceProgress {
   uint64_t running = 0, desired = 0;
   services::Instant lastStart{0};    // of a task that runs
   services::Instant lastFailure{0};  // when the last failed task was created
-  bool hasTasks = false;             // all its tasks are ready, whatever its routes are
 };
 
 struct Observation {

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <set>
 
+#include "apps/model/json_edit.h"
 #include "apps/model/writers.h"
+#include "services/node/route_checks.h"
 #include "services/spec/spec.h"
 #include "services/spec/spec_json.h"
 
@@ -19,14 +21,28 @@ std::set<std::string> possessionsOf(const std::string& text) {
       held.insert("port " + std::to_string(each.published) + "/" + each.protocol);
   }
   for (const services::ServiceNetwork& network : spec.networks) {
+    if (network.target == "host") held.insert("the host's ports");
     for (const std::string& each : network.aliases) held.insert("alias " + each);
   }
+  const JsonEdit json(text);
+  const JsonEdit host(
+      base::text(json["TaskTemplate.ContainerSpec.Labels"], "io.drover.host-config"));
+  for (const auto& port : membersOf(host["PortBindings"])) {
+    for (const Json& each : base::elements(*port.second))
+      held.insert("host port " + plainText(at(each, "HostPort")));
+  }
+  for (const Json& each : base::elements(host["Devices"]))
+    held.insert("device " + plainText(at(each, "PathOnHost")));
   for (const auto& each : writerOfService(text).sources) held.insert("data " + each.first);
   return held;
 }
 
-bool hasReservation(const std::string& text) {
-  return services::readSpec(services::ServiceSpec(text)).reserve != labels::Resources();
+labels::Routes routesOfService(const std::string& text) {
+  return services::servedRoutesOf(services::ServiceSpec(text));
+}
+
+bool hasSameRoutes(const labels::Routes& one, const labels::Routes& other) {
+  return one.routers == other.routers && one.middlewares == other.middlewares;
 }
 
 }  // namespace
@@ -34,15 +50,18 @@ bool hasReservation(const std::string& text) {
 bool isInTheWay(const std::string& name, const StackSpecs& live, const StackSpecs& wanted) {
   const std::string& dropped = live.services.at(name);
   const std::set<std::string> held = possessionsOf(dropped);
+  const labels::Routes droppedRoutes = routesOfService(dropped);
   return std::ranges::any_of(wanted.services, [&](const auto& service) {
     std::set<std::string> gained = possessionsOf(service.second);
-    const auto before = live.services.find(service.first);
-    if (before != live.services.end()) {
+    const labels::Routes routes = routesOfService(service.second);
+    // Routers are joined by name, so the dropped one's guards would stand before the new tasks.
+    bool competes =
+        !routes.empty() && !droppedRoutes.empty() && !hasSameRoutes(routes, droppedRoutes);
+    if (const auto before = live.services.find(service.first); before != live.services.end()) {
       for (const std::string& each : possessionsOf(before->second)) gained.erase(each);
-    } else if (hasReservation(dropped) && hasReservation(service.second)) {
-      return true;
+      competes = competes && !hasSameRoutes(routes, routesOfService(before->second));
     }
-    return std::ranges::find_first_of(gained, held) != gained.end();
+    return competes || std::ranges::find_first_of(gained, held) != gained.end();
   });
 }
 

@@ -9,8 +9,8 @@
 
 namespace apps {
 
-// Returns whether the service `name` of `live` holds a port, a reservation, data or an alias that a
-// service of `wanted` may need.
+// Returns whether the service `name` of `live` holds a port, a device, data or an alias that a
+// service of `wanted` gains, or has routes that could be confused with its new ones.
 bool isInTheWay(const std::string& name, const StackSpecs& live, const StackSpecs& wanted);
 
 }  // namespace apps

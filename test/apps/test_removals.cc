@@ -10,7 +10,7 @@ Test(removals, a_dropped_service_is_in_the_way_only_of_what_another_one_gains) {
       R"({"Name":"a","EndpointSpec":{"Ports":[{"PublishedPort":8080,"TargetPort":80}]}})",
       R"({"Name":"a","TaskTemplate":{"Networks":[{"Target":"n","Aliases":["db"]}]}})",
       R"({"Name":"a","TaskTemplate":{"ContainerSpec":{"Mounts":[{"Source":"v","Target":"/v"}]}}})",
-      R"({"Name":"a","TaskTemplate":{"Resources":{"Reservations":{"MemoryBytes":1000000000}}}})"};
+      R"({"Name":"a","TaskTemplate":{"Networks":[{"Target":"host"}]}})"};
   for (const std::string& holder : holders) {
     apps::StackSpecs live, wanted;
     live.services = {{"old", holder}};
@@ -21,4 +21,16 @@ Test(removals, a_dropped_service_is_in_the_way_only_of_what_another_one_gains) {
     live.services["new"] = holder;
     cr_expect_not(apps::isInTheWay("old", live, wanted), "%s", holder.c_str());
   }
+}
+
+Test(removals, a_route_is_handed_over_without_a_gap_only_if_its_guards_stay) {
+  const auto routed = [](const std::string& more) {
+    return R"({"Name":"a","Labels":{"io.drover.lb.web.host":"a.example")" + more + "}}";
+  };
+  apps::StackSpecs live, wanted;
+  live.services = {{"old", routed("")}};
+  wanted.services = {{"new", routed(R"(,"io.drover.lb.web.port":"81")")}};
+  cr_expect_not(apps::isInTheWay("old", live, wanted));
+  wanted.services["new"] = routed(R"(,"io.drover.lb.web.allow":"10.0.0.0/8")");
+  cr_expect(apps::isInTheWay("old", live, wanted));
 }

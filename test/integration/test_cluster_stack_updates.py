@@ -394,6 +394,8 @@ def test_a_dropped_service_serves_until_the_rest_of_the_stack_is_ready(cluster, 
     attempt(0, front=server("front", 80, labels=route(80)), app=server("app", 81))
     mistake = server("app", 81, labels=route(81), volumes=["/srv/tpyo:/data:ro"])
     assert attempt(1, app=mistake) == ["drop_app", "drop_front"]
+    wrong_port = server("app", 81, labels={**route(82), "io.drover.update.deadline": "5s"})
+    assert attempt(1, app=wrong_port) == ["drop_app", "drop_front"]
     expected = "app"
     assert attempt(0, app=server("app", 81, labels=route(81))) == ["drop_app"]
 
