@@ -156,17 +156,20 @@ base::Task<> TaskRunner::storeUnknownHomes(Task task) {
 std::string TaskRunner::leavingWriter(const Task& task) {
   const Service* service = parts_.directory.service(task.service).object;
   const TaskVolumes data = service ? volumesOf(*service, task) : TaskVolumes();
-  if (data.single.empty() && data.boundData.empty()) return {};
-  auto overlap = [](const std::vector<std::string>& one, const std::vector<std::string>& other) {
-    return std::ranges::find_first_of(one, other) != one.end();
+  if (data.written.empty()) return {};
+  auto isWritten = [&data](const std::vector<std::string>& sources) {
+    return std::ranges::find_first_of(sources, data.written) != sources.end();
   };
-  for (const auto& [container, entry] : parts_.index.of(*cluster::NodeId::parse(task.node))) {
-    const catalog::ContainerFacts& facts = entry->second;
-    const Task* other = facts.running ? tasks_.ofContainer(container) : nullptr;
-    if (!other || !(overlap(facts.volumes, data.single) || overlap(facts.binds, data.boundData)))
-      continue;
-    if (other->desired == Desired::remove || !parts_.directory.service(other->service).object)
-      return other->id;
+  const bool asksAllNodes = hasExclusiveData(*service);
+  for (const cluster::Node& node : parts_.nodes.nodes()) {
+    if (node.id.text() != task.node && !(asksAllNodes && node.up)) continue;
+    for (const auto& [container, entry] : parts_.index.of(node.id)) {
+      const catalog::ContainerFacts& facts = entry->second;
+      const Task* other = facts.running ? tasks_.ofContainer(container) : nullptr;
+      if (!other || !(isWritten(facts.volumes) || isWritten(facts.binds))) continue;
+      if (other->desired == Desired::remove || !parts_.directory.service(other->service).object)
+        return other->id;
+    }
   }
   return {};
 }

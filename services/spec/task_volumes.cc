@@ -47,6 +47,9 @@ TaskVolumes volumesOf(const Service& service, const Task& task) {
       if (mayHoldData(mount))
         volumes.boundData.push_back(docker::cleanSource(base::text(mount, "Source")));
     }
+    if (const std::string_view source = base::text(mount, "Source");
+        !source.empty() && mayHoldData(mount))
+      volumes.written.push_back(docker::cleanSource(expand(source, values).text));
     volumes.hasPerNode = volumes.hasPerNode || scope == VolumeScope::perNode;
     if (scope == VolumeScope::single)
       volumes.single.push_back(expand(base::text(mount, "Source"), values).text);

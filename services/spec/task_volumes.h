@@ -30,6 +30,7 @@ struct TaskVolumes {
   bool hasPerNode = false;
   bool hasBinds = false;
   std::vector<std::string> boundData;  // the sources of the bind mounts that may hold its data
+  std::vector<std::string> written;    // the same, and the writable volumes of any scope
   bool mayStartEmpty = false;          // io.drover.volumes=empty
 };
 TaskVolumes volumesOf(const Service& service, const Task& task);

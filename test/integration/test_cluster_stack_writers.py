@@ -5,6 +5,7 @@ import json
 import pytest
 from harness import plugin
 from harness.cluster import clustered
+from harness.engine import wait_until
 from harness.stacks import compose_option, deploy, on_host, remove_all, write
 
 DATABASE = "/var/lib/mysql"
@@ -78,6 +79,19 @@ def test_compose_may_take_over_only_after_a_failed_stack_is_stopped(one, tmp_pat
 def test_a_second_stack_needs_force(one, tmp_path):
     deploy(one, "first", cwd=project(tmp_path, "/run/habit:/var/lib/postgresql/data"))
     assert "first_db writes to /run/habit too" in deploy(one, "second", cwd=tmp_path, status=1)[1]
+
+
+def test_a_database_on_shared_storage_never_overlaps_its_predecessor(cluster, one, tmp_path):
+    """All hosts of a lab see the test's directory, as they would see an NFS export."""
+    (tmp_path / "shared").mkdir()
+    script = "echo start >>/d/log; trap 'sleep 3; echo stop >>/d/log; exit' TERM; sleep 1d & wait"
+    steps = [("db", 0, "replicated"), ("db", 1, "replicated"), ("renamed", 2, "replicated"), ("renamed", 2, "global")]
+    for name, number, mode in steps:
+        db = {"image": "busybox", "command": ["sh", "-c", script], "volumes": [f"{tmp_path}/shared:/d"],
+              "deploy": {"mode": mode, "update_config": {"monitor": "1ms"},
+                         "placement": {"constraints": [f"node.id=={cluster[number].id()}"]}}}
+        deploy(one, "nfs", cwd=write(tmp_path, {"compose.yaml": json.dumps({"services": {name: db}})}))
+    wait_until(lambda: (tmp_path / "shared/log").read_text().split() == ["start", "stop"] * 3 + ["start"], 30)
 
 
 def test_a_database_that_starts_first_needs_force(one, tmp_path):
