@@ -11,8 +11,8 @@
 namespace services {
 
 // Returns whether the exited container was sent a signal, or ended with its engine or its host. The
-// latter can be told only of one that this leader has seen running. Returns false if the node does
-// not respond.
+// latter can be told only of one that a leader has last seen running. Returns false if the node
+// does not respond.
 base::Task<bool> wasInterrupted(catalog::NodeClient client, cluster::Node node,
                                 std::string container, bool wasSeenRunning);
 

@@ -269,7 +269,10 @@ std::vector<Order> ServiceController::ordersFor(const std::string& id) {
     next = plan(*service, tasks, nodes, base::wallTime(), parts_.kept(), staysWithData);
   }
   if (next.next != Instant::max()) due_[id] = next.next;
-  if (!next.status) return std::move(next.orders);
+  if (!next.status) {
+    watchStep(*service, tasks);
+    return std::move(next.orders);
+  }
   // What it leads to is done when that is kept.
   writing_.insert(id);
   supervisor_.spawn(keepStatus(id, service->written, std::move(*next.status), next.rollsBack));
@@ -315,9 +318,31 @@ PlanNodes ServiceController::nodesFor(const Service& service, bool staysWithData
   return nodes;
 }
 
+void ServiceController::watchStep(const Service& service, std::span<const Task* const> tasks) {
+  const std::optional<Instant> since = unfinishedSince(service, tasks);
+  if (!since) return;
+  if (*since != Instant::max() && base::wallTime() < *since) {
+    Instant& due = due_.try_emplace(service.id, *since).first->second;
+    due = std::min(due, *since);
+    return;
+  }
+  const bool isUnfinished = *since != Instant::max();
+  if (isUnfinished == service.hasUnfinishedStep) return;
+  writing_.insert(service.id);
+  supervisor_.spawn(keepStepState(service.id, isUnfinished));
+}
+
+base::Task<> ServiceController::keepStepState(std::string id, bool isUnfinished) {
+  const std::function<bool(std::optional<Service>&)> set = [&](std::optional<Service>& now) {
+    if (now) now->hasUnfinishedStep = isUnfinished;
+    return now.has_value();
+  };
+  co_await keep(std::move(id), set);
+}
+
 base::Task<> ServiceController::keepStatus(std::string id, uint64_t written, UpdateStatus status,
                                            bool rollsBack) {
-  auto setStatus = [&](std::optional<Service>& now) {
+  const std::function<bool(std::optional<Service>&)> setStatus = [&](std::optional<Service>& now) {
     // A client has written another spec meanwhile.
     if (!now || now->written != written) return false;
     now->status = status;
@@ -329,8 +354,13 @@ base::Task<> ServiceController::keepStatus(std::string id, uint64_t written, Upd
     }
     return true;
   };
-  const base::Status stored = co_await base::statusOf(
-      parts_.store.update(serviceKind, id, setStatus, catalog::Wait::quorum));
+  co_await keep(std::move(id), setStatus);
+}
+
+base::Task<> ServiceController::keep(std::string id,
+                                     const std::function<bool(std::optional<Service>&)>& change) {
+  const base::Status stored =
+      co_await base::statusOf(parts_.store.update(serviceKind, id, change, catalog::Wait::quorum));
   if (!stored.ok()) co_await base::sleepFor(parts_.loop, superviseEvery);
   writing_.erase(id);
   changed(id);

@@ -61,6 +61,9 @@ class ServiceController {
   std::vector<Order> removals(const std::string& service);
   PlanNodes nodesFor(const Service& service, bool staysWithData);
   base::Task<> keepStatus(std::string id, uint64_t written, UpdateStatus status, bool rollsBack);
+  void watchStep(const Service& service, std::span<const Task* const> tasks);
+  base::Task<> keepStepState(std::string id, bool isUnfinished);
+  base::Task<> keep(std::string id, const std::function<bool(std::optional<Service>&)>& change);
 
   Parts parts_;
   bool isTakingOver_ = false;

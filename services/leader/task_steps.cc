@@ -301,7 +301,8 @@ base::Task<> TaskRunner::end(std::string id) {
   const Service* service = parts_.directory.service(task->service).object;
   const bool mayFinish = service && service->asked.isStep && !isToldToStop(*task);
   const Instant stepDeadline = mayFinish ? service->asked.progressDeadline : Instant(0);
-  const bool wasSeenRunning = task->ran.count() != 0;
+  const bool hasRunTime = task->ran.count() != 0;
+  const bool wasSeenRunning = hasRunTime || (mayFinish && service->hasUnfinishedStep);
   const std::string container = task->container;
   const catalog::NodeReply reply = co_await parts_.nodeClient.inspect(*node, container);
   const rapidjson::Document json = base::parseJson(reply.body);
@@ -313,7 +314,7 @@ base::Task<> TaskRunner::end(std::string id) {
         co_await wasInterrupted(parts_.nodeClient, *node, container, wasSeenRunning);
     if (isInterrupted) {
       whyUnfinished = "it was stopped before it finished";
-    } else if (!wasSeenRunning && runTimeOf(*state) >= stepDeadline) {
+    } else if (!hasRunTime && runTimeOf(*state) >= stepDeadline) {
       whyUnfinished = "it has stopped after the time that io.drover.update.deadline gives a step";
     }
   }

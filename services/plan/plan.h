@@ -68,6 +68,9 @@ Plan plan(const Service& service, std::span<const Task* const> tasks, const Plan
 
 // Returns whether the task is that of a step, and has succeeded.
 bool isFinishedStep(const Service& service, const Task& task);
+// Returns the time from which Service::hasUnfinishedStep is to be set, or Instant::max() if it is
+// to be cleared. Returns nothing while the state of a task is unknown.
+std::optional<Instant> unfinishedSince(const Service& service, std::span<const Task* const> tasks);
 
 // How many of its tasks serve, how many should, and how many of a job's or a step's are complete. A
 // task that is being stopped or whose node is in `lostNodes` (by ID) does not serve, whatever its

@@ -15,6 +15,24 @@ bool isFinishedStep(const Service& service, const Task& task) {
          (task.ran.count() == 0 || task.changed < task.ran + service.asked.progressDeadline);
 }
 
+std::optional<Instant> unfinishedSince(const Service& service, std::span<const Task* const> tasks) {
+  // Most steps finish sooner, and then nothing has to be stored.
+  constexpr Instant usualRun = std::chrono::seconds(3);
+  std::optional<Instant> since = Instant::max();
+  for (const Task* each : tasks) {
+    if (!service.asked.isStep || !isWanted(*each) || each->revision != service.revision) continue;
+    if (each->state == State::running) return each->ran + usualRun;
+    if (isLive(*each)) since.reset();
+  }
+  const auto isGivenUp = [&service](const auto& place) {
+    const Task& last = *place.second.tasks.front();
+    return last.state == State::complete && !isFinishedStep(service, last);
+  };
+  const bool hasEnded =
+      since && service.asked.isStep && std::ranges::any_of(placesOf(service, tasks), isGivenUp);
+  return hasEnded ? Instant(0) : since;
+}
+
 Progress progressOf(const Service& service, std::span<const Task* const> tasks,
                     const std::set<std::string>& lostNodes) {
   Progress progress;

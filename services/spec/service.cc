@@ -113,6 +113,7 @@ std::string encode(const Service& service) {
     json.member("Message", status.message).member("Places", status.places).endObject();
   }
   json.member("Iteration", service.iteration).member("Executed", service.executed);
+  if (service.hasUnfinishedStep) json.member("UnfinishedStep", true);
   json.member("Auth", service.auth).member("PreviousAuth", service.previousAuth);
   if (service.isRestricted(service.revision)) json.member("Restricted", true);
   json.list("Ports");
@@ -143,6 +144,7 @@ std::optional<Service> decodeService(std::string_view id, uint64_t index, std::s
     service.status = readStatus(*status);
   service.iteration = base::number(json, "Iteration");
   service.executed = base::text(json, "Executed");
+  service.hasUnfinishedStep = base::isTrue(json, "UnfinishedStep");
   service.auth = base::text(json, "Auth");
   service.previousAuth = base::text(json, "PreviousAuth");
   if (const rapidjson::Value* ports = base::member(json, "Ports"); ports && ports->IsArray()) {

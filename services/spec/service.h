@@ -64,6 +64,8 @@ struct Service {
   UpdateStatus status;
   uint64_t iteration = 0;  // of a job, from 0 on
   std::string executed;    // a job, last; RFC 3339
+  // Its step has run for a while and not finished. A new leader cannot learn that from the engine.
+  bool hasUnfinishedStep = false;
   // X-Registry-Auth of whoever wrote the spec, and the one before. Nobody is shown them.
   std::string auth;
   std::string previousAuth;

@@ -6,7 +6,6 @@ import pytest
 from harness import plugin
 from harness.cluster import await_agreement, clustered
 from harness.engine import wait_until
-from harness.pools import leader
 from harness.services import ask, await_running, await_update, running, tasks
 from harness.stacks import QUICK, SLEEPER, compose_option, deploy, on_host, remove_all, run_in, write
 
@@ -439,24 +438,29 @@ def test_a_stopped_worker_is_not_a_finished_step(cluster, tmp_path):
 
 def test_a_new_leader_tells_a_finished_step_from_a_worker_without_the_engines_events(cluster, tmp_path):
     one = cluster[0]
-    seed = {"image": "busybox", "restart": "no", "command": "true",
+    seed = {"image": "busybox", "restart": "no", "command": "sleep 5",
             "deploy": {"placement": {"constraints": [f"node.id=={one.id()}"]}, "update_config": {"monitor": "1ms"}}}
-    worker = {**seed, "command": "sleep 7", "deploy": {**seed["deploy"], "labels": {"io.drover.update.deadline": "6s"}}}
+    worker = {**seed, "command": ["sh", "-c", "trap 'exit 0' TERM; sleep 1d & wait"]}
     write(tmp_path, {"compose.yaml": json.dumps({"services": {"worker": worker, "seed": seed}})})
-    deploy(one, "old", "--detach", cwd=tmp_path)
-    wait_until(lambda: "old_worker" in one.docker("service", "ls")
-               and [each["Status"]["State"] for each in tasks(one, "old_worker")] == ["complete"], 60)
-    # The engine keeps 256 events.
+    deploy(one, "old", cwd=tmp_path)
+
+    def ends(service):
+        return [(each["Status"]["State"], each["Status"].get("Err")) for each in tasks(one, service)]
+
+    wait_until(lambda: ends("old_seed") == [("complete", None)], 60)
+    container = task_of(one, "old_worker")["Status"]["ContainerStatus"]["ContainerID"]
+    for node in cluster:
+        node.stop()
+    one.direct.post(f"/containers/{container}/stop")
+    # The engine keeps 256 events, and none through a reboot.
     for _ in range(130):
         one.direct.post("/volumes/create", {"Name": "noise"})
         one.direct.call("DELETE", "/volumes/noise")
-    former = leader(cluster)
-    former.stop()
-    former.start()
+    for node in cluster:
+        node.start()
     await_agreement(cluster, 30)
-    wait_until(lambda: "has stopped after" in json.dumps(tasks(one, "old_worker")), 60)
-    wait_until(lambda: [(each["Status"]["State"], each["Status"].get("Err")) for each in tasks(one, "old_seed")]
-               == [("complete", None)], 30)
+    wait_until(lambda: ends("old_worker") == [("complete", "it was stopped before it finished")], 60)
+    wait_until(lambda: ends("old_seed") == [("complete", None)], 30)
 
 
 @pytest.mark.parametrize("depends_on", [{}, {"migrate": {"condition": "service_completed_successfully"}}])
