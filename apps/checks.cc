@@ -234,7 +234,9 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
     throw base::ApiError(400, "a stack's networks require the setting overlay_networks");
   checkData(wanted, live);
   const catalog::Context& context = site_.context;
-  refuseBesideContainers({context.nodes, context.index, context.records}, wanted, live);
+  const ClusterContainers containers{context.nodes, context.index, context.records};
+  refuseBesideContainers(containers, wanted, live);
+  checkRunningProjects(containers, wanted, live, plan);
   checkOtherServices(wanted, site_.services.directory, plan);
   const PortChecks ports{context.nodes, context.index, site_.services.directory, site_.balancer};
   std::vector<services::ServiceSpec> changed;

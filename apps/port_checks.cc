@@ -43,8 +43,8 @@ std::string routeOnPort(const ingress::Balancer& balancer, uint16_t port, bool o
       const ingress::Served& definer = balancer.containers().at(std::string(id));
       if (isOwn(definer) || (onlyOwnLabels && !definer.hasOwnLabels)) continue;
       return allocated(port, "tcp") + "drover's load balancer serves route " + status.name +
-             " on it; use the label io.drover.lb.NAME.host instead of that port, or publish "
-             "another one";
+             " on it; use the label io.drover.lb.NAME.host instead of that port, or, to run "
+             "your own proxy, remove the labels of that route";
     }
   }
   return {};
@@ -54,6 +54,8 @@ std::string routeOnPort(const ingress::Balancer& balancer, uint16_t port, bool o
 
 void PortChecks::refuseContainerPorts(const std::string& spec,
                                       const services::Service* running) const {
+  if (!wantsTasks(spec)) return;
+  if (running && !wantsTasks(running->spec)) running = nullptr;
   for (const services::ServicePort& port : addedPorts(spec, running)) {
     const auto isSame = [&port](const catalog::HostPort& each) {
       return each.port == port.published && each.protocol == port.protocol &&
@@ -81,9 +83,9 @@ std::string PortChecks::lostRoute(const std::string& spec, const services::Servi
                                   bool onlyOwnLabels) const {
   for (const services::ServicePort& port : addedPorts(spec, running)) {
     if (port.protocol != "tcp") continue;
-    const Writer own = writerOfService(spec);
-    const IsOwnBackend isOwn = [&own](const ingress::Served& each) {
-      return own.project.empty() ? each.workload == own.service : each.stack == own.project;
+    const std::string name = services::readSpec(services::ServiceSpec(spec)).name;
+    const IsOwnBackend isOwn = [&name](const ingress::Served& each) {
+      return each.workload == name;
     };
     if (std::string why = routeOnPort(balancer, port.published, onlyOwnLabels, isOwn); !why.empty())
       return why;
@@ -94,10 +96,8 @@ std::string PortChecks::lostRoute(const std::string& spec, const services::Servi
 void PortChecks::refuseTakenPorts(const labels::Policy& policy) const {
   const catalog::ContainerIndex::Entry* replaced =
       policy.replaces.empty() ? nullptr : index.find(policy.replaces).entry;
-  const IsOwnBackend isOwn = [&policy](const ingress::Served& each) {
-    const std::string* project =
-        each.facts ? catalog::findLabel(each.facts->labels, "com.docker.compose.project") : nullptr;
-    return project && *project == policy.identity.project;
+  const IsOwnBackend isOwn = [replaced](const ingress::Served& each) {
+    return replaced && each.facts == &replaced->second;
   };
   for (const labels::PortRequest& port : policy.ports) {
     if (port.first != port.last ||

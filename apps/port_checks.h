@@ -23,7 +23,7 @@ struct PortChecks {
   // Throws base::ApiError if the service would begin to publish the port of a running container.
   // `running` is null for a new service.
   void refuseContainerPorts(const std::string& spec, const services::Service* running) const;
-  // Returns which route of another application would lose its entrypoint to the service, or an
+  // Returns which route of another service would lose its entrypoint to the service, or an
   // empty string. With `onlyOwnLabels`, routes that another proxy could serve do not count.
   std::string lostRoute(const std::string& spec, const services::Service* running,
                         bool onlyOwnLabels) const;

@@ -26,14 +26,19 @@ struct WantedWriter {
   Writer added;    // also without what its stopped services have
 };
 
-WantedWriter wantedWriter(const std::string& spec, const StackSpecs& live) {
-  const Writer all = writerOfService(spec);
-  WantedWriter wanted{all, all, all};
-  for (const auto& each : live.services) {
-    if (wantsTasks(each.second)) dropSources(wanted.started, each.second);
-    dropSources(wanted.added, each.second);
+std::vector<WantedWriter> wantedWriters(const StackSpecs& wanted, const StackSpecs& live) {
+  std::vector<WantedWriter> writers;
+  for (const auto& service : wanted.services) {
+    if (!wantsTasks(service.second)) continue;
+    const Writer all = writerOfService(service.second);
+    writers.push_back({all, all, all});
+    if (all.sources.empty()) continue;
+    for (const auto& each : live.services) {
+      if (wantsTasks(each.second)) dropSources(writers.back().started, each.second);
+      dropSources(writers.back().added, each.second);
+    }
   }
-  return wanted;
+  return writers;
 }
 
 // An engine starts a stopped container with the restart policy "always" when it boots.
@@ -64,6 +69,17 @@ std::optional<Overlap> forbiddenOverlap(const WantedWriter& service, const Write
   // Another project, such as one for backups, may have shared it before the stack was stopped.
   if (!overlap) overlap = atLeast(service.added, SharingRisk::possible);
   return overlap && overlap->isCopy && !runs ? std::nullopt : overlap;
+}
+
+// Returns what the container runs and why that may do harm, or an empty string.
+std::string doubtAbout(const WantedWriter& service, const Writer& container) {
+  if (container.kind != Writer::Kind::compose) return {};
+  if (isOneProject(service.all, container) && container.service == service.all.service)
+    return "service " + container.service + " too, so clients would still reach its version";
+  const std::optional<Overlap> overlap = overlapOf(service.added, container);
+  if (!overlap || overlap->risk == SharingRisk::possible) return {};
+  return "service " + container.service + " with " + overlap->data() +
+         " on another node, which would be a second writer if that is shared storage";
 }
 
 std::string wayToShare(const Overlap& overlap) {
@@ -122,10 +138,7 @@ Writer ClusterContainers::onNode(Writer writer, const cluster::NodeId& id) const
 
 void refuseBesideContainers(const ClusterContainers& containers, const StackSpecs& wanted,
                             const StackSpecs& live) {
-  std::vector<WantedWriter> writers;
-  for (const auto& each : wanted.services) {
-    if (wantsTasks(each.second)) writers.push_back(wantedWriter(each.second, live));
-  }
+  std::vector<WantedWriter> writers = wantedWriters(wanted, live);
   std::erase_if(writers, [](const WantedWriter& each) { return each.all.sources.empty(); });
   if (writers.empty()) return;
   for (const cluster::Node& node : containers.nodes.nodes()) {
@@ -139,6 +152,28 @@ void refuseBesideContainers(const ClusterContainers& containers, const StackSpec
       for (const WantedWriter& each : writers) {
         if (const std::optional<Overlap> overlap = forbiddenOverlap(each, container, runs))
           throw base::ApiError(409, whyNotBesideContainer(container, *overlap, node.name));
+      }
+    }
+  }
+}
+
+void checkRunningProjects(const ClusterContainers& containers, const StackSpecs& wanted,
+                          const StackSpecs& live, Plan& plan) {
+  std::vector<WantedWriter> writers = wantedWriters(wanted, live);
+  for (const cluster::Node& node : containers.nodes.nodes()) {
+    for (const auto& [id, entry] : containers.index.of(node.id)) {
+      const catalog::ContainerFacts& facts = entry->second;
+      if (!facts.running || !catalog::findLabel(facts.labels, "com.docker.compose.config-hash"))
+        continue;
+      Writer container = containers.writerOf(*entry);
+      container.node.clear();
+      for (const WantedWriter& each : writers) {
+        const std::string doubt = doubtAbout(each, container);
+        if (doubt.empty()) continue;
+        plan.needsForce.push_back("the Compose project " + container.project + " runs " + doubt +
+                                  "; run \"docker compose -p " + container.project +
+                                  " down\", or deploy with --force");
+        return;
       }
     }
   }

@@ -28,6 +28,11 @@ struct ClusterContainers {
 void refuseBesideContainers(const ClusterContainers& containers, const StackSpecs& wanted,
                             const StackSpecs& live);
 
+// Makes the plan need --force if the stack's own Compose project still runs one of its services, or
+// if another project has the same directory on another node.
+void checkRunningProjects(const ClusterContainers& containers, const StackSpecs& wanted,
+                          const StackSpecs& live, Plan& plan);
+
 // Throws base::ApiError if `container` belongs to a Compose project and would write to the data of
 // a stack. A service counts as soon as it wants a task, and a task for as long as it runs.
 void refuseBesideStacks(const Writer& container, const ClusterContainers& containers,

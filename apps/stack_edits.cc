@@ -7,6 +7,7 @@
 #include "apps/model/json_edit.h"
 #include "apps/model/removals.h"
 #include "apps/model/stopping.h"
+#include "apps/port_checks.h"
 #include "apps/second_writers.h"
 #include "base/base64.h"
 #include "base/wall_clock.h"
@@ -308,7 +309,9 @@ base::Task<> StackEdits::setStopped(std::string name, bool isStopped, bool lifts
     plan.stack = name;
     checkOtherServices(started, site_.services.directory, plan);
     if (!plan.needsForce.empty()) throw base::ApiError(409, plan.needsForce.front());
+    const PortChecks ports{context.nodes, context.index, site_.services.directory, site_.balancer};
     for (const auto& [service, text] : started.services) {
+      ports.refuseContainerPorts(text, stacks_.service(service));
       const std::string shared =
           checkRoutes(site_, stacks_, name, services::ServiceSpec(text), stacks_.service(service));
       if (!shared.empty()) throw base::ApiError(409, shared);

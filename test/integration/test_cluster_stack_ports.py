@@ -3,6 +3,7 @@
 import json
 
 import pytest
+from harness import plugin
 from harness.cluster import clustered
 from harness.engine import wait_until
 from harness.services import ask
@@ -61,14 +62,19 @@ def test_a_loopback_port_closes_the_entrypoint_of_its_own_node_only(cluster, one
 
 def test_a_container_and_a_stack_do_not_share_a_port(cluster, one, tmp_path):
     assert run_plain(one, "--publish=7021:80", "--label=com.docker.compose.project=shop",
-                     "--label=com.docker.compose.config-hash=0").returncode == 0
+                     "--label=com.docker.compose.service=web", "--label=com.docker.compose.config-hash=0").returncode == 0
     project(tmp_path, "stack", ports=["7021:80"])
     assert "already allocated: container plain" in deploy(one, "other", cwd=tmp_path, status=1)[1]
 
     # The project of the stack's name keeps the port until it is removed.
-    deploy(one, "shop", cwd=tmp_path)
+    assert "would still reach its version" in deploy(one, "shop", cwd=tmp_path, status=1)[1]
+    deploy(one, "shop", "--force", cwd=tmp_path)
     for node in cluster:
         assert ask(cluster[1].host, f"http://{node.host.address}:7021/", 3) == ["plain"] * 3
     one.docker("rm", "--force", "plain")
     wait_until(lambda: all(ask(node.host, "http://127.0.0.1:7021/") == ["stack"] for node in cluster), 30)
     assert b"already allocated: service shop_web" in run_plain(one, "--publish=7021:80").stderr
+
+    plugin.run(one, "stack", "stop", "shop")
+    assert run_plain(one, "--publish=7021:80").returncode == 0
+    assert "already allocated: container plain" in plugin.error(one, "stack", "start", "shop")
