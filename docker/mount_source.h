@@ -21,4 +21,11 @@ inline bool isDataSource(std::string_view source) {
          !path.starts_with("/sys/");
 }
 
+// Returns true for the host's own files, which unrelated applications mount, often without ":ro".
+inline bool isSystemPath(std::string_view source) {
+  const std::string path = cleanSource(source) + "/";
+  return path == "//" || path == "/tmp/" || path.starts_with("/etc/") ||
+         path.starts_with("/usr/share/") || path.starts_with("/var/log/");
+}
+
 }  // namespace docker

@@ -4,7 +4,9 @@
 #include <set>
 
 #include "apps/model/json_edit.h"
+#include "apps/model/stopping.h"
 #include "apps/model/writers.h"
+#include "docker/mount_source.h"
 #include "services/node/route_checks.h"
 #include "services/spec/spec.h"
 #include "services/spec/spec_json.h"
@@ -33,7 +35,10 @@ std::set<std::string> possessionsOf(const std::string& text) {
   }
   for (const Json& each : base::elements(host["Devices"]))
     held.insert("device " + plainText(at(each, "PathOnHost")));
-  for (const auto& each : writerOfService(text).sources) held.insert("data " + each.first);
+  if (!wantsTasks(text)) return held;
+  for (const auto& each : writerOfService(text).sources) {
+    if (!docker::isSystemPath(each.first)) held.insert("data " + each.first);
+  }
   return held;
 }
 

@@ -22,12 +22,6 @@ bool isDatabaseDirectory(std::string_view target) {
          isBelow(target, "/data/db");
 }
 
-// Unrelated applications mount these, often without ":ro".
-bool isSystemDirectory(const std::string& source) {
-  return source == "/" || source == "/tmp" || isBelow(source, "/etc") ||
-         isBelow(source, "/usr/share") || isBelow(source, "/var/log");
-}
-
 std::string repositoryOf(std::string_view image) {
   image = image.substr(image.rfind('/') + 1);
   return std::string(image.substr(0, image.find_first_of(":@")));
@@ -106,10 +100,11 @@ std::optional<Overlap::Risk> riskOfSharing(const Writer& one, const Writer& othe
   if (!isVolume && !isOneProject(one, other) && isOnOtherNode(one, other)) return std::nullopt;
   if (isDatabase && (isOneService || isOneImage)) return Overlap::Risk::certain;
   if (isOneProject(one, other)) {
-    const bool isCertain = isVolume || isDatabase || (isOneService && !isSystemDirectory(source));
+    const bool isCertain =
+        isVolume || isDatabase || (isOneService && !docker::isSystemPath(source));
     return isCertain ? Overlap::Risk::certain : Overlap::Risk::possible;
   }
-  if (isSystemDirectory(source)) return std::nullopt;
+  if (docker::isSystemPath(source)) return std::nullopt;
   if (isOneService && isOneImage && !hasOtherDatabase(one, other)) return Overlap::Risk::likely;
   return isVolume || isDatabase ? std::optional(Overlap::Risk::possible) : std::nullopt;
 }
@@ -122,7 +117,7 @@ std::optional<Overlap> copyOverlap(const Writer& service, const Writer& other) {
     return each.first.starts_with(service.project + "_dir-");
   });
   const bool hasDirectory = std::ranges::any_of(other.sources, [](const auto& each) {
-    return each.first.starts_with('/') && !isSystemDirectory(each.first);
+    return each.first.starts_with('/') && !docker::isSystemPath(each.first);
   });
   if (copy == service.sources.end() || !hasDirectory) return std::nullopt;
   const bool isCertain = service.service == other.service || service.image == other.image;

@@ -68,7 +68,7 @@ bool hasExclusiveData(const Service& service) {
   const rapidjson::Document json = base::parseJson(text);
   const auto isExclusive = [&service](const rapidjson::Value& mount) {
     const std::string_view source = base::text(mount, "Source");
-    return !source.empty() && mayHoldData(mount) &&
+    return !source.empty() && mayHoldData(mount) && !docker::isSystemPath(source) &&
            (service.asked.replicas == 1 || source.find(".Task.Slot") != std::string_view::npos);
   };
   return std::ranges::any_of(base::elements(part(json, "ContainerSpec"), "Mounts"), isExclusive);

@@ -34,3 +34,16 @@ Test(removals, a_route_is_handed_over_without_a_gap_only_if_its_guards_stay) {
   wanted.services["new"] = routed(R"(,"io.drover.lb.web.allow":"10.0.0.0/8")");
   cr_expect(apps::isInTheWay("old", live, wanted));
 }
+
+Test(removals, a_service_gains_its_data_with_its_first_replica) {
+  const auto database = [](const char* replicas, const char* source) {
+    return std::string(R"({"Name":"a","Mode":{"Replicated":{"Replicas":)") + replicas +
+           R"(}},"TaskTemplate":{"ContainerSpec":{"Mounts":[{"Source":")" + source + R"("}]}}})";
+  };
+  for (const char* source : {"data", "/etc/localtime"}) {
+    apps::StackSpecs live, wanted;
+    live.services = {{"old", database("1", source)}, {"new", database("0", source)}};
+    wanted.services = {{"new", database("1", source)}};
+    cr_expect_eq(apps::isInTheWay("old", live, wanted), source[0] != '/', "%s", source);
+  }
+}
