@@ -153,6 +153,22 @@ std::string whatRouterLoses(const labels::Router& router, const RoutesInContext&
          (isBlamed ? warning : "the router no longer names its middleware");
 }
 
+// Returns the service of `after` with this name, or else with one of these routers, if there is
+// one.
+std::string heirOf(const std::string& service, const labels::Routes& routes,
+                   const ingress::AllServed& after) {
+  if (after.contains(service)) return service;
+  const auto isAlike = [](const labels::Router& one, const labels::Router& other) {
+    return one.name == other.name || one.any == other.any;
+  };
+  for (const auto& [name, served] : after) {
+    if (std::ranges::find_first_of(routes.routers, served.routes.routers, isAlike) !=
+        routes.routers.end())
+      return name;
+  }
+  return {};
+}
+
 bool isBeingServed(const labels::Router& router, const ingress::Balancer& balancer) {
   return std::ranges::any_of(balancer.routeStatuses(), [&](const ingress::RouteStatus& each) {
     return each.name.substr(0, each.name.find('@')) == router.name &&
@@ -208,13 +224,15 @@ std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackS
     foreign = balancer.runningRoutesOf([&](auto& name) { return !live.services.contains(name); });
   // Traefik's labels only draw warnings, unless this load balancer serves their route right now.
   for (const auto& each : before) {
-    if (!after.contains(each.first)) continue;
+    const std::string heir = heirOf(each.first, each.second.routes, after);
+    if (heir.empty()) continue;
     const RoutesInContext earlier(each.first, before, foreign, balancer.entries());
-    const RoutesInContext later(each.first, after, foreign, balancer.entries());
+    const RoutesInContext later(heir, after, foreign, balancer.entries());
     for (const labels::Router& router : earlier.own.routers) {
       const std::string loss = whatRouterLoses(router, earlier, later);
       if (!loss.empty() && isBeingServed(router, balancer))
-        problems.insert("service " + each.first + " would lose " + loss + "; correct the label");
+        problems.insert(("service " + heir).append(" would lose ").append(loss) +
+                        "; correct the label");
     }
   }
   if (!balancer.keepsEntries(publishedPorts(wanted))) return withWayOut(problems);

@@ -78,3 +78,13 @@ def test_a_container_and_a_stack_do_not_share_a_port(cluster, one, tmp_path):
     plugin.run(one, "stack", "stop", "shop")
     assert run_plain(one, "--publish=7021:80").returncode == 0
     assert "already allocated: container plain" in plugin.error(one, "stack", "start", "shop")
+
+
+def test_a_renamed_service_does_not_lose_its_guard_by_a_typo(one, tmp_path):
+    labels = {"traefik.enable": "true", "traefik.http.routers.web.rule": "Host(`site.example`)",
+              "traefik.http.services.web.loadbalancer.server.port": "80", "traefik.http.routers.web.middlewares": "lan",
+              "traefik.http.middlewares.lan.ipallowlist.sourcerange": "192.0.2.0/24"}
+    deploy(one, "site", cwd=project(tmp_path, "secret", labels))
+    text = (tmp_path / "compose.yaml").read_text().replace('{"web":', '{"app":')
+    write(tmp_path, {"compose.yaml": text.replace("web.middlewares", "web.middleware")})
+    assert "site_app would lose the access control" in deploy(one, "site", cwd=tmp_path, status=1)[1]
