@@ -27,6 +27,14 @@ std::string withoutRpcPrefix(const std::string& message) {
                                           : message;
 }
 
+// Such a proxy serves the routes of its own labels.
+bool watchesEngine(const std::string& text) {
+  const JsonEdit spec(text);
+  return std::ranges::any_of(
+      base::elements(spec["TaskTemplate.ContainerSpec.Mounts"]),
+      [](const Json& mount) { return base::text(mount, "Source").ends_with("/docker.sock"); });
+}
+
 bool fitsOneNode(const services::Spec& spec) {
   const bool hasHostPort = std::ranges::any_of(spec.ports, [](const services::ServicePort& each) {
     return each.onHost && each.published != 0;
@@ -263,9 +271,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
           !shared.empty())
         plan.needsForce.push_back(std::move(shared));
       ports.refuseContainerPorts(text, running);
-      // A proxy that watches the engine's socket serves the routes of its own labels.
-      if (const std::string why = ports.lostRoute(text, running, text.find(".sock") != text.npos);
-          !why.empty())
+      if (const std::string why = ports.lostRoute(text, running, watchesEngine(text)); !why.empty())
         plan.needsForce.push_back("service " + change.name + ": " + why +
                                   ", or deploy with --force to take it over");
       checkNodesFollow(site_, change, text, running, plan);

@@ -63,6 +63,7 @@ void PortChecks::refuseContainerPorts(const std::string& spec,
     };
     if (port.onHost) continue;
     for (const cluster::Node& node : nodes.nodes()) {
+      if (!node.up) continue;  // nobody could stop its containers
       for (const auto& [id, entry] : index.of(node.id)) {
         const catalog::ContainerFacts& facts = entry->second;
         if (!facts.running || facts.names.empty() || std::ranges::none_of(facts.ports, isSame))
