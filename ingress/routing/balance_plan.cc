@@ -33,8 +33,10 @@ bool hasExited(const Served& served) {
 template <class Thing, class Shared = Thing>
 class Definitions {
  public:
-  Definitions(const char* kind, std::vector<std::string>& conflicts)
-      : kind_(kind), conflicts_(conflicts) {}
+  // `others` is asked for the names that this has no definition of.
+  Definitions(const char* kind, std::vector<std::string>& conflicts,
+              const Definitions* others = nullptr)
+      : kind_(kind), conflicts_(conflicts), others_(others) {}
 
   void add(const Thing& thing, const Container& by) {
     auto [known, isNew] = all_.try_emplace(thing.name, &thing, &by);
@@ -47,7 +49,8 @@ class Definitions {
   }
   const Thing* find(const std::string& name) const {
     auto known = all_.find(name);
-    return known == all_.end() ? nullptr : known->second.first;
+    if (known != all_.end()) return known->second.first;
+    return others_ ? others_->find(name) : nullptr;
   }
   // The container whose definition counts; there must be one.
   const Served& definer(const std::string& name) const { return all_.at(name).second->second; }
@@ -56,6 +59,7 @@ class Definitions {
  private:
   const char* kind_;
   std::vector<std::string>& conflicts_;
+  const Definitions* others_;
   std::unordered_map<std::string_view, std::pair<const Thing*, const Container*>> all_;
   std::set<std::string> told_;
 };
@@ -100,6 +104,24 @@ void addSteps(const std::vector<std::string>& names,
       if (each.kind == Step::Kind::forwardAuth) route.steps.back().words.push_back(name);
     }
     addSteps(found->chained, middlewares, depth + 1, route);
+  }
+}
+
+// A container is a backend of the route even if its own definition is ignored, so the route also
+// gets each kind of guard that only such a definition has.
+void addGuardsOf(const Container& backend, const Definitions<labels::Middleware>& middlewares,
+                 Route& route) {
+  const labels::Routes& own = backend.second.routes;
+  const auto router = std::ranges::find(own.routers, route.router.name, &Router::name);
+  if (router->service != route.router.service) return;
+  std::vector<std::string> conflicts;
+  Definitions<labels::Middleware> ownFirst("middleware", conflicts, &middlewares);
+  for (const labels::Middleware& each : own.middlewares) ownFirst.add(each, backend);
+  Route asked;
+  addSteps(router->middlewares, ownFirst, 0, asked);
+  for (const Step& each : asked.steps) {
+    if (guardsAccess(each) && std::ranges::count(route.steps, each.kind, &Step::kind) == 0)
+      route.steps.push_back(each);
   }
 }
 
@@ -391,7 +413,13 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
   Definitions<Router> routers("router", plan.conflicts);
   Services services("service", plan.conflicts);
   Definitions<labels::Middleware> middlewares("middleware", plan.conflicts);
+  std::unordered_map<std::string_view, std::vector<const Container*>> guarded;  // by router
   for (const Container* container : definingContainers(all)) {
+    for (const Router& each : container->second.routes.routers) {
+      if (!each.middlewares.empty() && container->second.standing != Served::Standing::out &&
+          routers.find(each.name))
+        guarded[each.name].push_back(container);
+    }
     for (const std::string& each : container->second.routes.warnings)
       plan.warnings.push_back("container " + container->second.name + ": " + each);
     for (const Router& each : container->second.routes.routers) routers.add(each, *container);
@@ -412,6 +440,10 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
     route.id = idOf(route.router.name);
     takeService(services, route);
     addSteps(route.router.middlewares, middlewares, 0, route);
+    if (const auto others = guarded.find(router->name);
+        others != guarded.end() && !plan.conflicts.empty()) {
+      for (const Container* each : others->second) addGuardsOf(*each, middlewares, route);
+    }
     chooseEntries(entries, known, published, route);
     bool leadsToTls =
         route.router.prefersTls &&

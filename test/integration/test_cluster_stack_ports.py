@@ -82,9 +82,23 @@ def test_a_container_and_a_stack_do_not_share_a_port(cluster, one, tmp_path):
 
 def test_a_renamed_service_does_not_lose_its_guard_by_a_typo(one, tmp_path):
     labels = {"traefik.enable": "true", "traefik.http.routers.web.rule": "Host(`site.example`)",
-              "traefik.http.services.web.loadbalancer.server.port": "80", "traefik.http.routers.web.middlewares": "lan",
+              "traefik.http.services.web.loadbalancer.server.port": "80",
+              "traefik.http.routers.web.middlewares": "lan",
               "traefik.http.middlewares.lan.ipallowlist.sourcerange": "192.0.2.0/24"}
     deploy(one, "site", cwd=project(tmp_path, "secret", labels))
     text = (tmp_path / "compose.yaml").read_text().replace('{"web":', '{"app":')
     write(tmp_path, {"compose.yaml": text.replace("web.middlewares", "web.middleware")})
     assert "site_app would lose the access control" in deploy(one, "site", cwd=tmp_path, status=1)[1]
+
+
+def test_an_older_backend_does_not_open_a_protected_one(one):
+    labels = ["--label=io.drover.lb.web.host=site.example", "--label=io.drover.lb.web.port=80"]
+    assert run_plain(one, *labels).returncode == 0
+    wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["plain"], 30)
+    one.docker("run", "--detach", "--init", "--name=guarded", *labels, "--label=io.drover.lb.web.allow=192.0.2.0/24",
+               "busybox", *serve("secret"))
+    status = "-o /dev/null -w '%{http_code}\\n' -H Host:site.example http://127.0.0.1/"
+    try:
+        wait_until(lambda: ask(one.host, status, 4) == ["403"] * 4, 30)
+    finally:
+        one.docker("rm", "--force", "guarded")

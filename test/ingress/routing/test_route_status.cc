@@ -156,3 +156,17 @@ Test(backend_probe, tells_an_open_port_from_a_closed_one) {
   ::listen(socket.get(), 1);
   cr_expect(probeServers({target}).at(target) == ProbeResult::accepted);
 }
+
+Test(route_status, a_route_has_the_guard_of_a_backend_whose_definition_is_ignored) {
+  StatusScene scene;
+  scene.add("old", ProbeResult::accepted).created = 1;
+  Served& guarded = scene.add(
+      "new", ProbeResult::accepted,
+      {{"io.drover.lb.shop.host", "shop.example"}, {"io.drover.lb.shop.allow", "10.0.0.0/8"}});
+  guarded.created = 2;
+  scene.expect("shop", "active");
+  cr_expect(std::ranges::any_of(scene.plan.routes[0].steps, guardsAccess));
+  guarded.standing = Served::Standing::out;
+  scene.expect("shop", "active");
+  cr_expect(std::ranges::none_of(scene.plan.routes[0].steps, guardsAccess));
+}
