@@ -2,6 +2,7 @@
 
 // Spells the source of a mount as the engine reports it, so that two can be compared. Pure.
 
+#include <algorithm>
 #include <filesystem>
 #include <string>
 #include <string_view>
@@ -24,7 +25,9 @@ inline bool isDataSource(std::string_view source) {
 // Returns true for the host's own files, which unrelated applications mount, often without ":ro".
 inline bool isSystemPath(std::string_view source) {
   const std::string path = cleanSource(source) + "/";
-  return path == "//" || path == "/tmp/" || path.starts_with("/etc/") ||
+  // Deployment tools keep their applications' data deeper in /etc.
+  const bool isInEtc = path.starts_with("/etc/") && std::ranges::count(path, '/') <= 3;
+  return path == "//" || path == "/tmp/" || isInEtc || path.starts_with("/etc/ssl/") ||
          path.starts_with("/usr/share/") || path.starts_with("/var/log/");
 }
 

@@ -37,7 +37,7 @@ std::set<std::string> possessionsOf(const std::string& text) {
     held.insert("device " + plainText(at(each, "PathOnHost")));
   if (!wantsTasks(text)) return held;
   for (const auto& each : writerOfService(text).sources) {
-    if (!docker::isSystemPath(each.first)) held.insert("data " + each.first);
+    if (each.second || !docker::isSystemPath(each.first)) held.insert("data " + each.first);
   }
   return held;
 }

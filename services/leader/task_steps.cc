@@ -155,7 +155,14 @@ base::Task<> TaskRunner::storeUnknownHomes(Task task) {
 // The plan orders the tasks of one slot, but knows none of a slot or a service that was removed.
 std::string TaskRunner::leavingWriter(const Task& task) {
   const Service* service = parts_.directory.service(task.service).object;
-  const TaskVolumes data = service ? volumesOf(*service, task) : TaskVolumes();
+  TaskVolumes data = service ? volumesOf(*service, task) : TaskVolumes();
+  // What an earlier task of the slot has written to is shared with the other service on purpose.
+  for (const Task* each : tasks_.inSlotOf(task)) {
+    if (data.written.empty() || each->ran.count() == 0 || each->desired == Desired::remove)
+      continue;
+    for (const std::string& source : volumesOf(*service, *each).written)
+      std::erase(data.written, source);
+  }
   if (data.written.empty()) return {};
   auto isWritten = [&data](const std::vector<std::string>& sources) {
     return std::ranges::find_first_of(sources, data.written) != sources.end();

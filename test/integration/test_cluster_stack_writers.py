@@ -94,6 +94,23 @@ def test_a_database_on_shared_storage_never_overlaps_its_predecessor(cluster, on
     wait_until(lambda: (tmp_path / "shared/log").read_text().split() == ["start", "stop"] * 3 + ["start"], 30)
 
 
+def test_an_update_does_not_wait_for_another_service_that_shares_its_volume(one, tmp_path):
+    def apply(version, workers):
+        web = {"image": "busybox", "init": True, "command": "sleep 1d", "environment": {"VERSION": version},
+               "volumes": ["/run/habit:/uploads"], "deploy": {"update_config": {"monitor": "1ms"}}}
+        worker = {**web, "init": False, "environment": {}, "stop_grace_period": "5m",
+                  "deploy": {**web["deploy"], "replicas": workers}}
+        write(tmp_path, {"compose.yaml": json.dumps({"services": {"web": web, "worker": worker}})})
+        deploy(one, "shared", cwd=tmp_path)
+        return one.docker("ps", "--quiet", "--filter=name=shared_worker").split()
+
+    apply("1", 2)
+    workers = apply("2", 1)
+    one.docker("service", "scale", "--detach", "shared_worker=0")
+    one.docker("kill", *workers)
+    assert len(workers) == 2
+
+
 def test_a_database_that_starts_first_needs_force(one, tmp_path):
     project(tmp_path, f"data:{DATABASE}", deploy={"update_config": {"order": "start-first"}})
     assert "would run two databases" in deploy(one, "eager", cwd=tmp_path, status=1)[1]
