@@ -270,7 +270,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       if (std::string shared = checkRoutes(site_, stacks_, plan.stack, changed.back(), running);
           !shared.empty())
         plan.needsForce.push_back(std::move(shared));
-      ports.refuseContainerPorts(text, running);
+      ports.refuseContainerPorts(text, nullptr);
       if (const std::string why = ports.lostRoute(text, running, watchesEngine(text)); !why.empty())
         plan.needsForce.push_back("service " + change.name + ": " + why +
                                   ", or deploy with --force to take it over");

@@ -31,6 +31,13 @@ std::string allocated(uint16_t port, const std::string& protocol) {
   return "port " + std::to_string(port) + "/" + protocol + " is already allocated: ";
 }
 
+// A service may change a port's mode, and a stack may pass a port to another of its services.
+bool isOwnTask(const catalog::ContainerFacts& facts, const std::string& spec) {
+  const Writer holder = writerOfContainer(facts, "{}"), own = writerOfService(spec);
+  return catalog::findLabel(facts.labels, services::label::taskId) &&
+         holder.project == own.project && (!own.project.empty() || holder.service == own.service);
+}
+
 std::string routeOnPort(const ingress::Balancer& balancer, uint16_t port, bool onlyOwnLabels,
                         const IsOwnBackend& isOwn) {
   const auto hasPort = [port](const ingress::Entry& each) { return each.port == port; };
@@ -52,11 +59,9 @@ std::string routeOnPort(const ingress::Balancer& balancer, uint16_t port, bool o
 
 }  // namespace
 
-void PortChecks::refuseContainerPorts(const std::string& spec,
-                                      const services::Service* running) const {
-  if (!wantsTasks(spec)) return;
-  if (running && !wantsTasks(running->spec)) running = nullptr;
-  for (const services::ServicePort& port : addedPorts(spec, running)) {
+std::string PortChecks::containerOn(std::span<const services::ServicePort> ports,
+                                    const std::string& spec) const {
+  for (const services::ServicePort& port : ports) {
     const auto isSame = [&port](const catalog::HostPort& each) {
       return each.port == port.published && each.protocol == port.protocol &&
              !scheduler::isLoopbackAddress(each.ip);
@@ -66,18 +71,23 @@ void PortChecks::refuseContainerPorts(const std::string& spec,
       if (!node.up) continue;  // nobody could stop its containers
       for (const auto& [id, entry] : index.of(node.id)) {
         const catalog::ContainerFacts& facts = entry->second;
-        if (!facts.running || facts.names.empty() || std::ranges::none_of(facts.ports, isSame))
+        if (!facts.running || facts.names.empty() || std::ranges::none_of(facts.ports, isSame) ||
+            isOwnTask(facts, spec))
           continue;
-        // A project may serve until its stack runs, and a service may change a port's mode.
-        const Writer holder = writerOfContainer(facts, "{}"), own = writerOfService(spec);
-        if (isOneProject(own, holder) || (holder.project.empty() && holder.service == own.service))
-          continue;
-        throw base::ApiError(409, allocated(port.published, port.protocol) + "container " +
-                                      facts.names.front() + " on node " + node.name +
-                                      " publishes it; stop that container, or use another port");
+        return allocated(port.published, port.protocol) + "container " + facts.names.front() +
+               " on node " + node.name + " publishes it; stop that container, or use another port";
       }
     }
   }
+  return {};
+}
+
+void PortChecks::refuseContainerPorts(const std::string& spec,
+                                      const services::Service* running) const {
+  if (!wantsTasks(spec)) return;
+  if (running && !wantsTasks(running->spec)) running = nullptr;
+  const std::string why = containerOn(addedPorts(spec, running), spec);
+  if (!why.empty()) throw base::ApiError(409, why);
 }
 
 std::string PortChecks::lostRoute(const std::string& spec, const services::Service* running,

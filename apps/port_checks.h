@@ -3,8 +3,8 @@
 // Keeps a workload from taking a port on which clients reach another one. A single engine would
 // refuse such a port as allocated.
 
+#include <span>
 #include <string>
-#include <vector>
 
 #include "catalog/container_index.h"
 #include "cluster/nodes.h"
@@ -20,6 +20,10 @@ struct PortChecks {
   const services::ServiceDirectory& directory;
   const ingress::Balancer& balancer;
 
+  // Returns which running container gets the clients of one of these ports of the service with this
+  // spec, or an empty string.
+  std::string containerOn(std::span<const services::ServicePort> ports,
+                          const std::string& spec) const;
   // Throws base::ApiError if the service would begin to publish the port of a running container.
   // `running` is null for a new service.
   void refuseContainerPorts(const std::string& spec, const services::Service* running) const;

@@ -165,6 +165,8 @@ void checkRunningProjects(const ClusterContainers& containers, const StackSpecs&
       const catalog::ContainerFacts& facts = entry->second;
       if (!facts.running || !catalog::findLabel(facts.labels, "com.docker.compose.config-hash"))
         continue;
+      const std::string* oneOff = catalog::findLabel(facts.labels, "com.docker.compose.oneoff");
+      if (oneOff && *oneOff == "True") continue;
       Writer container = containers.writerOf(*entry);
       container.node.clear();
       for (const WantedWriter& each : writers) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "apps/model/json_edit.h"
+#include "apps/port_checks.h"
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
 #include "services/node/service_ingress.h"
@@ -196,6 +197,9 @@ ServiceProgress Stacks::progressOf(const services::Service& service,
   }
   now.routeProblem = services::routeProblemOf(service, site_.services.directory, site_.balancer,
                                               seen.followsFailure);
+  const PortChecks ports{site_.context.nodes, site_.context.index, site_.services.directory,
+                         site_.balancer};
+  if (now.routeProblem.empty()) now.routeProblem = ports.containerOn(service.ports, service.spec);
   return apps::progressOf(service, tasksOf(site_, service), now);
 }
 

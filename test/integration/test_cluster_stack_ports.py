@@ -61,23 +61,33 @@ def test_a_loopback_port_closes_the_entrypoint_of_its_own_node_only(cluster, one
 
 
 def test_a_container_and_a_stack_do_not_share_a_port(cluster, one, tmp_path):
-    assert run_plain(one, "--publish=7021:80", "--label=com.docker.compose.project=shop",
-                     "--label=com.docker.compose.service=web", "--label=com.docker.compose.config-hash=0").returncode == 0
-    project(tmp_path, "stack", ports=["7021:80"])
-    assert "already allocated: container plain" in deploy(one, "other", cwd=tmp_path, status=1)[1]
-
-    # The project of the stack's name keeps the port until it is removed.
-    assert "would still reach its version" in deploy(one, "shop", cwd=tmp_path, status=1)[1]
-    deploy(one, "shop", "--force", cwd=tmp_path)
-    for node in cluster:
-        assert ask(cluster[1].host, f"http://{node.host.address}:7021/", 3) == ["plain"] * 3
-    one.docker("rm", "--force", "plain")
-    wait_until(lambda: all(ask(node.host, "http://127.0.0.1:7021/") == ["stack"] for node in cluster), 30)
+    deploy(one, "shop", cwd=project(tmp_path, "stack", ports=["7021:80"]))
     assert b"already allocated: service shop_web" in run_plain(one, "--publish=7021:80").stderr
 
+    # The engine starts it, as on a host that returns.
+    assert run_plain(one.direct, "--publish=7021:80").returncode == 0
+    wait_until(lambda: "already allocated: container plain" in one.api.get("/drover/stacks/shop").body.decode(), 30)
+    for node in cluster:
+        wait_until(lambda: ask(cluster[1].host, f"http://{node.host.address}:7021/") == ["plain"], 30)  # noqa: B023
+    _, error = deploy(one, "shop", cwd=project(tmp_path, "new", ports=["7021:80"]), status=1)
+    assert "already allocated: container plain" in error
     plugin.run(one, "stack", "stop", "shop")
-    assert run_plain(one, "--publish=7021:80").returncode == 0
     assert "already allocated: container plain" in plugin.error(one, "stack", "start", "shop")
+
+
+def test_a_stack_needs_force_beside_its_compose_container(one, tmp_path):
+    labels = [f"--label=com.docker.compose.{each}" for each in ("project=shop", "service=web", "config-hash=0")]
+    assert run_plain(one, *labels).returncode == 0
+    assert "would still reach its version" in deploy(one, "shop", cwd=project(tmp_path, "stack"), status=1)[1]
+    deploy(one, "shop", "--force", cwd=tmp_path)
+
+
+def test_a_route_takes_port_80_from_the_proxy_that_its_stack_drops(one, tmp_path):
+    deploy(one, "site", cwd=project(tmp_path, "proxy", ports=["80:80"]))
+    project(tmp_path, "app", {**ROUTE, "io.drover.update.deadline": "1m"})
+    write(tmp_path, {"compose.yaml": (tmp_path / "compose.yaml").read_text().replace('{"web":', '{"app":')})
+    deploy(one, "site", cwd=tmp_path)
+    wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["app"], 30)
 
 
 def test_a_renamed_service_does_not_lose_its_guard_by_a_typo(one, tmp_path):
