@@ -193,11 +193,13 @@ base::Task<> StackEdits::apply(Stack stack, std::function<bool()> isWanted) {
   }
   const LiveStack live = stacks_.live(stack.name);
   const StackSpecs wanted = withKeptValues(specs, live.specs, stack.current().replicas);
+  std::set<uint16_t> entryPorts;
+  for (const ingress::Entry& each : site_.balancer.entries()) entryPorts.insert(each.port);
   // The deployer removes the other dropped services when the rest of the stack runs.
   for (const auto& each : live.specs.services) {
     const services::Service* dropped = stacks_.service(each.first);
     if (!isWanted() || !dropped || wanted.services.contains(each.first)) continue;
-    if (!nodeThatRuns(site_, *dropped) || isInTheWay(each.first, live.specs, wanted))
+    if (!nodeThatRuns(site_, *dropped) || isInTheWay(each.first, live.specs, wanted, entryPorts))
       co_await site_.services.edits.removeService(each.first);
   }
   // A service that fails does not stop the others, one of which may hold the port that it needs.

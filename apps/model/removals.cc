@@ -47,19 +47,27 @@ labels::Routes routesOfService(const std::string& text) {
 }
 
 bool hasSameRoutes(const labels::Routes& one, const labels::Routes& other) {
-  return one.routers == other.routers && one.middlewares == other.middlewares;
+  const auto hasSameOptions = [](const labels::ServiceOptions& first,
+                                 const labels::ServiceOptions& second) { return first == second; };
+  return one.routers == other.routers && one.middlewares == other.middlewares &&
+         std::ranges::equal(one.services, other.services, hasSameOptions);
 }
 
 }  // namespace
 
-bool isInTheWay(const std::string& name, const StackSpecs& live, const StackSpecs& wanted) {
+bool isInTheWay(const std::string& name, const StackSpecs& live, const StackSpecs& wanted,
+                const std::set<uint16_t>& entryPorts) {
   const std::string& dropped = live.services.at(name);
   const std::set<std::string> held = possessionsOf(dropped);
+  const bool isProxy = std::ranges::any_of(entryPorts, [&held](uint16_t each) {
+    return held.contains("port " + std::to_string(each) + "/tcp");
+  });
   const labels::Routes droppedRoutes = routesOfService(dropped);
   return std::ranges::any_of(wanted.services, [&](const auto& service) {
     std::set<std::string> gained = possessionsOf(service.second);
     const labels::Routes routes = routesOfService(service.second);
-    // Routers are joined by name, so the dropped one's guards would stand before the new tasks.
+    if (isProxy && !routes.empty()) return true;
+    // The older definition of a route wins, also over the new tasks' options.
     bool competes =
         !routes.empty() && !droppedRoutes.empty() && !hasSameRoutes(routes, droppedRoutes);
     if (const auto before = live.services.find(service.first); before != live.services.end()) {
