@@ -3,6 +3,7 @@
 // Spells the source of a mount as the engine reports it, so that two can be compared. Pure.
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <string>
 #include <string_view>
@@ -25,10 +26,12 @@ inline bool isDataSource(std::string_view source) {
 // Returns true for the host's own files, which unrelated applications mount, often without ":ro".
 inline bool isSystemPath(std::string_view source) {
   const std::string path = cleanSource(source) + "/";
-  // Deployment tools keep their applications' data deeper in /etc.
-  const bool isInEtc = path.starts_with("/etc/") && std::ranges::count(path, '/') <= 3;
-  return path == "//" || path == "/tmp/" || isInEtc || path.starts_with("/etc/ssl/") ||
-         path.starts_with("/usr/share/") || path.starts_with("/var/log/");
+  const std::array tops{"/etc/group/",     "/etc/hosts/",          "/etc/letsencrypt/",
+                        "/etc/localtime/", "/etc/machine-id/",     "/etc/passwd/",
+                        "/etc/pki/",       "/etc/resolv.conf/",    "/etc/ssl/",
+                        "/etc/timezone/",  "/usr/share/zoneinfo/", "/var/log/"};
+  return path == "//" || path == "/etc/" || path == "/tmp/" ||
+         std::ranges::any_of(tops, [&path](const char* top) { return path.starts_with(top); });
 }
 
 }  // namespace docker

@@ -96,7 +96,8 @@ Test(writers, the_copy_of_a_relative_bind_mount_conflicts_with_its_own_project_o
   cr_expect(riskBetween(service, composeWriter("shop", "app", "app", original)) ==
             WriterRisk::certain);
   cr_expect_not(riskBetween(service, composeWriter("staging", "app", "app", original)));
-  cr_expect_not(riskBetween(service, composeWriter("shop", "app", "app", {{"/etc/tz", false}})));
+  cr_expect_not(
+      riskBetween(service, composeWriter("shop", "app", "app", {{"/etc/timezone", false}})));
 }
 
 Test(writers, other_instances_of_an_image_may_share_a_directory) {
