@@ -53,6 +53,16 @@ bool hasSameRoutes(const labels::Routes& one, const labels::Routes& other) {
          std::ranges::equal(one.services, other.services, hasSameOptions);
 }
 
+bool sharesNameOrRule(const labels::Routes& one, const labels::Routes& other) {
+  const auto overlap = [](const auto& first, const auto& second, auto member) {
+    return std::ranges::find_first_of(first, second, {}, member, member) != first.end();
+  };
+  return overlap(one.routers, other.routers, &labels::Router::name) ||
+         overlap(one.routers, other.routers, &labels::Router::any) ||
+         overlap(one.services, other.services, &labels::RoutedService::name) ||
+         overlap(one.middlewares, other.middlewares, &labels::Middleware::name);
+}
+
 }  // namespace
 
 bool isInTheWay(const std::string& name, const StackSpecs& live, const StackSpecs& wanted,
@@ -69,7 +79,7 @@ bool isInTheWay(const std::string& name, const StackSpecs& live, const StackSpec
     if (isProxy && !routes.empty()) return true;
     // The older definition of a route wins, also over the new tasks' options.
     bool competes =
-        !routes.empty() && !droppedRoutes.empty() && !hasSameRoutes(routes, droppedRoutes);
+        sharesNameOrRule(routes, droppedRoutes) && !hasSameRoutes(routes, droppedRoutes);
     if (const auto before = live.services.find(service.first); before != live.services.end()) {
       for (const std::string& each : possessionsOf(before->second)) gained.erase(each);
       competes = competes && !hasSameRoutes(routes, routesOfService(before->second));

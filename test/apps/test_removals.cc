@@ -30,6 +30,7 @@ Test(removals, a_route_is_handed_over_without_a_gap_only_if_its_guards_stay) {
   apps::StackSpecs live, wanted;
   live.services = {{"old", routed("")}};
   wanted.services = {{"new", routed(R"(,"io.drover.lb.web.port":"81")")}};
+  wanted.services["docs"] = R"({"Name":"b","Labels":{"io.drover.lb.docs.host":"b.example"}})";
   cr_expect_not(apps::isInTheWay("old", live, wanted));
   wanted.services["new"] = routed(R"(,"io.drover.lb.web.allow":"10.0.0.0/8")");
   cr_expect(apps::isInTheWay("old", live, wanted));
