@@ -6,7 +6,7 @@
 #include "apps/model/stopping.h"
 #include "apps/model/writers.h"
 #include "base/api_error.h"
-#include "scheduler/homes.h"
+#include "docker/loopback_address.h"
 #include "services/spec/spec_json.h"
 
 namespace apps {
@@ -64,7 +64,7 @@ std::string PortChecks::containerOn(std::span<const services::ServicePort> ports
   for (const services::ServicePort& port : ports) {
     const auto isSame = [&port](const catalog::HostPort& each) {
       return each.port == port.published && each.protocol == port.protocol &&
-             !scheduler::isLoopbackAddress(each.ip);
+             !docker::isLoopbackAddress(each.ip);
     };
     if (port.onHost) continue;
     for (const cluster::Node& node : nodes.nodes()) {
@@ -120,7 +120,7 @@ void PortChecks::refuseTakenPorts(const labels::Policy& policy) const {
       const std::string why = routeOnPort(balancer, port.first, true, isOwn);
       if (!why.empty()) throw base::ApiError(409, why);
     }
-    if (scheduler::isLoopbackAddress(port.ip)) continue;
+    if (docker::isLoopbackAddress(port.ip)) continue;
     const auto isSame = [&](const services::ServicePort& each) {
       return !each.onHost && each.published == port.first && each.protocol == protocol;
     };

@@ -1,10 +1,9 @@
 #include "scheduler/homes.h"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
 
 #include "docker/joined_ports.h"
+#include "docker/loopback_address.h"
 #include "labels/fields.h"
 #include "labels/text.h"
 #include "scheduler/projects.h"
@@ -24,7 +23,7 @@ bool hasDirectoriesOf(const Container& old, const labels::Policy& policy) {
 // The record of a stopped container has no ports, so it is assumed to have had the new one's.
 bool mayHaveLoopbackPort(const Container& container) {
   return !container.running || std::ranges::any_of(container.ports, [](const auto& each) {
-    return isLoopbackAddress(each.ip);
+    return docker::isLoopbackAddress(each.ip);
   });
 }
 
@@ -61,20 +60,9 @@ std::string loopbackWarning(const labels::Policy& policy, const Container* old,
 
 }  // namespace
 
-bool isLoopbackAddress(std::string_view ip) {
-  constexpr unsigned char loopbackNet = 127;
-  const std::string text(ip);
-  in_addr four{};
-  in6_addr six{};
-  if (::inet_pton(AF_INET, text.c_str(), &four) == 1) return text.starts_with("127.");
-  if (::inet_pton(AF_INET6, text.c_str(), &six) != 1) return false;
-  return IN6_IS_ADDR_LOOPBACK(&six) ||
-         (IN6_IS_ADDR_V4MAPPED(&six) && six.s6_addr[12] == loopbackNet);
-}
-
 const labels::PortRequest* loopbackPort(const labels::Policy& policy) {
   const auto found = std::ranges::find_if(policy.ports, [](const labels::PortRequest& each) {
-    return isLoopbackAddress(each.ip) && !docker::joinedPortOf(each.ip);
+    return docker::isLoopbackAddress(each.ip) && !docker::joinedPortOf(each.ip);
   });
   return found == policy.ports.end() || isPlacedByRules(policy) ? nullptr : &*found;
 }

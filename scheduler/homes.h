@@ -5,7 +5,6 @@
 // container that it replaces. Also the warnings for a container that runs elsewhere. Pure.
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "labels/policy.h"
@@ -13,9 +12,6 @@
 #include "scheduler/world.h"
 
 namespace scheduler {
-
-// Returns whether the text is an IPv4 or IPv6 loopback address.
-bool isLoopbackAddress(std::string_view ip);
 
 // Returns a port that ties the container to one host, or nullptr if it publishes none on a loopback
 // address, or if a label or a service decides where it runs.

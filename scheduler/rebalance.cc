@@ -1,6 +1,7 @@
 #include "scheduler/rebalance.h"
 
 #include "docker/joined_ports.h"
+#include "docker/loopback_address.h"
 #include "docker/protection.h"
 #include "scheduler/amounts.h"
 #include "scheduler/decision.h"
@@ -76,7 +77,7 @@ std::string whyNotRebalanced(const labels::Policy& policy, const Container& cont
     return "it is locked";
   if (std::ranges::any_of(policy.ports, [](const labels::PortRequest& each) {
         return !each.ip.empty() && each.ip != "0.0.0.0" && each.ip != "::" &&
-               !isLoopbackAddress(each.ip) && !docker::joinedPortOf(each.ip);
+               !docker::isLoopbackAddress(each.ip) && !docker::joinedPortOf(each.ip);
       }))
     return "it publishes a port on an address of that node";
   if (!policy.node.empty()) return "its label io.drover.node names that node";

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "docker/loopback_address.h"
 #include "labels/decode.h"
-#include "scheduler/homes.h"
 #include "scheduler/projects.h"
 #include "services/spec/spec.h"
 #include "services/spec/spec_json.h"
@@ -16,7 +16,7 @@ constexpr std::string_view pinPrefix = "node.id==";
 bool hasLoopbackBinding(const JsonEdit& hostConfig) {
   return std::ranges::any_of(membersOf(hostConfig["PortBindings"]), [](const auto& port) {
     return std::ranges::any_of(base::elements(*port.second), [](const Json& binding) {
-      return scheduler::isLoopbackAddress(base::text(binding, "HostIp"));
+      return docker::isLoopbackAddress(base::text(binding, "HostIp"));
     });
   });
 }

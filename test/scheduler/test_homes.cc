@@ -55,13 +55,6 @@ struct HomeStage {
 
 }  // namespace
 
-Test(homes, loopback_addresses_of_both_families_are_recognized) {
-  for (const char* each : {"127.0.0.1", "127.8.9.10", "::1", "0:0::0001", "::ffff:127.0.0.1"})
-    cr_expect(scheduler::isLoopbackAddress(each), "%s", each);
-  for (const char* each : {"", "0.0.0.0", "::", "10.127.0.1", "127.", "127.x", "::11", "::1x"})
-    cr_expect_not(scheduler::isLoopbackAddress(each), "%s", each);
-}
-
 Test(homes, a_loopback_port_is_on_the_node_that_was_asked_unless_a_label_places_it) {
   HomeStage stage;
   cr_expect_neq(stage.place({}, ""), "a");
