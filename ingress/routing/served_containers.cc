@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "catalog/moving_name.h"
+#include "docker/loopback_address.h"
 #include "ingress/routing/route_names.h"
 #include "labels/identity.h"
 #include "labels/words.h"
@@ -79,11 +80,10 @@ void ServedContainers::follow(catalog::RecordFeed& feed) {
 
 void ServedContainers::learn(const std::string& id, const catalog::ContainerFacts& facts) {
   std::vector<catalog::HostPort> ports = facts.reserves.ports;
-  // A loopback port is in the way on its own node only.
+  // A loopback port closes the entry point of its own node only.
   if (const catalog::ContainerIndex::Entry* entry = index_.find(id).entry;
       entry && entry->second.owner != nodes_.self())
-    std::erase_if(ports,
-                  [](const auto& each) { return each.ip == "127.0.0.1" || each.ip == "::1"; });
+    std::erase_if(ports, [](const auto& each) { return docker::isLoopbackAddress(each.ip); });
   publishes(id, ports);
   bool isMeant = all_.contains(id) || sources_.contains(id) ||
                  services_.contains(serviceIdOf(facts)) ||

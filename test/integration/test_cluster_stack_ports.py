@@ -51,13 +51,14 @@ def test_port_80_is_taken_from_a_route_only_by_force(one, tmp_path):
     assert "port 80 is published" in deploy(one, "site", cwd=project(tmp_path, "new", ROUTE), status=1)[1]
 
 
-def test_a_loopback_port_closes_the_entrypoint_of_its_own_node_only(cluster, one, tmp_path):
+@pytest.mark.parametrize("address", ["127.0.0.1", "127.0.0.2"])
+def test_a_loopback_port_closes_the_entrypoint_of_its_own_node_only(cluster, one, tmp_path, address):
     labels = {"traefik.http.routers.web.rule": "Host(`site.example`)", "traefik.enable": "true",
               "traefik.http.services.web.loadbalancer.server.port": "80"}
-    assert run_plain(cluster[2], "--publish=127.0.0.1:80:80").returncode == 0
+    assert run_plain(cluster[2], f"--publish={address}:80:80").returncode == 0
     deploy(one, "site", cwd=project(tmp_path, "site", labels))
     for node, page in zip(cluster, ["site", "site", "plain"]):
-        wait_until(lambda: ask(node.host, "-H Host:site.example http://127.0.0.1/") == [page], 30)  # noqa: B023
+        wait_until(lambda: ask(node.host, f"-H Host:site.example http://{address}/") == [page], 30)  # noqa: B023
 
 
 def test_a_container_and_a_stack_do_not_share_a_port(cluster, one, tmp_path):
