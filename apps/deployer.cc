@@ -3,6 +3,7 @@
 #include "apps/model/data_changes.h"
 #include "apps/sources.h"
 #include "base/wall_clock.h"
+#include "services/plan/unplaced.h"
 
 namespace apps {
 namespace {
@@ -62,7 +63,7 @@ std::optional<Deployer::Step> Deployer::stepWhileConverging(const Stack& stack) 
   const Verdict verdict = verdictOf(progress);
   const auto lacksResources = [](const ServiceProgress& each) {
     return each.state == ServiceProgress::State::blocked &&
-           each.message.find("insufficient resources") != std::string::npos;
+           each.message.find(services::insufficientResources) != std::string::npos;
   };
   const bool isRelieved =
       verdict.isFinal || (freesResources && std::ranges::any_of(progress, lacksResources));

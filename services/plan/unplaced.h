@@ -9,6 +9,7 @@
 
 namespace services {
 
+inline constexpr std::string_view insufficientResources = "insufficient resources";
 inline constexpr std::string_view perNodeLimitReached = "max replicas per node limit exceed";
 
 // "no suitable node (insufficient resources on 2 nodes; missing plugin on 1 node)"
