@@ -16,22 +16,26 @@ inline std::string cleanSource(std::string_view source) {
   return (std::filesystem::path(source) / "").lexically_normal().parent_path();
 }
 
+// Returns whether `path` is `top` or lies below it. `top` does not end with a slash.
+inline bool isWithin(std::string_view path, std::string_view top) {
+  return path.starts_with(top) && (path.size() == top.size() || path[top.size()] == '/');
+}
+
 // Returns false for sockets, devices and the kernel's file systems.
 inline bool isDataSource(std::string_view source) {
-  const std::string path = std::string(source) + "/";
-  return !path.ends_with(".sock/") && !path.starts_with("/dev/") && !path.starts_with("/proc/") &&
-         !path.starts_with("/sys/");
+  return !source.ends_with(".sock") && !isWithin(source, "/dev") && !isWithin(source, "/proc") &&
+         !isWithin(source, "/sys");
 }
 
 // Returns true for the host's own files, which unrelated applications mount, often without ":ro".
 inline bool isSystemPath(std::string_view source) {
-  const std::string path = cleanSource(source) + "/";
-  const std::array tops{"/etc/group/",     "/etc/hosts/",          "/etc/letsencrypt/",
-                        "/etc/localtime/", "/etc/machine-id/",     "/etc/passwd/",
-                        "/etc/pki/",       "/etc/resolv.conf/",    "/etc/ssl/",
-                        "/etc/timezone/",  "/usr/share/zoneinfo/", "/var/log/"};
-  return path == "//" || path == "/etc/" || path == "/tmp/" ||
-         std::ranges::any_of(tops, [&path](const char* top) { return path.starts_with(top); });
+  const std::string path = cleanSource(source);
+  const std::array tops{"/etc/group",     "/etc/hosts",          "/etc/letsencrypt",
+                        "/etc/localtime", "/etc/machine-id",     "/etc/passwd",
+                        "/etc/pki",       "/etc/resolv.conf",    "/etc/ssl",
+                        "/etc/timezone",  "/usr/share/zoneinfo", "/var/log"};
+  return path == "/" || path == "/etc" || path == "/tmp" ||
+         std::ranges::any_of(tops, [&path](const char* top) { return isWithin(path, top); });
 }
 
 }  // namespace docker

@@ -12,14 +12,10 @@
 namespace apps {
 namespace {
 
-bool isBelow(std::string_view path, std::string_view top) {
-  return path.starts_with(top) && (path.size() == top.size() || path[top.size()] == '/');
-}
-
 // The official images of PostgreSQL, MySQL, MariaDB and MongoDB have their files there.
 bool isDatabaseDirectory(std::string_view target) {
-  return isBelow(target, "/var/lib/postgresql") || isBelow(target, "/var/lib/mysql") ||
-         isBelow(target, "/data/db");
+  return docker::isWithin(target, "/var/lib/postgresql") ||
+         docker::isWithin(target, "/var/lib/mysql") || docker::isWithin(target, "/data/db");
 }
 
 std::string repositoryOf(std::string_view image) {
