@@ -153,10 +153,9 @@ std::string whatRouterLoses(const labels::Router& router, const RoutesInContext&
          (isBlamed ? warning : "the router no longer names its middleware");
 }
 
-// Returns the service of `after` with this name, or else with one of these routers, if there is
-// one.
-std::string heirOf(const std::string& service, const labels::Routes& routes,
-                   const ingress::AllServed& after) {
+// Returns the service of `after` with this name, or else with one of these routers, or "".
+std::string replacementOf(const std::string& service, const labels::Routes& routes,
+                          const ingress::AllServed& after) {
   if (after.contains(service)) return service;
   const auto isAlike = [](const labels::Router& one, const labels::Router& other) {
     return one.name == other.name || one.any == other.any;
@@ -224,14 +223,14 @@ std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackS
     foreign = balancer.runningRoutesOf([&](auto& name) { return !live.services.contains(name); });
   // Traefik's labels only draw warnings, unless this load balancer serves their route right now.
   for (const auto& each : before) {
-    const std::string heir = heirOf(each.first, each.second.routes, after);
-    if (heir.empty()) continue;
+    const std::string replacement = replacementOf(each.first, each.second.routes, after);
+    if (replacement.empty()) continue;
     const RoutesInContext earlier(each.first, before, foreign, balancer.entries());
-    const RoutesInContext later(heir, after, foreign, balancer.entries());
+    const RoutesInContext later(replacement, after, foreign, balancer.entries());
     for (const labels::Router& router : earlier.own.routers) {
       const std::string loss = whatRouterLoses(router, earlier, later);
       if (!loss.empty() && isBeingServed(router, balancer))
-        problems.insert(("service " + heir).append(" would lose ").append(loss) +
+        problems.insert(("service " + replacement).append(" would lose ").append(loss) +
                         "; correct the label");
     }
   }

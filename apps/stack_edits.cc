@@ -199,7 +199,8 @@ base::Task<> StackEdits::apply(Stack stack, std::function<bool()> isWanted) {
   for (const auto& each : live.specs.services) {
     const services::Service* dropped = stacks_.service(each.first);
     if (!isWanted() || !dropped || wanted.services.contains(each.first)) continue;
-    if (!nodeThatRuns(site_, *dropped) || isInTheWay(each.first, live.specs, wanted, entryPorts))
+    if (!nodeThatRuns(site_, *dropped) ||
+        conflictsWithRevision(each.first, live.specs, wanted, entryPorts))
       co_await site_.services.edits.removeService(each.first);
   }
   // A service that fails does not stop the others, one of which may hold the port that it needs.

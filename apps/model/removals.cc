@@ -15,7 +15,7 @@ namespace apps {
 namespace {
 
 // Returns what only one service should have at a time.
-std::set<std::string> possessionsOf(const std::string& text) {
+std::set<std::string> exclusiveResourcesOf(const std::string& text) {
   std::set<std::string> held;
   const services::Spec spec = services::readSpec(services::ServiceSpec(text));
   for (const services::ServicePort& each : spec.ports) {
@@ -65,23 +65,23 @@ bool sharesNameOrRule(const labels::Routes& one, const labels::Routes& other) {
 
 }  // namespace
 
-bool isInTheWay(const std::string& name, const StackSpecs& live, const StackSpecs& wanted,
-                const std::set<uint16_t>& entryPorts) {
+bool conflictsWithRevision(const std::string& name, const StackSpecs& live,
+                           const StackSpecs& wanted, const std::set<uint16_t>& entryPorts) {
   const std::string& dropped = live.services.at(name);
-  const std::set<std::string> held = possessionsOf(dropped);
+  const std::set<std::string> held = exclusiveResourcesOf(dropped);
   const bool isProxy = std::ranges::any_of(entryPorts, [&held](uint16_t each) {
     return held.contains("port " + std::to_string(each) + "/tcp");
   });
   const labels::Routes droppedRoutes = routesOfService(dropped);
   return std::ranges::any_of(wanted.services, [&](const auto& service) {
-    std::set<std::string> gained = possessionsOf(service.second);
+    std::set<std::string> gained = exclusiveResourcesOf(service.second);
     const labels::Routes routes = routesOfService(service.second);
     if (isProxy && !routes.empty()) return true;
     // The older definition of a route wins, also over the new tasks' options.
     bool competes =
         sharesNameOrRule(routes, droppedRoutes) && !hasSameRoutes(routes, droppedRoutes);
     if (const auto before = live.services.find(service.first); before != live.services.end()) {
-      for (const std::string& each : possessionsOf(before->second)) gained.erase(each);
+      for (const std::string& each : exclusiveResourcesOf(before->second)) gained.erase(each);
       competes = competes && !hasSameRoutes(routes, routesOfService(before->second));
     }
     return competes || std::ranges::find_first_of(gained, held) != gained.end();

@@ -4,7 +4,7 @@
 
 #include <criterion/criterion.h>
 
-Test(removals, a_dropped_service_is_in_the_way_only_of_what_another_one_gains) {
+Test(removals, a_dropped_service_conflicts_only_with_what_another_one_gains) {
   const std::string plain = R"({"Name":"a","TaskTemplate":{"ContainerSpec":{"Image":"a"}}})";
   const std::string holders[] = {
       R"({"Name":"a","EndpointSpec":{"Ports":[{"PublishedPort":8080,"TargetPort":80}]}})",
@@ -15,11 +15,11 @@ Test(removals, a_dropped_service_is_in_the_way_only_of_what_another_one_gains) {
     apps::StackSpecs live, wanted;
     live.services = {{"old", holder}};
     wanted.services = {{"new", plain}};
-    cr_expect_not(apps::isInTheWay("old", live, wanted), "%s", holder.c_str());
+    cr_expect_not(apps::conflictsWithRevision("old", live, wanted), "%s", holder.c_str());
     wanted.services["new"] = holder;
-    cr_expect(apps::isInTheWay("old", live, wanted), "%s", holder.c_str());
+    cr_expect(apps::conflictsWithRevision("old", live, wanted), "%s", holder.c_str());
     live.services["new"] = holder;
-    cr_expect_not(apps::isInTheWay("old", live, wanted), "%s", holder.c_str());
+    cr_expect_not(apps::conflictsWithRevision("old", live, wanted), "%s", holder.c_str());
   }
 }
 
@@ -31,9 +31,9 @@ Test(removals, a_route_is_handed_over_without_a_gap_only_if_its_guards_stay) {
   live.services = {{"old", routed("")}};
   wanted.services = {{"new", routed(R"(,"io.drover.lb.web.port":"81")")}};
   wanted.services["docs"] = R"({"Name":"b","Labels":{"io.drover.lb.docs.host":"b.example"}})";
-  cr_expect_not(apps::isInTheWay("old", live, wanted));
+  cr_expect_not(apps::conflictsWithRevision("old", live, wanted));
   wanted.services["new"] = routed(R"(,"io.drover.lb.web.allow":"10.0.0.0/8")");
-  cr_expect(apps::isInTheWay("old", live, wanted));
+  cr_expect(apps::conflictsWithRevision("old", live, wanted));
 }
 
 Test(removals, a_service_gains_its_data_with_its_first_replica) {
@@ -45,6 +45,6 @@ Test(removals, a_service_gains_its_data_with_its_first_replica) {
     apps::StackSpecs live, wanted;
     live.services = {{"old", database("1", source)}, {"new", database("0", source)}};
     wanted.services = {{"new", database("1", source)}};
-    cr_expect_eq(apps::isInTheWay("old", live, wanted), source[0] != '/', "%s", source);
+    cr_expect_eq(apps::conflictsWithRevision("old", live, wanted), source[0] != '/', "%s", source);
   }
 }
