@@ -75,7 +75,8 @@ std::string PortChecks::containerOn(std::span<const services::ServicePort> ports
             isOwnTask(facts, spec))
           continue;
         return allocated(port.published, port.protocol) + "container " + facts.names.front() +
-               " on node " + node.name + " publishes it; stop that container, or use another port";
+               " on node " + node.name +
+               " publishes it; remove that container, or use another port";
       }
     }
   }
