@@ -35,6 +35,10 @@ def project(directory, text, labels=None, **keys):
     return write(directory, {"compose.yaml": json.dumps({"services": {"web": web}})})
 
 
+def alerts(node):
+    return plugin.rows(node, "alert", "ls")
+
+
 def run_plain(node, *options):
     return node.cli("run", "--detach", "--init", "--name=plain", *options, "busybox", *serve("plain"))
 
@@ -49,6 +53,8 @@ def test_port_80_is_taken_from_a_route_only_by_force(one, tmp_path):
 
     deploy(one, "nginx", "--force", cwd=tmp_path)
     assert "port 80 is published" in deploy(one, "site", cwd=project(tmp_path, "new", ROUTE), status=1)[1]
+    plugin.run(one, "alert", "rule", "set", "route-down", "--for", "1s")
+    wait_until(lambda: ("route-down", "firing") in [(each["Rule"], each["State"]) for each in alerts(one)], 60)
 
 
 @pytest.mark.parametrize("address", ["127.0.0.1", "127.0.0.2"])
@@ -78,6 +84,10 @@ def test_a_container_and_a_stack_do_not_share_a_port(cluster, one, tmp_path):
 
 def test_a_stack_needs_force_beside_its_compose_container(one, tmp_path):
     labels = [f"--label=com.docker.compose.{each}" for each in ("project=shop", "service=web", "config-hash=0")]
+    assert run_plain(one, *labels, "--label=com.docker.compose.oneoff=True").returncode == 0
+    deploy(one, "shop", "--dry-run", cwd=project(tmp_path, "stack"))
+    one.docker("rm", "--force", "plain")
+
     assert run_plain(one, *labels).returncode == 0
     assert "would still reach its version" in deploy(one, "shop", cwd=project(tmp_path, "stack"), status=1)[1]
     deploy(one, "shop", "--force", cwd=tmp_path)

@@ -490,6 +490,28 @@ def test_a_reservation_that_fills_the_node_passes_to_the_next_task(cluster):
     assert task_of(one, "full_big")["ID"] != first["ID"]
 
 
+def test_a_dropped_service_frees_its_reservation_only_by_force(cluster, tmp_path):
+    one = cluster[0]
+    memory = one.direct.get("/info").json()["MemTotal"] * 3 // 4
+    service = {"image": "busybox", "init": True, "command": "sleep 1d", "mem_reservation": memory,
+               "deploy": {"update_config": {"monitor": "1ms"}, "placement": {"constraints": [f"node.id=={one.id()}"]}}}
+    deploy(one, "full", cwd=write(tmp_path, {"compose.yaml": json.dumps({"services": {"old": service}})}))
+    write(tmp_path, {"compose.yaml": json.dumps({"services": {"new": service}})})
+    assert "has no room beside service full_old" in deploy(one, "full", cwd=tmp_path, status=1)[1]
+    task_of(one, "full_old")
+    deploy(one, "full", "--force", cwd=tmp_path)
+    assert one.docker("service", "ls", "--format={{.Name}} {{.Replicas}}").split() == ["full_new", "1/1"]
+
+
+def test_a_task_restarts_with_its_own_version_after_many_failed_updates(cluster, tmp_path):
+    one = cluster[0]
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": SITE}))
+    for number in range(12):
+        one.docker("service", "update", "--detach", "--no-resolve-image", f"--image={MISSING}{number}", "site_web")
+    one.docker("kill", *one.docker("ps", "--quiet", "--filter=label=com.docker.swarm.service.name=site_web").split())
+    await_page(one, "1")
+
+
 def test_a_task_starts_after_a_removed_one_has_released_their_volume(cluster, tmp_path):
     one = cluster[0]
     script = "trap 'sleep 3; echo stop >>/data/log; exit' TERM; echo start >>/data/log; sleep 1d & wait"

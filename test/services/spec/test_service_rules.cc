@@ -133,3 +133,11 @@ Test(service_rules, the_mark_of_a_member_stays_with_its_revision) {
   service = *services::decodeService("id", 1, services::encode(service));
   cr_expect(service.isRestricted(service.revision));
 }
+
+Test(service_rules, a_stored_service_has_an_unfinished_step_only_if_it_says_so) {
+  services::Service service = judgedService("");
+  const std::string stored = R"({"Spec":)" + service.spec;
+  cr_expect_not(services::decodeService("id", 1, stored + "}")->hasUnfinishedStep);
+  service = *services::decodeService("id", 1, stored + R"(,"UnfinishedStep":true})");
+  cr_expect(services::decodeService("id", 1, services::encode(service))->hasUnfinishedStep);
+}
