@@ -245,6 +245,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
   const ClusterContainers containers{context.nodes, context.index, context.records};
   refuseBesideContainers(containers, wanted, live);
   checkRunningProjects(containers, wanted, live, plan);
+  checkHandovers(containers, wanted, live, plan);
   checkOtherServices(wanted, site_.services.directory, plan);
   const PortChecks ports{context.nodes, context.index, site_.services.directory, site_.balancer};
   std::vector<services::ServiceSpec> changed;

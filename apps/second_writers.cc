@@ -7,6 +7,8 @@
 #include "apps/model/stopping.h"
 #include "base/api_error.h"
 #include "catalog/container_spec.h"
+#include "docker/mount_source.h"
+#include "labels/routes.h"
 #include "labels/text.h"
 
 namespace apps {
@@ -119,6 +121,17 @@ bool hasSameConstraints(const std::string& spec, const std::string& other) {
   return jsonText(JsonEdit(spec)[constraints]) == jsonText(JsonEdit(other)[constraints]);
 }
 
+// Returns a source that a running task has and its service gives up, and that `gainer` begins to
+// write to. Returns an empty string if there is none.
+std::string sourceTakenOver(const Writer& task, const std::string& nextSpec, const Writer& gainer) {
+  Writer released = task;
+  dropSources(released, nextSpec);
+  const auto found = std::ranges::find_if(released.sources, [&gainer](const auto& each) {
+    return gainer.sources.contains(each.first) && !docker::isSystemPath(each.first);
+  });
+  return found == released.sources.end() ? std::string() : found->first;
+}
+
 }  // namespace
 
 Writer ClusterContainers::writerOf(const ContainerEntry& container) const {
@@ -175,6 +188,39 @@ void checkRunningProjects(const ClusterContainers& containers, const StackSpecs&
         plan.needsForce.push_back("the Compose project " + container.project + " runs " + doubt +
                                   "; run \"docker compose -p " + container.project +
                                   " down\", or deploy with --force");
+        return;
+      }
+    }
+  }
+}
+
+void checkHandovers(const ClusterContainers& containers, const StackSpecs& wanted,
+                    const StackSpecs& live, Plan& plan) {
+  std::map<std::string, Writer> gainers;
+  for (const auto& [name, spec] : wanted.services) {
+    Writer writer = writerOfService(spec);
+    if (const auto before = live.services.find(name);
+        before != live.services.end() && wantsTasks(before->second))
+      dropSources(writer, before->second);
+    if (wantsTasks(spec) && !writer.sources.empty()) gainers.emplace(name, std::move(writer));
+  }
+  if (gainers.empty()) return;
+  for (const cluster::Node& node : containers.nodes.nodes()) {
+    for (const auto& [id, entry] : containers.index.of(node.id)) {
+      const std::string* service =
+          catalog::findLabel(entry->second.labels, services::label::serviceName);
+      const auto next = service ? wanted.services.find(*service) : wanted.services.end();
+      if (!entry->second.running || next == wanted.services.end() || !wantsTasks(next->second))
+        continue;
+      const Writer task = containers.writerOf(*entry);
+      for (const auto& [name, gainer] : gainers) {
+        const std::string source = sourceTakenOver(task, next->second, gainer);
+        if (source.empty()) continue;
+        plan.needsForce.push_back("service " + name + " would start on " +
+                                  Overlap{.source = source}.data() +
+                                  " while the present task of service " + *service +
+                                  " still writes to it; deploy the change to " + *service +
+                                  " by itself first, or deploy with --force");
         return;
       }
     }

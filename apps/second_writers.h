@@ -33,6 +33,11 @@ void refuseBesideContainers(const ClusterContainers& containers, const StackSpec
 void checkRunningProjects(const ClusterContainers& containers, const StackSpecs& wanted,
                           const StackSpecs& live, Plan& plan);
 
+// Makes the plan need --force if a service that stays passes its data to another one. Services are
+// updated independently, so its task would run beside the new writer.
+void checkHandovers(const ClusterContainers& containers, const StackSpecs& wanted,
+                    const StackSpecs& live, Plan& plan);
+
 // Throws base::ApiError if `container` belongs to a Compose project and would write to the data of
 // a stack. A service counts as soon as it wants a task, and a task for as long as it runs.
 void refuseBesideStacks(const Writer& container, const ClusterContainers& containers,

@@ -156,11 +156,16 @@ base::Task<> TaskRunner::storeUnknownHomes(Task task) {
 std::string TaskRunner::leavingWriter(const Task& task) {
   const Service* service = parts_.directory.service(task.service).object;
   TaskVolumes data = service ? volumesOf(*service, task) : TaskVolumes();
-  // What an earlier task of the slot has written to is shared with the other service on purpose.
+  if (data.written.empty()) return {};
+  // What the slot's previous task has written to is shared with the other service on purpose.
+  const Task* previous = nullptr;
   for (const Task* each : tasks_.inSlotOf(task)) {
-    if (data.written.empty() || each->ran.count() == 0 || each->desired == Desired::remove)
-      continue;
-    for (const std::string& source : volumesOf(*service, *each).written)
+    if (each->ran.count() != 0 && each->desired != Desired::remove &&
+        (!previous || each->ran > previous->ran))
+      previous = each;
+  }
+  if (previous) {
+    for (const std::string& source : volumesOf(*service, *previous).written)
       std::erase(data.written, source);
   }
   if (data.written.empty()) return {};

@@ -512,6 +512,24 @@ def test_a_task_restarts_with_its_own_version_after_many_failed_updates(cluster,
     await_page(one, "1")
 
 
+def test_a_volume_passes_between_services_that_stay_in_two_deploys(cluster, tmp_path):
+    one = cluster[0]
+    script = "trap 'sleep 3; echo stop >>/data/log; exit' TERM; echo start >>/data/log; sleep 1d & wait"
+
+    def attempt(status, **volumes):
+        services = {name: {"image": "busybox", "command": ["sh", "-c", script], "volumes": [f"{volume}:/data"],
+                           "deploy": {"update_config": {"monitor": "1ms"}}} for name, volume in volumes.items()}
+        file = json.dumps({"services": services, "volumes": {"old": {}, "new": {}}})
+        return deploy(one, "pass", cwd=write(tmp_path, {"compose.yaml": file}), status=status)[1]
+
+    attempt(0, db="old")
+    assert "pass_dump would start on volume pass_old" in attempt(1, db="new", dump="old")
+    attempt(0, db="new")
+    attempt(0, db="new", dump="old")
+    attempt(0, db="old")
+    assert run_in(one, "pass_db", "cat /data/log").split() == ["start", "stop", "start", "stop", "start"]
+
+
 def test_a_task_starts_after_a_removed_one_has_released_their_volume(cluster, tmp_path):
     one = cluster[0]
     script = "trap 'sleep 3; echo stop >>/data/log; exit' TERM; echo start >>/data/log; sleep 1d & wait"
