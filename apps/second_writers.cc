@@ -179,7 +179,10 @@ void checkRunningProjects(const ClusterContainers& containers, const StackSpecs&
       if (!facts.running || !catalog::findLabel(facts.labels, "com.docker.compose.config-hash"))
         continue;
       const std::string* oneOff = catalog::findLabel(facts.labels, "com.docker.compose.oneoff");
-      if (oneOff && *oneOff == "True") continue;
+      const auto isRouteLabel = [](const auto& each) {
+        return labels::mayAskForRoutes(each.first);
+      };
+      if (oneOff && *oneOff == "True" && std::ranges::none_of(facts.labels, isRouteLabel)) continue;
       Writer container = containers.writerOf(*entry);
       container.node.clear();
       for (const WantedWriter& each : writers) {

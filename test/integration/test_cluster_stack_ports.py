@@ -88,6 +88,11 @@ def test_a_stack_needs_force_beside_its_compose_container(one, tmp_path):
     deploy(one, "shop", "--dry-run", cwd=project(tmp_path, "stack"))
     one.docker("rm", "--force", "plain")
 
+    assert run_plain(one, *labels, "--label=com.docker.compose.oneoff=True",
+                     "--label=io.drover.lb.web.host=site.example").returncode == 0
+    assert "would still reach its version" in deploy(one, "shop", cwd=tmp_path, status=1)[1]
+    one.docker("rm", "--force", "plain")
+
     assert run_plain(one, *labels).returncode == 0
     assert "would still reach its version" in deploy(one, "shop", cwd=project(tmp_path, "stack"), status=1)[1]
     deploy(one, "shop", "--force", cwd=tmp_path)
