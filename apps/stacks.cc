@@ -199,7 +199,8 @@ ServiceProgress Stacks::progressOf(const services::Service& service,
                                               seen.followsFailure);
   const PortChecks ports{site_.context.nodes, site_.context.index, site_.services.directory,
                          site_.balancer};
-  if (now.routeProblem.empty()) now.routeProblem = ports.containerOn(service.ports, service.spec);
+  if (now.routeProblem.empty() && wantsTasks(service.spec))
+    now.routeProblem = ports.containerOn(service.ports, service.spec);
   return apps::progressOf(service, tasksOf(site_, service), now);
 }
 
