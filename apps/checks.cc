@@ -288,8 +288,8 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
         if (const std::string why = whyUnplaced(service, false); !why.empty())
           throw base::ApiError(400, "it could not start after service " + stopped->name +
                                         " is removed: " + why + "; correct its placement");
-        if (change.createsObject() && !change.unplaced.empty() &&
-            stacks_.service(stopped->name)->asked.reserve != labels::Resources())
+        if (change.createsObject() &&
+            change.unplaced.find(services::insufficientResources) != std::string::npos)
           plan.needsForce.push_back("service " + change.name + " has no room beside service " +
                                     stopped->name + ", which would be removed first; check its " +
                                     "reservations, or deploy with --force");
