@@ -53,14 +53,37 @@ bool hasSameRoutes(const labels::Routes& one, const labels::Routes& other) {
          std::ranges::equal(one.services, other.services, hasSameOptions);
 }
 
-bool sharesNameOrRule(const labels::Routes& one, const labels::Routes& other) {
-  const auto overlap = [](const auto& first, const auto& second, auto member) {
-    return std::ranges::find_first_of(first, second, {}, member, member) != first.end();
+// Returns whether `old` would get all requests of `next`, if it is asked first.
+bool coversRouter(const labels::Router& old, const labels::Router& next) {
+  return std::ranges::all_of(next.any, [&old](const labels::Condition& condition) {
+    return std::ranges::count(old.any, condition) > 0;
+  });
+}
+
+// The older definition of a name or a rule wins, also over the options of the new tasks.
+bool overridesRoutes(const labels::Routes& old, const labels::Routes& next) {
+  const auto anyPair = [](const auto& first, const auto& second, auto differ) {
+    return std::ranges::find_first_of(first, second, differ) != first.end();
   };
-  return overlap(one.routers, other.routers, &labels::Router::name) ||
-         overlap(one.routers, other.routers, &labels::Router::any) ||
-         overlap(one.services, other.services, &labels::RoutedService::name) ||
-         overlap(one.middlewares, other.middlewares, &labels::Middleware::name);
+  const auto routersDiffer = [](const labels::Router& one, const labels::Router& other) {
+    return one.name == other.name || coversRouter(one, other);
+  };
+  const auto servicesDiffer = [](const labels::RoutedService& one,
+                                 const labels::RoutedService& other) {
+    const labels::ServiceOptions &options = one, &others = other;
+    return one.name == other.name && options != others;
+  };
+  const auto middlewaresDiffer = [](const labels::Middleware& one,
+                                    const labels::Middleware& other) {
+    return one.name == other.name && one != other;
+  };
+  // Both versions may have two routers for one rule, as for HTTP and HTTPS.
+  std::vector<labels::Router> changed = next.routers;
+  std::erase_if(changed,
+                [&old](const auto& each) { return std::ranges::count(old.routers, each) > 0; });
+  return anyPair(old.routers, changed, routersDiffer) ||
+         anyPair(old.services, next.services, servicesDiffer) ||
+         anyPair(old.middlewares, next.middlewares, middlewaresDiffer);
 }
 
 }  // namespace
@@ -77,9 +100,7 @@ bool conflictsWithRevision(const std::string& name, const StackSpecs& live,
     std::set<std::string> gained = exclusiveResourcesOf(service.second);
     const labels::Routes routes = routesOfService(service.second);
     if (isProxy && !routes.empty()) return true;
-    // The older definition of a route wins, also over the new tasks' options.
-    bool competes =
-        sharesNameOrRule(routes, droppedRoutes) && !hasSameRoutes(routes, droppedRoutes);
+    bool competes = overridesRoutes(droppedRoutes, routes);
     if (const auto before = live.services.find(service.first); before != live.services.end()) {
       for (const std::string& each : exclusiveResourcesOf(before->second)) gained.erase(each);
       competes = competes && !hasSameRoutes(routes, routesOfService(before->second));

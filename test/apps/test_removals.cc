@@ -36,6 +36,34 @@ Test(removals, a_route_is_handed_over_without_a_gap_only_if_its_guards_stay) {
   cr_expect(apps::conflictsWithRevision("old", live, wanted));
 }
 
+Test(removals, a_dropped_service_goes_first_if_it_would_get_all_requests_of_a_new_route) {
+  const auto routed = [](const std::string& route, const std::string& hosts) {
+    return R"({"Name":"a","Labels":{"io.drover.lb.)" + route + R"(.host":")" + hosts + R"("}})";
+  };
+  apps::StackSpecs live, wanted;
+  live.services = {{"old", routed("app", "a.example,www.a.example")}};
+  wanted.services = {{"new", routed("web", "a.example")}};
+  cr_expect(apps::conflictsWithRevision("old", live, wanted));
+  wanted.services = {{"new", routed("web", "a.example,www.a.example,b.example")}};
+  cr_expect_not(apps::conflictsWithRevision("old", live, wanted));
+}
+
+Test(removals, an_equal_middleware_of_a_new_service_is_no_conflict) {
+  const auto routed = [](const std::string& route, const std::string& prefix) {
+    const std::string router = R"("traefik.http.routers.)" + route;
+    return R"({"Name":"a","Labels":{)" + router + R"(.rule":"Host(`)" + route + "`)\"," + router +
+           R"(.middlewares":"m","traefik.http.services.)" + route +
+           R"(.loadbalancer.server.port":"80","traefik.http.middlewares.m.addprefix.prefix":")" +
+           prefix + R"("}})";
+  };
+  apps::StackSpecs live, wanted;
+  live.services = {{"old", routed("web", "/a")}};
+  wanted.services = {{"new", routed("web", "/a")}, {"docs", routed("docs", "/a")}};
+  cr_expect_not(apps::conflictsWithRevision("old", live, wanted));
+  wanted.services["new"] = routed("web", "/b");
+  cr_expect(apps::conflictsWithRevision("old", live, wanted));
+}
+
 Test(removals, a_service_gains_its_data_with_its_first_replica) {
   const auto database = [](const char* replicas, const char* source) {
     return std::string(R"({"Name":"a","Mode":{"Replicated":{"Replicas":)") + replicas +
