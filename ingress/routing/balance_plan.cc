@@ -107,21 +107,40 @@ void addSteps(const std::vector<std::string>& names,
   }
 }
 
-// A container is a backend of the route even if its own definition is ignored, so the route also
-// gets each kind of guard that only such a definition has.
-void addGuardsOf(const Container& backend, const Definitions<labels::Middleware>& middlewares,
-                 Route& route) {
+// Returns the steps that a container asks for in its own definition of the route's router.
+Route ownDefinition(const Container& backend, const Definitions<labels::Middleware>& middlewares,
+                    const Route& route) {
   const labels::Routes& own = backend.second.routes;
   const auto router = std::ranges::find(own.routers, route.router.name, &Router::name);
-  if (router->service != route.router.service) return;
+  Route asked;
+  if (router->service != route.router.service) return asked;
   std::vector<std::string> conflicts;
   Definitions<labels::Middleware> ownFirst("middleware", conflicts, &middlewares);
   for (const labels::Middleware& each : own.middlewares) ownFirst.add(each, backend);
-  Route asked;
   addSteps(router->middlewares, ownFirst, 0, asked);
-  for (const Step& each : asked.steps) {
-    if (guardsAccess(each) && std::ranges::count(route.steps, each.kind, &Step::kind) == 0)
-      route.steps.push_back(each);
+  return asked;
+}
+
+// A container is a backend of the route even if its own definition is ignored, so the route also
+// gets the guards of that definition. A client cannot send two passwords, so the route's own kind
+// of authentication stays. A container whose middleware is unavailable is removed from `members`.
+void protectBackends(const std::vector<const Container*>& backends,
+                     const Definitions<labels::Middleware>& middlewares, Route& route,
+                     std::vector<Member>& members) {
+  for (const Container* backend : backends) {
+    const Route asked = ownDefinition(*backend, middlewares, route);
+    if (!asked.problem.empty() && route.problem.empty()) {
+      std::erase_if(members,
+                    [&](const Member& each) { return each.container == &backend->second; });
+      continue;
+    }
+    const std::vector<Step> before = route.steps;
+    for (const Step& each : asked.steps) {
+      const bool isMissing = each.kind == Step::Kind::allowFrom
+                                 ? std::ranges::count(before, each) == 0
+                                 : std::ranges::count(before, each.kind, &Step::kind) == 0;
+      if (guardsAccess(each) && isMissing) route.steps.push_back(each);
+    }
   }
 }
 
@@ -440,10 +459,10 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
     route.id = idOf(route.router.name);
     takeService(services, route);
     addSteps(route.router.middlewares, middlewares, 0, route);
+    std::vector<Member> backends = members.of(route.service);
     if (const auto others = guarded.find(router->name);
-        others != guarded.end() && !plan.conflicts.empty()) {
-      for (const Container* each : others->second) addGuardsOf(*each, middlewares, route);
-    }
+        others != guarded.end() && !plan.conflicts.empty())
+      protectBackends(others->second, middlewares, route, backends);
     chooseEntries(entries, known, published, route);
     bool leadsToTls =
         route.router.prefersTls &&
@@ -466,7 +485,7 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
       }
       step.words.back() = guard->second.id;
     }
-    route.servers = chooseServers(members.of(route.service), route.service.locality);
+    route.servers = chooseServers(std::move(backends), route.service.locality);
     (route.router.isUdp ? plan.udpRoutes : plan.routes).push_back(std::move(route));
   }
   markShadowedRoutes(plan);

@@ -170,3 +170,23 @@ Test(route_status, a_route_has_the_guard_of_a_backend_whose_definition_is_ignore
   scene.expect("shop", "active");
   cr_expect(std::ranges::none_of(scene.plan.routes[0].steps, guardsAccess));
 }
+
+Test(route_status, no_guard_of_a_backend_with_an_ignored_definition_is_left_out) {
+  const auto routed = [](const std::string& middlewares) {
+    labels::Labels all{{"traefik.http.routers.shop.rule", "Host(`shop.example`)"},
+                       {"traefik.http.services.shop.loadbalancer.server.port", "80"},
+                       {"traefik.http.middlewares.cdn.ipallowlist.sourcerange", "10.0.0.0/8"},
+                       {"traefik.http.middlewares.vpn.ipallowlist.sourcerange", "10.9.0.0/16"}};
+    all["traefik.http.routers.shop.middlewares"] = middlewares;
+    return all;
+  };
+  for (const auto& [middlewares, guards, servers] :
+       {std::tuple("cdn,vpn", 2, 2U), std::tuple("authelia@file", 1, 1U)}) {
+    StatusScene scene;
+    scene.add("old", ProbeResult::accepted, routed("cdn")).created = 1;
+    scene.add("new", ProbeResult::accepted, routed(middlewares)).created = 2;
+    scene.expect("shop", "active");
+    cr_expect_eq(std::ranges::count_if(scene.plan.routes[0].steps, guardsAccess), guards);
+    cr_expect_eq(scene.plan.routes[0].servers.size(), servers);
+  }
+}
