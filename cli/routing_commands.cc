@@ -61,6 +61,15 @@ int changeWeights(Context& context) {
   return exitSuccess;
 }
 
+int takeOverRoutes(Context& context) {
+  const rapidjson::Document result = context.client.post("/drover/balance/take-over", "{}");
+  const std::vector<std::string> accepted = base::texts(result, "Accepted");
+  if (accepted.empty()) context.out << "No route is waiting for this command.\n";
+  for (const std::string& each : accepted)
+    context.out << "The load balancer may now serve routes without " << printable(each) << ".\n";
+  return exitSuccess;
+}
+
 int listCertificates(Context& context) {
   const rapidjson::Document report = context.client.get("/drover/certificates");
   auto source = [](const Json& each) {
@@ -110,6 +119,11 @@ Commands routingCommands() {
        "Show or set the weights of containers; the weight \"default\" removes one",
        {formatOption},
        changeWeights},
+      {"lb take-over",
+       "",
+       "Serve the routes of your own proxy without its access control",
+       {},
+       takeOverRoutes},
       {"cert ls", "", "List certificates and pending ACME orders", listOptions(), listCertificates},
       {"cert add",
        "NAME",

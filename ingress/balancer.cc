@@ -10,6 +10,7 @@
 #include "ingress/haproxy/route_statistics.h"
 #include "ingress/routing/external_hosts.h"
 #include "ingress/routing/middleware_names.h"
+#include "ingress/routing/proxy_guards.h"
 #include "ingress/routing/route_rivals.h"
 #include "ingress/tls/ocsp.h"
 
@@ -74,7 +75,8 @@ void Balancer::follow(catalog::RecordFeed& feed) {
   // Without entrypoints, a pass only stops a HAProxy that was started with earlier settings.
   if (!hasEntries()) return;
   containers_.follow(feed);
-  for (std::string_view objects : {certificateKind.prefix, weightsKind.prefix})
+  for (std::string_view objects :
+       {certificateKind.prefix, weightsKind.prefix, proxyGuardsKind.prefix})
     feed.onObject(objects, [this](const std::string&) { work_.wake(); });
   feed.onMembership(
       {[this](const cluster::Endpoint&) { isIn_ = true; }, [this] { isIn_ = false; }});
@@ -121,8 +123,14 @@ BalancePlan Balancer::plan() {
   BalancePlan plan = balancePlan(
       containers_.all(parts_.store.get(weightsKind).value_or(Weights()), parts_.addressOf),
       entries_, published, hasCertificate, addresses_);
+  if (const std::string reason = whyForeignRoutesAreClosed(); !reason.empty())
+    closeForeignRoutes(plan, reason, containers_.known(), entries_, published);
   openEntries(plan, published);
   return plan;
+}
+
+std::string Balancer::whyForeignRoutesAreClosed() const {
+  return whyClosed(parts_.store.get(proxyGuardsKind).value_or(ProxyGuards()));
 }
 
 // Webhooks may come by any entry for HTTP or HTTPS; servers that make certificates ask by HTTP.

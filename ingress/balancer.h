@@ -108,6 +108,8 @@ class Balancer {
   const std::vector<Entry>& entries() const { return entries_; }
   // Returns false if another proxy has an entrypoint's port, or will have with these ports.
   bool keepsEntries(std::set<uint16_t> published) const;
+  // See proxy_guards.h.
+  std::string whyForeignRoutesAreClosed() const;
   // Returns the routes of the running containers of these workloads.
   labels::Routes runningRoutesOf(
       const std::function<bool(const std::string& workload)>& isOwn) const;

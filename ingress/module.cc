@@ -43,6 +43,12 @@ base::Task<std::string> setWeights(Module& ingress, std::string changes, bool is
   co_return encode(weightsIn(ingress.c.store));
 }
 
+base::Task<std::string> takeOver(Module& ingress) {
+  std::string accepted = co_await ingress.takeover.accept();
+  co_await ingress.withdrawal.tellAll();
+  co_return accepted;
+}
+
 // The other node's side of Withdrawal::tellAll(). A busy node may receive the sender's records
 // later than one catch-up allows, so it waits for up to three seconds.
 base::Task<> settleFor(Module& ingress, const catalog::ApiRequest& request) {
@@ -103,6 +109,7 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
                 options.webhooks, options.haproxy, options.probe,
                 [this](const std::string& name) { return orders.orders().contains(name); },
                 [this] { return faults.ofOtherNode(); }}),
+      takeover(c, balancer),
       withdrawal(
           {c, c.nodeClient, c.causality, c.index, c.publisher, [this] { return settled(); },
            clientsOf,
@@ -116,6 +123,7 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
   orders.onChange([this] { balancer.changed(); });
   balancer.onReconciled([this] {
     orders.wantedChanged();
+    takeover.entriesChanged();
     faults.publish(balancer.done().servesEarlierPlan ? balancer.done().fault : "");
   });
   if (overlay.isOn) c.local.beforeStops(std::bind_front(&Withdrawal::withdraw, &withdrawal));
@@ -135,6 +143,10 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
       [this](const auto& request) {
         return setWeights(*this, request.body, request.principal.isAdmin());
       });
+  c.routes.add({"POST", "/drover/balance/take-over", "balancer.take-over",
+                "Lets the load balancer serve another proxy's routes without that proxy's own "
+                "access control."},
+               [this](const auto&) { return takeOver(*this); });
   addCertificateRoutes(c, balancer, orders);
   c.routes.addForNodes("POST", "/drover/v1/settle",
                        [this](const auto& request) { return settleFor(*this, request); });

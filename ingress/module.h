@@ -10,6 +10,7 @@
 #include "ingress/ports/container_ports.h"
 #include "ingress/ports/loopback_relay.h"
 #include "ingress/ports/port_service.h"
+#include "ingress/proxy_takeover.h"
 #include "ingress/tls/certificate_orders.h"
 #include "ingress/withdrawal.h"
 #include "overlay/module.h"
@@ -44,6 +45,7 @@ struct Module {
   CertificateOrders orders;
   BalancerFaults faults;
   Balancer balancer;
+  ProxyTakeover takeover;
   Withdrawal withdrawal;
 };
 

@@ -4,6 +4,7 @@
 #include "catalog/container_spec.h"
 #include "cluster/agent/environments.h"
 #include "hooks/target.h"
+#include "ingress/routing/proxy_guards.h"
 #include "ingress/routing/weights.h"
 #include "ingress/tls/cluster_certificates.h"
 #include "orchestrator/model/container_labels.h"
@@ -23,6 +24,7 @@ const std::vector<std::string_view>& savedPrefixes() {
                                                       services::webhookKind.prefix,
                                                       ingress::certificateKind.prefix,
                                                       ingress::weightsKind.prefix,
+                                                      ingress::proxyGuardsKind.prefix,
                                                       "acme/",
                                                       hooks::targetKind.prefix,
                                                       "alert/rules",

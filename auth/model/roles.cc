@@ -46,7 +46,7 @@ constexpr ActionGroup actionGroups[] = {
      "invitation.remove registry-credential.create registry-credential.remove audit.read "
      "webhook.create webhook.remove certificate.create certificate.remove container.prune "
      "image.prune network.prune volume.prune volume.promote cluster.rebalance cluster.heal "
-     "node.update catalog.create catalog.update catalog.remove alert.update"},
+     "node.update catalog.create catalog.update catalog.remove alert.update balancer.take-over"},
     {Permission::admin,
      "user.read provider.read plugin.read checkpoint.read notification.read backup.read "
      "cluster.doctor pool.providers zone.providers",

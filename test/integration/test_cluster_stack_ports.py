@@ -128,3 +128,18 @@ def test_an_older_backend_does_not_open_a_protected_one(one):
         wait_until(lambda: ask(one.host, status, 4) == ["403"] * 4, 30)
     finally:
         one.docker("rm", "--force", "guarded")
+
+
+def test_the_removal_of_a_proxy_with_passwords_opens_no_site(cluster, one, tmp_path):
+    mounts = ["--volume=/var/run/docker.sock:/tmp/docker.sock:ro", "--volume=passwords:/etc/nginx/htpasswd"]
+    assert run_plain(one, "--publish=80:80", *mounts).returncode == 0
+    environment = {"VIRTUAL_HOST": "site.example", "VIRTUAL_PORT": "80"}
+    deploy(one, "site", cwd=project(tmp_path, "secret", environment=environment))
+    one.docker("rm", "--force", "plain")
+    status = "-o /dev/null -w '%{http_code}\\n' -H Host:site.example http://127.0.0.1/"
+    for node in cluster:
+        wait_until(lambda: ask(node.host, status) == ["503"], 30)  # noqa: B023
+    assert "lb take-over" in one.api.get("/drover/stacks/site").body.decode()
+
+    assert "without the passwords in /etc/nginx/htpasswd" in plugin.drover(one, "lb", "take-over")
+    assert ask(cluster[2].host, "-H Host:site.example http://127.0.0.1/") == ["secret"]

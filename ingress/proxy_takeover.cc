@@ -1,0 +1,68 @@
+#include "ingress/proxy_takeover.h"
+
+#include <utility>
+#include <vector>
+
+#include "base/json.h"
+#include "ingress/routing/proxy_guards.h"
+
+namespace ingress {
+
+ProxyTakeover::ProxyTakeover(catalog::Context& context, const Balancer& balancer)
+    : context_(context),
+      balancer_(balancer),
+      controller_(context, {.name = "proxy-takeover", .runsOn = catalog::RunsOn::leader},
+                  [this] { return reconcile(); }) {
+  const auto learn = [this](const catalog::FedRecord<catalog::ContainerFacts>& each) {
+    guards_.erase(each.name);
+    const cluster::Record* record =
+        context_.records.find(each.owner, std::string(catalog::containerRecords) + each.name);
+    if (!record || !each.value.running) return;
+    std::set<std::string> guards = proxyGuardsOf(record->value);
+    if (guards.empty()) return;
+    guards_[each.name] = std::move(guards);
+    controller_.wake();
+  };
+  context.feed.on(
+      catalog::containerKind,
+      {learn, [this](const cluster::NodeId&, const std::string& id) { guards_.erase(id); }});
+  context.feed.onMembership({nullptr, [this] { guards_.clear(); }});
+}
+
+void ProxyTakeover::entriesChanged() {
+  if (!guards_.empty()) controller_.wake();
+}
+
+base::Task<> ProxyTakeover::reconcile() {
+  constexpr size_t maxGuards = 32;
+  if (guards_.empty() || !balancer_.hasEntries() || balancer_.keepsEntries({})) co_return;
+  const auto addSeen = [this](std::optional<ProxyGuards>& stored) {
+    if (!stored) stored.emplace();
+    bool isChanged = false;
+    for (const auto& container : guards_) {
+      for (const std::string& each : container.second)
+        isChanged |= stored->size() < maxGuards && stored->try_emplace(each, false).second;
+    }
+    return isChanged;
+  };
+  if (std::optional<ProxyGuards> known = context_.store.get(proxyGuardsKind); !addSeen(known))
+    co_return;
+  co_await context_.store.update(proxyGuardsKind, "", addSeen, catalog::Wait::quorum);
+}
+
+base::Task<std::string> ProxyTakeover::accept() {
+  std::vector<std::string> accepted;
+  const auto acceptAll = [&accepted](std::optional<ProxyGuards>& stored) {
+    accepted.clear();
+    if (!stored) return false;
+    for (auto& [guard, isAccepted] : *stored) {
+      if (!std::exchange(isAccepted, true)) accepted.push_back(guard);
+    }
+    return !accepted.empty();
+  };
+  co_await context_.store.update(proxyGuardsKind, "", acceptAll);
+  base::JsonWriter json;
+  co_return json.object().members("Accepted", accepted).endObject().text();
+}
+
+}  // namespace ingress

@@ -1,0 +1,34 @@
+#pragma once
+
+// Stores the access control of a user's own proxy while that proxy has the entry points, and the
+// user's consent to do without it. See routing/proxy_guards.h.
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "catalog/context.h"
+#include "ingress/balancer.h"
+
+namespace ingress {
+
+class ProxyTakeover {
+ public:
+  // Both must outlive it, and the feed be closed before this goes.
+  ProxyTakeover(catalog::Context& context, const Balancer& balancer);
+
+  // Reports that the holder of the entry points may have changed.
+  void entriesChanged();
+  // Lets the load balancer serve without the stored guards. Returns the response's body.
+  base::Task<std::string> accept();
+
+ private:
+  base::Task<> reconcile();
+
+  catalog::Context& context_;
+  const Balancer& balancer_;
+  std::map<std::string, std::set<std::string>> guards_;  // by running container
+  catalog::Controller controller_;
+};
+
+}  // namespace ingress

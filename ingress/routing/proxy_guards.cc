@@ -1,0 +1,91 @@
+#include "ingress/routing/proxy_guards.h"
+
+#include <algorithm>
+
+#include "base/json.h"
+#include "docker/mount_source.h"
+#include "labels/text.h"
+
+namespace ingress {
+namespace {
+
+constexpr std::string_view passwordDirectory = "/etc/nginx/htpasswd";
+
+// A plain nginx can have the same directory, but it does not read the variables of other
+// containers.
+bool hasNginxProxyPasswords(const rapidjson::Value& entry) {
+  bool isProxy = base::text(entry, "Image").find("nginx-proxy") != std::string_view::npos;
+  bool hasPasswords = false;
+  for (const rapidjson::Value& mount : base::elements(entry, "Mounts")) {
+    const std::string_view target = base::text(mount, "Destination");
+    isProxy = isProxy || target.ends_with("/docker.sock");
+    hasPasswords = hasPasswords || docker::isWithin(target, passwordDirectory);
+  }
+  return isProxy && hasPasswords;
+}
+
+}  // namespace
+
+std::set<std::string> proxyGuardsOf(std::string_view entry) {
+  std::set<std::string> guards;
+  if (entry.find(passwordDirectory) == std::string_view::npos &&
+      entry.find(".http.middlewares") == std::string_view::npos)
+    return guards;
+  const rapidjson::Document json = base::parseJson(entry);
+  if (hasNginxProxyPasswords(json))
+    guards.insert("the passwords in " + std::string(passwordDirectory));
+  for (const labels::Part& word : labels::parts(base::text(json, "Command"), ' ')) {
+    const std::string option = labels::lowered(word.text);
+    if (option.starts_with("--entrypoints.") &&
+        option.find(".http.middlewares") != std::string::npos)
+      guards.insert("the option " + labels::shown(word.text));
+  }
+  return guards;
+}
+
+std::string encodeProxyGuards(const ProxyGuards& guards) {
+  base::JsonWriter json;
+  json.list();
+  for (const auto& [guard, isAccepted] : guards)
+    json.object().member("Guard", guard).member("Accepted", isAccepted).endObject();
+  return json.endList().text();
+}
+
+ProxyGuards decodeProxyGuards(std::string_view text) {
+  ProxyGuards guards;
+  const rapidjson::Document json = base::parseJson(text);
+  for (const rapidjson::Value& each : base::elements(json))
+    guards.emplace(base::text(each, "Guard"), base::isTrue(each, "Accepted"));
+  return guards;
+}
+
+std::string whyClosed(const ProxyGuards& guards) {
+  const auto open = std::ranges::find(guards, false, &ProxyGuards::value_type::second);
+  if (open == guards.end()) return {};
+  return "the load balancer does not apply " + open->first +
+         " of your own proxy; protect the sites with labels where needed, and then run \"docker "
+         "drover lb take-over\"";
+}
+
+void closeForeignRoutes(BalancePlan& plan, const std::string& reason, const AllServed& all,
+                        const std::vector<Entry>& entries, const std::set<uint16_t>& published) {
+  std::set<std::string_view> own;
+  for (const auto& [id, served] : all) {
+    if (!served.hasOwnLabels) continue;
+    for (const labels::Router& each : served.routes.routers) own.insert(each.name);
+  }
+  const bool hasOtherProxy = std::ranges::any_of(entries, [&published](const Entry& each) {
+    return each.takesHttp() && published.contains(each.port);
+  });
+  for (Route& route : plan.routes) {
+    if (route.isGuard || route.router.isTcp || route.entries.empty() ||
+        own.contains(route.router.name))
+      continue;
+    route.problem = reason;
+    route.hasMistake = !hasOtherProxy;
+    route.hasOtherProxy = hasOtherProxy;
+    if (hasOtherProxy) route.entries.clear();
+  }
+}
+
+}  // namespace ingress
