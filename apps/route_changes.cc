@@ -205,6 +205,30 @@ std::set<std::string> servicesSharedWith(const ingress::AllServed& stack,
   return names;
 }
 
+// Returns the routes that would fail once the load balancer has the ports of the stack's own proxy.
+std::set<std::string> problemsWithoutProxy(const StackSpecs& live, const StackSpecs& wanted,
+                                           const ingress::Balancer& balancer) {
+  const std::set<uint16_t> before = publishedPorts(live), after = publishedPorts(wanted);
+  const auto isReleased = [&](const ingress::Entry& each) {
+    return each.takesHttp() && before.contains(each.port) && !after.contains(each.port);
+  };
+  if (!balancer.hasEntries() || std::ranges::none_of(balancer.entries(), isReleased)) return {};
+  labels::Routes all =
+      balancer.runningRoutesOf([&](auto& name) { return !live.services.contains(name); });
+  for (const auto& each : routedServices(wanted)) {
+    addDefinitions(each.second.routes, all);
+    std::ranges::copy(each.second.routes.routers, std::back_inserter(all.routers));
+  }
+  const std::string context = "without the stack's proxy, ";
+  std::set<std::string> problems;
+  for (const std::string& each : whyNotServed(all, {}, balancer.entries(), after))
+    problems.insert(context + each + "; correct that first");
+  if (const std::string why = balancer.whyForeignRoutesAreClosed();
+      !why.empty() && !all.routers.empty())
+    problems.insert(context + "its routes would respond with 503, because " + why);
+  return problems;
+}
+
 std::vector<std::string> withWayOut(const std::set<std::string>& problems) {
   std::vector<std::string> messages;
   messages.reserve(problems.size());
@@ -217,7 +241,7 @@ std::vector<std::string> withWayOut(const std::set<std::string>& problems) {
 std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackSpecs& wanted,
                                             const ingress::Balancer& balancer) {
   const ingress::AllServed before = routedServices(live), after = routedServices(wanted);
-  std::set<std::string> problems;
+  std::set<std::string> problems = problemsWithoutProxy(live, wanted, balancer);
   labels::Routes foreign;
   if (!before.empty() || !after.empty())
     foreign = balancer.runningRoutesOf([&](auto& name) { return !live.services.contains(name); });

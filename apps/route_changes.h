@@ -9,7 +9,7 @@ namespace apps {
 
 // Returns one message, which ends with the way out, for each route that the change would keep from
 // its requests. If another proxy has one of the load balancer's ports, or gets it, only the routes
-// that are being served count.
+// that are being served count. If the stack gives such a port up, all routes of the cluster do.
 std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackSpecs& wanted,
                                             const ingress::Balancer& balancer);
 

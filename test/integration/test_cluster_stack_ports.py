@@ -143,3 +143,19 @@ def test_the_removal_of_a_proxy_with_passwords_opens_no_site(cluster, one, tmp_p
 
     assert "without the passwords in /etc/nginx/htpasswd" in plugin.drover(one, "lb", "take-over")
     assert ask(cluster[2].host, "-H Host:site.example http://127.0.0.1/") == ["secret"]
+
+
+def test_a_stack_keeps_its_proxy_while_a_route_depends_on_it(one, tmp_path):
+    def attempt(status, middleware, **others):
+        labels = {"traefik.enable": "true", "traefik.http.routers.web.rule": "Host(`site.example`)",
+                  "traefik.http.services.web.loadbalancer.server.port": "80",
+                  "traefik.http.routers.web.middlewares": middleware, "traefik.http.middlewares.gz.compress": "true"}
+        file = json.loads((project(tmp_path, "site", labels) / "compose.yaml").read_text())
+        file["services"].update(others)
+        return deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": json.dumps(file)}), status=status)[1]
+
+    attempt(0, "headers@file", proxy={"image": "busybox", "init": True, "command": serve("proxy"), "ports": ["80:80"]})
+    assert "there is no middleware headers@file" in attempt(1, "headers@file")
+    assert ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["proxy"]
+    attempt(0, "gz")
+    wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["site"], 30)
