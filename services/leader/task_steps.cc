@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/json.h"
+#include "docker/mount_source.h"
 #include "services/leader/container_end.h"
 #include "services/node/task_containers.h"
 #include "services/node/task_user.h"
@@ -21,6 +22,19 @@ constexpr int deliveryAttempts = 10;
 bool reservesOnNode(const Spec& spec) {
   return std::ranges::any_of(spec.ports, &ServicePort::onHost) ||
          spec.reserve != labels::Resources();
+}
+
+// Returns the data that the task writes to, and that its service's next task will not mount.
+std::vector<std::string> releasedSources(const Service& service, const Task& task) {
+  if (task.revision == service.revision) return {};
+  Task next = task;
+  next.revision = service.revision;
+  const std::vector<std::string> kept = volumesOf(service, next).written;
+  std::vector<std::string> released = volumesOf(service, task).written;
+  std::erase_if(released, [&kept](const std::string& each) {
+    return std::ranges::count(kept, each) > 0 || docker::isSystemPath(each);
+  });
+  return released;
 }
 
 }  // namespace
@@ -152,7 +166,8 @@ base::Task<> TaskRunner::storeUnknownHomes(Task task) {
   co_await storeHomes(std::move(task), true);
 }
 
-// The plan orders the tasks of one slot, but knows none of a slot or a service that was removed.
+// The plan orders the tasks of one slot, but knows none of a slot or a service that was removed,
+// or of another service that gives its data up.
 std::string TaskRunner::leavingWriter(const Task& task) {
   const Service* service = parts_.directory.service(task.service).object;
   TaskVolumes data = service ? volumesOf(*service, task) : TaskVolumes();
@@ -179,7 +194,9 @@ std::string TaskRunner::leavingWriter(const Task& task) {
       const catalog::ContainerFacts& facts = entry->second;
       const Task* other = facts.running ? tasks_.ofContainer(container) : nullptr;
       if (!other || !(isWritten(facts.volumes) || isWritten(facts.binds))) continue;
-      if (other->desired == Desired::remove || !parts_.directory.service(other->service).object)
+      const Service* owner = parts_.directory.service(other->service).object;
+      if (other->desired == Desired::remove || !owner ||
+          (owner != service && isWritten(releasedSources(*owner, *other))))
         return other->id;
     }
   }

@@ -528,6 +528,8 @@ def test_a_volume_passes_between_services_that_stay_in_two_deploys(cluster, tmp_
     attempt(0, db="new", dump="old")
     attempt(0, db="old")
     assert run_in(one, "pass_db", "cat /data/log").split() == ["start", "stop", "start", "stop", "start"]
+    plugin.run(one, "stack", "rollback", "--force", "pass")
+    assert run_in(one, "pass_dump", "cat /data/log").split() == ["start", "stop"] * 3 + ["start"]
 
 
 def test_a_task_starts_after_a_removed_one_has_released_their_volume(cluster, tmp_path):
