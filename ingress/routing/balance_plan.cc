@@ -122,8 +122,8 @@ Route ownDefinition(const Container& backend, const Definitions<labels::Middlewa
 }
 
 // A container is a backend of the route even if its own definition is ignored, so the route also
-// gets the guards of that definition. A client cannot send two passwords, so the route's own kind
-// of authentication stays. A container whose middleware is unavailable is removed from `members`.
+// gets the guards that this definition adds. A changed guard is no addition: no client could pass
+// both versions. A container whose middleware is unavailable is removed from `members`.
 void protectBackends(const std::vector<const Container*>& backends,
                      const Definitions<labels::Middleware>& middlewares, Route& route,
                      std::vector<Member>& members) {
@@ -136,10 +136,11 @@ void protectBackends(const std::vector<const Container*>& backends,
     }
     const std::vector<Step> before = route.steps;
     for (const Step& each : asked.steps) {
-      const bool isMissing = each.kind == Step::Kind::allowFrom
-                                 ? std::ranges::count(before, each) == 0
-                                 : std::ranges::count(before, each.kind, &Step::kind) == 0;
-      if (guardsAccess(each) && isMissing) route.steps.push_back(each);
+      const auto had = std::ranges::count(before, each.kind, &Step::kind);
+      const bool isFurtherList = each.kind == Step::Kind::allowFrom &&
+                                 std::ranges::count(before, each) == 0 &&
+                                 had < std::ranges::count(asked.steps, each.kind, &Step::kind);
+      if (guardsAccess(each) && (had == 0 || isFurtherList)) route.steps.push_back(each);
     }
   }
 }

@@ -181,7 +181,8 @@ Test(route_status, no_guard_of_a_backend_with_an_ignored_definition_is_left_out)
     return all;
   };
   for (const auto& [middlewares, guards, servers] :
-       {std::tuple("cdn,vpn", 2, 2U), std::tuple("authelia@file", 1, 1U)}) {
+       {std::tuple("cdn,vpn", 2, 2U), std::tuple("vpn", 1, 2U),
+        std::tuple("authelia@file", 1, 1U)}) {
     StatusScene scene;
     scene.add("old", ProbeResult::accepted, routed("cdn")).created = 1;
     scene.add("new", ProbeResult::accepted, routed(middlewares)).created = 2;
