@@ -53,20 +53,37 @@ bool hasSameRoutes(const labels::Routes& one, const labels::Routes& other) {
          std::ranges::equal(one.services, other.services, hasSameOptions);
 }
 
-// Returns whether `old` would get all requests of `next`, if it is asked first.
-bool coversRouter(const labels::Router& old, const labels::Router& next) {
-  return std::ranges::all_of(next.any, [&old](const labels::Condition& condition) {
-    return std::ranges::count(old.any, condition) > 0;
-  });
+using Conditions = std::vector<labels::Condition>;
+
+Conditions conditionsOfDropped(const StackSpecs& live, const StackSpecs& wanted) {
+  Conditions all;
+  for (const auto& [name, text] : live.services) {
+    if (wanted.services.contains(name)) continue;
+    for (const labels::Router& each : routesOfService(text).routers)
+      all.insert(all.end(), each.any.begin(), each.any.end());
+  }
+  return all;
+}
+
+// Returns whether `old` and the other `dropped` routes would get all requests of `next`.
+bool shadowsRouter(const labels::Router& old, const labels::Router& next,
+                   const Conditions& dropped) {
+  if (next.isUdp) return old.isUdp && old.entries == next.entries;
+  const auto isDropped = [&dropped](const auto& each) {
+    return std::ranges::count(dropped, each) > 0;
+  };
+  return std::ranges::find_first_of(next.any, old.any) != next.any.end() &&
+         std::ranges::all_of(next.any, isDropped);
 }
 
 // The older definition of a name or a rule wins, also over the options of the new tasks.
-bool overridesRoutes(const labels::Routes& old, const labels::Routes& next) {
+bool overridesRoutes(const labels::Routes& old, const labels::Routes& next,
+                     const Conditions& dropped) {
   const auto anyPair = [](const auto& first, const auto& second, auto differ) {
     return std::ranges::find_first_of(first, second, differ) != first.end();
   };
-  const auto routersDiffer = [](const labels::Router& one, const labels::Router& other) {
-    return one.name == other.name || coversRouter(one, other);
+  const auto routersDiffer = [&dropped](const labels::Router& one, const labels::Router& other) {
+    return one.name == other.name || shadowsRouter(one, other, dropped);
   };
   const auto servicesDiffer = [](const labels::RoutedService& one,
                                  const labels::RoutedService& other) {
@@ -96,11 +113,12 @@ bool conflictsWithRevision(const std::string& name, const StackSpecs& live,
     return held.contains("port " + std::to_string(each) + "/tcp");
   });
   const labels::Routes droppedRoutes = routesOfService(dropped);
+  const Conditions droppedConditions = conditionsOfDropped(live, wanted);
   return std::ranges::any_of(wanted.services, [&](const auto& service) {
     std::set<std::string> gained = exclusiveResourcesOf(service.second);
     const labels::Routes routes = routesOfService(service.second);
     if (isProxy && !routes.empty()) return true;
-    bool competes = overridesRoutes(droppedRoutes, routes);
+    bool competes = overridesRoutes(droppedRoutes, routes, droppedConditions);
     if (const auto before = live.services.find(service.first); before != live.services.end()) {
       for (const std::string& each : exclusiveResourcesOf(before->second)) gained.erase(each);
       competes = competes && !hasSameRoutes(routes, routesOfService(before->second));

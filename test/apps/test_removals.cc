@@ -46,6 +46,8 @@ Test(removals, a_dropped_service_goes_first_if_it_would_get_all_requests_of_a_ne
   cr_expect(apps::conflictsWithRevision("old", live, wanted));
   wanted.services = {{"new", routed("web", "a.example,www.a.example,b.example")}};
   cr_expect_not(apps::conflictsWithRevision("old", live, wanted));
+  live.services["other"] = routed("b", "b.example");
+  cr_expect(apps::conflictsWithRevision("old", live, wanted));
 }
 
 Test(removals, an_equal_middleware_of_a_new_service_is_no_conflict) {
