@@ -124,7 +124,7 @@ BalancePlan Balancer::plan() {
       containers_.all(parts_.store.get(weightsKind).value_or(Weights()), parts_.addressOf),
       entries_, published, hasCertificate, addresses_);
   if (const std::string reason = whyForeignRoutesAreClosed(); !reason.empty())
-    closeForeignRoutes(plan, reason, containers_.known(), entries_, published);
+    closeForeignRoutes(plan, reason, entries_, published);
   openEntries(plan, published);
   return plan;
 }

@@ -324,6 +324,7 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
     // The same name in two projects is two things.
     std::string full = identity.project.empty() ? name : identity.project + "/" + name;
     asked.router.name = asked.router.service = asked.service.name = asked.middleware.name = full;
+    asked.router.hasOwnLabels = true;
     std::string& target = asked.service.target.name;
     if (!target.empty() && !identity.project.empty() && target.find('/') == target.npos)
       target = identity.project + "/" + target;

@@ -48,6 +48,7 @@ struct Router {
   bool isPassedThrough = false;  // TLS is the container's to end
   // Serves https as well, and leads there, if there is a certificate for its hosts.
   bool prefersTls = false;
+  bool hasOwnLabels = false;  // it is defined by io.drover.lb.*, which no other proxy reads
   bool operator==(const Router&) const = default;
 };
 

@@ -67,19 +67,13 @@ std::string whyClosed(const ProxyGuards& guards) {
          "drover lb take-over\"";
 }
 
-void closeForeignRoutes(BalancePlan& plan, const std::string& reason, const AllServed& all,
+void closeForeignRoutes(BalancePlan& plan, const std::string& reason,
                         const std::vector<Entry>& entries, const std::set<uint16_t>& published) {
-  std::set<std::string_view> own;
-  for (const auto& [id, served] : all) {
-    if (!served.hasOwnLabels) continue;
-    for (const labels::Router& each : served.routes.routers) own.insert(each.name);
-  }
   const bool hasOtherProxy = std::ranges::any_of(entries, [&published](const Entry& each) {
     return each.takesHttp() && published.contains(each.port);
   });
   for (Route& route : plan.routes) {
-    if (route.isGuard || route.router.isTcp || route.entries.empty() ||
-        own.contains(route.router.name))
+    if (route.isGuard || route.router.isTcp || route.entries.empty() || route.router.hasOwnLabels)
       continue;
     route.problem = reason;
     route.hasMistake = !hasOtherProxy;

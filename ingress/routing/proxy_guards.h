@@ -34,7 +34,7 @@ std::string whyClosed(const ProxyGuards& guards);
 
 // Makes the HTTP routes without drover's own labels unavailable for this reason. They are left to
 // the other proxy while it publishes the port of one of the HTTP `entries`.
-void closeForeignRoutes(BalancePlan& plan, const std::string& reason, const AllServed& all,
+void closeForeignRoutes(BalancePlan& plan, const std::string& reason,
                         const std::vector<Entry>& entries, const std::set<uint16_t>& published);
 
 }  // namespace ingress
