@@ -273,7 +273,16 @@ std::vector<std::string> Balancer::warnings() const {
 
 std::vector<std::string> Balancer::warningsFor(const labels::Routes& routes) const {
   if (!hasEntries() || routes.routers.empty()) return {};
-  return whyNotServed(routes, containers_.known(), entries_, containers_.published());
+  std::vector<std::string> warnings =
+      whyNotServed(routes, containers_.known(), entries_, containers_.published());
+  if (const std::string why = whyForeignRoutesAreClosed(); !why.empty() && keepsEntries({})) {
+    for (const labels::Router& each : routes.routers) {
+      if (!each.hasOwnLabels && !each.isTcp && !each.isUdp)
+        warnings.push_back("drover's load balancer does not serve router " + each.name + ": " +
+                           why);
+    }
+  }
+  return warnings;
 }
 
 std::string Balancer::rivalOf(const labels::Routes& routes,

@@ -108,6 +108,8 @@ class Balancer {
   const std::vector<Entry>& entries() const { return entries_; }
   // Returns false if another proxy has an entrypoint's port, or will have with these ports.
   bool keepsEntries(std::set<uint16_t> published) const;
+  // Returns whether a container or a service publishes this TCP port.
+  bool isPublished(uint16_t port) const { return containers_.published().contains(port); }
   // See proxy_guards.h.
   std::string whyForeignRoutesAreClosed() const;
   // Returns the routes of the running containers of these workloads.

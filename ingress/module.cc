@@ -123,7 +123,7 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
   orders.onChange([this] { balancer.changed(); });
   balancer.onReconciled([this] {
     orders.wantedChanged();
-    takeover.entriesChanged();
+    takeover.planChanged();
     faults.publish(balancer.done().servesEarlierPlan ? balancer.done().fault : "");
   });
   if (overlay.isOn) c.local.beforeStops(std::bind_front(&Withdrawal::withdraw, &withdrawal));

@@ -1,5 +1,6 @@
 #include "ingress/proxy_takeover.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -19,7 +20,7 @@ ProxyTakeover::ProxyTakeover(catalog::Context& context, const Balancer& balancer
         context_.records.find(each.owner, std::string(catalog::containerRecords) + each.name);
     if (!record || !each.value.running) return;
     std::set<std::string> guards = proxyGuardsOf(record->value);
-    if (guards.empty()) return;
+    if (guards.empty() && !mayBeProxy(each.value.image, record->value)) return;
     guards_[each.name] = std::move(guards);
     controller_.wake();
   };
@@ -29,25 +30,32 @@ ProxyTakeover::ProxyTakeover(catalog::Context& context, const Balancer& balancer
   context.feed.onMembership({nullptr, [this] { guards_.clear(); }});
 }
 
-void ProxyTakeover::entriesChanged() {
-  if (!guards_.empty()) controller_.wake();
+std::set<std::string> ProxyTakeover::presentGuards() const {
+  if (guards_.empty()) return {};
+  const bool hasTlsPort = std::ranges::any_of(balancer_.entries(), [this](const Entry& each) {
+    return each.kind == Entry::Kind::tls && balancer_.isPublished(each.port);
+  });
+  std::set<std::string> all = proxyGuardsOf(balancer_.currentPlan(), hasTlsPort);
+  for (const auto& each : guards_) all.insert(each.second.begin(), each.second.end());
+  return all;
 }
 
 base::Task<> ProxyTakeover::reconcile() {
   constexpr size_t maxGuards = 32;
-  if (guards_.empty() || !balancer_.hasEntries() || balancer_.keepsEntries({})) co_return;
-  const auto addSeen = [this](std::optional<ProxyGuards>& stored) {
+  if (!balancer_.hasEntries()) co_return;
+  const auto change = [this](std::optional<ProxyGuards>& stored) {
+    // A consent ends with the take-over, because a later proxy may protect other sites.
+    if (balancer_.keepsEntries({}))
+      return stored && std::erase_if(*stored, [](const auto& each) { return each.second; }) > 0;
     if (!stored) stored.emplace();
     bool isChanged = false;
-    for (const auto& container : guards_) {
-      for (const std::string& each : container.second)
-        isChanged |= stored->size() < maxGuards && stored->try_emplace(each, false).second;
-    }
+    for (const std::string& each : presentGuards())
+      isChanged |= stored->size() < maxGuards && stored->try_emplace(each, false).second;
     return isChanged;
   };
-  if (std::optional<ProxyGuards> known = context_.store.get(proxyGuardsKind); !addSeen(known))
+  if (std::optional<ProxyGuards> known = context_.store.get(proxyGuardsKind); !change(known))
     co_return;
-  co_await context_.store.update(proxyGuardsKind, "", addSeen, catalog::Wait::quorum);
+  co_await context_.store.update(proxyGuardsKind, "", change, catalog::Wait::quorum);
 }
 
 base::Task<std::string> ProxyTakeover::accept() {

@@ -17,17 +17,18 @@ class ProxyTakeover {
   // Both must outlive it, and the feed be closed before this goes.
   ProxyTakeover(catalog::Context& context, const Balancer& balancer);
 
-  // Reports that the holder of the entry points may have changed.
-  void entriesChanged();
+  // Reports that the load balancer's plan may have changed.
+  void planChanged() { controller_.wake(); }
   // Lets the load balancer serve without the stored guards. Returns the response's body.
   base::Task<std::string> accept();
 
  private:
+  std::set<std::string> presentGuards() const;
   base::Task<> reconcile();
 
   catalog::Context& context_;
   const Balancer& balancer_;
-  std::map<std::string, std::set<std::string>> guards_;  // by running container
+  std::map<std::string, std::set<std::string>> guards_;  // by running proxy
   catalog::Controller controller_;
 };
 

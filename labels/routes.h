@@ -42,6 +42,7 @@ struct Router {
   // For which it is to have certificates, and "*.example.com"; empty: the hosts of its rule.
   std::vector<std::string> domains;
   std::string certificate;  // the name of the one to show; empty: whichever is for the host
+  std::string tlsOptions;   // Traefik's, which may ask for a client certificate; not applied
   bool isUdp = false;       // datagrams, which have no rule
   bool isTcp = false;       // connections, whatever they carry
   bool isTls = false;

@@ -142,6 +142,10 @@ Router readRouter(LabelGroup group, const std::string& only, const RouteSource& 
         labelOf(group, "tls.certresolver") +
         ": has no effect; certificates are requested from the server in the setting acme_server");
   }
+  router.tlsOptions = textOf(group, "tls.options");
+  if (!router.tlsOptions.empty())
+    routes.warnings.push_back(labelOf(group, "tls.options") +
+                              ": has no effect; no client certificate is required");
   std::vector<std::string> listed;  // as tls.domains[0].main and tls.domains[0].sans
   for (const auto& [option, value] : group.options) {
     if (option.starts_with("tls.domains")) listed.push_back(option);

@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "docker/mount_source.h"
+#include "ingress/routing/conditions.h"
 #include "labels/text.h"
 
 namespace ingress {
@@ -24,20 +25,53 @@ bool hasNginxProxyPasswords(const rapidjson::Value& entry) {
   return isProxy && hasPasswords;
 }
 
+bool namesEntryGuard(std::string_view text) {
+  return text.find(".http.middlewares") != std::string_view::npos ||
+         text.find(".http.tls.options") != std::string_view::npos;
+}
+
+// Traefik serves such a router on all entry points, and with TLS on those that have it.
+bool mayRelyOnEntryTls(const labels::Router& router, const BalancePlan& plan) {
+  const auto isTlsTwin = [&router](const Route& each) {
+    return each.router.isTls && sharesRequests(each.router, router);
+  };
+  const auto namesDomain = [](const labels::Condition& each) {
+    return exactHost(each).find('.') != std::string::npos;
+  };
+  return !router.isTls && router.entries.empty() && std::ranges::any_of(router.any, namesDomain) &&
+         std::ranges::none_of(plan.routes, isTlsTwin);
+}
+
 }  // namespace
+
+bool mayBeProxy(std::string_view image, std::string_view entry) {
+  return image.find("traefik") != std::string_view::npos ||
+         entry.find("/docker.sock") != std::string_view::npos;
+}
+
+std::set<std::string> proxyGuardsOf(const BalancePlan& plan, bool hasTlsPort) {
+  std::set<std::string> guards;
+  for (const Route& each : plan.routes) {
+    const labels::Router& router = each.router;
+    if (!each.hasOtherProxy || router.hasOwnLabels || router.isTcp) continue;
+    if (!router.tlsOptions.empty())
+      guards.insert("the TLS options " + labels::shown(router.tlsOptions));
+    if (hasTlsPort && mayRelyOnEntryTls(router, plan))
+      guards.insert("HTTPS for routers that lack the label tls");
+  }
+  return guards;
+}
 
 std::set<std::string> proxyGuardsOf(std::string_view entry) {
   std::set<std::string> guards;
-  if (entry.find(passwordDirectory) == std::string_view::npos &&
-      entry.find(".http.middlewares") == std::string_view::npos)
+  if (entry.find(passwordDirectory) == std::string_view::npos && !namesEntryGuard(entry))
     return guards;
   const rapidjson::Document json = base::parseJson(entry);
   if (hasNginxProxyPasswords(json))
     guards.insert("the passwords in " + std::string(passwordDirectory));
   for (const labels::Part& word : labels::parts(base::text(json, "Command"), ' ')) {
     const std::string option = labels::lowered(word.text);
-    if (option.starts_with("--entrypoints.") &&
-        option.find(".http.middlewares") != std::string::npos)
+    if (option.starts_with("--entrypoints.") && namesEntryGuard(option))
       guards.insert("the option " + labels::shown(word.text));
   }
   return guards;
@@ -62,8 +96,8 @@ ProxyGuards decodeProxyGuards(std::string_view text) {
 std::string whyClosed(const ProxyGuards& guards) {
   const auto open = std::ranges::find(guards, false, &ProxyGuards::value_type::second);
   if (open == guards.end()) return {};
-  return "the load balancer does not apply " + open->first +
-         " of your own proxy; protect the sites with labels where needed, and then run \"docker "
+  return "your own proxy may apply " + open->first +
+         ", which the load balancer does not; add labels where needed, and then run \"docker "
          "drover lb take-over\"";
 }
 

@@ -15,6 +15,11 @@ namespace ingress {
 
 // Describes each such setting that a container's entry in the engine's list shows.
 std::set<std::string> proxyGuardsOf(std::string_view entry);
+// The same for the routes that another proxy serves. `hasTlsPort` is true if it serves HTTPS too.
+std::set<std::string> proxyGuardsOf(const BalancePlan& plan, bool hasTlsPort);
+
+// Returns whether the container may read the labels of others.
+bool mayBeProxy(std::string_view image, std::string_view entry);
 
 // The descriptions of all that were seen, and whether the user has agreed to do without each.
 using ProxyGuards = std::map<std::string, bool>;
