@@ -166,7 +166,9 @@ def test_a_stack_keeps_its_proxy_while_a_route_depends_on_it(one, tmp_path):
 
 
 def test_a_guard_in_our_labels_also_protects_a_virtual_host(one, tmp_path):
-    labels = {**ROUTE, "io.drover.lb.web.allow": "192.0.2.0/24", "io.drover.update.deadline": "1m"}
-    deploy(one, "site", cwd=project(tmp_path, "secret", labels, environment={"VIRTUAL_HOST": "site.example"}))
+    labels = {"io.drover.lb.web.host": "site.example", "io.drover.lb.web.allow": "192.0.2.0/24",
+              "io.drover.update.deadline": "1m"}
+    environment = {"VIRTUAL_HOST": "site.example", "VIRTUAL_PORT": "3000"}
+    deploy(one, "site", cwd=project(tmp_path, "", labels, environment=environment, command="httpd -f -p 3000"))
     for url in ("http://127.0.0.1/", "-k https://127.0.0.1/"):
         assert ask(one.host, f"-o /dev/null -w '%{{http_code}}\\n' -H Host:site.example {url}") == ["403"]

@@ -10,13 +10,15 @@
 namespace {
 
 // Returns each route in the order in which it is asked, as its host and path, with "!" for a guard.
-std::string routesBesideVirtualHost(const labels::Labels& options) {
+std::string routesBesideVirtualHost(const labels::Labels& options,
+                                    const std::string& host = "a.example") {
   labels::Labels given{{"io.drover.lb.web.allow", "10.0.0.0/8"}};
   for (const auto& [option, value] : options) given["io.drover.lb.web." + option] = value;
   ingress::AllServed all;
   ingress::Served& served = all["a"];
   served.standing = ingress::Served::Standing::ready;
-  served.routes = labels::routesOf({given, {"VIRTUAL_HOST=a.example"}, {80}, "a"});
+  served.routes =
+      labels::routesOf({given, {"VIRTUAL_HOST=" + host, "VIRTUAL_PORT=3000"}, {80}, "a"});
   ingress::extendOwnGuards(served.routes);
   std::string text;
   const ingress::BalancePlan plan =
@@ -39,9 +41,33 @@ Test(own_guards, the_shared_requests_are_guarded) {
   cr_expect(routesBesideVirtualHost({{"path", "/admin"}}).starts_with("a.example/admin! "));
 }
 
-Test(own_guards, other_hosts_and_ports_stay_open) {
+Test(own_guards, a_wildcard_guards_its_hosts) {
+  cr_expect_eq(routesBesideVirtualHost({{"host", "*.example"}}), "a.example! ! ");
+  cr_expect_eq(routesBesideVirtualHost({{"host", "*.example"}}, "*.example"), "! ! ");
+  cr_expect(
+      routesBesideVirtualHost({{"host", "a.example"}}, "*.example").starts_with("a.example! "));
+}
+
+Test(own_guards, other_hosts_and_entry_points_stay_open) {
   for (const labels::Labels& each :
-       {labels::Labels{{"host", "b.example"}}, labels::Labels{{"port", "81"}},
-        labels::Labels{{"entry", "8080"}}})
+       {labels::Labels{{"host", "b.example"}}, labels::Labels{{"entry", "8080"}}})
     cr_expect(routesBesideVirtualHost(each).find("a.example!") == std::string::npos);
+}
+
+Test(own_guards, the_other_route_keeps_its_requests_and_its_password) {
+  ingress::AllServed all;
+  ingress::Served& served = all["a"];
+  served.routes = labels::routesOf({{{"io.drover.lb.web.allow", "10.0.0.0/8"},
+                                     {"io.drover.lb.web.host", "a.example"},
+                                     {"traefik.http.routers.a.rule", "Host(`a.example`)"},
+                                     {"traefik.http.routers.a.middlewares", "auth"},
+                                     {"traefik.http.middlewares.auth.basicauth.users", "u:$6$a$b"}},
+                                    {},
+                                    {80},
+                                    "a"});
+  ingress::extendOwnGuards(served.routes);
+  const ingress::BalancePlan plan = ingress::balancePlan(all, {{"web", 80}}, {}, {});
+  cr_expect_eq(plan.routes.at(0).router.name, "a");
+  cr_expect_eq(std::ranges::count_if(plan.routes.at(0).steps, ingress::guardsAccess), 2);
+  cr_expect(plan.routes.at(1).isOverridden);
 }
