@@ -151,7 +151,10 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
       const bool hasPort = std::ranges::any_of(balancer.entries(), [&](const ingress::Entry& each) {
         return std::ranges::count(service.ports, each.port, &ServicePort::published) > 0;
       });
-      if (isOwn && !hasPort) return subject + ": " + status.reason;
+      // So does one with labels that the other proxy reads.
+      const bool isProxied =
+          hasTraefikRule || service.spec.find("\"VIRTUAL_HOST=") != std::string::npos;
+      if (isOwn && !hasPort && !isProxied) return subject + ": " + status.reason;
       continue;
     }
     for (size_t i = 0; i < status.servers.size(); i++) {
