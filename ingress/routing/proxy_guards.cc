@@ -38,7 +38,8 @@ bool mayRelyOnEntryTls(const labels::Router& router, const BalancePlan& plan) {
   const auto namesDomain = [](const labels::Condition& each) {
     return exactHost(each).find('.') != std::string::npos;
   };
-  return !router.isTls && router.entries.empty() && std::ranges::any_of(router.any, namesDomain) &&
+  return !router.isTcp && !router.isTls && router.entries.empty() &&
+         std::ranges::any_of(router.any, namesDomain) &&
          std::ranges::none_of(plan.routes, isTlsTwin);
 }
 
@@ -53,7 +54,7 @@ std::set<std::string> proxyGuardsOf(const BalancePlan& plan, bool hasTlsPort) {
   std::set<std::string> guards;
   for (const Route& each : plan.routes) {
     const labels::Router& router = each.router;
-    if (!each.hasOtherProxy || router.hasOwnLabels || router.isTcp) continue;
+    if (!each.hasOtherProxy || router.hasOwnLabels) continue;
     if (!router.tlsOptions.empty())
       guards.insert("the TLS options " + labels::shown(router.tlsOptions));
     if (hasTlsPort && mayRelyOnEntryTls(router, plan))
@@ -107,7 +108,8 @@ void closeForeignRoutes(BalancePlan& plan, const std::string& reason,
     return each.takesHttp() && published.contains(each.port);
   });
   for (Route& route : plan.routes) {
-    if (route.isGuard || route.router.isTcp || route.entries.empty() || route.router.hasOwnLabels)
+    if (route.isGuard || (route.router.isTcp && route.router.tlsOptions.empty()) ||
+        route.entries.empty() || route.router.hasOwnLabels)
       continue;
     route.problem = reason;
     route.hasMistake = !hasOtherProxy;

@@ -37,8 +37,9 @@ inline constexpr catalog::ObjectKind<ProxyGuards> proxyGuardsKind{
 // Returns why routes with another proxy's labels must not be served, or an empty string.
 std::string whyClosed(const ProxyGuards& guards);
 
-// Makes the HTTP routes without drover's own labels unavailable for this reason. They are left to
-// the other proxy while it publishes the port of one of the HTTP `entries`.
+// Makes the HTTP routes without drover's own labels unavailable for this reason, and the TCP routes
+// with TLS options. They are left to the other proxy while it publishes the port of one of the HTTP
+// `entries`.
 void closeForeignRoutes(BalancePlan& plan, const std::string& reason,
                         const std::vector<Entry>& entries, const std::set<uint16_t>& published);
 
