@@ -108,8 +108,7 @@ class Balancer {
   const std::vector<Entry>& entries() const { return entries_; }
   // Returns false if another proxy has an entrypoint's port, or will have with these ports.
   bool keepsEntries(std::set<uint16_t> published) const;
-  // Returns whether a container or a service publishes this TCP port.
-  bool isPublished(uint16_t port) const { return containers_.published().contains(port); }
+  bool isServicePort(uint16_t port) const { return containers_.servicePorts().contains(port); }
   // See proxy_guards.h.
   std::string whyForeignRoutesAreClosed() const;
   // Returns the routes of the running containers of these workloads.

@@ -6,6 +6,7 @@
 
 #include "base/json.h"
 #include "ingress/routing/proxy_guards.h"
+#include "overlay/model/network.h"
 
 namespace ingress {
 
@@ -30,13 +31,27 @@ ProxyTakeover::ProxyTakeover(catalog::Context& context, const Balancer& balancer
   context.feed.onMembership({nullptr, [this] { guards_.clear(); }});
 }
 
-std::set<std::string> ProxyTakeover::presentGuards() const {
-  if (guards_.empty()) return {};
-  const bool hasTlsPort = std::ranges::any_of(balancer_.entries(), [this](const Entry& each) {
-    return each.kind == Entry::Kind::tls && balancer_.isPublished(each.port);
+// The record of a task does not show the ports that its service publishes on all nodes.
+bool ProxyTakeover::hasEntry(const std::string& container, Entry::Kind kind) const {
+  const catalog::ContainerIndex::Entry* entry = context_.index.find(container).entry;
+  if (!entry) return false;
+  const bool isTask = catalog::findLabel(entry->second.labels, overlay::serviceLabel) != nullptr;
+  return std::ranges::any_of(balancer_.entries(), [&](const Entry& each) {
+    return each.kind == kind &&
+           (std::ranges::count(entry->second.ports, each.port, &catalog::HostPort::port) > 0 ||
+            (isTask && balancer_.isServicePort(each.port)));
   });
-  std::set<std::string> all = proxyGuardsOf(balancer_.currentPlan(), hasTlsPort);
-  for (const auto& each : guards_) all.insert(each.second.begin(), each.second.end());
+}
+
+std::set<std::string> ProxyTakeover::presentGuards() const {
+  std::set<std::string> all;
+  bool hasPlainPort = false, hasTlsPort = false;
+  for (const auto& [container, guards] : guards_) {
+    all.insert(guards.begin(), guards.end());
+    hasPlainPort = hasPlainPort || hasEntry(container, Entry::Kind::http);
+    hasTlsPort = hasTlsPort || hasEntry(container, Entry::Kind::tls);
+  }
+  if (hasPlainPort || hasTlsPort) all.merge(proxyGuardsOf(balancer_.currentPlan(), hasTlsPort));
   return all;
 }
 

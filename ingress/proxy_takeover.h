@@ -23,6 +23,7 @@ class ProxyTakeover {
   base::Task<std::string> accept();
 
  private:
+  bool hasEntry(const std::string& container, Entry::Kind kind) const;
   std::set<std::string> presentGuards() const;
   base::Task<> reconcile();
 

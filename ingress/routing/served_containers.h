@@ -55,6 +55,7 @@ class ServedContainers {
   bool awaitsPort(const std::string& container) const;
   // Whether requests may be sent to this one.
   bool serves(const std::string& container) const;
+  const std::set<uint16_t>& servicePorts() const { return servicePorts_; }
   // TCP ports of hosts that services or containers publish, or will again when they are started.
   std::set<uint16_t> published() const;
 
