@@ -13,8 +13,9 @@ namespace ingress {
 ProxyTakeover::ProxyTakeover(catalog::Context& context, const Balancer& balancer)
     : context_(context),
       balancer_(balancer),
-      controller_(context, {.name = "proxy-takeover", .runsOn = catalog::RunsOn::leader},
-                  [this] { return reconcile(); }) {
+      controller_(
+          context, {.name = "proxy-takeover", .runsOn = catalog::RunsOn::leader},
+          [this] { return reconcile(); }, [this] { keptSince_.reset(); }) {
   const auto learn = [this](const catalog::FedRecord<catalog::ContainerFacts>& each) {
     guards_.erase(each.name);
     const cluster::Record* record =
@@ -58,9 +59,14 @@ std::set<std::string> ProxyTakeover::presentGuards() const {
 base::Task<> ProxyTakeover::reconcile() {
   constexpr size_t maxGuards = 32;
   if (!balancer_.hasEntries()) co_return;
-  const auto change = [this](std::optional<ProxyGuards>& stored) {
-    // A consent ends with the take-over, because a later proxy may protect other sites.
-    if (balancer_.keepsEntries({}))
+  // A later proxy may protect other sites, but "docker compose down" and "up" make no later one.
+  constexpr std::chrono::minutes consentEndsAfter(10);
+  const bool keepsEntries = balancer_.keepsEntries({});
+  if (!keepsEntries) keptSince_.reset();
+  if (keepsEntries && !keptSince_) keptSince_ = context_.loop.now();
+  if (keepsEntries && context_.loop.now() < *keptSince_ + consentEndsAfter) co_return;
+  const auto change = [this, keepsEntries](std::optional<ProxyGuards>& stored) {
+    if (keepsEntries)
       return stored && std::erase_if(*stored, [](const auto& each) { return each.second; }) > 0;
     if (!stored) stored.emplace();
     bool isChanged = false;

@@ -4,6 +4,7 @@
 // user's consent to do without it. See routing/proxy_guards.h.
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -30,6 +31,7 @@ class ProxyTakeover {
   catalog::Context& context_;
   const Balancer& balancer_;
   std::map<std::string, std::set<std::string>> guards_;  // by running proxy
+  std::optional<base::Time> keptSince_;  // since when the load balancer has all entry points
   catalog::Controller controller_;
 };
 

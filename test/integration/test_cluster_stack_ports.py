@@ -144,9 +144,11 @@ def test_the_removal_of_a_proxy_with_passwords_opens_no_site(cluster, one, tmp_p
     assert "without the passwords in /etc/nginx/htpasswd" in plugin.drover(one, "lb", "take-over")
     assert ask(cluster[2].host, "-H Host:site.example http://127.0.0.1/") == ["secret"]
 
-    # The consent does not cover a later proxy.
+    # The consent outlasts a short return of the proxy.
     assert run_plain(one, "--publish=80:80", *mounts).returncode == 0
-    wait_until(lambda: "without the passwords" in plugin.drover(one, "lb", "take-over"), 30)
+    wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["plain"], 30)
+    one.docker("rm", "--force", "plain")
+    wait_until(lambda: ask(one.host, "-H Host:site.example http://127.0.0.1/") == ["secret"], 30)
 
 
 def test_a_stack_keeps_its_proxy_while_a_route_depends_on_it(one, tmp_path):
