@@ -6,7 +6,6 @@
 #include <cctype>
 #include <iterator>
 
-#include "ingress/routing/balance_plan.h"
 #include "ingress/routing/conditions.h"
 
 namespace ingress {
@@ -104,21 +103,112 @@ bool isForLongerPath(const Router& own, const Router& other) {
          std::ranges::all_of(own.any, isBelowOther);
 }
 
-// Returns the guards of `own` that `other` can take. A client cannot send two passwords.
+// separateRouteNames() may have added "@HOST" to the name.
+std::string guardsPrefixOf(const Router& own) {
+  return own.name.substr(0, own.name.find('@')) + "+";
+}
+
+bool haveOneBackend(const Router& one, const Router& other, const labels::Routes& routes) {
+  const auto portOf = [&routes](const Router& router) {
+    const auto found =
+        std::ranges::find(routes.services, router.service, &labels::RoutedService::name);
+    return found != routes.services.end() && found->isOwn() ? found->port : 0;
+  };
+  return portOf(one) != 0 && portOf(one) == portOf(other);
+}
+
+bool isPassword(const Step& step) {
+  return step.kind == Step::Kind::basicAuth;
+}
+
+const labels::Middleware* definitionOf(const std::string& name, const labels::Routes& routes) {
+  const auto found = std::ranges::find(routes.middlewares, name, &labels::Middleware::name);
+  return found == routes.middlewares.end() ? nullptr : &*found;
+}
+
+// Returns the middlewares of `other` that `own` needs where it is served in its place. One that
+// another container defines may be a guard. A client cannot send two passwords.
+std::vector<std::string> inheritedGuards(const Router& own, const Router& other,
+                                         const labels::Routes& routes) {
+  const auto isWithinOther = [&other](const Condition& mine) {
+    return std::ranges::any_of(
+        other.any, [&mine](const Condition& each) { return includesRequests(each, mine); });
+  };
+  if (!haveOneBackend(own, other, routes) || !std::ranges::all_of(own.any, isWithinOther))
+    return {};
+  const bool hasPassword = std::ranges::any_of(guardsDefinedFor(own, routes), isPassword);
+  std::vector<std::string> names = other.middlewares;
+  std::erase_if(names, [&](const std::string& name) {
+    const labels::Middleware* defined = definitionOf(name, routes);
+    if (!defined || !defined->chained.empty() || std::ranges::any_of(defined->steps, isPassword))
+      return hasPassword;
+    return std::ranges::none_of(defined->steps, guardsAccess) &&
+           std::ranges::count(defined->steps, Step::Kind::refuse, &Step::kind) == 0;
+  });
+  return names;
+}
+
+void addMissing(const std::vector<std::string>& names, std::vector<std::string>& to) {
+  for (const std::string& each : names) {
+    if (std::ranges::count(to, each) == 0) to.push_back(each);
+  }
+}
+
+// Returns the guards of `own` that `other` can take beside its own password.
 labels::Middleware guardsFor(const Router& other, const Router& own, const labels::Routes& routes) {
   labels::Middleware guards{guardsPrefixOf(own) + "guards", guardsDefinedFor(own, routes)};
-  if (std::ranges::count(guardsDefinedFor(other, routes), Step::Kind::basicAuth, &Step::kind) > 0) {
-    guards.name = guardsPrefixOf(own) + "allow";
-    std::erase_if(guards.steps,
-                  [](const Step& each) { return each.kind == Step::Kind::basicAuth; });
-  }
+  if (std::ranges::any_of(guardsDefinedFor(other, routes), isPassword) &&
+      std::erase_if(guards.steps, isPassword) > 0)
+    guards.name = guardsPrefixOf(own) + "no-password";
   return guards;
+}
+
+// Adds the guards of router number `ownIndex` to router number `otherIndex`, or to a new router for
+// the part of its requests that both ask for.
+void guardRouter(size_t ownIndex, size_t otherIndex, const labels::Routes& labeled,
+                 labels::Routes& routes) {
+  const Router& own = labeled.routers[ownIndex];
+  Router other = routes.routers[otherIndex];
+  std::vector<Condition> shared = sharedConditions(own, other);
+  if (shared.empty()) return;
+  const bool isWhole =
+      shared == other.any || routes.routers.size() >= labeled.routers.size() + maxParts;
+  const std::vector<Step>& steps = definitionOf(own.name, labeled)->steps;
+  // A password for a part, such as /admin, replaces that of the whole site.
+  if (!isWhole && std::ranges::any_of(steps, isPassword)) {
+    std::erase_if(other.middlewares, [&labeled](const std::string& name) {
+      const labels::Middleware* defined = definitionOf(name, labeled);
+      return defined && !defined->steps.empty() && std::ranges::all_of(defined->steps, isPassword);
+    });
+  }
+  const labels::Middleware guards = guardsFor(other, own, routes);
+  if (guards.steps.empty()) return;
+  if (!definitionOf(guards.name, routes)) routes.middlewares.push_back(guards);
+  // The guards follow a redirection to HTTPS, so that no password is sent in clear text.
+  other.middlewares.push_back(guards.name);
+  if (isWhole) {
+    routes.routers[otherIndex] = std::move(other);
+    return;
+  }
+  const bool onlyGuards =
+      haveOneBackend(own, other, labeled) && std::ranges::all_of(steps, guardsAccess);
+  if (int64_t& priority = routes.routers[ownIndex].priority;
+      !onlyGuards && isForLongerPath(own, other))
+    priority = std::max(priority, other.priority + 2);
+  other.name += "+" + own.name;
+  other.any = std::move(shared);
+  other.priority++;
+  routes.routers.push_back(std::move(other));
 }
 
 }  // namespace
 
-std::string guardsPrefixOf(const Router& own) {
-  return own.name + "+";
+bool carriesGuardsOf(const Route& route, const Router& own) {
+  const auto isExtension = [name = guardsPrefixOf(own) + "guards"](const std::string& each) {
+    return each.starts_with(name);
+  };
+  return std::ranges::any_of(route.router.middlewares, isExtension) &&
+         std::ranges::count_if(route.steps, isPassword) <= 1;
 }
 
 void extendOwnGuards(labels::Routes& routes) {
@@ -126,28 +216,16 @@ void extendOwnGuards(labels::Routes& routes) {
   const labels::Routes labeled = routes;
   for (size_t i = 0; i < labeled.routers.size(); i++) {
     const Router& own = labeled.routers[i];
-    if (!own.hasOwnLabels) continue;
+    if (!own.hasOwnLabels || guardsDefinedFor(own, labeled).empty()) continue;
     // This includes the parts that were added for other routes, which need these guards too.
     for (size_t k = 0, count = routes.routers.size(); k < count; k++) {
-      Router other = routes.routers[k];
+      const Router& other = routes.routers[k];
       if (other.hasOwnLabels || other.isTcp || other.isUdp || hasPortsOfItsOwn(own, other))
         continue;
-      const labels::Middleware guards = guardsFor(other, own, routes);
-      std::vector<Condition> shared = sharedConditions(own, other);
-      if (guards.steps.empty() || shared.empty()) continue;
-      if (std::ranges::count(routes.middlewares, guards) == 0) routes.middlewares.push_back(guards);
-      // The guards follow a redirection to HTTPS, so that no password is sent in clear text.
-      other.middlewares.push_back(guards.name);
-      if (shared == other.any || routes.routers.size() >= labeled.routers.size() + maxParts) {
-        routes.routers[k] = std::move(other);
-        continue;
-      }
-      if (isForLongerPath(own, other))
-        routes.routers[i].priority = std::max(routes.routers[i].priority, other.priority + 2);
-      other.name += "+" + own.name;
-      other.any = std::move(shared);
-      other.priority++;
-      routes.routers.push_back(std::move(other));
+      if (k < labeled.routers.size())
+        addMissing(inheritedGuards(own, labeled.routers[k], labeled),
+                   routes.routers[i].middlewares);
+      guardRouter(i, k, labeled, routes);
     }
   }
 }

@@ -146,12 +146,9 @@ void markShadowedRoutes(BalancePlan& plan) {
                                " receives no requests on entrypoint " + entry.name + ": " + reason);
       if (++shadowed < route.entries.size()) continue;
       route.shadowedBy = reason;
-      const auto carriesGuards = [prefix = guardsPrefixOf(route.router)](const std::string& each) {
-        return each.starts_with(prefix);
-      };
       route.isOverridden =
           (other->router.priority > route.router.priority && !hasDefaultPriority(other->router)) ||
-          std::ranges::any_of(other->router.middlewares, carriesGuards);
+          carriesGuardsOf(*other, route.router);
     }
   }
 }

@@ -71,3 +71,29 @@ Test(own_guards, the_other_route_keeps_its_requests_and_its_password) {
   cr_expect_eq(std::ranges::count_if(plan.routes.at(0).steps, ingress::guardsAccess), 2);
   cr_expect(plan.routes.at(1).isOverridden);
 }
+
+Test(own_guards, a_guarded_path_keeps_the_password_of_its_site_on_each_entry_point) {
+  for (const char* strip : {"true", "false"}) {
+    ingress::AllServed all;
+    ingress::Served& served = all["a"];
+    served.routes =
+        labels::routesOf({{{"io.drover.lb.admin.allow", "10.0.0.0/8"},
+                           {"io.drover.lb.admin.host", "a.example"},
+                           {"io.drover.lb.admin.path", "/admin"},
+                           {"io.drover.lb.admin.strip", strip},
+                           {"traefik.http.routers.a.rule", "Host(`a.example`)"},
+                           {"traefik.http.routers.a.tls", "true"},
+                           {"traefik.http.routers.a.middlewares", "auth"},
+                           {"traefik.http.middlewares.auth.basicauth.users", "u:$6$a$b"}},
+                          {},
+                          {80},
+                          "a"});
+    ingress::extendOwnGuards(served.routes);
+    const ingress::BalancePlan plan = ingress::balancePlan(
+        all, {{"web", 80}, {"websecure", 443, ingress::Entry::Kind::tls}}, {}, {});
+    cr_assert_eq(plan.routes.size(), 3);
+    for (const ingress::Route& each : plan.routes)
+      cr_expect_eq(std::ranges::count_if(each.steps, ingress::guardsAccess),
+                   each.router.name == "a" ? 1 : 2, "%s", each.router.name.c_str());
+  }
+}
