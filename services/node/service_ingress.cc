@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/wall_clock.h"
+#include "ingress/routing/own_guards.h"
 #include "labels/problem.h"
 #include "labels/quantity.h"
 #include "labels/routes.h"
@@ -151,9 +152,10 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
       const bool hasPort = std::ranges::any_of(balancer.entries(), [&](const ingress::Entry& each) {
         return std::ranges::count(service.ports, each.port, &ServicePort::published) > 0;
       });
-      // So does one with labels that the other proxy reads.
-      const bool isProxied =
-          hasTraefikRule || service.spec.find("\"VIRTUAL_HOST=") != std::string::npos;
+      // A route may only be there to guard one that the other proxy still serves.
+      const bool isProxied = std::ranges::any_of(
+          balancer.currentPlan().routes,
+          [&](const auto& each) { return ingress::carriesGuardsOf(each, status.route->router); });
       if (isOwn && !hasPort && !isProxied) return subject + ": " + status.reason;
       continue;
     }
