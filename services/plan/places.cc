@@ -62,13 +62,17 @@ bool hasGivenUp(const Service& service, const Places& places) {
 
 std::string revisionToRun(const Service& service, const Places& places) {
   if (!service.status.isPaused()) return service.revision;
+  // After a restart of all nodes, tasks are known by their containers, without their run times.
+  const auto rankOf = [](const Task& task) {
+    return std::pair(task.ran.count() != 0, task.created);
+  };
   const Task* latest = nullptr;
   for (const auto& [key, place] : places) {
     for (const Task* each : place.tasks) {
       const bool mayHaveStarted = !each->container.empty() && each->state != State::rejected;
       if (each->revision == service.revision && mayHaveStarted) return service.revision;
-      if (each->ran.count() == 0) continue;
-      if (!latest || each->created > latest->created) latest = each;
+      if (each->ran.count() == 0 && (!mayHaveStarted || each->state < State::starting)) continue;
+      if (!latest || rankOf(*each) > rankOf(*latest)) latest = each;
     }
   }
   // A step that has succeeded must not run again.

@@ -41,9 +41,11 @@ bool leadsTo(const Service& from, const std::string& id, const ServiceDirectory&
 std::string awaitedBy(const Service& service, const ServiceDirectory& directory) {
   if (service.asked.dependsOn.empty()) return {};
   const ServiceDirectory::Tasks& tasks = directory.tasksOf(service.id);
-  if (std::any_of(tasks.begin(), tasks.end(),
-                  [](const auto& each) { return each.second.ran.count() > 0; }))
-    return {};
+  // After a restart of all nodes, only a task's container shows that it has run.
+  const auto hasRun = [](const auto& each) {
+    return each.second.ran.count() > 0 || !each.second.container.empty();
+  };
+  if (std::ranges::any_of(tasks, hasRun)) return {};
   std::set<std::string> seen;
   if (leadsTo(service, service.id, directory, seen))
     return "io.drover.depends-on has a dependency cycle that includes this service";

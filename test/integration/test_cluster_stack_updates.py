@@ -641,3 +641,20 @@ def test_a_stack_is_not_ready_while_its_engine_is_down(cluster, tmp_path):
     finally:
         home.host.up()
     await_page(one, "1")
+
+
+def test_the_earlier_version_returns_after_a_failed_update_and_a_restart_of_all_nodes(cluster, tmp_path):
+    one = cluster[0]
+    job = "  migrate: {image: busybox, restart: 'no', command: '${JOB:-true}'}\n"
+    awaits = "    depends_on: {migrate: {condition: service_completed_successfully}}\n"
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": SITE + awaits + job}))
+    deploy(one, "site", cwd=tmp_path, env={"IMAGE": MISSING, "VERSION": "2"}, status=1)
+    deploy(one, "site", cwd=tmp_path, env={"JOB": "false", "VERSION": "3"}, status=1)
+    for node in cluster:
+        node.stop()
+    for node in cluster:
+        for container in node.direct.docker("ps", "--quiet", "--filter=name=site_web").split():
+            node.direct.docker("kill", container)
+        node.start()
+    await_agreement(cluster)
+    await_page(one, "1")
