@@ -127,21 +127,25 @@ const labels::Middleware* definitionOf(const std::string& name, const labels::Ro
 }
 
 // Returns the middlewares of `other` that `own` needs where it is served in its place. One that
-// another container defines may be a guard. A client cannot send two passwords.
+// another container defines may be a guard. A path without guards is exempt only by a `priority`.
 std::vector<std::string> inheritedGuards(const Router& own, const Router& other,
                                          const labels::Routes& routes) {
-  const auto isWithinOther = [&other](const Condition& mine) {
-    return std::ranges::any_of(
-        other.any, [&mine](const Condition& each) { return includesRequests(each, mine); });
+  const bool hasGuards = !guardsDefinedFor(own, routes).empty();
+  const auto replacesOther = [&](const Condition& mine) {
+    return std::ranges::any_of(other.any, [&](const Condition& theirs) {
+      const bool isLonger = pathOf(mine).size() > pathOf(theirs).size();
+      return includesRequests(theirs, mine) && (hasGuards || (isLonger && hasDefaultPriority(own)));
+    });
   };
-  if (!haveOneBackend(own, other, routes) || !std::ranges::all_of(own.any, isWithinOther))
+  if (!haveOneBackend(own, other, routes) || std::ranges::none_of(own.any, replacesOther))
     return {};
   const bool hasPassword = std::ranges::any_of(guardsDefinedFor(own, routes), isPassword);
   std::vector<std::string> names = other.middlewares;
   std::erase_if(names, [&](const std::string& name) {
     const labels::Middleware* defined = definitionOf(name, routes);
-    if (!defined || !defined->chained.empty() || std::ranges::any_of(defined->steps, isPassword))
-      return hasPassword;
+    if (!defined || !defined->chained.empty()) return false;
+    // A client cannot send two passwords.
+    if (std::ranges::any_of(defined->steps, isPassword)) return hasPassword;
     return std::ranges::none_of(defined->steps, guardsAccess) &&
            std::ranges::count(defined->steps, Step::Kind::refuse, &Step::kind) == 0;
   });
@@ -216,7 +220,7 @@ void extendOwnGuards(labels::Routes& routes) {
   const labels::Routes labeled = routes;
   for (size_t i = 0; i < labeled.routers.size(); i++) {
     const Router& own = labeled.routers[i];
-    if (!own.hasOwnLabels || guardsDefinedFor(own, labeled).empty()) continue;
+    if (!own.hasOwnLabels) continue;
     // This includes the parts that were added for other routes, which need these guards too.
     for (size_t k = 0, count = routes.routers.size(); k < count; k++) {
       const Router& other = routes.routers[k];
@@ -225,7 +229,7 @@ void extendOwnGuards(labels::Routes& routes) {
       if (k < labeled.routers.size())
         addMissing(inheritedGuards(own, labeled.routers[k], labeled),
                    routes.routers[i].middlewares);
-      guardRouter(i, k, labeled, routes);
+      if (!guardsDefinedFor(own, labeled).empty()) guardRouter(i, k, labeled, routes);
     }
   }
 }

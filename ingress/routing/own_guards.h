@@ -8,7 +8,7 @@
 namespace ingress {
 
 // Adds those guards to the other routers of one container, for the requests that they share. A
-// guarded route that lies within another one also gets the guards of that one.
+// route that lies within another one also gets the guards of that one.
 void extendOwnGuards(labels::Routes& routes);
 
 // Returns whether the route has received all guards of `own`, and a client can pass them.
