@@ -41,17 +41,19 @@ bool leadsTo(const Service& from, const std::string& id, const ServiceDirectory&
 std::string awaitedBy(const Service& service, const ServiceDirectory& directory) {
   if (service.asked.dependsOn.empty()) return {};
   const ServiceDirectory::Tasks& tasks = directory.tasksOf(service.id);
-  // After a restart of all nodes, only a task's container shows that it has run.
-  const auto hasRun = [](const auto& each) {
-    return each.second.ran.count() > 0 || !each.second.container.empty();
-  };
-  if (std::ranges::any_of(tasks, hasRun)) return {};
+  if (std::ranges::any_of(tasks, [](const auto& each) { return each.second.ran.count() > 0; }))
+    return {};
+  // After a restart of all nodes, only a task's container shows that it has run. The start order
+  // then applies again, but a job that has failed since must not keep the service down.
+  const bool hasContainer =
+      std::ranges::any_of(tasks, [](const auto& each) { return !each.second.container.empty(); });
   std::set<std::string> seen;
   if (leadsTo(service, service.id, directory, seen))
     return "io.drover.depends-on has a dependency cycle that includes this service";
   for (const std::string& name : service.asked.dependsOn) {
     const Service* other = dependencyOf(service, name, directory);
     if (!other) return "waiting for service " + name + ", which does not exist";
+    if (hasContainer && isJob(other->asked.mode)) continue;
     if (!isReady(*other, directory)) return "waiting for service " + other->asked.name;
   }
   return {};
