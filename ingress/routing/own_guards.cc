@@ -45,13 +45,15 @@ std::string deepWildcard(std::string expression) {
   return expression;
 }
 
-// Unlike coversRequests(), it lets a wildcard cover its hosts.
+// Unlike coversRequests(), it lets a wildcard cover its hosts, and a prefix its longer paths.
 bool includesRequests(Condition wide, const Condition& narrow) {
   const auto isHost = [](const Matcher& each) {
     return each.kind == Matcher::Kind::host && !each.isNot;
   };
   const auto host = std::ranges::find_if(narrow, isHost);
   std::erase_if(wide, [&](const Matcher& each) {
+    if (each.kind == Matcher::Kind::pathPrefix && !each.isNot && !each.isRegex)
+      return pathOf(narrow).starts_with(each.value);
     if (!isHost(each) || !each.isRegex || host == narrow.end()) return false;
     return host->isRegex ? deepWildcard(host->value) == deepWildcard(each.value)
                          : RE2::PartialMatch(host->value, RE2(each.value, RE2::Quiet));

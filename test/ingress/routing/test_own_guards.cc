@@ -102,16 +102,16 @@ Test(own_guards, a_path_without_guards_is_exempt_from_the_password_only_by_its_p
   for (const auto& [option, guards] : {std::pair("rate", 1), std::pair("priority", 0)}) {
     ingress::AllServed all;
     ingress::Served& served = all["a"];
-    served.routes =
-        labels::routesOf({{{std::string("io.drover.lb.admin.") + option, "100"},
-                           {"io.drover.lb.admin.host", "a.example,www.a.example"},
-                           {"io.drover.lb.admin.path", "/admin"},
-                           {"traefik.http.routers.a.rule", "Host(`a.example`)"},
-                           {"traefik.http.routers.a.middlewares", "auth"},
-                           {"traefik.http.middlewares.auth.basicauth.users", "u:$6$a$b"}},
-                          {},
-                          {80},
-                          "a"});
+    served.routes = labels::routesOf(
+        {{{std::string("io.drover.lb.admin.") + option, "100"},
+          {"io.drover.lb.admin.host", "a.example,www.a.example"},
+          {"io.drover.lb.admin.path", "/admin/users"},
+          {"traefik.http.routers.a.rule", "Host(`a.example`) && PathPrefix(`/admin`)"},
+          {"traefik.http.routers.a.middlewares", "auth"},
+          {"traefik.http.middlewares.auth.basicauth.users", "u:$6$a$b"}},
+         {},
+         {80},
+         "a"});
     ingress::extendOwnGuards(served.routes);
     const ingress::BalancePlan plan = ingress::balancePlan(all, {{"web", 80}}, {}, {});
     cr_assert_eq(plan.routes.at(0).router.name, "admin");
