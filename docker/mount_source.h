@@ -8,17 +8,14 @@
 #include <string>
 #include <string_view>
 
+#include "docker/compose_project.h"
+
 namespace docker {
 
 // Returns the name of a volume as it is, and a path without ".", ".." and needless slashes.
 inline std::string cleanSource(std::string_view source) {
   if (!source.starts_with('/')) return std::string(source);
   return (std::filesystem::path(source) / "").lexically_normal().parent_path();
-}
-
-// Returns whether `path` is `top` or lies below it. `top` does not end with a slash.
-inline bool isWithin(std::string_view path, std::string_view top) {
-  return path.starts_with(top) && (path.size() == top.size() || path[top.size()] == '/');
 }
 
 // Returns false for sockets, devices and the kernel's file systems.
