@@ -10,6 +10,7 @@
 
 #include "base/hash.h"
 #include "ingress/routing/conditions.h"
+#include "ingress/routing/own_guards.h"
 #include "ingress/routing/route_rivals.h"
 #include "ingress/routing/route_servers.h"
 #include "ingress/routing/router_order.h"
@@ -203,8 +204,7 @@ bool fits(const Entry& entry, const Router& router) {
 }
 
 // `known`: those that are `configured`, and those that other routes have named by their ports.
-void chooseEntries(const std::vector<Entry>& configured, std::vector<Entry>& known,
-                   const std::set<uint16_t>& published, Route& route) {
+void chooseEntries(const std::vector<Entry>& configured, std::vector<Entry>& known, Route& route) {
   const Router& router = route.router;
   std::string why;
   for (const std::string& name : router.entries) {
@@ -223,14 +223,19 @@ void chooseEntries(const std::vector<Entry>& configured, std::vector<Entry>& kno
     if (found != configured.end()) route.entries.push_back(*found);
     why = router.isTls ? "there is no entrypoint for https" : "there is no entrypoint for http";
   }
-  const bool hadEntries = !route.entries.empty();
+  if (route.entries.empty() && route.problem.empty()) route.problem = why;
+}
+
+void dropPublishedEntries(const std::set<uint16_t>& published, Route& route) {
+  if (route.entries.empty()) return;
+  std::string why;
   std::erase_if(route.entries, [&](const Entry& each) {
-    bool isTaken = !router.isUdp && published.contains(each.port);
+    bool isTaken = !route.router.isUdp && published.contains(each.port);
     if (isTaken)
       why = "port " + std::to_string(each.port) + " is published by a container or service";
     return isTaken;
   });
-  route.hasOtherProxy = hadEntries && route.entries.empty();
+  route.hasOtherProxy = route.entries.empty();
   if (route.entries.empty() && route.problem.empty()) route.problem = why;
 }
 
@@ -362,6 +367,13 @@ bool guardsAccess(const Step& step) {
   return step.kind == basicAuth || step.kind == forwardAuth || step.kind == allowFrom;
 }
 
+bool redirectsToHttps(const Route& route, const Entry& entry) {
+  return entry.kind == Entry::Kind::http &&
+         std::ranges::any_of(route.steps, [](const labels::Step& each) {
+           return each.kind == labels::Step::Kind::redirectScheme && each.words.front() == "https";
+         });
+}
+
 std::string exactHost(const labels::Condition& condition) {
   for (const Matcher& each : condition) {
     bool isName = each.kind == Matcher::Kind::host || each.kind == Matcher::Kind::serverName;
@@ -384,7 +396,7 @@ Route resolveRouter(const Router& router, const labels::Routes& own, const AllSe
   route.router = router;
   addSteps(router.middlewares, middlewares, 0, route);
   std::vector<Entry> known = entries;
-  chooseEntries(entries, known, {}, route);
+  chooseEntries(entries, known, route);
   return route;
 }
 
@@ -404,13 +416,13 @@ std::vector<std::string> whyNotServed(const labels::Routes& routes, const AllSer
   define(own);
   for (const Container& each : all) define(each);
   for (const Router& router : routes.routers) {
-    Route route, unpublished;
-    route.router = unpublished.router = router;
+    Route route;
+    route.router = router;
     std::vector<Entry> known = entries;
-    chooseEntries(entries, known, {}, unpublished);
-    chooseEntries(entries, known, published, route);
+    chooseEntries(entries, known, route);
+    dropPublishedEntries(published, route);
     // The user's own proxy has the ports, and serves what drover cannot.
-    if (route.entries.empty() && !unpublished.entries.empty()) continue;
+    if (route.hasOtherProxy) continue;
     takeService(services, route);
     addSteps(router.middlewares, middlewares, 0, route);
     if (!route.problem.empty())
@@ -434,7 +446,8 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
   Services services("service", plan.conflicts);
   Definitions<labels::Middleware> middlewares("middleware", plan.conflicts);
   std::unordered_map<std::string_view, std::vector<const Container*>> guarded;  // by router
-  for (const Container* container : definingContainers(all)) {
+  const std::vector<const Container*> defining = definingContainers(all);
+  for (const Container* container : defining) {
     for (const Router& each : container->second.routes.routers) {
       if (!each.middlewares.empty() && container->second.standing != Served::Standing::out &&
           routers.find(each.name))
@@ -464,7 +477,7 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
     if (const auto others = guarded.find(router->name);
         others != guarded.end() && !plan.conflicts.empty())
       protectBackends(others->second, middlewares, route, backends);
-    chooseEntries(entries, known, published, route);
+    chooseEntries(entries, known, route);
     bool leadsToTls =
         route.router.prefersTls &&
         std::any_of(route.router.any.begin(), route.router.any.end(), [&](const auto& each) {
@@ -488,6 +501,11 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
     }
     route.servers = chooseServers(std::move(backends), route.service.locality);
     (route.router.isUdp ? plan.udpRoutes : plan.routes).push_back(std::move(route));
+  }
+  shareGuards(plan.routes, siblingsOf(defining));
+  for (Route& route : plan.routes) {
+    if (route.id.empty()) route.id = idOf(route.router.name);
+    dropPublishedEntries(published, route);
   }
   markShadowedRoutes(plan);
   plan.hasGuards = !guards.empty();

@@ -76,6 +76,8 @@ struct Route {
   std::string shadowedBy;      // names the router that gets all its requests, and why
   bool hasMistake = false;     // it names something that no proxy could find
   bool isOverridden = false;   // the user has given that router its priority
+  std::string partOf;          // the router of which it serves some requests, with more guards
+  std::set<std::string> guardedRouters;  // other proxies' routers that apply its guards
 };
 
 struct BalancePlan {
@@ -100,6 +102,9 @@ std::vector<const AllServed::value_type*> definingContainers(const AllServed& al
 
 // Returns whether the step asks for a password or checks the client's address.
 bool guardsAccess(const labels::Step& step);
+
+// Returns whether the route sends the clients of this entry point to HTTPS.
+bool redirectsToHttps(const Route& route, const Entry& entry);
 
 // The one host that a condition names; empty if it names none.
 std::string exactHost(const labels::Condition& condition);

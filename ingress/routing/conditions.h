@@ -2,6 +2,7 @@
 
 // Compares the requests that routers ask for, however their rules are written. Pure.
 
+#include <optional>
 #include <string_view>
 
 #include "labels/routes.h"
@@ -13,6 +14,11 @@ std::string_view pathOf(const labels::Condition& condition);
 
 // Returns whether `narrow` has each test of `wide`, which therefore matches all its requests.
 bool coversRequests(const labels::Condition& wide, const labels::Condition& narrow);
+
+// Returns the condition for the requests that match both, which is `one` if `other` includes it.
+// Returns nothing if there cannot be such a request.
+std::optional<labels::Condition> intersection(const labels::Condition& one,
+                                              const labels::Condition& other);
 
 // Returns whether the routers have a condition in common. A pattern for all hosts does not count,
 // because many files have one to redirect to HTTPS.

@@ -1,17 +1,25 @@
 #pragma once
 
-// A container can have routes in several dialects. The password and the address list in drover's
-// labels must also hold where one of its other routes gets the same requests. Pure.
+// A container can have several routes for one request, such as one with drover's labels and one
+// with Traefik's. Whichever gets the request must apply the access control of both. Pure.
+
+#include <set>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
 
 #include "ingress/routing/balance_plan.h"
 
 namespace ingress {
 
-// Adds those guards to the other routers of one container, for the requests that they share. A
-// route that lies within another one also gets the guards of that one.
-void extendOwnGuards(labels::Routes& routes);
+// For the name of each router, the routers that are defined beside it.
+using Siblings = std::unordered_map<std::string_view, std::set<std::string_view>>;
 
-// Returns whether the route has received all guards of `own`, and a client can pass them.
-bool carriesGuardsOf(const Route& route, const labels::Router& own);
+// Returns the siblings in the containers with drover's labels, of definingContainers().
+Siblings siblingsOf(const std::vector<const AllServed::value_type*>& containers);
+
+// Adds to each route the guards of the sibling that would otherwise get its requests. If that is
+// true of only some requests, a route for this part is inserted before it, without an ID.
+void shareGuards(std::vector<Route>& routes, const Siblings& siblings);
 
 }  // namespace ingress

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "ingress/routing/conditions.h"
-#include "ingress/routing/own_guards.h"
 
 namespace ingress {
 namespace {
@@ -28,13 +27,6 @@ bool competesWith(const Router& one, const Router& other) {
   if (one.isTcp != other.isTcp || one.isUdp != other.isUdp) return false;
   return (sharesRequests(one, other) || outranks(one, other) || outranks(other, one)) &&
          (one.priority == other.priority || (hasDefaultPriority(one) && hasDefaultPriority(other)));
-}
-
-bool redirectsToHttps(const Route& route, const Entry& entry) {
-  return entry.kind == Entry::Kind::http &&
-         std::ranges::any_of(route.steps, [](const labels::Step& each) {
-           return each.kind == labels::Step::Kind::redirectScheme && each.words.front() == "https";
-         });
 }
 
 // It does not matter which of two routes redirects. A middleware that is not known yet may do so.
@@ -131,7 +123,9 @@ std::string rivalOf(const labels::Routes& routes, const AllServed& all,
 
 void markShadowedRoutes(BalancePlan& plan) {
   EarlierRoutes earlier;
+  std::set<std::string> unreached;
   for (Route& route : plan.routes) {
+    if (!route.partOf.empty()) continue;
     size_t shadowed = 0;
     for (const Entry& entry : route.entries) {
       const Route* other = earlier.shadowing(route, entry);
@@ -146,11 +140,15 @@ void markShadowedRoutes(BalancePlan& plan) {
                                " receives no requests on entrypoint " + entry.name + ": " + reason);
       if (++shadowed < route.entries.size()) continue;
       route.shadowedBy = reason;
+      unreached.insert(route.router.name);
       route.isOverridden =
           (other->router.priority > route.router.priority && !hasDefaultPriority(other->router)) ||
-          carriesGuardsOf(*other, route.router);
+          route.guardedRouters.contains(other->router.name);
     }
   }
+  std::erase_if(plan.routes, [&](const Route& each) {
+    return !each.partOf.empty() && unreached.contains(each.partOf);
+  });
 }
 
 }  // namespace ingress

@@ -277,8 +277,9 @@ std::vector<RouteStatus> routeStatuses(const BalancePlan& plan, const AllServed&
   std::vector<RouteStatus> statuses;
   for (const std::vector<Route>* routes : {&plan.routes, &plan.udpRoutes}) {
     for (const Route& each : *routes) {
-      statuses.push_back(routeStatus(each, definers[each.router.name], all, seen));
-      statuses.back().definers = std::move(ids[each.router.name]);
+      const std::string& name = each.partOf.empty() ? each.router.name : each.partOf;
+      statuses.push_back(routeStatus(each, definers[name], all, seen));
+      statuses.back().definers = ids[name];
     }
   }
   applyGuards(statuses);

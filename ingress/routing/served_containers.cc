@@ -6,7 +6,6 @@
 
 #include "catalog/moving_name.h"
 #include "docker/loopback_address.h"
-#include "ingress/routing/own_guards.h"
 #include "ingress/routing/route_names.h"
 #include "labels/identity.h"
 #include "labels/words.h"
@@ -131,7 +130,6 @@ void ServedContainers::readRoutes(const std::string& id) {
   served.labeled.reset();
   try {
     served.routes = labels::routesOf(source);
-    if (served.hasOwnLabels) extendOwnGuards(served.routes);
   } catch (const labels::Problem& problem) {
     served.routes = {};
     served.invalid = problem.message();

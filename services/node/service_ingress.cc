@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/wall_clock.h"
-#include "ingress/routing/own_guards.h"
 #include "labels/problem.h"
 #include "labels/quantity.h"
 #include "labels/routes.h"
@@ -153,9 +152,7 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
         return std::ranges::count(service.ports, each.port, &ServicePort::published) > 0;
       });
       // A route may only be there to guard one that the other proxy still serves.
-      const bool isProxied = std::ranges::any_of(
-          balancer.currentPlan().routes,
-          [&](const auto& each) { return ingress::carriesGuardsOf(each, status.route->router); });
+      const bool isProxied = !status.route->guardedRouters.empty();
       if (isOwn && !hasPort && !isProxied) return subject + ": " + status.reason;
       continue;
     }

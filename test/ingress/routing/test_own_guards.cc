@@ -1,120 +1,173 @@
-// A guard in drover's labels holds for the other routes of its container.
-
-#include "ingress/routing/own_guards.h"
+// A request gets the access control of all routes that its container has for it.
 
 #include <criterion/criterion.h>
 
+#include <algorithm>
+
 #include "ingress/routing/balance_plan.h"
-#include "ingress/routing/conditions.h"
 
 namespace {
 
-// Returns each route in the order in which it is asked, as its host and path, with "!" for a guard.
-std::string routesBesideVirtualHost(const labels::Labels& options,
-                                    const std::string& host = "a.example") {
-  labels::Labels given{{"io.drover.lb.web.allow", "10.0.0.0/8"}};
-  for (const auto& [option, value] : options) given["io.drover.lb.web." + option] = value;
-  ingress::AllServed all;
-  ingress::Served& served = all["a"];
-  served.standing = ingress::Served::Standing::ready;
-  served.routes =
-      labels::routesOf({given, {"VIRTUAL_HOST=" + host, "VIRTUAL_PORT=3000"}, {80}, "a"});
-  ingress::extendOwnGuards(served.routes);
-  std::string text;
-  const ingress::BalancePlan plan =
-      ingress::balancePlan(all, {{"web", 80}}, {}, [](auto&) { return false; });
-  for (const ingress::Route& each : plan.routes) {
-    const labels::Condition& first = each.router.any.front();
-    text.append(ingress::exactHost(first)).append(ingress::pathOf(first));
-    text.append(std::ranges::any_of(each.steps, ingress::guardsAccess) ? "! " : " ");
+using labels::Matcher;
+using labels::Step;
+
+constexpr const char* lan = "10.0.0.0/8";
+
+// One container, and a second one that defines the middleware "shared".
+struct Site {
+  labels::Labels given;
+  std::vector<std::string> env;
+
+  Site& own(const std::string& name, const labels::Labels& options) {
+    const std::string prefix = "io.drover.lb." + name + ".";
+    for (const auto& [option, value] : options) given[prefix + option] = value;
+    return *this;
   }
-  return text;
+  Site& traefik(const std::string& name, const labels::Labels& options) {
+    const std::string prefix = "traefik.http.routers." + name + ".";
+    given["traefik.http.middlewares.auth.basicauth.users"] = "traefik:$6$a$b";
+    given["traefik.http.middlewares.secure.redirectscheme.scheme"] = "https";
+    given[prefix + "rule"] = "Host(`a.example`)";
+    for (const auto& [option, value] : options) given[prefix + option] = value;
+    return *this;
+  }
+  Site& virtualHost(const std::string& host) {
+    env = {"VIRTUAL_HOST=" + host, "VIRTUAL_PORT=3000"};
+    return *this;
+  }
+
+  ingress::BalancePlan plan() const {
+    ingress::AllServed all;
+    all["a"].hasOwnLabels = true;
+    all["a"].routes = labels::routesOf({given, env, {80}, "a"});
+    all["b"].routes.middlewares = {{"shared", {{Step::Kind::basicAuth, {"shared:$6$a$b"}}}}};
+    return ingress::balancePlan(
+        all, {{"web", 80}, {"websecure", 443, ingress::Entry::Kind::tls}, {"metrics", 9101}}, {},
+        [](auto&) { return false; });
+  }
+
+  // Returns what the first matching route asks of the client, in order.
+  std::string asks(uint16_t port, const std::string& path,
+                   const std::string& host = "a.example") const {
+    const auto passes = [&](const Matcher& each) {
+      if (each.kind != Matcher::Kind::host) return path.starts_with(each.value) != each.isNot;
+      return each.isRegex ? host.ends_with(".example") : host == each.value;
+    };
+    const auto matches = [&](const auto& each) { return std::ranges::all_of(each, passes); };
+    for (const ingress::Route& route : plan().routes) {
+      if (std::ranges::count(route.entries, port, &ingress::Entry::port) > 0 &&
+          std::ranges::any_of(route.router.any, matches))
+        return route.problem.empty() ? demandsOf(route) : "503";
+    }
+    return "404";
+  }
+
+  static std::string demandsOf(const ingress::Route& route) {
+    std::string text;
+    for (const Step& each : route.steps) {
+      if (each.kind == Step::Kind::redirectScheme) text += "https ";
+      if (each.kind == Step::Kind::allowFrom) text += "lan ";
+      if (each.kind == Step::Kind::basicAuth)
+        text += each.words.back().substr(0, each.words.back().find(':')) + " ";
+    }
+    return text.empty() ? "nothing" : text.substr(0, text.size() - 1);
+  }
+};
+
+labels::Labels adminWith(labels::Labels options) {
+  options.merge(labels::Labels{{"host", "a.example"}, {"path", "/admin"}});
+  return options;
 }
 
 }  // namespace
 
-Test(own_guards, the_shared_requests_are_guarded) {
-  cr_expect_eq(routesBesideVirtualHost({}), "a.example! ! ");
-  cr_expect_eq(routesBesideVirtualHost({{"host", "a.example"}}), "a.example! a.example! ");
-  cr_expect_eq(routesBesideVirtualHost({{"host", "a.example"}, {"path", "/admin"}}),
-               "a.example/admin! a.example/admin! a.example ");
-  cr_expect(routesBesideVirtualHost({{"path", "/admin"}}).starts_with("a.example/admin! "));
-}
-
-Test(own_guards, a_wildcard_guards_its_hosts) {
-  cr_expect_eq(routesBesideVirtualHost({{"host", "*.example"}}), "a.example! ! ");
-  cr_expect_eq(routesBesideVirtualHost({{"host", "*.example"}}, "*.example"), "! ! ");
-  cr_expect(
-      routesBesideVirtualHost({{"host", "a.example"}}, "*.example").starts_with("a.example! "));
-}
-
-Test(own_guards, other_hosts_and_entry_points_stay_open) {
-  for (const labels::Labels& each :
-       {labels::Labels{{"host", "b.example"}}, labels::Labels{{"entry", "8080"}}})
-    cr_expect(routesBesideVirtualHost(each).find("a.example!") == std::string::npos);
-}
-
-Test(own_guards, the_other_route_keeps_its_requests_and_its_password) {
-  ingress::AllServed all;
-  ingress::Served& served = all["a"];
-  served.routes = labels::routesOf({{{"io.drover.lb.web.allow", "10.0.0.0/8"},
-                                     {"io.drover.lb.web.host", "a.example"},
-                                     {"traefik.http.routers.a.rule", "Host(`a.example`)"},
-                                     {"traefik.http.routers.a.middlewares", "auth"},
-                                     {"traefik.http.middlewares.auth.basicauth.users", "u:$6$a$b"}},
-                                    {},
-                                    {80},
-                                    "a"});
-  ingress::extendOwnGuards(served.routes);
-  const ingress::BalancePlan plan = ingress::balancePlan(all, {{"web", 80}}, {}, {});
-  cr_expect_eq(plan.routes.at(0).router.name, "a");
-  cr_expect_eq(std::ranges::count_if(plan.routes.at(0).steps, ingress::guardsAccess), 2);
-  cr_expect(plan.routes.at(1).isOverridden);
-}
-
-Test(own_guards, a_guarded_path_keeps_the_password_of_its_site_on_each_entry_point) {
-  for (const char* strip : {"true", "false"}) {
-    ingress::AllServed all;
-    ingress::Served& served = all["a"];
-    served.routes =
-        labels::routesOf({{{"io.drover.lb.admin.allow", "10.0.0.0/8"},
-                           {"io.drover.lb.admin.host", "a.example"},
-                           {"io.drover.lb.admin.path", "/admin"},
-                           {"io.drover.lb.admin.strip", strip},
-                           {"traefik.http.routers.a.rule", "Host(`a.example`)"},
-                           {"traefik.http.routers.a.tls", "true"},
-                           {"traefik.http.routers.a.middlewares", "auth"},
-                           {"traefik.http.middlewares.auth.basicauth.users", "u:$6$a$b"}},
-                          {},
-                          {80},
-                          "a"});
-    ingress::extendOwnGuards(served.routes);
-    const ingress::BalancePlan plan = ingress::balancePlan(
-        all, {{"web", 80}, {"websecure", 443, ingress::Entry::Kind::tls}}, {}, {});
-    cr_assert_eq(plan.routes.size(), 3);
-    for (const ingress::Route& each : plan.routes)
-      cr_expect_eq(std::ranges::count_if(each.steps, ingress::guardsAccess),
-                   each.router.name == "a" ? 1 : 2, "%s", each.router.name.c_str());
+Test(own_guards, a_guard_holds_for_the_shared_requests_on_each_entry_point) {
+  for (const uint16_t port : std::initializer_list<uint16_t>{80, 443}) {
+    for (const labels::Labels& each :
+         {labels::Labels{}, {{"host", "a.example"}}, {{"host", "*.example"}}}) {
+      const Site site = Site().virtualHost("a.example").own("w", each).own("w", {{"allow", lan}});
+      cr_expect_eq(site.asks(port, "/"), "lan");
+    }
+    const Site site = Site().virtualHost("*.example").own("w", adminWith({{"allow", lan}}));
+    cr_expect_eq(site.asks(port, "/admin"), "lan");
+    cr_expect_eq(site.asks(port, "/"), "nothing");
+    cr_expect_eq(site.asks(port, "/admin", "b.example"), "nothing");
   }
 }
 
-Test(own_guards, a_path_without_guards_is_exempt_from_the_password_only_by_its_priority) {
-  for (const auto& [option, guards] : {std::pair("rate", 1), std::pair("priority", 0)}) {
-    ingress::AllServed all;
-    ingress::Served& served = all["a"];
-    served.routes = labels::routesOf(
-        {{{std::string("io.drover.lb.admin.") + option, "100"},
-          {"io.drover.lb.admin.host", "a.example,www.a.example"},
-          {"io.drover.lb.admin.path", "/admin/users"},
-          {"traefik.http.routers.a.rule", "Host(`a.example`) && PathPrefix(`/admin`)"},
-          {"traefik.http.routers.a.middlewares", "auth"},
-          {"traefik.http.middlewares.auth.basicauth.users", "u:$6$a$b"}},
-         {},
-         {80},
-         "a"});
-    ingress::extendOwnGuards(served.routes);
-    const ingress::BalancePlan plan = ingress::balancePlan(all, {{"web", 80}}, {}, {});
-    cr_assert_eq(plan.routes.at(0).router.name, "admin");
-    cr_expect_eq(std::ranges::count_if(plan.routes.at(0).steps, ingress::guardsAccess), guards);
+Test(own_guards, an_entry_label_limits_a_guard) {
+  for (const char* entry : {"8080", "metrics"}) {
+    const Site site = Site().traefik("t", {}).own("w", {{"entry", entry}, {"allow", lan}});
+    cr_expect_eq(site.asks(80, "/"), "nothing");
   }
+}
+
+Test(own_guards, a_route_whose_guard_another_one_applies_is_no_failure) {
+  Site site = Site().traefik("t", {{"middlewares", "auth"}}).own("w", {{"host", "a.example"}});
+  cr_expect_not(site.plan().routes.at(1).isOverridden);
+  cr_expect_eq(site.own("w", {{"allow", lan}}).asks(80, "/"), "lan traefik");
+  cr_expect(site.plan().routes.at(1).isOverridden);
+  cr_expect_eq(site.own("w", {{"users", "own:$6$a$b"}}).asks(80, "/"), "lan traefik");
+  cr_expect_not(site.plan().routes.at(1).isOverridden);
+}
+
+Test(own_guards, a_path_keeps_the_password_of_its_site_unless_it_has_a_priority) {
+  for (const char* rule : {"Host(`a.example`)", "Host(`a.example`) && PathPrefix(`/ad`)",
+                           "Host(`a.example`) && !PathPrefix(`/public`)"}) {
+    for (const char* host : {"a.example", "*.example", "a.example,b.example"}) {
+      Site site = Site().traefik("t", {{"rule", rule}, {"middlewares", "shared"}});
+      site.own("w", adminWith({{"host", host}, {"rate", "10"}}));
+      cr_expect_eq(site.asks(80, "/admin"), "shared", "%s, %s", rule, host);
+      cr_expect_neq(site.asks(80, "/admin", "b.example"), "shared", "%s, %s", rule, host);
+      cr_expect_eq(site.own("w", {{"priority", "999"}}).asks(80, "/admin"), "nothing");
+    }
+  }
+}
+
+Test(own_guards, a_redirection_to_https_is_no_way_around_a_password) {
+  Site site = Site().traefik("plain", {{"middlewares", "secure"}});
+  site.traefik("t", {{"tls", "true"}, {"middlewares", "auth"}});
+  site.own("w", adminWith({{"allow", lan}}));
+  cr_expect_eq(site.asks(80, "/admin"), "traefik lan");
+  cr_expect_eq(site.asks(443, "/admin"), "lan traefik");
+  cr_expect_eq(site.asks(80, "/"), "https");
+  cr_expect_eq(site.asks(443, "/"), "traefik");
+  site = Site().traefik("t", {{"middlewares", "auth"}});
+  cr_expect_eq(site.own("w", {{"host", "a.example"}, {"tls", "true"}}).asks(443, "/"), "traefik");
+}
+
+Test(own_guards, only_the_router_that_would_get_the_request_counts) {
+  Site site = Site().traefik("t", {{"middlewares", "auth"}});
+  site.traefik("open", {{"rule", "Host(`a.example`) && PathPrefix(`/ad`)"}});
+  cr_expect_eq(site.own("w", adminWith({{"rate", "10"}})).asks(80, "/admin"), "nothing");
+  site = Site().traefik("t", {{"middlewares", "auth"}}).traefik("open", {{"tls", "true"}});
+  cr_expect_eq(site.own("w", adminWith({{"tls", "true"}})).asks(443, "/admin"), "nothing");
+}
+
+Test(own_guards, the_password_for_the_longer_path_counts) {
+  Site site = Site().traefik("t", {{"middlewares", "shared"}});
+  site.traefik("tls", {{"tls", "true"}, {"middlewares", "shared"}});
+  site.own("w", adminWith({{"users", "own:$6$a$b"}}));
+  cr_expect_eq(site.asks(80, "/admin"), "own");
+  cr_expect_eq(site.asks(443, "/admin"), "own");
+  cr_expect_eq(site.asks(443, "/"), "shared");
+}
+
+Test(own_guards, a_missing_middleware_closes_the_path_too) {
+  Site site = Site().traefik("t", {{"middlewares", "gone"}}).own("w", adminWith({}));
+  cr_expect_eq(site.asks(80, "/admin"), "503");
+  site.traefik("t", {{"tls", "true"}, {"middlewares", "headers@file"}});
+  cr_expect_eq(site.asks(80, "/admin"), "nothing");
+}
+
+Test(own_guards, a_path_without_tls_is_also_guarded_on_its_sites_https_route) {
+  Site site = Site().own("site", {{"host", "a.example"}, {"tls", "true"}});
+  site.own("w", adminWith({{"allow", lan}}));
+  cr_expect_eq(site.asks(443, "/admin"), "lan");
+  cr_expect_eq(site.asks(443, "/"), "nothing");
+}
+
+Test(own_guards, a_trusted_proxy_that_ends_tls_does_not_bypass_a_guard) {
+  const Site site = Site().own("w", adminWith({{"tls", "redirect"}, {"allow", lan}}));
+  cr_expect_eq(site.asks(80, "/admin"), "https lan");
 }
