@@ -257,7 +257,8 @@ void add(Asked asked, Routes& routes) {
     plain.name += "-to-https";
     plain.isTls = false;
     plain.entries.clear();
-    plain.middlewares = {plain.name};
+    // A request from a trusted proxy that has ended TLS is not redirected, and needs the guards.
+    plain.middlewares.insert(plain.middlewares.begin(), plain.name);
     routes.middlewares.push_back(
         {plain.name, {{Step::Kind::redirectScheme, {"https", "", "permanent"}}}});
     routes.routers.push_back(std::move(plain));
