@@ -15,6 +15,7 @@
 #include "orchestrator/model/container_labels.h"
 #include "overlay/model/network_request.h"
 #include "services/spec/spec_json.h"
+#include "services/store/dependencies.h"
 
 namespace apps {
 namespace {
@@ -52,6 +53,15 @@ std::optional<cluster::Node> nodeThatRuns(const Site& site, const services::Serv
     }
   }
   return std::nullopt;
+}
+
+void refuseToStartAfterFailedJob(const services::Service& service,
+                                 const services::ServiceDirectory& directory) {
+  const std::string job = services::failedJobBefore(service, directory);
+  if (!job.empty() && isStopped(service.spec))
+    throw base::ApiError(409,
+                         "service " + service.asked.name + " would wait for " + job +
+                             ", which has failed; roll the stack back, or deploy a correction");
 }
 
 }  // namespace
@@ -315,6 +325,7 @@ base::Task<> StackEdits::setStopped(std::string name, bool isStopped, bool lifts
     const PortChecks ports{context.nodes, context.index, site_.services.directory, site_.balancer};
     for (const auto& [service, text] : started.services) {
       ports.refuseContainerPorts(text, stacks_.service(service));
+      refuseToStartAfterFailedJob(*stacks_.service(service), site_.services.directory);
       const std::string shared =
           checkRoutes(site_, stacks_, name, services::ServiceSpec(text), stacks_.service(service));
       if (!shared.empty()) throw base::ApiError(409, shared);

@@ -4,6 +4,7 @@
 
 #include "base/api_error.h"
 #include "base/host_addresses.h"
+#include "base/wall_clock.h"
 #include "catalog/container_spec.h"
 #include "catalog/leadership.h"
 #include "catalog/unprotected.h"
@@ -106,7 +107,7 @@ base::Task<std::string> WhyCalls::placementReason(cluster::Node node, std::strin
 base::Task<diagnosis::Explanation> WhyCalls::explainService(std::string id) {
   const services::Service& service = *parts_.services.service(id).object;
   diagnosis::ServiceFacts facts{service, parts_.services.tasksOf(id),
-                                services::awaitedBy(service, parts_.services),
+                                services::awaitedBy(service, parts_.services, base::wallTime()),
                                 catalog::hasQuorum(parts_.nodes)};
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     facts.nodeNames.emplace(each.id.text(), each.name);

@@ -227,7 +227,7 @@ base::Task<> TaskRunner::carry(std::string id) {
 bool TaskRunner::place(Task& task) {
   const Service* service = parts_.directory.service(task.service).object;
   if (!service) return false;
-  std::string awaited = awaitedBy(*service, parts_.directory);
+  std::string awaited = awaitedBy(*service, parts_.directory, base::wallTime());
   if (!awaited.empty()) {
     if (awaited != task.error) tasks_.enter(task, State::pending, std::move(awaited));
     return false;

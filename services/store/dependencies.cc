@@ -10,6 +10,8 @@
 namespace services {
 namespace {
 
+constexpr Instant longestWaitAfterRestart = std::chrono::minutes(1);
+
 // The one of the same stack, if it has such a one.
 const Service* dependencyOf(const Service& service, const std::string& name,
                             const ServiceDirectory& directory) {
@@ -38,23 +40,42 @@ bool leadsTo(const Service& from, const std::string& id, const ServiceDirectory&
 
 }  // namespace
 
-std::string awaitedBy(const Service& service, const ServiceDirectory& directory) {
+std::string awaitedBy(const Service& service, const ServiceDirectory& directory, Instant now) {
   if (service.asked.dependsOn.empty()) return {};
   const ServiceDirectory::Tasks& tasks = directory.tasksOf(service.id);
   if (std::ranges::any_of(tasks, [](const auto& each) { return each.second.ran.count() > 0; }))
     return {};
   // After a restart of all nodes, only a task's container shows that it has run. The start order
-  // then applies again, but a job that has failed since must not keep the service down.
+  // then applies again, but a dependency that has failed since must not keep the service down.
   const bool hasContainer =
       std::ranges::any_of(tasks, [](const auto& each) { return !each.second.container.empty(); });
+  const auto hasWaitedEnough = [now](const auto& each) {
+    const Task& task = each.second;
+    return task.state == State::pending && now >= task.created + longestWaitAfterRestart;
+  };
+  if (hasContainer && std::ranges::any_of(tasks, hasWaitedEnough)) return {};
   std::set<std::string> seen;
   if (leadsTo(service, service.id, directory, seen))
     return "io.drover.depends-on has a dependency cycle that includes this service";
   for (const std::string& name : service.asked.dependsOn) {
     const Service* other = dependencyOf(service, name, directory);
+    if (hasContainer && (!other || isJob(other->asked.mode))) continue;
     if (!other) return "waiting for service " + name + ", which does not exist";
-    if (hasContainer && isJob(other->asked.mode)) continue;
     if (!isReady(*other, directory)) return "waiting for service " + other->asked.name;
+  }
+  return {};
+}
+
+std::string failedJobBefore(const Service& service, const ServiceDirectory& directory) {
+  for (const std::string& name : service.asked.dependsOn) {
+    const Service* job = dependencyOf(service, name, directory);
+    if (!job || !isJob(job->asked.mode) || isReady(*job, directory)) continue;
+    const auto hasFailed = [job](const auto& each) {
+      const Task& task = each.second;
+      return task.revision == job->revision && task.iteration == job->iteration &&
+             (task.state == State::failed || task.state == State::rejected);
+    };
+    if (std::ranges::any_of(directory.tasksOf(job->id), hasFailed)) return job->asked.name;
   }
   return {};
 }

@@ -10,7 +10,11 @@
 namespace services {
 
 // What the first tasks of the service wait for, as `docker service ps` shows it; empty if they need
-// not. Services that have run once wait for nobody.
-std::string awaitedBy(const Service& service, const ServiceDirectory& directory);
+// not. Services that have run once wait for nobody, except for a minute after a restart of all
+// nodes.
+std::string awaitedBy(const Service& service, const ServiceDirectory& directory, Instant now);
+
+// Returns the name of a job that the service depends on and that has failed, if there is one.
+std::string failedJobBefore(const Service& service, const ServiceDirectory& directory);
 
 }  // namespace services

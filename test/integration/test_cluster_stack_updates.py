@@ -643,6 +643,17 @@ def test_a_stack_is_not_ready_while_its_engine_is_down(cluster, tmp_path):
     await_page(one, "1")
 
 
+def restart_all_nodes(cluster):
+    for node in cluster:
+        node.stop()
+    for node in cluster:
+        for container in node.direct.docker("ps", "--quiet", "--filter=name=site_").split():
+            node.direct.docker("kill", container)
+    for node in cluster:
+        node.start()
+    await_agreement(cluster)
+
+
 def test_the_earlier_version_returns_after_a_failed_update_and_a_restart_of_all_nodes(cluster, tmp_path):
     one = cluster[0]
     job = "  migrate: {image: busybox, restart: 'no', command: '${JOB:-true}'}\n"
@@ -650,11 +661,17 @@ def test_the_earlier_version_returns_after_a_failed_update_and_a_restart_of_all_
     deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": SITE + awaits + job}))
     deploy(one, "site", cwd=tmp_path, env={"IMAGE": MISSING, "VERSION": "2"}, status=1)
     deploy(one, "site", cwd=tmp_path, env={"JOB": "false", "VERSION": "3"}, status=1)
-    for node in cluster:
-        node.stop()
-    for node in cluster:
-        for container in node.direct.docker("ps", "--quiet", "--filter=name=site_web").split():
-            node.direct.docker("kill", container)
-        node.start()
-    await_agreement(cluster)
+    restart_all_nodes(cluster)
     await_page(one, "1")
+    plugin.run(one, "stack", "stop", "site")
+    assert "would wait for site_migrate, which has failed" in plugin.error(one, "stack", "start", "site")
+    deploy(one, "site", cwd=tmp_path, env={"VERSION": "4"})
+    await_page(one, "4")
+
+
+def test_a_site_returns_after_a_restart_of_all_nodes_although_its_dependency_does_not(cluster, tmp_path):
+    cache = "    depends_on: [cache]\n  cache: {image: busybox, init: true, command: sleep 1d, restart: 'no'}\n"
+    deploy(cluster[0], "site", cwd=write(tmp_path, {"compose.yaml": SITE + cache}))
+    restart_all_nodes(cluster)
+    wait_until(lambda: running(cluster[0], "site_web"), 120, what="the end of the wait for site_cache")
+    await_page(cluster[0], "1")
