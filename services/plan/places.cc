@@ -1,6 +1,7 @@
 #include "services/plan/places.h"
 
 #include <algorithm>
+#include <tuple>
 
 namespace services {
 namespace {
@@ -63,8 +64,10 @@ bool hasGivenUp(const Service& service, const Places& places) {
 std::string revisionToRun(const Service& service, const Places& places) {
   if (!service.status.isPaused()) return service.revision;
   // After a restart of all nodes, tasks are known by their containers, without their run times.
-  const auto rankOf = [](const Task& task) {
-    return std::pair(task.ran.count() != 0, task.created);
+  // A rollback moves its template to the front, although the newest task is of the failed one.
+  const auto rankOf = [&service](const Task& task) {
+    const auto own = std::ranges::find(service.templates, task.revision, &Template::revision);
+    return std::tuple(task.ran.count() != 0, service.templates.end() - own, task.created);
   };
   const Task* latest = nullptr;
   for (const auto& [key, place] : places) {

@@ -93,6 +93,30 @@ Test(preparation, after_a_rejected_update_the_previous_version_is_restarted) {
   cr_expect(world.service.status.state == UpdateStatus::State::paused);
 }
 
+Test(preparation, a_version_that_was_rolled_back_is_not_restarted_after_a_rejected_update) {
+  const std::string startFirst = R"(,"UpdateConfig":{"Order":"start-first"})";
+  ServiceWorld world = runningWorld(oneReplica, startFirst);
+  Task& old = world.tasks.begin()->second;
+  const std::string revision = old.revision;
+  Task failed = old;
+  world.write(specJson(oneReplica, "bad", startFirst));
+  failed.id += "-failed";
+  failed.revision = world.service.revision;
+  failed.created = world.now;
+  failed.state = State::failed;
+  failed.desired = Desired::shutdown;
+  world.tasks[failed.id] = failed;
+  world.write(specJson(oneReplica, "first", startFirst));
+  world.run(seconds(2));
+  world.write(specJson(oneReplica, "missing", startFirst));
+  world.run(seconds(5));
+  world.enter(old, State::failed);
+  world.run(seconds(10));
+  cr_assert_eq(world.count(State::running), 1);
+  for (const auto& [id, task] : world.tasks)
+    cr_expect(task.state != State::running || task.revision == revision);
+}
+
 Test(preparation, a_worker_that_fails_during_a_paused_update_is_restarted_as_it_was) {
   ServiceWorld world = runningWorld(oneReplica);
   Task& old = world.tasks.begin()->second;
