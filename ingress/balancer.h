@@ -68,7 +68,7 @@ class Balancer {
   void setServices(ServiceLabels services, Answerers shares) {
     if (!entries_.empty()) containers_.setServices(std::move(services), std::move(shares));
   }
-  void setServicePorts(std::set<uint16_t> ports) {
+  void setServicePorts(ServicesByPort ports) {
     if (!entries_.empty()) containers_.setServicePorts(std::move(ports));
   }
   // Calls `listener` after each pass.
@@ -108,7 +108,10 @@ class Balancer {
   const std::vector<Entry>& entries() const { return entries_; }
   // Returns false if another proxy has an entrypoint's port, or will have with these ports.
   bool keepsEntries(std::set<uint16_t> published) const;
-  bool isServicePort(uint16_t port) const { return containers_.servicePorts().contains(port); }
+  bool isPortOf(const std::string& service, uint16_t port) const {
+    const auto found = containers_.servicePorts().find(port);
+    return found != containers_.servicePorts().end() && found->second == service;
+  }
   // See proxy_guards.h.
   std::string whyForeignRoutesAreClosed() const;
   // Returns the routes of the running containers of these workloads.

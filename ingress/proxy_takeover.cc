@@ -36,11 +36,11 @@ ProxyTakeover::ProxyTakeover(catalog::Context& context, const Balancer& balancer
 bool ProxyTakeover::hasEntry(const std::string& container, Entry::Kind kind) const {
   const catalog::ContainerIndex::Entry* entry = context_.index.find(container).entry;
   if (!entry) return false;
-  const bool isTask = catalog::findLabel(entry->second.labels, overlay::serviceLabel) != nullptr;
+  const std::string* service = catalog::findLabel(entry->second.labels, overlay::serviceLabel);
   return std::ranges::any_of(balancer_.entries(), [&](const Entry& each) {
     return each.kind == kind &&
            (std::ranges::count(entry->second.ports, each.port, &catalog::HostPort::port) > 0 ||
-            (isTask && balancer_.isServicePort(each.port)));
+            (service && balancer_.isPortOf(*service, each.port)));
   });
 }
 

@@ -204,7 +204,8 @@ bool ServedContainers::serves(const std::string& container) const {
 }
 
 std::set<uint16_t> ServedContainers::published() const {
-  std::set<uint16_t> all = servicePorts_;
+  std::set<uint16_t> all;
+  for (const auto& [port, service] : servicePorts_) all.insert(port);
   for (const auto& [id, ports] : published_) {
     if (!index_.wasRemoved(id)) all.insert(ports.begin(), ports.end());
   }

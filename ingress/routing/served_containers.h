@@ -21,6 +21,8 @@ namespace ingress {
 // What services ask for by labels of their own, which their containers do not have; by their ids.
 using ServiceLabels = std::map<std::string, labels::Labels>;
 
+using ServicesByPort = std::map<uint16_t, std::string>;  // their IDs
+
 class ServedContainers {
  public:
   // All must outlive it. `changed` is called whenever all() or published() may tell something else.
@@ -36,7 +38,7 @@ class ServedContainers {
   void publishes(const std::string& container, const std::vector<catalog::HostPort>& ports);
 
   // The TCP ports that services publish on every node.
-  void setServicePorts(std::set<uint16_t> ports) {
+  void setServicePorts(ServicesByPort ports) {
     if (std::exchange(servicePorts_, ports) != ports) changed_();
   }
 
@@ -55,7 +57,7 @@ class ServedContainers {
   bool awaitsPort(const std::string& container) const;
   // Whether requests may be sent to this one.
   bool serves(const std::string& container) const;
-  const std::set<uint16_t>& servicePorts() const { return servicePorts_; }
+  const ServicesByPort& servicePorts() const { return servicePorts_; }
   // TCP ports of hosts that services or containers publish, or will again when they are started.
   std::set<uint16_t> published() const;
 
@@ -70,7 +72,7 @@ class ServedContainers {
   AllServed all_;
   std::map<std::string, labels::RouteSource> sources_;   // by container, of their own specs
   std::map<std::string, std::set<uint16_t>> published_;  // by container
-  std::set<uint16_t> servicePorts_;
+  ServicesByPort servicePorts_;
   ServiceLabels services_;
   std::set<std::string> relabeled_;  // the services whose labels have changed since all()
   std::set<std::string> applying_;   // and those before it

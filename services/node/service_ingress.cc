@@ -194,11 +194,11 @@ void serveServices(ServiceDirectory& directory, ingress::PortService& ports,
     ingress::ServicePorts published = portsOf(directory);
     ingress::ServiceLabels labels = labelsOf(directory);
     std::map<std::string, std::set<uint16_t>> reached;
-    std::set<uint16_t> tcpPorts;
+    ingress::ServicesByPort tcpPorts;
     for (const auto& [service, all] : published) {
       for (const ingress::ServicePort& each : all) {
         reached[service].insert(each.target);
-        if (each.port.protocol == "tcp") tcpPorts.insert(each.port.number);
+        if (each.port.protocol == "tcp") tcpPorts[each.port.number] = service;
       }
     }
     for (const auto& [service, given] : labels) reached[service].merge(routedPorts(given));
