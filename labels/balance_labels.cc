@@ -28,7 +28,8 @@ struct Asked {
   std::string told;  // the options that say which requests are meant, for people
   std::vector<std::string> prefixes;
   bool strips = false, redirects = false;
-  bool hasOnlyTimeouts = true;
+  bool hasOnlyTimeouts = true, hasGuard = false;
+  std::string labelBesideGuard;  // one that neither is a guard nor selects requests
   Router router;
   RoutedService service;
   Middleware middleware;
@@ -214,6 +215,11 @@ void readOption(Asked& asked, const std::string& label, std::string_view option,
       if (hasControls(value)) throw BadValue{0, "contains control characters"};
       each.read(asked, value);
       if (!option.ends_with("-timeout")) asked.hasOnlyTimeouts = false;
+      if (option == "users" || option == "allow") {
+        asked.hasGuard = true;
+      } else if (option != "host" && option != "path" && option != "rule" && option != "entry") {
+        asked.labelBesideGuard = label;
+      }
     } catch (const BadValue& bad) {
       throw Problem{label, characterAt(value, bad.at), bad.what, bad.nearest};
     }
@@ -252,7 +258,7 @@ void add(Asked asked, Routes& routes) {
   router.rule = asked.rule.empty() ? asked.told : asked.rule;
   if (asked.strips) asked.middleware.steps.push_back({Step::Kind::stripPrefix, asked.prefixes});
   if (!asked.middleware.steps.empty()) router.middlewares.push_back(router.name);
-  if (asked.redirects) {
+  if (asked.redirects && !router.isOnlyGuard) {
     Router plain = router;
     plain.name += "-to-https";
     plain.isTls = false;
@@ -324,6 +330,16 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
     }
     // The same name in two projects is two things.
     std::string full = identity.project.empty() ? name : identity.project + "/" + name;
+    const auto isNamesake = [&full](const Router& each) {
+      return !each.hasOwnLabels && each.name == full;
+    };
+    if (asked.hasGuard && std::ranges::any_of(routes.routers, isNamesake)) {
+      asked.router.isOnlyGuard = true;
+      full += "+guards";
+      if (!asked.labelBesideGuard.empty())
+        routes.warnings.push_back("label " + asked.labelBesideGuard +
+                                  " has no effect, because a Traefik router has the same name");
+    }
     asked.router.name = asked.router.service = asked.service.name = asked.middleware.name = full;
     asked.router.hasOwnLabels = true;
     std::string& target = asked.service.target.name;

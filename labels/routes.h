@@ -50,6 +50,7 @@ struct Router {
   // Serves https as well, and leads there, if there is a certificate for its hosts.
   bool prefersTls = false;
   bool hasOwnLabels = false;  // it is defined by io.drover.lb.*, which no other proxy reads
+  bool isOnlyGuard = false;   // it gets no requests, and only protects its container's other routes
   bool operator==(const Router&) const = default;
 };
 

@@ -503,6 +503,7 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
     (route.router.isUdp ? plan.udpRoutes : plan.routes).push_back(std::move(route));
   }
   shareGuards(plan.routes, siblingsOf(defining));
+  std::erase_if(plan.routes, [](const Route& each) { return each.router.isOnlyGuard; });
   for (Route& route : plan.routes) {
     if (route.id.empty()) route.id = idOf(route.router.name);
     dropPublishedEntries(published, route);

@@ -95,6 +95,14 @@ Test(own_guards, a_guard_holds_for_the_shared_requests_on_each_entry_point) {
   }
 }
 
+Test(own_guards, a_guard_may_have_the_name_of_a_traefik_router) {
+  Site site = Site().traefik("t", {}).own("t", {{"allow", lan}});
+  cr_expect_eq(site.asks(80, "/"), "lan");
+  cr_expect_eq(site.plan().routes.size(), 1);
+  cr_expect_eq(site.own("t", adminWith({})).asks(80, "/admin"), "lan");
+  cr_expect_eq(site.asks(80, "/"), "nothing");
+}
+
 Test(own_guards, an_entry_label_limits_a_guard) {
   for (const char* entry : {"8080", "metrics"}) {
     const Site site = Site().traefik("t", {}).own("w", {{"entry", entry}, {"allow", lan}});
