@@ -10,12 +10,28 @@
 #include "docker/protection.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/http/respond.h"
+#include "services/plan/plan.h"
 #include "services/spec/task_volumes.h"
 
 namespace proxy {
 
+// After a restart of all nodes, only its container shows that a job must not run again.
+std::set<std::string> PruneCalls::containersOfCompletedTasks() const {
+  std::set<std::string> containers;
+  for (const auto& [id, service] : parts_.services.services()) {
+    for (const auto& [taskId, task] : parts_.services.tasksOf(id)) {
+      const bool isCompletedJob = services::isJob(service.asked.mode) &&
+                                  task.state == services::State::complete &&
+                                  task.iteration == service.iteration;
+      if (isCompletedJob || services::isFinishedStep(service, task))
+        containers.insert(task.container);
+    }
+  }
+  return containers;
+}
+
 base::Task<> PruneCalls::containers(Exchange& exchange, RouteMatch match) {
-  bool hasLocked = false;
+  bool hasLocked = !containersOfCompletedTasks().empty();
   for (const cluster::Node& node : parts_.nodes.nodes()) {
     for (const auto& [id, entry] : parts_.index.of(node.id))
       hasLocked =
@@ -57,6 +73,7 @@ base::Task<> PruneCalls::pruneUnlocked(Exchange& exchange, RouteMatch match,
   if (!rules.ok()) throw base::ApiError(400, rules.why());
   rules.value().clusterId = parts_.nodes.clusterId();
   if (kind == "volumes") rules.value().keptVolumes = volumesOfServices();
+  if (kind == "containers") rules.value().keptContainers = containersOfCompletedTasks();
 
   std::vector<Prunable> removed;
   base::Scope pruning(base::tellFaults(parts_.log, "prune"));

@@ -1,6 +1,6 @@
 #pragma once
 
-// Prunes containers and volumes. If nothing is locked, and no service has a named volume, the
+// Prunes containers and volumes. If nothing is locked, and no service needs an unused object, the
 // engines do it. Otherwise droverd lists and removes the objects itself (proxy/merge/prune_plan.h).
 
 #include "proxy/api/all_nodes.h"
@@ -23,6 +23,7 @@ class PruneCalls {
   base::Task<> volumes(Exchange& exchange, RouteMatch match);
 
  private:
+  std::set<std::string> containersOfCompletedTasks() const;
   std::set<std::string> volumesOfServices() const;
   base::Task<> pruneUnlocked(Exchange& exchange, RouteMatch match, std::string_view kind);
   base::Task<> pruneNode(cluster::Node node, std::string_view kind, const PruneRules& rules,

@@ -57,7 +57,8 @@ std::vector<Prunable> prunableContainers(std::string_view list, const PruneRules
     std::map<std::string, std::string> given = base::textMap(each, "Labels");
     const bool isCandidate = (state == "created" || state == "exited" || state == "dead") &&
                              static_cast<int64_t>(base::number(each, "Created")) <= rules.until &&
-                             passesPruneLabels(given, rules);
+                             passesPruneLabels(given, rules) &&
+                             !rules.keptContainers.contains(std::string(base::text(each, "Id")));
     if (isCandidate && docker::markedProtection(given[docker::protectionMarkLabel],
                                                 rules.clusterId) == docker::Protection::none)
       found.push_back({std::string(base::text(each, "Id")), base::number(each, "SizeRw")});

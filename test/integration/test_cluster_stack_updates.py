@@ -581,6 +581,16 @@ def test_the_plan_names_an_anonymous_volume_that_the_next_task_lacks(cluster, tm
     deploy(one, "loose", "--force", cwd=tmp_path, env={"VERSION": "3"})
 
 
+def test_a_prune_spares_the_container_of_a_completed_step(cluster, tmp_path):
+    one = cluster[0]
+    text = "services: {seed: {image: busybox, restart: 'no', command: 'true'}}"
+    deploy(one, "done", cwd=write(tmp_path, {"compose.yaml": text}))
+    one.docker("create", "--name", "unused", "busybox")
+    one.docker("container", "prune", "--force")
+    names = one.docker("ps", "--all", "--format={{.Names}}")
+    assert "done_seed" in names and "unused" not in names
+
+
 def test_a_prune_spares_the_volumes_of_a_stopped_stack(cluster, tmp_path):
     one = cluster[0]
     file = f"services: {{db: {{{SLEEPER}, volumes: ['./data:/data', 'named:/named']}}}}\nvolumes: {{named: {{}}}}"
