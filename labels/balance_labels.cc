@@ -28,8 +28,8 @@ struct Asked {
   std::string told;  // the options that say which requests are meant, for people
   std::vector<std::string> prefixes;
   bool strips = false, redirects = false;
-  bool hasOnlyTimeouts = true, hasGuard = false;
-  std::string labelBesideGuard;  // one that neither is a guard nor selects requests
+  bool hasGuard = false;
+  bool isRoute = false;  // it has an option that is neither a timeout nor a guard
   Router router;
   RoutedService service;
   Middleware middleware;
@@ -214,12 +214,8 @@ void readOption(Asked& asked, const std::string& label, std::string_view option,
     try {
       if (hasControls(value)) throw BadValue{0, "contains control characters"};
       each.read(asked, value);
-      if (!option.ends_with("-timeout")) asked.hasOnlyTimeouts = false;
-      if (option == "users" || option == "allow") {
-        asked.hasGuard = true;
-      } else if (option != "host" && option != "path" && option != "rule" && option != "entry") {
-        asked.labelBesideGuard = label;
-      }
+      if (option.ends_with("-timeout")) return;
+      (option == "users" || option == "allow" ? asked.hasGuard : asked.isRoute) = true;
     } catch (const BadValue& bad) {
       throw Problem{label, characterAt(value, bad.at), bad.what, bad.nearest};
     }
@@ -258,7 +254,7 @@ void add(Asked asked, Routes& routes) {
   router.rule = asked.rule.empty() ? asked.told : asked.rule;
   if (asked.strips) asked.middleware.steps.push_back({Step::Kind::stripPrefix, asked.prefixes});
   if (!asked.middleware.steps.empty()) router.middlewares.push_back(router.name);
-  if (asked.redirects && !router.isOnlyGuard) {
+  if (asked.redirects) {
     Router plain = router;
     plain.name += "-to-https";
     plain.isTls = false;
@@ -272,6 +268,38 @@ void add(Asked asked, Routes& routes) {
   if (!asked.middleware.steps.empty()) routes.middlewares.push_back(std::move(asked.middleware));
   routes.routers.push_back(std::move(asked.router));
   routes.services.push_back(std::move(asked.service));
+}
+
+bool isTraefikRouter(const Router& router, const std::string& name) {
+  return !router.hasOwnLabels && (router.name == name || router.name == "tcp/" + name);
+}
+
+bool namesTraefikRouter(const std::string& name, const Routes& routes) {
+  return std::ranges::any_of(routes.routers,
+                             [&name](const Router& each) { return isTraefikRouter(each, name); });
+}
+
+// A router with the same rule is the named one's twin for another entry point, and must not be a
+// way around the guards, unless it has guards under its own name.
+void guardTraefikRouter(const std::string& name, const std::map<std::string, Asked>& byName,
+                        const std::string& label, Routes& routes) {
+  const Middleware guards{name + std::string(guardsSuffix), byName.at(name).middleware.steps};
+  const bool hasPassword = std::ranges::count(guards.steps, Step::Kind::basicAuth, &Step::kind) > 0;
+  for (Router& router : routes.routers) {
+    const auto own = byName.find(router.name);
+    const bool hasOwnGuards = own != byName.end() && own->second.hasGuard && !own->second.isRoute;
+    const auto isTwin = [&](const Router& named) {
+      return isTraefikRouter(named, name) && !named.isTcp && !router.hasOwnLabels &&
+             std::ranges::find_first_of(router.any, named.any) != router.any.end();
+    };
+    if (!isTraefikRouter(router, name) &&
+        (hasOwnGuards || std::ranges::none_of(routes.routers, isTwin)))
+      continue;
+    if (router.isTcp && hasPassword)
+      throw Problem{label, 0, "a TCP router cannot ask for a password; use allow", ""};
+    router.middlewares.push_back(guards.name);
+  }
+  routes.middlewares.push_back(guards);
 }
 
 // Traefik has no labels for timeouts, so ours also apply to its router of the same name.
@@ -323,23 +351,23 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
                label->second);
   }
   for (auto& [name, asked] : byName) {
-    if (asked.hasOnlyTimeouts) {
-      const auto label = source.labels.lower_bound(std::string(ownPrefix) + name + ".");
-      limitTraefikRouter(name, label->first, asked.service, routes);
+    const std::string prefix = std::string(ownPrefix) + name + ".";
+    const std::string& label = source.labels.lower_bound(prefix)->first;
+    if (!asked.hasGuard && !asked.isRoute) {
+      limitTraefikRouter(name, label, asked.service, routes);
+      continue;
+    }
+    const bool hasNamesake = namesTraefikRouter(name, routes);
+    if (hasNamesake && !asked.isRoute) {
+      guardTraefikRouter(name, byName, prefix + "users", routes);
+      if (asked.service.responseTimeout.count() > 0 || asked.service.idleTimeout.count() > 0)
+        limitTraefikRouter(name, label, asked.service, routes);
       continue;
     }
     // The same name in two projects is two things.
     std::string full = identity.project.empty() ? name : identity.project + "/" + name;
-    const auto isNamesake = [&full](const Router& each) {
-      return !each.hasOwnLabels && each.name == full;
-    };
-    if (asked.hasGuard && std::ranges::any_of(routes.routers, isNamesake)) {
-      asked.router.isOnlyGuard = true;
-      full += "+guards";
-      if (!asked.labelBesideGuard.empty())
-        routes.warnings.push_back("label " + asked.labelBesideGuard +
-                                  " has no effect, because a Traefik router has the same name");
-    }
+    // Of two routers with one name, only the first is served, and the guards would be lost.
+    if (hasNamesake && full == name && asked.hasGuard) full += "+drover";
     asked.router.name = asked.router.service = asked.service.name = asked.middleware.name = full;
     asked.router.hasOwnLabels = true;
     std::string& target = asked.service.target.name;

@@ -50,7 +50,6 @@ struct Router {
   // Serves https as well, and leads there, if there is a certificate for its hosts.
   bool prefersTls = false;
   bool hasOwnLabels = false;  // it is defined by io.drover.lb.*, which no other proxy reads
-  bool isOnlyGuard = false;   // it gets no requests, and only protects its container's other routes
   bool operator==(const Router&) const = default;
 };
 
@@ -154,6 +153,12 @@ struct Middleware {
   std::vector<std::string> chained = {};  // the names of others, in whose place it stands
   bool operator==(const Middleware&) const = default;
 };
+
+// Follows NAME in the middleware that `users` and `allow` add to the Traefik router of that name.
+inline constexpr std::string_view guardsSuffix = "+guards";
+inline bool isOwnGuard(std::string_view middleware) {
+  return middleware.find(guardsSuffix) != std::string_view::npos;
+}
 
 struct Routes {
   std::vector<Router> routers;

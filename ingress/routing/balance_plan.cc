@@ -101,6 +101,9 @@ void addSteps(const std::vector<std::string>& names,
         route.problem = each.words.front();
         route.hasMistake = each.words.size() > 1;
       }
+      // A client cannot send two passwords.
+      if (each.kind == Step::Kind::basicAuth && labels::isOwnGuard(name))
+        std::erase_if(route.steps, [&each](const Step& step) { return step.kind == each.kind; });
       route.steps.push_back(each);
       if (each.kind == Step::Kind::forwardAuth) route.steps.back().words.push_back(name);
     }
@@ -503,7 +506,6 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
     (route.router.isUdp ? plan.udpRoutes : plan.routes).push_back(std::move(route));
   }
   shareGuards(plan.routes, siblingsOf(defining));
-  std::erase_if(plan.routes, [](const Route& each) { return each.router.isOnlyGuard; });
   for (Route& route : plan.routes) {
     if (route.id.empty()) route.id = idOf(route.router.name);
     dropPublishedEntries(published, route);

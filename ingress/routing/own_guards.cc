@@ -127,7 +127,7 @@ class RouteParts {
       std::erase_if(open_,
                     [&](const Entry& each) { return std::ranges::count(entries, each) > 0; });
     // A sibling that is asked earlier gets these requests itself.
-    if (isServedThere && &sibling < &route_ && !sibling.router.isOnlyGuard) return;
+    if (isServedThere && &sibling < &route_) return;
     Route part = guardedBy(sibling, route_);
     if (open_.empty()) {
       rest_ = std::move(part);

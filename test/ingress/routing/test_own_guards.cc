@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "ingress/routing/balance_plan.h"
+#include "labels/problem.h"
 
 namespace {
 
@@ -95,12 +96,31 @@ Test(own_guards, a_guard_holds_for_the_shared_requests_on_each_entry_point) {
   }
 }
 
-Test(own_guards, a_guard_may_have_the_name_of_a_traefik_router) {
-  Site site = Site().traefik("t", {}).own("t", {{"allow", lan}});
-  cr_expect_eq(site.asks(80, "/"), "lan");
-  cr_expect_eq(site.plan().routes.size(), 1);
-  cr_expect_eq(site.own("t", adminWith({})).asks(80, "/admin"), "lan");
+Test(own_guards, a_guard_with_the_name_of_a_traefik_router_protects_it_and_its_twin) {
+  for (const char* project : {"", "shop"}) {
+    Site site = Site().traefik("ui", {{"middlewares", "auth"}}).traefik("tls", {{"tls", "true"}});
+    site.traefik("api", {{"rule", "Host(`api.example`)"}});
+    site.own("ui", {{"users", "own:$6$a$b"}}).own("api", {{"allow", lan}});
+    if (*project) site.given["com.docker.compose.project"] = project;
+    cr_expect_eq(site.asks(80, "/"), "own");
+    cr_expect_eq(site.asks(443, "/"), "own");
+    cr_expect_eq(site.asks(80, "/", "api.example"), "lan");
+    cr_expect_eq(site.asks(80, "/", "other.example"), "404");
+  }
+}
+
+Test(own_guards, a_guarded_route_with_the_name_of_a_traefik_router_is_served) {
+  const Site site = Site().traefik("t", {}).own("t", adminWith({{"allow", lan}}));
+  cr_expect_eq(site.asks(80, "/admin"), "lan");
   cr_expect_eq(site.asks(80, "/"), "nothing");
+}
+
+Test(own_guards, a_tcp_router_takes_an_address_list_but_no_password) {
+  Site site{{{"traefik.tcp.routers.db.rule", "HostSNI(`*`)"},
+             {"traefik.tcp.routers.db.entrypoints", "5432/tcp"}},
+            {}};
+  cr_expect_eq(Site::demandsOf(site.own("db", {{"allow", lan}}).plan().routes.at(0)), "lan");
+  cr_expect_throw(site.own("db", {{"users", "own:$6$a$b"}}).plan(), labels::Problem);
 }
 
 Test(own_guards, an_entry_label_limits_a_guard) {
