@@ -24,6 +24,12 @@ bool mayHaveGuards(const Route& route) {
   return !route.problem.empty() || std::ranges::any_of(route.steps, guardsAccess);
 }
 
+// The load balancer never serves such a router, and a route with our labels may be its successor.
+bool needsOwnTraefik(const Route& route) {
+  return std::ranges::any_of(route.router.middlewares,
+                             [](const std::string& each) { return each.ends_with("@file"); });
+}
+
 size_t longestPathOf(const Route& route) {
   size_t longest = 0;
   for (const Condition& each : route.router.any) longest = std::max(longest, pathOf(each).size());
@@ -40,7 +46,8 @@ bool isBoundBy(const Route& route, const Route& sibling) {
     return sibling.router.hasOwnLabels && (hasSameBackend || mayHaveGuards(sibling));
   if (sibling.router.hasOwnLabels)
     return mayHaveGuards(sibling) && longestPathOf(sibling) > longestPathOf(route);
-  return hasSameBackend && (hasDefaultPriority(route.router) || mayHaveGuards(route));
+  return hasSameBackend &&
+         (hasDefaultPriority(route.router) || (mayHaveGuards(route) && !needsOwnTraefik(sibling)));
 }
 
 // A route that leaves the request to its twin for HTTPS says nothing about access.
@@ -54,9 +61,7 @@ bool guardsOtherEntries(const Route& sibling, const Route& route) {
   const auto isLimited = [](const Route& each) {
     return each.router.hasOwnLabels && !each.router.entries.empty();
   };
-  return !isLimited(sibling) && !isLimited(route) &&
-         std::ranges::none_of(sibling.router.middlewares,
-                              [](const std::string& each) { return each.ends_with("@file"); }) &&
+  return !isLimited(sibling) && !isLimited(route) && !needsOwnTraefik(sibling) &&
          std::ranges::any_of(sibling.entries,
                              [&](const Entry& each) { return decidesAccessAt(sibling, each); });
 }

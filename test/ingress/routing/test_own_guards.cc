@@ -184,6 +184,8 @@ Test(own_guards, the_password_for_the_longer_path_counts) {
 Test(own_guards, a_missing_middleware_closes_the_path_too) {
   Site site = Site().traefik("t", {{"middlewares", "gone"}}).own("w", adminWith({}));
   cr_expect_eq(site.asks(80, "/admin"), "503");
+  Site successor = Site(site).traefik("t", {{"middlewares", "auth@file"}});
+  cr_expect_eq(successor.own("w", {{"allow", lan}, {"priority", "999"}}).asks(80, "/admin"), "lan");
   site.traefik("t", {{"tls", "true"}, {"middlewares", "headers@file"}});
   cr_expect_eq(site.asks(80, "/admin"), "nothing");
 }
