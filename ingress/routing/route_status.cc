@@ -195,8 +195,12 @@ RouteStatus routeStatus(const Route& route, const Definers& definers, const AllS
     status.servers.push_back(serverStatus(route, each, all, seen));
   const bool isElsewhere =
       route.service.locality == labels::Locality::onlyLocal && route.servers.empty();
+  // A route with our labels may only be there to guard one that the other proxy still serves.
   const bool isForOtherProxy =
-      route.hasOtherProxy && std::ranges::none_of(definers, &Served::hasOwnLabels);
+      route.hasOtherProxy &&
+      (route.router.hasOwnLabels
+           ? !route.guardedRouters.empty()
+           : std::ranges::none_of(route.router.middlewares, labels::isOwnGuard));
   status.isWanted =
       !isForOtherProxy && !isElsewhere && !route.isOverridden &&
       std::ranges::any_of(definers, [](const Served* each) { return isMeantToRun(*each); });

@@ -151,9 +151,7 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
       const bool hasPort = std::ranges::any_of(balancer.entries(), [&](const ingress::Entry& each) {
         return std::ranges::count(service.ports, each.port, &ServicePort::published) > 0;
       });
-      // A route may only be there to guard one that the other proxy still serves.
-      const bool isProxied = !status.route->guardedRouters.empty();
-      if (isOwn && !hasPort && !isProxied) return subject + ": " + status.reason;
+      if (isOwn && !hasPort) return subject + ": " + status.reason;
       continue;
     }
     for (size_t i = 0; i < status.servers.size(); i++) {

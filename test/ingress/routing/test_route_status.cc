@@ -122,7 +122,22 @@ Test(route_status, needs_its_entrypoint_and_haproxy) {
   scene.seen.takenPorts = {80};
   scene.expect("shop", "unavailable: another program listens on port 80");
   scene.published = {80};
+  scene.expect("shop", "unavailable: port 80 is published");
+}
+
+Test(route_status, is_not_wanted_while_another_proxy_serves_its_requests) {
+  StatusScene scene;
+  scene.published = {80};
+  labels::Labels given{{"traefik.http.routers.site.rule", "Host(`shop.example`)"},
+                       {"io.drover.lb.shop.host", "shop.example"},
+                       {"io.drover.lb.shop.allow", "10.0.0.0/8"}};
+  scene.add("a", ProbeResult::accepted, given).hasOwnLabels = true;
+  scene.expect("site", "unavailable: port 80 is published", false);
   scene.expect("shop", "unavailable: port 80 is published", false);
+  // The other proxy does not apply this guard.
+  given["io.drover.lb.site.allow"] = "10.0.0.0/8";
+  scene.add("a", ProbeResult::accepted, given);
+  scene.expect("site", "unavailable: port 80 is published");
 }
 
 Test(route_status, covers_redirects_shadowed_routers_and_invalid_labels) {
