@@ -1,6 +1,7 @@
 #include "apps/stack_edits.h"
 
 #include <algorithm>
+#include <set>
 
 #include "apps/anonymous_volumes.h"
 #include "apps/checks.h"
@@ -343,15 +344,21 @@ base::Task<> StackEdits::setStopped(std::string name, bool isStopped, bool lifts
     const std::string id = stack->id;
     co_await stacks_.update(id, abandon);
   }
-  for (const auto& each : live.services) {
-    const services::Service& service = site_.services.edits.service(each.first);
+  // A dependency that is still stopped has no replicas, and nothing would wait for it.
+  std::set<std::pair<size_t, std::string>> ordered;
+  for (const auto& each : live.services)
+    ordered.emplace(services::countDependencies(site_.services.edits.service(each.first),
+                                                site_.services.directory),
+                    each.first);
+  for (const auto& each : ordered) {
+    const services::Service& service = site_.services.edits.service(each.second);
     const std::string text = isStopped
                                  ? stoppedSpec(specAsItRuns(service, site_.services.directory))
                                  : startedSpec(service.spec);
     if (text == service.spec) continue;
     services::ServiceEdits::Update update{.version = service.index, .rights = rights};
     services::ServiceSpec spec(text);
-    co_await site_.services.edits.updateService(each.first, std::move(spec), std::move(update));
+    co_await site_.services.edits.updateService(each.second, std::move(spec), std::move(update));
   }
 }
 

@@ -212,11 +212,30 @@ void awaitNoContainers(Context& context, const std::string& query) {
   });
 }
 
+void awaitReadyServices(Context& context, const std::string& stack) {
+  constexpr std::chrono::minutes readyWithin(10);  // the default deadline of an update
+  waitUntil(context, readyWithin, [&] {
+    const rapidjson::Document found = context.client.get(stackPath(stack));
+    std::string pending;
+    for (const Json& each : base::elements(found, "Services")) {
+      const std::string_view state = base::text(each, "State");
+      const std::string why = "service " + textOf(each, "Name") + ": " +
+                              (state == "stopped" ? "it is stopped" : textOf(each, "Message"));
+      if (state == "failed") throw std::runtime_error(printable(why));
+      if (state != "ready" && pending.empty()) pending = why;
+    }
+    return pending;
+  });
+}
+
 int changeStacks(Context& context, std::string_view verb) {
   for (const std::string& each : context.operands) {
     context.client.call({"POST", stackPath(each).append(verb)});
     if (verb == "/stop") awaitNoContainers(context, stackFilter(each));
     context.out << each << "\n";
+  }
+  if (verb == "/start" && !context.has("detach")) {
+    for (const std::string& each : context.operands) awaitReadyServices(context, each);
   }
   return exitSuccess;
 }
@@ -293,7 +312,7 @@ Commands stackCommands() {
       {"stack start",
        "STACK...",
        "Start stopped stacks",
-       {},
+       {{"-d,--detach", "", "Do not wait for the services"}},
        [](Context& context) { return changeStacks(context, "/start"); }},
       {"stack stop",
        "STACK...",

@@ -66,6 +66,12 @@ std::string awaitedBy(const Service& service, const ServiceDirectory& directory,
   return {};
 }
 
+size_t countDependencies(const Service& service, const ServiceDirectory& directory) {
+  std::set<std::string> seen;
+  leadsTo(service, "", directory, seen);
+  return seen.size();
+}
+
 std::string failedJobBefore(const Service& service, const ServiceDirectory& directory) {
   for (const std::string& name : service.asked.dependsOn) {
     const Service* job = dependencyOf(service, name, directory);

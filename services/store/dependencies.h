@@ -14,6 +14,9 @@ namespace services {
 // nodes.
 std::string awaitedBy(const Service& service, const ServiceDirectory& directory, Instant now);
 
+// Returns how many services this one depends on, also through others. Each of them has fewer.
+size_t countDependencies(const Service& service, const ServiceDirectory& directory);
+
 // Returns the name of a job that the service depends on and that has failed, if there is one.
 std::string failedJobBefore(const Service& service, const ServiceDirectory& directory);
 

@@ -327,7 +327,7 @@ def test_a_task_finds_its_bind_mount_and_stays_with_it(cluster, tmp_path):
         plugin.run(one, "stack", "stop", "bound")
         wait_until(lambda: not tasks(one, "bound_db"), 30)
         on_host(home, "mv", "/run/bound", "/run/unmounted")
-        plugin.run(one, "stack", "start", "bound")
+        plugin.run(one, "stack", "start", "--detach", "bound")
         wait_until(lambda: len(tasks(one, "bound_db")) > 1, 30)
         on_host(home, "mv", "/run/unmounted", "/run/bound")
         assert run_in(one, "bound_db", "cat /data/table") == "row"
@@ -579,6 +579,30 @@ def test_the_plan_names_an_anonymous_volume_that_the_next_task_lacks(cluster, tm
     write(tmp_path, {"renamed.yaml": (tmp_path / "compose.yaml").read_text().replace("db:", "postgres:")})
     assert "is deleted with its task" in deploy(one, "loose", "-f", "renamed.yaml", cwd=tmp_path, status=1)[1]
     deploy(one, "loose", "--force", cwd=tmp_path, env={"VERSION": "3"})
+
+
+def test_a_start_keeps_the_order_and_fails_if_a_service_does(cluster, tmp_path):
+    one = cluster[0]
+    text = """
+services:
+  app: {image: busybox, init: true, command: sleep 1d, depends_on: {db: {condition: service_healthy}}}
+  db:
+    image: busybox
+    init: true
+    restart: "no"
+    command: sh -c 'test ! -e /data/broken && sleep 2 && touch /ready && sleep 1d'
+    healthcheck: {test: test -e /ready, interval: 1s, retries: 30}
+    volumes: [data:/data]
+volumes: {data: {}}
+"""
+    deploy(one, "order", cwd=write(tmp_path, {"compose.yaml": text}))
+    plugin.run(one, "stack", "stop", "order")
+    plugin.run(one, "stack", "start", "order")
+    app, db = (running(one, "order_" + each)[1]["Status"]["Timestamp"] for each in ("app", "db"))
+    assert db < app
+    run_in(one, "order_db", "touch /data/broken")
+    plugin.run(one, "stack", "stop", "order")
+    assert "service order_db: its tasks fail" in plugin.error(one, "stack", "start", "order")
 
 
 def test_a_prune_spares_the_container_of_a_completed_step(cluster, tmp_path):
