@@ -33,6 +33,11 @@ struct Asked {
   Router router;
   RoutedService service;
   Middleware middleware;
+
+  bool namesHostOrEntry() const {
+    return !hosts.empty() || !rule.empty() || !router.entries.empty();
+  }
+  bool onlyGuards() const { return hasGuard && !namesHostOrEntry() && paths.empty(); }
 };
 
 uint64_t countUpTo(std::string_view value, uint64_t most) {
@@ -274,20 +279,19 @@ bool isTraefikRouter(const Router& router, const std::string& name) {
   return !router.hasOwnLabels && (router.name == name || router.name == "tcp/" + name);
 }
 
-bool namesTraefikRouter(const std::string& name, const Routes& routes) {
-  return std::ranges::any_of(routes.routers,
-                             [&name](const Router& each) { return isTraefikRouter(each, name); });
-}
-
 // A router with the same rule is the named one's twin for another entry point, and must not be a
 // way around the guards, unless it has guards under its own name.
 void guardTraefikRouter(const std::string& name, const std::map<std::string, Asked>& byName,
                         const std::string& label, Routes& routes) {
   const Middleware guards{name + std::string(guardsSuffix), byName.at(name).middleware.steps};
+  if (byName.at(name).isRoute)
+    routes.warnings.push_back("the labels " + std::string(ownPrefix) + name +
+                              ".* name a Traefik router, so only users, allow, rate and the "
+                              "timeouts apply");
   const bool hasPassword = std::ranges::count(guards.steps, Step::Kind::basicAuth, &Step::kind) > 0;
   for (Router& router : routes.routers) {
     const auto own = byName.find(router.name);
-    const bool hasOwnGuards = own != byName.end() && own->second.hasGuard && !own->second.isRoute;
+    const bool hasOwnGuards = own != byName.end() && own->second.onlyGuards();
     const auto isTwin = [&](const Router& named) {
       return isTraefikRouter(named, name) && !named.isTcp && !router.hasOwnLabels &&
              std::ranges::find_first_of(router.any, named.any) != router.any.end();
@@ -350,20 +354,27 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
     readOption(byName[std::string(rest.substr(0, dot))], label->first, rest.substr(dot + 1),
                label->second);
   }
-  for (auto& [name, asked] : byName) {
+  for (auto& named : byName) {
+    auto& [name, asked] = named;
     const std::string prefix = std::string(ownPrefix) + name + ".";
     const std::string& label = source.labels.lower_bound(prefix)->first;
     if (!asked.hasGuard && !asked.isRoute) {
       limitTraefikRouter(name, label, asked.service, routes);
       continue;
     }
-    const bool hasNamesake = namesTraefikRouter(name, routes);
-    if (hasNamesake && !asked.isRoute) {
+    const auto namesake = std::ranges::find_if(routes.routers, [&named](const Router& each) {
+      return isTraefikRouter(each, named.first);
+    });
+    const bool hasNamesake = namesake != routes.routers.end();
+    if (hasNamesake && asked.onlyGuards()) {
       guardTraefikRouter(name, byName, prefix + "users", routes);
       if (asked.service.responseTimeout.count() > 0 || asked.service.idleTimeout.count() > 0)
         limitTraefikRouter(name, label, asked.service, routes);
       continue;
     }
+    // A path for all hosts would be a way around the router's own access control.
+    if (hasNamesake && asked.hasGuard && !asked.namesHostOrEntry() && !namesake->isTcp)
+      asked.hosts = namesake->any;
     // The same name in two projects is two things.
     std::string full = identity.project.empty() ? name : identity.project + "/" + name;
     // Of two routers with one name, only the first is served, and the guards would be lost.
@@ -373,7 +384,7 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
     std::string& target = asked.service.target.name;
     if (!target.empty() && !identity.project.empty() && target.find('/') == target.npos)
       target = identity.project + "/" + target;
-    add(std::move(asked), routes);
+    add(asked, routes);
   }
 }
 

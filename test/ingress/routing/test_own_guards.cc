@@ -100,7 +100,7 @@ Test(own_guards, a_guard_with_the_name_of_a_traefik_router_protects_it_and_its_t
   for (const char* project : {"", "shop"}) {
     Site site = Site().traefik("ui", {{"middlewares", "auth"}}).traefik("tls", {{"tls", "true"}});
     site.traefik("api", {{"rule", "Host(`api.example`)"}});
-    site.own("ui", {{"users", "own:$6$a$b"}}).own("api", {{"allow", lan}});
+    site.own("ui", {{"users", "own:$6$a$b"}}).own("api", {{"allow", lan}, {"rate", "9"}});
     if (*project) site.given["com.docker.compose.project"] = project;
     cr_expect_eq(site.asks(80, "/"), "own");
     cr_expect_eq(site.asks(443, "/"), "own");
@@ -110,8 +110,9 @@ Test(own_guards, a_guard_with_the_name_of_a_traefik_router_protects_it_and_its_t
 }
 
 Test(own_guards, a_guarded_route_with_the_name_of_a_traefik_router_is_served) {
-  const Site site = Site().traefik("t", {}).own("t", adminWith({{"allow", lan}}));
+  const Site site = Site().traefik("t", {}).own("t", {{"path", "/admin"}, {"allow", lan}});
   cr_expect_eq(site.asks(80, "/admin"), "lan");
+  cr_expect_eq(site.asks(80, "/admin", "other.example"), "404");
   cr_expect_eq(site.asks(80, "/"), "nothing");
 }
 
