@@ -15,7 +15,7 @@
 
 namespace proxy {
 
-// After a restart of all nodes, only its container shows that a job must not run again.
+// After a restart of all nodes, only its container shows that a global job must not run again.
 std::set<std::string> PruneCalls::containersOfCompletedTasks() const {
   std::set<std::string> containers;
   for (const auto& [id, service] : parts_.services.services()) {

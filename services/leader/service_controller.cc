@@ -271,6 +271,7 @@ std::vector<Order> ServiceController::ordersFor(const std::string& id) {
   if (next.next != Instant::max()) due_[id] = next.next;
   if (!next.status) {
     watchStep(*service, tasks);
+    watchCompletion(*service, tasks);
     return std::move(next.orders);
   }
   // What it leads to is done when that is kept.
@@ -330,6 +331,26 @@ void ServiceController::watchStep(const Service& service, std::span<const Task* 
   if (isUnfinished == service.hasUnfinishedStep) return;
   writing_.insert(service.id);
   supervisor_.spawn(keepStepState(service.id, isUnfinished));
+}
+
+// The containers are no lasting evidence: they can be removed, or be on a node that boots late.
+void ServiceController::watchCompletion(const Service& service,
+                                        std::span<const Task* const> tasks) {
+  const Spec& spec = service.asked;
+  const bool mayComplete = (isJob(spec.mode) || spec.isStep) && !isGlobal(spec.mode) &&
+                           spec.replicas > 0 && !service.status.isUnderWay();
+  if (mayComplete && !service.isCompleted &&
+      progressOf(service, tasks).completed >= spec.replicas && writing_.insert(service.id).second)
+    supervisor_.spawn(keepCompletion(service.id, service.index));
+}
+
+base::Task<> ServiceController::keepCompletion(std::string id, uint64_t index) {
+  const std::function<bool(std::optional<Service>&)> set = [&](std::optional<Service>& now) {
+    if (!now || now->index != index) return false;
+    now->isCompleted = true;
+    return true;
+  };
+  co_await keep(std::move(id), set);
 }
 
 base::Task<> ServiceController::keepStepState(std::string id, bool isUnfinished) {

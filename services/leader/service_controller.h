@@ -62,6 +62,8 @@ class ServiceController {
   PlanNodes nodesFor(const Service& service, bool staysWithData);
   base::Task<> keepStatus(std::string id, uint64_t written, UpdateStatus status, bool rollsBack);
   void watchStep(const Service& service, std::span<const Task* const> tasks);
+  void watchCompletion(const Service& service, std::span<const Task* const> tasks);
+  base::Task<> keepCompletion(std::string id, uint64_t index);
   base::Task<> keepStepState(std::string id, bool isUnfinished);
   base::Task<> keep(std::string id, const std::function<bool(std::optional<Service>&)>& change);
 

@@ -87,6 +87,11 @@ void TaskRunner::carryOut(const Service& service, const Order& order) {
     task.notBefore = order.notBefore;
     // Clients sort by it.
     task.created = task.changed = latest_ = std::max(base::wallTime(), latest_ + Instant(1));
+    if (service.isCompleted) {
+      task.state = State::complete;
+      task.desired = Desired::running;
+      task.warning = "it has completed earlier, and does not run again";
+    }
     adopt(std::move(task));
     return;
   }
@@ -281,6 +286,9 @@ void TaskRunner::learn(const cluster::NodeId& owner, const std::string& containe
   if (!task) {
     std::optional<Task> found = taskOf(container, facts, std::string(owner.text()));
     if (!isOfHere || !found) return;
+    // The labels lack a job's iteration, but an update removes the tasks of the earlier ones.
+    const Service* service = parts_.directory.service(found->service).object;
+    if (service && service->revision == found->revision) found->iteration = service->iteration;
     adopt(std::move(*found));
     task = tasks_.find(*id);
   }

@@ -43,11 +43,12 @@ Progress progressOf(const Service& service, std::span<const Task* const> tasks,
     const bool isLost = lostNodes.contains(each->node);
     if (each->state == State::running && isWanted(*each) && !isLost) progress.running++;
     if (isLive(*each)) (isLost ? lost : wanted)++;
-    if (isOfJob && each->iteration == service.iteration && each->state == State::complete)
-      progress.completed++;
-    if (isFinishedStep(service, *each)) finished.emplace(each->slot, each->slot ? "" : each->node);
+    const bool isCompletedJob =
+        isOfJob && each->iteration == service.iteration && each->state == State::complete;
+    if (isCompletedJob || isFinishedStep(service, *each))
+      finished.emplace(each->slot, each->slot ? "" : each->node);
   }
-  progress.completed += finished.size();
+  progress.completed = finished.size();
   progress.desired = service.asked.replicas;
   // A node counts although its task has ended.
   if (service.asked.mode == Mode::global) {

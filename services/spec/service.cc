@@ -71,6 +71,7 @@ bool Service::isRestricted(std::string_view of) const {
 
 void setSpec(Service& service, const ServiceSpec& spec) {
   service.spec = spec.text();
+  service.isCompleted = false;
   service.asked = readSpec(spec);
   service.revision = revisionOf(spec);
   std::string own = memberText(spec.json, "TaskTemplate");
@@ -114,6 +115,7 @@ std::string encode(const Service& service) {
   }
   json.member("Iteration", service.iteration).member("Executed", service.executed);
   if (service.hasUnfinishedStep) json.member("UnfinishedStep", true);
+  if (service.isCompleted) json.member("TasksCompleted", true);
   json.member("Auth", service.auth).member("PreviousAuth", service.previousAuth);
   if (service.isRestricted(service.revision)) json.member("Restricted", true);
   json.list("Ports");
@@ -160,6 +162,7 @@ std::optional<Service> decodeService(std::string_view id, uint64_t index, std::s
   }
   setSpec(service, specWithMode(ServiceSpec(spec)));
   service.templates.front().isRestricted = base::isTrue(json, "Restricted");
+  service.isCompleted = base::isTrue(json, "TasksCompleted");
   return service;
 }
 

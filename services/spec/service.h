@@ -66,6 +66,8 @@ struct Service {
   std::string executed;    // a job, last; RFC 3339
   // Its step has run for a while and not finished. A new leader cannot learn that from the engine.
   bool hasUnfinishedStep = false;
+  // Its job or step has completed in all slots, and must not run again until the spec is written.
+  bool isCompleted = false;
   // X-Registry-Auth of whoever wrote the spec, and the one before. Nobody is shown them.
   std::string auth;
   std::string previousAuth;

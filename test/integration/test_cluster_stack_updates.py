@@ -703,6 +703,33 @@ def test_the_earlier_version_returns_after_a_failed_update_and_a_restart_of_all_
     await_page(one, "4")
 
 
+@pytest.mark.parametrize("keeps_containers", [True, False])
+def test_completed_jobs_do_not_run_again_after_a_restart_of_all_nodes(cluster, tmp_path, keeps_containers):
+    one = cluster[0]
+    text = """
+services:
+  app: {image: busybox, init: true, command: sleep 1d, volumes: [data:/data]}
+  step: {image: busybox, restart: "no", command: sh -c 'echo step$VERSION >>/data/log', volumes: [data:/data]}
+  job:
+    image: busybox
+    command: sh -c 'echo job$VERSION >>/data/log'
+    volumes: [data:/data]
+    deploy: {mode: replicated-job}
+volumes: {data: {}}
+"""
+    stack = f"once{int(keeps_containers)}"
+    write(tmp_path, {"compose.yaml": text})
+    for version in "12":
+        deploy(one, stack, cwd=tmp_path, env={"VERSION": version})
+    if not keeps_containers:
+        one.docker("rm", *one.docker("ps", "--all", "--quiet", "--filter=status=exited").split())
+    restart_all_nodes(cluster)
+    deploy(one, stack, cwd=tmp_path, env={"VERSION": "2"})
+    assert sorted(run_in(one, stack + "_app", "cat /data/log").split()) == ["job1", "job2", "step1", "step2"]
+    deploy(one, stack, cwd=tmp_path, env={"VERSION": "3"})
+    assert len(run_in(one, stack + "_app", "cat /data/log").split()) == 6
+
+
 def test_a_site_returns_after_a_restart_of_all_nodes_although_its_dependency_does_not(cluster, tmp_path):
     cache = "    depends_on: [cache]\n  cache: {image: busybox, init: true, command: sleep 1d, restart: 'no'}\n"
     deploy(cluster[0], "site", cwd=write(tmp_path, {"compose.yaml": SITE + cache}))
