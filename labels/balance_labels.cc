@@ -28,8 +28,7 @@ struct Asked {
   std::string told;  // the options that say which requests are meant, for people
   std::vector<std::string> prefixes;
   bool strips = false, redirects = false;
-  bool hasGuard = false;
-  bool isRoute = false;  // it has an option that is neither a timeout nor a guard
+  bool isRoute = false;  // it has an option that a Traefik router cannot take
   Router router;
   RoutedService service;
   Middleware middleware;
@@ -37,7 +36,14 @@ struct Asked {
   bool namesHostOrEntry() const {
     return !hosts.empty() || !rule.empty() || !router.entries.empty();
   }
-  bool onlyGuards() const { return hasGuard && !namesHostOrEntry() && paths.empty(); }
+  bool hasGuard() const {
+    return std::ranges::any_of(middleware.steps,
+                               [](const Step& each) { return each.kind != Step::Kind::rateLimit; });
+  }
+  // A guard is applied even if other options cannot be.
+  bool fitsTraefikRouter() const {
+    return !isRoute || (hasGuard() && !namesHostOrEntry() && paths.empty());
+  }
 };
 
 uint64_t countUpTo(std::string_view value, uint64_t most) {
@@ -219,8 +225,8 @@ void readOption(Asked& asked, const std::string& label, std::string_view option,
     try {
       if (hasControls(value)) throw BadValue{0, "contains control characters"};
       each.read(asked, value);
-      if (option.ends_with("-timeout")) return;
-      (option == "users" || option == "allow" ? asked.hasGuard : asked.isRoute) = true;
+      asked.isRoute = asked.isRoute || (option != "users" && option != "allow" &&
+                                        option != "rate" && !option.ends_with("-timeout"));
     } catch (const BadValue& bad) {
       throw Problem{label, characterAt(value, bad.at), bad.what, bad.nearest};
     }
@@ -284,14 +290,12 @@ bool isTraefikRouter(const Router& router, const std::string& name) {
 void guardTraefikRouter(const std::string& name, const std::map<std::string, Asked>& byName,
                         const std::string& label, Routes& routes) {
   const Middleware guards{name + std::string(guardsSuffix), byName.at(name).middleware.steps};
-  if (byName.at(name).isRoute)
-    routes.warnings.push_back("the labels " + std::string(ownPrefix) + name +
-                              ".* name a Traefik router, so only users, allow, rate and the "
-                              "timeouts apply");
-  const bool hasPassword = std::ranges::count(guards.steps, Step::Kind::basicAuth, &Step::kind) > 0;
+  const bool onlyAllows = std::ranges::all_of(
+      guards.steps, [](const Step& each) { return each.kind == Step::Kind::allowFrom; });
   for (Router& router : routes.routers) {
     const auto own = byName.find(router.name);
-    const bool hasOwnGuards = own != byName.end() && own->second.onlyGuards();
+    const bool hasOwnGuards =
+        own != byName.end() && own->second.hasGuard() && own->second.fitsTraefikRouter();
     const auto isTwin = [&](const Router& named) {
       return isTraefikRouter(named, name) && !named.isTcp && !router.hasOwnLabels &&
              std::ranges::find_first_of(router.any, named.any) != router.any.end();
@@ -299,11 +303,32 @@ void guardTraefikRouter(const std::string& name, const std::map<std::string, Ask
     if (!isTraefikRouter(router, name) &&
         (hasOwnGuards || std::ranges::none_of(routes.routers, isTwin)))
       continue;
-    if (router.isTcp && hasPassword)
-      throw Problem{label, 0, "a TCP router cannot ask for a password; use allow", ""};
+    if (router.isTcp && !onlyAllows)
+      throw Problem{label, 0, "a TCP router takes only allow and the timeouts", ""};
     router.middlewares.push_back(guards.name);
   }
   routes.middlewares.push_back(guards);
+}
+
+constexpr std::string_view bypassAdvice =
+    "without host, rule or entry, it would add a route for all hosts that bypasses this "
+    "container's "
+    "Traefik routers; add one of these options, or set only users, allow, rate and timeouts under "
+    "the name of an enabled router";
+
+// Returns whether `name` is probably meant for a router, or whether one may have access control.
+// The labels also show the routers that traefik.enable=false turns off.
+bool mayBypassTraefikRouter(const std::string& name, const Labels& labels) {
+  bool hasRouter = false, hasGuard = false;
+  for (const auto& each : labels) {
+    const std::string key = lowered(each.first);
+    const bool isOfRouter = key.starts_with("traefik.") && key.find(".routers.") != key.npos;
+    if (isOfRouter && key.find(".routers." + lowered(name) + ".") != key.npos) return true;
+    hasRouter = hasRouter || isOfRouter;
+    hasGuard = hasGuard || (isOfRouter && key.ends_with(".middlewares")) ||
+               (key.starts_with(ownPrefix) && (key.ends_with(".users") || key.ends_with(".allow")));
+  }
+  return hasRouter && hasGuard;
 }
 
 // Traefik has no labels for timeouts, so ours also apply to its router of the same name.
@@ -356,9 +381,9 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
   }
   for (auto& named : byName) {
     auto& [name, asked] = named;
-    const std::string prefix = std::string(ownPrefix) + name + ".";
-    const std::string& label = source.labels.lower_bound(prefix)->first;
-    if (!asked.hasGuard && !asked.isRoute) {
+    const std::string& label =
+        source.labels.lower_bound(std::string(ownPrefix) + name + ".")->first;
+    if (!asked.isRoute && asked.middleware.steps.empty()) {
       limitTraefikRouter(name, label, asked.service, routes);
       continue;
     }
@@ -366,19 +391,22 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
       return isTraefikRouter(each, named.first);
     });
     const bool hasNamesake = namesake != routes.routers.end();
-    if (hasNamesake && asked.onlyGuards()) {
-      guardTraefikRouter(name, byName, prefix + "users", routes);
+    if (!asked.namesHostOrEntry() && (!hasNamesake || asked.isRoute) &&
+        mayBypassTraefikRouter(name, source.labels))
+      routes.refusal = Problem{label, 0, std::string(bypassAdvice), ""}.message();
+    if (hasNamesake && asked.fitsTraefikRouter()) {
+      guardTraefikRouter(name, byName, label, routes);
       if (asked.service.responseTimeout.count() > 0 || asked.service.idleTimeout.count() > 0)
         limitTraefikRouter(name, label, asked.service, routes);
       continue;
     }
     // A path for all hosts would be a way around the router's own access control.
-    if (hasNamesake && asked.hasGuard && !asked.namesHostOrEntry() && !namesake->isTcp)
+    if (hasNamesake && asked.hasGuard() && !asked.namesHostOrEntry() && !namesake->isTcp)
       asked.hosts = namesake->any;
     // The same name in two projects is two things.
     std::string full = identity.project.empty() ? name : identity.project + "/" + name;
-    // Of two routers with one name, only the first is served, and the guards would be lost.
-    if (hasNamesake && full == name && asked.hasGuard) full += "+drover";
+    // Of two routers with one name, only the first is served.
+    if (hasNamesake && full == name && asked.namesHostOrEntry()) full += "+drover";
     asked.router.name = asked.router.service = asked.service.name = asked.middleware.name = full;
     asked.router.hasOwnLabels = true;
     std::string& target = asked.service.target.name;

@@ -165,6 +165,8 @@ struct Routes {
   std::vector<RoutedService> services;
   std::vector<Middleware> middlewares;
   std::vector<std::string> warnings;  // what has no effect, by label and reason
+  std::string refusal =
+      {};  // why these labels are rejected if they are new; stored ones are served
   bool empty() const { return routers.empty() && services.empty() && middlewares.empty(); }
 };
 

@@ -61,8 +61,7 @@ std::string routeLabelError(const ServiceSpec& spec) {
     source.labels.insert(given.begin(), given.end());
   for (int attempt = 0; attempt < 2; attempt++) {
     try {
-      labels::routesOf(source);
-      return {};
+      return labels::routesOf(source).refusal;
     } catch (const labels::Problem& problem) {
       if (problem.key.starts_with(routePrefix)) return problem.message();
     }

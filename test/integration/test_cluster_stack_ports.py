@@ -130,6 +130,14 @@ def test_an_older_backend_does_not_open_a_protected_one(one):
         one.docker("rm", "--force", "guarded")
 
 
+def test_a_route_for_all_hosts_cannot_bypass_a_traefik_router(one, tmp_path):
+    labels = {"traefik.http.routers.web.rule": "Host(`site.example`)", "io.drover.lb.web.sticky": "true"}
+    refused = run_plain(one, *(f"--label={key}={value}" for key, value in labels.items()))
+    assert refused.returncode != 0 and b"would add a route for all hosts" in refused.stderr
+    directory = project(tmp_path, "secret", labels=labels)
+    assert "would add a route for all hosts" in "".join(deploy(one, "site", cwd=directory, status=1))
+
+
 def test_the_removal_of_a_proxy_with_passwords_opens_no_site(cluster, one, tmp_path):
     mounts = ["--volume=/var/run/docker.sock:/tmp/docker.sock:ro", "--volume=passwords:/etc/nginx/htpasswd"]
     assert run_plain(one, "--publish=80:80", *mounts).returncode == 0

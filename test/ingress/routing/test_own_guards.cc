@@ -116,6 +116,30 @@ Test(own_guards, a_guarded_route_with_the_name_of_a_traefik_router_is_served) {
   cr_expect_eq(site.asks(80, "/"), "nothing");
 }
 
+Test(own_guards, a_new_route_for_all_hosts_is_refused_beside_a_traefik_router_with_guards) {
+  const auto isRefused = [](Site site, const std::string& name, const labels::Labels& options) {
+    return !labels::routesOf({site.own(name, options).given, {}, {80}, "a"}).refusal.empty();
+  };
+  const Site open = Site().traefik("t", {}),
+             guarded = Site().traefik("t", {{"middlewares", "auth"}});
+  cr_expect(isRefused(open, "t", {{"sticky", "true"}}));
+  cr_expect(isRefused(open, "t", {{"path", "/admin"}, {"allow", lan}}));
+  cr_expect(isRefused(guarded, "w", {{"sticky", "true"}}));
+  cr_expect(isRefused(Site(open).own("t", {{"allow", lan}}), "w", {{"sticky", "true"}}));
+  Site disabled = guarded;
+  disabled.given["traefik.enable"] = "false";
+  cr_expect(isRefused(disabled, "t", {{"allow", lan}}));
+  cr_expect_not(isRefused(open, "w", {{"sticky", "true"}}));
+  cr_expect_not(isRefused(guarded, "w", {{"rule", "PathPrefix(`/`)"}}));
+  cr_expect_not(isRefused(guarded, "t", {{"rate", "10"}}));
+  cr_expect_eq(Site(guarded).own("t", {{"rate", "10"}}).asks(80, "/", "other.example"), "404");
+}
+
+Test(own_guards, a_route_for_another_host_may_have_the_name_of_a_traefik_router) {
+  const Site site = Site().traefik("t", {}).own("t", {{"host", "b.example"}});
+  cr_expect_eq(site.asks(80, "/", "b.example"), "nothing");
+}
+
 Test(own_guards, a_tcp_router_takes_an_address_list_but_no_password) {
   Site site{{{"traefik.tcp.routers.db.rule", "HostSNI(`*`)"},
              {"traefik.tcp.routers.db.entrypoints", "5432/tcp"}},
