@@ -197,10 +197,7 @@ RouteStatus routeStatus(const Route& route, const Definers& definers, const AllS
       route.service.locality == labels::Locality::onlyLocal && route.servers.empty();
   // A route with our labels may only be there to guard one that the other proxy still serves.
   const bool isForOtherProxy =
-      route.hasOtherProxy &&
-      (route.router.hasOwnLabels
-           ? !route.guardedRouters.empty()
-           : std::ranges::none_of(route.router.middlewares, labels::isOwnGuard));
+      route.hasOtherProxy && (!route.router.hasOwnLabels || !route.guardedRouters.empty());
   status.isWanted =
       !isForOtherProxy && !isElsewhere && !route.isOverridden &&
       std::ranges::any_of(definers, [](const Served* each) { return isMeantToRun(*each); });

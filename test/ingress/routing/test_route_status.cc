@@ -134,10 +134,6 @@ Test(route_status, is_not_wanted_while_another_proxy_serves_its_requests) {
   scene.add("a", ProbeResult::accepted, given).hasOwnLabels = true;
   scene.expect("site", "unavailable: port 80 is published", false);
   scene.expect("shop", "unavailable: port 80 is published", false);
-  // The other proxy does not apply this guard.
-  given["io.drover.lb.site.allow"] = "10.0.0.0/8";
-  scene.add("a", ProbeResult::accepted, given);
-  scene.expect("site", "unavailable: port 80 is published");
 }
 
 Test(route_status, covers_redirects_shadowed_routers_and_invalid_labels) {
