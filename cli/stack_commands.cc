@@ -214,7 +214,10 @@ void awaitNoContainers(Context& context, const std::string& query) {
 
 void awaitReadyServices(Context& context, const std::string& stack) {
   constexpr std::chrono::minutes readyWithin(10);  // the default deadline of an update
-  waitUntil(context, readyWithin, [&] {
+  // A task that crashes soon after its start is ready for a moment.
+  constexpr std::chrono::seconds stableFor(5);
+  auto lastPending = std::chrono::steady_clock::now();
+  waitUntil(context, readyWithin, [&]() -> std::string {
     const rapidjson::Document found = context.client.get(stackPath(stack));
     std::string pending;
     for (const Json& each : base::elements(found, "Services")) {
@@ -224,6 +227,10 @@ void awaitReadyServices(Context& context, const std::string& stack) {
       if (state == "failed") throw std::runtime_error(printable(why));
       if (state != "ready" && pending.empty()) pending = why;
     }
+    const auto now = std::chrono::steady_clock::now();
+    if (pending.empty())
+      return now < lastPending + stableFor ? "verifying that the tasks are stable" : "";
+    lastPending = now;
     return pending;
   });
 }
