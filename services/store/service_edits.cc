@@ -300,6 +300,7 @@ base::Task<> ServiceEdits::updateService(std::string reference, ServiceSpec spec
     choosePorts(now);
     if (isJob(now.asked.mode)) {
       now.iteration++;
+      now.isCompleted = false;
       now.executed = base::rfc3339Now();
     }
     now.written = now.index + 1;

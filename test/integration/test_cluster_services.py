@@ -223,6 +223,14 @@ def test_jobs_run_to_their_end(cluster):
     wait_until(lambda: status()["CompletedTasks"] == 4, 30, what="all are complete")
     assert len(tasks(two, "job")) == 4 and status()["RunningTasks"] == 0
 
+    # An update without a change runs the job again.
+    def containers():
+        return {each["Status"].get("ContainerStatus", {}).get("ContainerID") for each in tasks(two, "job")} - {None, ""}
+
+    before = containers()
+    one.docker("service", "update", "--detach", "job")
+    wait_until(lambda: len(containers() - before) == 4, 30, what="four new containers")
+
 
 def test_a_stack_with_secrets_and_configs(cluster, tmp_path):
     one, two, three = cluster
