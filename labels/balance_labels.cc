@@ -310,25 +310,12 @@ void guardTraefikRouter(const std::string& name, const std::map<std::string, Ask
   routes.middlewares.push_back(guards);
 }
 
-constexpr std::string_view bypassAdvice =
-    "without host, rule or entry, it would add a route for all hosts that bypasses this "
-    "container's "
-    "Traefik routers; add one of these options, or set only users, allow, rate and timeouts under "
-    "the name of an enabled router";
-
-// Returns whether `name` is probably meant for a router, or whether one may have access control.
 // The labels also show the routers that traefik.enable=false turns off.
-bool mayBypassTraefikRouter(const std::string& name, const Labels& labels) {
-  bool hasRouter = false, hasGuard = false;
-  for (const auto& each : labels) {
+bool hasRouterLabels(const std::string& name, const Labels& labels) {
+  return std::ranges::any_of(labels, [part = ".routers." + lowered(name) + "."](const auto& each) {
     const std::string key = lowered(each.first);
-    const bool isOfRouter = key.starts_with("traefik.") && key.find(".routers.") != key.npos;
-    if (isOfRouter && key.find(".routers." + lowered(name) + ".") != key.npos) return true;
-    hasRouter = hasRouter || isOfRouter;
-    hasGuard = hasGuard || (isOfRouter && key.ends_with(".middlewares")) ||
-               (key.starts_with(ownPrefix) && (key.ends_with(".users") || key.ends_with(".allow")));
-  }
-  return hasRouter && hasGuard;
+    return key.starts_with("traefik.") && key.find(part) != key.npos;
+  });
 }
 
 // Traefik has no labels for timeouts, so ours also apply to its router of the same name.
@@ -391,9 +378,18 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
       return isTraefikRouter(each, named.first);
     });
     const bool hasNamesake = namesake != routes.routers.end();
-    if (!asked.namesHostOrEntry() && (!hasNamesake || asked.isRoute) &&
-        mayBypassTraefikRouter(name, source.labels))
-      routes.refusal = Problem{label, 0, std::string(bypassAdvice), ""}.message();
+    // The same name in two projects is two things.
+    std::string full = identity.project.empty() ? name : identity.project + "/" + name;
+    const bool isIgnored = hasNamesake && full == name && !asked.hasGuard();
+    const bool isSeparate = (!asked.hosts.empty() || !asked.rule.empty()) && !isIgnored;
+    if (!isSeparate && (!hasNamesake || asked.isRoute) && hasRouterLabels(name, source.labels))
+      routes.refusal =
+          Problem{label, 0,
+                  "under the name of a Traefik router, only users, allow, rate and the "
+                  "timeouts apply, and the router must be enabled; use Traefik's labels, "
+                  "or a route with another name and host",
+                  ""}
+              .message();
     if (hasNamesake && asked.fitsTraefikRouter()) {
       guardTraefikRouter(name, byName, label, routes);
       if (asked.service.responseTimeout.count() > 0 || asked.service.idleTimeout.count() > 0)
@@ -403,10 +399,8 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
     // A path for all hosts would be a way around the router's own access control.
     if (hasNamesake && asked.hasGuard() && !asked.namesHostOrEntry() && !namesake->isTcp)
       asked.hosts = namesake->any;
-    // The same name in two projects is two things.
-    std::string full = identity.project.empty() ? name : identity.project + "/" + name;
     // Of two routers with one name, only the first is served.
-    if (hasNamesake && full == name && asked.namesHostOrEntry()) full += "+drover";
+    if (hasNamesake && full == name && !isIgnored) full += "+drover";
     asked.router.name = asked.router.service = asked.service.name = asked.middleware.name = full;
     asked.router.hasOwnLabels = true;
     std::string& target = asked.service.target.name;

@@ -9,6 +9,7 @@
 #include "labels/problem.h"
 #include "labels/quantity.h"
 #include "labels/rancher_balancer.h"
+#include "labels/route_bypass.h"
 #include "labels/text.h"
 #include "labels/traefik_labels.h"
 #include "labels/virtual_hosts.h"
@@ -76,6 +77,7 @@ Routes routesOf(const RouteSource& source) {
   readBalanceLabels(source, routes);
   readVirtualHosts(source, routes);
   readRancherBalancer(source, routes);
+  if (routes.refusal.empty()) routes.refusal = describeBypass(routes);
   uint16_t otherwise = source.tcpPorts.empty() ? 80 : source.tcpPorts.front();
   for (RoutedService& each : routes.services) {
     if (each.port == 0) each.port = otherwise;

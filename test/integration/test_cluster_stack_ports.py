@@ -133,9 +133,9 @@ def test_an_older_backend_does_not_open_a_protected_one(one):
 def test_a_route_for_all_hosts_cannot_bypass_a_traefik_router(one, tmp_path):
     labels = {"traefik.http.routers.web.rule": "Host(`site.example`)", "io.drover.lb.web.sticky": "true"}
     refused = run_plain(one, *(f"--label={key}={value}" for key, value in labels.items()))
-    assert refused.returncode != 0 and b"would add a route for all hosts" in refused.stderr
+    assert refused.returncode != 0 and b"under the name of a Traefik router" in refused.stderr
     directory = project(tmp_path, "secret", labels=labels)
-    assert "would add a route for all hosts" in "".join(deploy(one, "site", cwd=directory, status=1))
+    assert "under the name of a Traefik router" in "".join(deploy(one, "site", cwd=directory, status=1))
 
 
 def test_the_removal_of_a_proxy_with_passwords_opens_no_site(cluster, one, tmp_path):

@@ -116,7 +116,7 @@ Test(own_guards, a_guarded_route_with_the_name_of_a_traefik_router_is_served) {
   cr_expect_eq(site.asks(80, "/"), "nothing");
 }
 
-Test(own_guards, a_new_route_for_all_hosts_is_refused_beside_a_traefik_router_with_guards) {
+Test(own_guards, a_new_route_for_all_hosts_is_refused_beside_a_route_with_guards) {
   const auto isRefused = [](Site site, const std::string& name, const labels::Labels& options) {
     return !labels::routesOf({site.own(name, options).given, {}, {80}, "a"}).refusal.empty();
   };
@@ -126,6 +126,13 @@ Test(own_guards, a_new_route_for_all_hosts_is_refused_beside_a_traefik_router_wi
   cr_expect(isRefused(open, "t", {{"path", "/admin"}, {"allow", lan}}));
   cr_expect(isRefused(guarded, "w", {{"sticky", "true"}}));
   cr_expect(isRefused(Site(open).own("t", {{"allow", lan}}), "w", {{"sticky", "true"}}));
+  cr_expect(isRefused(guarded, "w", {{"entry", "web"}}));
+  cr_expect(isRefused(open, "t", {{"host", "b.example"}}));
+  const Site own = Site().own("site", {{"host", "a.example"}, {"allow", lan}});
+  cr_expect(isRefused(own, "stie", {{"sticky", "true"}}));
+  cr_expect_not(isRefused(own, "health", {{"path", "/health"}}));
+  cr_expect_not(isRefused(own, "metrics", {{"entry", "9100"}}));
+  cr_expect_not(isRefused(Site(own).own("site", {{"port", "80"}}), "w", {{"port", "81"}}));
   Site disabled = guarded;
   disabled.given["traefik.enable"] = "false";
   cr_expect(isRefused(disabled, "t", {{"allow", lan}}));
@@ -133,11 +140,6 @@ Test(own_guards, a_new_route_for_all_hosts_is_refused_beside_a_traefik_router_wi
   cr_expect_not(isRefused(guarded, "w", {{"rule", "PathPrefix(`/`)"}}));
   cr_expect_not(isRefused(guarded, "t", {{"rate", "10"}}));
   cr_expect_eq(Site(guarded).own("t", {{"rate", "10"}}).asks(80, "/", "other.example"), "404");
-}
-
-Test(own_guards, a_route_for_another_host_may_have_the_name_of_a_traefik_router) {
-  const Site site = Site().traefik("t", {}).own("t", {{"host", "b.example"}});
-  cr_expect_eq(site.asks(80, "/", "b.example"), "nothing");
 }
 
 Test(own_guards, a_tcp_router_takes_an_address_list_but_no_password) {

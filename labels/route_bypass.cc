@@ -1,0 +1,65 @@
+#include "labels/route_bypass.h"
+
+#include <algorithm>
+#include <cctype>
+
+namespace labels {
+namespace {
+
+// A middleware that another container defines may be a guard.
+bool mayHaveGuards(const Router& router, const Routes& routes) {
+  const auto isGuard = [](const Step& each) {
+    using enum Step::Kind;
+    return each.kind == basicAuth || each.kind == forwardAuth || each.kind == allowFrom;
+  };
+  return std::ranges::any_of(router.middlewares, [&](const std::string& name) {
+    const auto found = std::ranges::find(routes.middlewares, name, &Middleware::name);
+    return found == routes.middlewares.end() || !found->chained.empty() ||
+           std::ranges::any_of(found->steps, isGuard);
+  });
+}
+
+bool namesHosts(const Router& router) {
+  return std::ranges::any_of(router.any, [](const Condition& each) {
+    return std::ranges::count(each, Matcher::Kind::host, &Matcher::kind) > 0;
+  });
+}
+
+// Such a route, as for metrics, is not reached at a site's address.
+bool hasPortsOfItsOwn(const Router& router) {
+  return !router.entries.empty() &&
+         std::ranges::all_of(router.entries, [](const std::string& each) {
+           const std::string port = each.substr(0, each.find('/'));
+           return std::isdigit(static_cast<unsigned char>(port[0])) && port != "80" &&
+                  port != "443";
+         });
+}
+
+bool mayShareBackend(const Router& one, const Router& other, const Routes& routes) {
+  const auto mine = std::ranges::find(routes.services, one.service, &RoutedService::name);
+  const auto theirs = std::ranges::find(routes.services, other.service, &RoutedService::name);
+  return mine != routes.services.end() && theirs != routes.services.end() && mine->isOwn() &&
+         theirs->isOwn() && (mine->port == theirs->port || mine->port == 0 || theirs->port == 0);
+}
+
+}  // namespace
+
+std::string describeBypass(const Routes& routes) {
+  for (const Router& own : routes.routers) {
+    // The rule of our labels lists their host and path.
+    const bool hasOnlyPath = own.rule.starts_with("path=");
+    if (!own.hasOwnLabels || (!own.rule.empty() && !hasOnlyPath) || hasPortsOfItsOwn(own)) continue;
+    for (const Router& other : routes.routers) {
+      // Among our labels, a route for a path is the way to exempt that path.
+      if ((hasOnlyPath && other.hasOwnLabels) || !namesHosts(other) ||
+          !mayHaveGuards(other, routes) || !mayShareBackend(own, other, routes))
+        continue;
+      return "route " + own.service + " has no host, so it would serve all hosts without the " +
+             "access control of route " + other.name +
+             "; correct the name in its io.drover.lb labels, or give it a host or a rule";
+    }
+  }
+  return {};
+}
+
+}  // namespace labels
