@@ -107,6 +107,7 @@ void ServiceController::compareNodes() {
     if (!each.up) upSince_.erase(each.id);
     if (each.up) upSince_.try_emplace(each.id, base::wallTime());
     fleet[each.id] = each.up ? "up" : isLost ? "lost" : "down";
+    if (each.complete) fleet[each.id] += "complete";
   }
   for (const cluster::NodeView& each : parts_.nodes.nodeViews()) {
     auto known = fleet.find(each.id);
@@ -306,7 +307,9 @@ PlanNodes ServiceController::nodesFor(const Service& service, bool staysWithData
     PlanNode& node = nodes[id];
     node.isLost = parts_.hosts.isLost(each);
     node.keeps = fitting.keeping.contains(id);
-    node.takes = each.up && fitting.taking.contains(id);
+    // A node that has just booted may have yet to report the container of a completed task.
+    const bool runsOnce = isJob(service.asked.mode) || service.asked.isStep;
+    node.takes = each.up && fitting.taking.contains(id) && (each.complete || !runsOnce);
     if (const auto since = upSince_.find(each.id); since != upSince_.end() && each.up)
       node.upSince = since->second;
   }
