@@ -303,8 +303,11 @@ void guardTraefikRouter(const std::string& name, const std::map<std::string, Ask
     if (!isTraefikRouter(router, name) &&
         (hasOwnGuards || std::ranges::none_of(routes.routers, isTwin)))
       continue;
-    if (router.isTcp && !onlyAllows)
-      throw Problem{label, 0, "a TCP router takes only allow and the timeouts", ""};
+    if (router.isTcp && !onlyAllows) {
+      routes.refusal =
+          Problem{label, 0, "a TCP router takes only allow and the timeouts", ""}.message();
+      continue;
+    }
     router.middlewares.push_back(guards.name);
   }
   routes.middlewares.push_back(guards);

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "ingress/routing/balance_plan.h"
-#include "labels/problem.h"
 
 namespace {
 
@@ -147,7 +146,8 @@ Test(own_guards, a_tcp_router_takes_an_address_list_but_no_password) {
              {"traefik.tcp.routers.db.entrypoints", "5432/tcp"}},
             {}};
   cr_expect_eq(Site::demandsOf(site.own("db", {{"allow", lan}}).plan().routes.at(0)), "lan");
-  cr_expect_throw(site.own("db", {{"users", "own:$6$a$b"}}).plan(), labels::Problem);
+  site.own("db", {{"users", "own:$6$a$b"}});
+  cr_expect_not(labels::routesOf({site.given, {}, {80}, "a"}).refusal.empty());
 }
 
 Test(own_guards, an_entry_label_limits_a_guard) {
