@@ -51,7 +51,10 @@ std::string describeBypass(const Routes& routes) {
     if (!own.hasOwnLabels || (!own.rule.empty() && !hasOnlyPath) || hasPortsOfItsOwn(own)) continue;
     for (const Router& other : routes.routers) {
       // Among our labels, a route for a path is the way to exempt that path.
-      if ((hasOnlyPath && other.hasOwnLabels) || !namesHosts(other) ||
+      const bool isRival = other.hasOwnLabels && other.rule.empty() &&
+                           other.service != own.service && !hasPortsOfItsOwn(other) &&
+                           !mayHaveGuards(own, routes);
+      if ((hasOnlyPath && other.hasOwnLabels) || (!namesHosts(other) && !isRival) ||
           !mayHaveGuards(other, routes) || !mayShareBackend(own, other, routes))
         continue;
       return "route " + own.service + " has no host, so it would serve all hosts without the " +

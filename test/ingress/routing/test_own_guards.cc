@@ -132,6 +132,8 @@ Test(own_guards, a_new_route_for_all_hosts_is_refused_beside_a_route_with_guards
   cr_expect_not(isRefused(own, "health", {{"path", "/health"}}));
   cr_expect_not(isRefused(own, "metrics", {{"entry", "9100"}}));
   cr_expect_not(isRefused(Site(own).own("site", {{"port", "80"}}), "w", {{"port", "81"}}));
+  cr_expect(isRefused(Site().own("site", {{"allow", lan}}), "app", {{"sticky", "true"}}));
+  cr_expect_not(isRefused(Site(), "site", {{"allow", lan}, {"tls", "redirect"}}));
   Site disabled = guarded;
   disabled.given["traefik.enable"] = "false";
   cr_expect(isRefused(disabled, "t", {{"allow", lan}}));
