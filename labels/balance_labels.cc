@@ -383,7 +383,8 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
     const bool hasNamesake = namesake != routes.routers.end();
     // The same name in two projects is two things.
     std::string full = identity.project.empty() ? name : identity.project + "/" + name;
-    const bool isIgnored = hasNamesake && full == name && !asked.hasGuard();
+    const bool collides = hasNamesake && namesake->name == full;
+    const bool isIgnored = collides && !asked.hasGuard();
     const bool isSeparate = (!asked.hosts.empty() || !asked.rule.empty()) && !isIgnored;
     if (!isSeparate && (!hasNamesake || asked.isRoute) && hasRouterLabels(name, source.labels))
       routes.refusal =
@@ -403,7 +404,7 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
     if (hasNamesake && asked.hasGuard() && !asked.namesHostOrEntry() && !namesake->isTcp)
       asked.hosts = namesake->any;
     // Of two routers with one name, only the first is served.
-    if (hasNamesake && full == name && !isIgnored) full += "+drover";
+    if (collides && !isIgnored) full += "+drover";
     asked.router.name = asked.router.service = asked.service.name = asked.middleware.name = full;
     asked.router.hasOwnLabels = true;
     std::string& target = asked.service.target.name;

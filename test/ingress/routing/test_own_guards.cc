@@ -150,6 +150,10 @@ Test(own_guards, a_tcp_router_takes_an_address_list_but_no_password) {
   cr_expect_eq(Site::demandsOf(site.own("db", {{"allow", lan}}).plan().routes.at(0)), "lan");
   site.own("db", {{"users", "own:$6$a$b"}});
   cr_expect_not(labels::routesOf({site.given, {}, {80}, "a"}).refusal.empty());
+  site.given.erase("io.drover.lb.db.users");
+  site.given.erase("io.drover.lb.db.allow");
+  site.own("db", {{"host", "a.example"}});
+  cr_expect(labels::routesOf({site.given, {}, {80}, "a"}).refusal.empty());
 }
 
 Test(own_guards, an_entry_label_limits_a_guard) {
