@@ -366,8 +366,12 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
     size_t dot = rest.find('.');
     if (dot == rest.npos || dot == 0)
       throw Problem{label->first, 0, "must have the form io.drover.lb.NAME.OPTION", ""};
-    readOption(byName[std::string(rest.substr(0, dot))], label->first, rest.substr(dot + 1),
-               label->second);
+    const std::string_view option = rest.substr(dot + 1);
+    readOption(byName[std::string(rest.substr(0, dot))], label->first, option, label->second);
+    if ((option == "host" || option == "users" || option == "allow") &&
+        parts(label->second).empty())
+      routes.refusal =
+          Problem{label->first, 0, "is empty; set its variable, or remove the label", ""}.message();
   }
   for (auto& named : byName) {
     auto& [name, asked] = named;

@@ -115,7 +115,7 @@ Test(own_guards, a_guarded_route_with_the_name_of_a_traefik_router_is_served) {
   cr_expect_eq(site.asks(80, "/"), "nothing");
 }
 
-Test(own_guards, a_new_route_for_all_hosts_is_refused_beside_a_route_with_guards) {
+Test(own_guards, new_labels_that_would_bypass_or_break_a_guard_are_refused) {
   const auto isRefused = [](Site site, const std::string& name, const labels::Labels& options) {
     return !labels::routesOf({site.own(name, options).given, {}, {80}, "a"}).refusal.empty();
   };
@@ -134,6 +134,8 @@ Test(own_guards, a_new_route_for_all_hosts_is_refused_beside_a_route_with_guards
   cr_expect_not(isRefused(Site(own).own("site", {{"port", "80"}}), "w", {{"port", "81"}}));
   cr_expect(isRefused(Site().own("site", {{"allow", lan}}), "app", {{"sticky", "true"}}));
   cr_expect_not(isRefused(Site(), "site", {{"allow", lan}, {"tls", "redirect"}}));
+  for (const char* option : {"host", "users", "allow"})
+    cr_expect(isRefused(Site(), "site", {{option, ""}}), "%s", option);
   Site disabled = guarded;
   disabled.given["traefik.enable"] = "false";
   cr_expect(isRefused(disabled, "t", {{"allow", lan}}));
