@@ -153,7 +153,14 @@ base::Task<> DataEdits::remove(DataKind kind, std::string reference) {
   std::string id = known.id, users;
   size_t count = 0;
   for (const auto& [service, each] : directory_.services()) {
-    if (each.spec.find(id) == std::string::npos) continue;
+    // During a paused update, a task that ends is replaced with one of its own version.
+    const auto needsIt = [&owner = each, &id](const auto& task) {
+      return task.second.state == State::running &&
+             owner.templateOf(task.second.revision).find(id) != std::string_view::npos;
+    };
+    const bool isNeededAgain =
+        each.status.isPaused() && std::ranges::any_of(directory_.tasksOf(service), needsIt);
+    if (each.spec.find(id) == std::string::npos && !isNeededAgain) continue;
     users.append(users.empty() ? "" : ", ").append(each.asked.name);
     count++;
   }

@@ -605,6 +605,20 @@ volumes: {data: {}}
     assert "service order_db: its tasks fail" in plugin.error(one, "stack", "start", "order")
 
 
+def test_a_secret_stays_while_a_paused_update_still_needs_it(cluster):
+    one = cluster[0]
+    one.docker("secret", "create", "old-key", "-", input=b"1")
+    one.docker("service", "create", "--detach", "--no-resolve-image", "--name=keyed", "--init", "--secret=old-key",
+               "busybox", "sleep", "1d")
+    await_running(one, "keyed", 1)
+    one.docker("service", "update", "--detach", "--no-resolve-image", "--secret-rm=old-key", "--image", MISSING,
+               "keyed")
+    await_update(one, "keyed", "paused")
+    assert b"is in use by the following service: keyed" in one.cli("secret", "rm", "old-key").stderr
+    one.docker("service", "rm", "keyed")
+    one.docker("secret", "rm", "old-key")
+
+
 def test_a_prune_spares_the_container_of_a_completed_step(cluster, tmp_path):
     one = cluster[0]
     text = "services: {seed: {image: busybox, restart: 'no', command: 'true'}}"
