@@ -50,6 +50,12 @@ std::string describeBypass(const Routes& routes) {
     const bool hasOnlyPath = own.rule.starts_with("path=");
     if (!own.hasOwnLabels || (!own.rule.empty() && !hasOnlyPath) || hasPortsOfItsOwn(own)) continue;
     for (const Router& other : routes.routers) {
+      const bool missesItsSite = !hasOnlyPath && mayHaveGuards(own, routes) && other.hasOwnLabels &&
+                                 namesHosts(other) && !mayHaveGuards(other, routes);
+      if (missesItsSite && mayShareBackend(own, other, routes))
+        return "route " + own.service + " has no host, so its access control would not protect " +
+               "route " + other.service +
+               "; correct the name in its io.drover.lb labels, or give it a host or a rule";
       // Among our labels, a route for a path is the way to exempt that path.
       const bool isRival = other.hasOwnLabels && other.rule.empty() &&
                            other.service != own.service && !hasPortsOfItsOwn(other) &&

@@ -1,7 +1,7 @@
 #pragma once
 
 // Finds a route for all hosts through which clients would avoid the access control of another route
-// of the same container. Internal to routes.cc.
+// of the same container, or whose own access control misses that route. Internal to routes.cc.
 
 #include <string>
 

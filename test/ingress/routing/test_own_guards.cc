@@ -136,6 +136,7 @@ Test(own_guards, new_labels_that_would_bypass_or_break_a_guard_are_refused) {
   cr_expect_not(isRefused(Site(), "site", {{"allow", lan}, {"tls", "redirect"}}));
   for (const char* option : {"host", "users", "allow"})
     cr_expect(isRefused(Site(), "site", {{option, ""}}), "%s", option);
+  cr_expect(isRefused(Site().own("site", {{"host", "a.example"}}), "stie", {{"allow", lan}}));
   Site disabled = guarded;
   disabled.given["traefik.enable"] = "false";
   cr_expect(isRefused(disabled, "t", {{"allow", lan}}));
