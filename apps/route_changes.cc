@@ -85,7 +85,7 @@ class RoutesInContext {
   std::set<labels::Step::Kind> guardsOf(const labels::Router& router) const {
     std::set<labels::Step::Kind> kinds;
     for (const labels::Step& each : resolveRouter(router, definitions_, {}, entries_).steps) {
-      if (ingress::guardsAccess(each)) kinds.insert(each.kind);
+      if (labels::guardsAccess(each)) kinds.insert(each.kind);
     }
     return kinds;
   }

@@ -8,14 +8,10 @@ namespace {
 
 // A middleware that another container defines may be a guard.
 bool mayHaveGuards(const Router& router, const Routes& routes) {
-  const auto isGuard = [](const Step& each) {
-    using enum Step::Kind;
-    return each.kind == basicAuth || each.kind == forwardAuth || each.kind == allowFrom;
-  };
   return std::ranges::any_of(router.middlewares, [&](const std::string& name) {
     const auto found = std::ranges::find(routes.middlewares, name, &Middleware::name);
     return found == routes.middlewares.end() || !found->chained.empty() ||
-           std::ranges::any_of(found->steps, isGuard);
+           std::ranges::any_of(found->steps, guardsAccess);
   });
 }
 

@@ -24,6 +24,11 @@ bool RouteTarget::means(const std::vector<std::string>& names,
          std::find(names.begin(), names.end(), name) != names.end();
 }
 
+bool guardsAccess(const Step& step) {
+  using enum Step::Kind;
+  return step.kind == basicAuth || step.kind == forwardAuth || step.kind == allowFrom;
+}
+
 void readServerUrl(std::string_view url, RoutedService& service) {
   const BadValue bad{0,
                      shown(url) + " is not a URL without a path, such as https://example.com:8443"};

@@ -147,6 +147,9 @@ struct Step {
   bool operator==(const Step&) const = default;
 };
 
+// Returns whether the step asks for a password or checks the client's address.
+bool guardsAccess(const Step& step);
+
 struct Middleware {
   std::string name;
   std::vector<Step> steps;

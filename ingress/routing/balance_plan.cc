@@ -144,7 +144,7 @@ void protectBackends(const std::vector<const Container*>& backends,
       const bool isFurtherList = each.kind == Step::Kind::allowFrom &&
                                  std::ranges::count(before, each) == 0 &&
                                  had < std::ranges::count(asked.steps, each.kind, &Step::kind);
-      if (guardsAccess(each) && (had == 0 || isFurtherList)) route.steps.push_back(each);
+      if (labels::guardsAccess(each) && (had == 0 || isFurtherList)) route.steps.push_back(each);
     }
   }
 }
@@ -161,7 +161,7 @@ bool guardsPath(const Router& router, const Definitions<Router>& routers,
   const auto isTakenOver = [&](const auto& each) {
     return !hasExited(each.second.second->second) && sharesRequests(router, *each.second.first);
   };
-  return std::ranges::any_of(route.steps, guardsAccess) &&
+  return std::ranges::any_of(route.steps, labels::guardsAccess) &&
          std::ranges::none_of(router.any, [](auto& each) { return pathOf(each).empty(); }) &&
          std::ranges::none_of(routers.all(), isTakenOver);
 }
@@ -363,11 +363,6 @@ std::vector<const AllServed::value_type*> definingContainers(const AllServed& al
   sorted.reserve(ranked.size());
   for (const auto& each : ranked) sorted.push_back(std::get<const Container*>(each));
   return sorted;
-}
-
-bool guardsAccess(const Step& step) {
-  using enum Step::Kind;
-  return step.kind == basicAuth || step.kind == forwardAuth || step.kind == allowFrom;
 }
 
 bool redirectsToHttps(const Route& route, const Entry& entry) {

@@ -100,9 +100,6 @@ using HostAddresses = std::map<std::string, std::vector<std::string>>;
 // that has exited, or whose node is down, defines nothing once its service has a better one.
 std::vector<const AllServed::value_type*> definingContainers(const AllServed& all);
 
-// Returns whether the step asks for a password or checks the client's address.
-bool guardsAccess(const labels::Step& step);
-
 // Returns whether the route sends the clients of this entry point to HTTPS.
 bool redirectsToHttps(const Route& route, const Entry& entry);
 

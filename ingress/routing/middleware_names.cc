@@ -66,8 +66,8 @@ bool usesMiddleware(const Served& served, const std::string& name) {
 }
 
 bool areDifferentGuards(const labels::Middleware& one, const labels::Middleware& other) {
-  return one != other && (std::ranges::any_of(one.steps, guardsAccess) ||
-                          std::ranges::any_of(other.steps, guardsAccess));
+  return one != other && (std::ranges::any_of(one.steps, labels::guardsAccess) ||
+                          std::ranges::any_of(other.steps, labels::guardsAccess));
 }
 
 bool shareNetwork(const Served& one, const Served& other) {

@@ -21,7 +21,7 @@ bool isPassword(const Step& step) {
 
 // A middleware that is missing may be a guard.
 bool mayHaveGuards(const Route& route) {
-  return !route.problem.empty() || std::ranges::any_of(route.steps, guardsAccess);
+  return !route.problem.empty() || std::ranges::any_of(route.steps, labels::guardsAccess);
 }
 
 // The load balancer never serves such a router, and a route with our labels may be its successor.
@@ -76,7 +76,7 @@ bool losesPassword(const Route& sibling, const Route& route) {
 // Returns `route` with the guards of `sibling`.
 Route guardedBy(const Route& sibling, Route route) {
   std::vector<Step> added = sibling.steps;
-  std::erase_if(added, [](const Step& each) { return !guardsAccess(each); });
+  std::erase_if(added, [](const Step& each) { return !labels::guardsAccess(each); });
   if (losesPassword(sibling, route)) std::erase_if(added, isPassword);
   if (std::ranges::any_of(added, isPassword)) std::erase_if(route.steps, isPassword);
   std::erase_if(added, [&](const Step& each) { return std::ranges::count(route.steps, each) > 0; });
@@ -125,7 +125,7 @@ class RouteParts {
     if (entries.empty()) return;
     std::vector<Condition> shared = sharedConditions(route_, sibling);
     if (shared.empty()) return;
-    if (!route_.router.hasOwnLabels && std::ranges::any_of(sibling.steps, guardsAccess) &&
+    if (!route_.router.hasOwnLabels && std::ranges::any_of(sibling.steps, labels::guardsAccess) &&
         !losesPassword(sibling, route_))
       sibling.guardedRouters.insert(route_.router.name);
     if (shared == route_.router.any)

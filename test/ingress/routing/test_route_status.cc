@@ -176,10 +176,10 @@ Test(route_status, a_route_has_the_guard_of_a_backend_whose_definition_is_ignore
       {{"io.drover.lb.shop.host", "shop.example"}, {"io.drover.lb.shop.allow", "10.0.0.0/8"}});
   guarded.created = 2;
   scene.expect("shop", "active");
-  cr_expect(std::ranges::any_of(scene.plan.routes[0].steps, guardsAccess));
+  cr_expect(std::ranges::any_of(scene.plan.routes[0].steps, labels::guardsAccess));
   guarded.standing = Served::Standing::out;
   scene.expect("shop", "active");
-  cr_expect(std::ranges::none_of(scene.plan.routes[0].steps, guardsAccess));
+  cr_expect(std::ranges::none_of(scene.plan.routes[0].steps, labels::guardsAccess));
 }
 
 Test(route_status, no_guard_of_a_backend_with_an_ignored_definition_is_left_out) {
@@ -198,7 +198,7 @@ Test(route_status, no_guard_of_a_backend_with_an_ignored_definition_is_left_out)
     scene.add("old", ProbeResult::accepted, routed("cdn")).created = 1;
     scene.add("new", ProbeResult::accepted, routed(middlewares)).created = 2;
     scene.expect("shop", "active");
-    cr_expect_eq(std::ranges::count_if(scene.plan.routes[0].steps, guardsAccess), guards);
+    cr_expect_eq(std::ranges::count_if(scene.plan.routes[0].steps, labels::guardsAccess), guards);
     cr_expect_eq(scene.plan.routes[0].servers.size(), servers);
   }
 }
