@@ -6,12 +6,14 @@
 #include <utility>
 
 #include "base/spelling.h"
+#include "labels/asked_route.h"
 #include "labels/identity.h"
 #include "labels/problem.h"
 #include "labels/quantity.h"
 #include "labels/route_rule.h"
 #include "labels/text.h"
 #include "labels/traefik_middlewares.h"
+#include "labels/traefik_namesakes.h"
 #include "labels/words.h"
 
 namespace labels {
@@ -20,31 +22,6 @@ namespace {
 using Kind = Matcher::Kind;
 
 constexpr std::string_view ownPrefix = "io.drover.lb.";
-
-// What one NAME asks for, as it is read option by option.
-struct Asked {
-  std::vector<Condition> hosts, paths;
-  std::string rule;
-  std::string told;  // the options that say which requests are meant, for people
-  std::vector<std::string> prefixes;
-  bool strips = false, redirects = false;
-  bool isRoute = false;  // it has an option that a Traefik router cannot take
-  Router router;
-  RoutedService service;
-  Middleware middleware;
-
-  bool namesHostOrEntry() const {
-    return !hosts.empty() || !rule.empty() || !router.entries.empty();
-  }
-  bool hasGuard() const {
-    return std::ranges::any_of(middleware.steps,
-                               [](const Step& each) { return each.kind != Step::Kind::rateLimit; });
-  }
-  // A guard is applied even if other options cannot be.
-  bool fitsTraefikRouter() const {
-    return !isRoute || (hasGuard() && !namesHostOrEntry() && paths.empty());
-  }
-};
 
 uint64_t countUpTo(std::string_view value, uint64_t most) {
   std::optional<uint64_t> count = parseCount(value);
@@ -279,67 +256,6 @@ void add(Asked asked, Routes& routes) {
   if (!asked.middleware.steps.empty()) routes.middlewares.push_back(std::move(asked.middleware));
   routes.routers.push_back(std::move(asked.router));
   routes.services.push_back(std::move(asked.service));
-}
-
-bool isTraefikRouter(const Router& router, const std::string& name) {
-  return !router.hasOwnLabels && (router.name == name || router.name == "tcp/" + name);
-}
-
-// A router with the same rule is the named one's twin for another entry point, and must not be a
-// way around the guards, unless it has guards under its own name.
-void guardTraefikRouter(const std::string& name, const std::map<std::string, Asked>& byName,
-                        const std::string& label, Routes& routes) {
-  const Middleware guards{name + std::string(guardsSuffix), byName.at(name).middleware.steps};
-  const bool onlyAllows = std::ranges::all_of(
-      guards.steps, [](const Step& each) { return each.kind == Step::Kind::allowFrom; });
-  for (Router& router : routes.routers) {
-    const auto own = byName.find(router.name);
-    const bool hasOwnGuards =
-        own != byName.end() && own->second.hasGuard() && own->second.fitsTraefikRouter();
-    const auto isTwin = [&](const Router& named) {
-      return isTraefikRouter(named, name) && !named.isTcp && !router.hasOwnLabels &&
-             std::ranges::find_first_of(router.any, named.any) != router.any.end();
-    };
-    if (!isTraefikRouter(router, name) &&
-        (hasOwnGuards || std::ranges::none_of(routes.routers, isTwin)))
-      continue;
-    if (router.isTcp && !onlyAllows) {
-      routes.refusal =
-          Problem{label, 0, "a TCP router takes only allow and the timeouts", ""}.message();
-      continue;
-    }
-    router.middlewares.push_back(guards.name);
-  }
-  routes.middlewares.push_back(guards);
-}
-
-// The labels also show the routers that traefik.enable=false turns off.
-bool hasRouterLabels(const std::string& name, const Labels& labels) {
-  return std::ranges::any_of(labels, [part = ".routers." + lowered(name) + "."](const auto& each) {
-    const std::string key = lowered(each.first);
-    return key.starts_with("traefik.") && key.find(part) != key.npos;
-  });
-}
-
-// Traefik has no labels for timeouts, so ours also apply to its router of the same name.
-void limitTraefikRouter(const std::string& name, const std::string& label,
-                        const RoutedService& limits, Routes& routes) {
-  bool isApplied = false;
-  for (const Router& router : routes.routers) {
-    if (router.name != name && router.name != "tcp/" + name) continue;
-    for (RoutedService& service : routes.services) {
-      if (service.name != router.service) continue;
-      service.responseTimeout = limits.responseTimeout;
-      service.idleTimeout = limits.idleTimeout;
-      isApplied = true;
-    }
-  }
-  if (!isApplied)
-    throw Problem{label, 0,
-                  "no route is named " + shown(name) +
-                      "; use the name of a route, or of a Traefik router whose service these "
-                      "labels define",
-                  ""};
 }
 
 }  // namespace
