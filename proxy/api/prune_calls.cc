@@ -20,11 +20,7 @@ std::set<std::string> PruneCalls::containersOfCompletedTasks() const {
   std::set<std::string> containers;
   for (const auto& [id, service] : parts_.services.services()) {
     for (const auto& [taskId, task] : parts_.services.tasksOf(id)) {
-      const bool isCompletedJob = services::isJob(service.asked.mode) &&
-                                  task.state == services::State::complete &&
-                                  task.iteration == service.iteration;
-      if (isCompletedJob || services::isFinishedStep(service, task))
-        containers.insert(task.container);
+      if (services::hasDoneItsWork(service, task)) containers.insert(task.container);
     }
   }
   return containers;

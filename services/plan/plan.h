@@ -68,6 +68,8 @@ Plan plan(const Service& service, std::span<const Task* const> tasks, const Plan
 
 // Returns whether the task is that of a step, and has succeeded.
 bool isFinishedStep(const Service& service, const Task& task);
+// Returns whether the task is a finished step, or has completed the current run of its job.
+bool hasDoneItsWork(const Service& service, const Task& task);
 // Returns the time from which Service::hasUnfinishedStep is to be set, or Instant::max() if it is
 // to be cleared. Returns nothing while the state of a task is unknown.
 std::optional<Instant> unfinishedSince(const Service& service, std::span<const Task* const> tasks);

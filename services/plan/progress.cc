@@ -15,6 +15,12 @@ bool isFinishedStep(const Service& service, const Task& task) {
          (task.ran.count() == 0 || task.changed < task.ran + service.asked.progressDeadline);
 }
 
+bool hasDoneItsWork(const Service& service, const Task& task) {
+  return isFinishedStep(service, task) ||
+         (isJob(service.asked.mode) && task.iteration == service.iteration &&
+          task.state == State::complete);
+}
+
 std::optional<Instant> unfinishedSince(const Service& service, std::span<const Task* const> tasks) {
   // Most steps finish sooner, and then nothing has to be stored.
   constexpr Instant usualRun = std::chrono::seconds(3);
@@ -36,17 +42,13 @@ std::optional<Instant> unfinishedSince(const Service& service, std::span<const T
 Progress progressOf(const Service& service, std::span<const Task* const> tasks,
                     const std::set<std::string>& lostNodes) {
   Progress progress;
-  bool isOfJob = isJob(service.asked.mode);
   uint64_t wanted = 0, lost = 0;
   std::set<std::pair<uint64_t, std::string>> finished;  // by slot, or by node
   for (const Task* each : tasks) {
     const bool isLost = lostNodes.contains(each->node);
     if (each->state == State::running && isWanted(*each) && !isLost) progress.running++;
     if (isLive(*each)) (isLost ? lost : wanted)++;
-    const bool isCompletedJob =
-        isOfJob && each->iteration == service.iteration && each->state == State::complete;
-    if (isCompletedJob || isFinishedStep(service, *each))
-      finished.emplace(each->slot, each->slot ? "" : each->node);
+    if (hasDoneItsWork(service, *each)) finished.emplace(each->slot, each->slot ? "" : each->node);
   }
   progress.completed = finished.size();
   progress.desired = service.asked.replicas;
