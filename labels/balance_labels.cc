@@ -286,8 +286,9 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
     readOption(byName[std::string(rest.substr(0, dot))], label->first, option, label->second);
     if ((option == "host" || option == "users" || option == "allow") &&
         parts(label->second).empty())
-      routes.refusal =
-          Problem{label->first, 0, "is empty; set its variable, or remove the label", ""}.message();
+      routes.refusals.push_back(
+          Problem{label->first, 0, "is empty; set its variable, or remove the label", ""}
+              .message());
   }
   for (auto& named : byName) {
     auto& [name, asked] = named;
@@ -307,13 +308,13 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
     const bool isIgnored = collides && !asked.hasGuard();
     const bool isSeparate = (!asked.hosts.empty() || !asked.rule.empty()) && !isIgnored;
     if (!isSeparate && (!hasNamesake || asked.isRoute) && hasRouterLabels(name, source.labels))
-      routes.refusal =
+      routes.refusals.push_back(
           Problem{label, 0,
                   "under the name of a Traefik router, only users, allow, rate and the "
                   "timeouts apply, and the router must be enabled; use Traefik's labels, "
                   "or a route with another name and host",
                   ""}
-              .message();
+              .message());
     if (hasNamesake && asked.fitsTraefikRouter()) {
       guardTraefikRouter(name, byName, label, routes);
       if (asked.service.responseTimeout.count() > 0 || asked.service.idleTimeout.count() > 0)

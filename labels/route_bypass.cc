@@ -40,7 +40,8 @@ bool mayShareBackend(const Router& one, const Router& other, const Routes& route
 
 }  // namespace
 
-std::string describeBypass(const Routes& routes) {
+std::vector<std::string> describeBypasses(const Routes& routes) {
+  std::vector<std::string> bypasses;
   for (const Router& own : routes.routers) {
     // The rule of our labels lists their host and path.
     const bool hasOnlyPath = own.rule.starts_with("path=");
@@ -49,9 +50,10 @@ std::string describeBypass(const Routes& routes) {
       const bool missesItsSite = !hasOnlyPath && mayHaveGuards(own, routes) && other.hasOwnLabels &&
                                  namesHosts(other) && !mayHaveGuards(other, routes);
       if (missesItsSite && mayShareBackend(own, other, routes))
-        return "route " + own.service + " has no host, so its access control would not protect " +
-               "route " + other.service +
-               "; correct the name in its io.drover.lb labels, or give it a host or a rule";
+        bypasses.push_back(
+            "route " + own.service + " has no host, so its access control would not protect " +
+            "route " + other.service +
+            "; correct the name in its io.drover.lb labels, or give it a host or a rule");
       // Among our labels, a route for a path is the way to exempt that path.
       const bool isRival = other.hasOwnLabels && other.rule.empty() &&
                            other.service != own.service && !hasPortsOfItsOwn(other) &&
@@ -59,12 +61,13 @@ std::string describeBypass(const Routes& routes) {
       if ((hasOnlyPath && other.hasOwnLabels) || (!namesHosts(other) && !isRival) ||
           !mayHaveGuards(other, routes) || !mayShareBackend(own, other, routes))
         continue;
-      return "route " + own.service + " has no host, so it would serve all hosts without the " +
-             "access control of route " + other.name +
-             "; correct the name in its io.drover.lb labels, or give it a host or a rule";
+      bypasses.push_back(
+          "route " + own.service + " has no host, so it would serve all hosts without the " +
+          "access control of route " + other.name +
+          "; correct the name in its io.drover.lb labels, or give it a host or a rule");
     }
   }
-  return {};
+  return bypasses;
 }
 
 }  // namespace labels

@@ -4,12 +4,13 @@
 // of the same container, or whose own access control misses that route. Internal to routes.cc.
 
 #include <string>
+#include <vector>
 
 #include "labels/routes.h"
 
 namespace labels {
 
-// Returns why such a route is refused, or an empty string. A port of 0 may be any port.
-std::string describeBypass(const Routes& routes);
+// Returns why each such route is refused. A port of 0 may be any port.
+std::vector<std::string> describeBypasses(const Routes& routes);
 
 }  // namespace labels

@@ -82,7 +82,7 @@ Routes routesOf(const RouteSource& source) {
   readBalanceLabels(source, routes);
   readVirtualHosts(source, routes);
   readRancherBalancer(source, routes);
-  if (routes.refusal.empty()) routes.refusal = describeBypass(routes);
+  for (std::string& each : describeBypasses(routes)) routes.refusals.push_back(std::move(each));
   uint16_t otherwise = source.tcpPorts.empty() ? 80 : source.tcpPorts.front();
   for (RoutedService& each : routes.services) {
     if (each.port == 0) each.port = otherwise;

@@ -168,8 +168,8 @@ struct Routes {
   std::vector<RoutedService> services;
   std::vector<Middleware> middlewares;
   std::vector<std::string> warnings;  // what has no effect, by label and reason
-  std::string refusal =
-      {};  // why these labels are rejected if they are new; stored ones are served
+  // Why these labels are rejected if they are new. Stored ones are served.
+  std::vector<std::string> refusals = {};
   bool empty() const { return routers.empty() && services.empty() && middlewares.empty(); }
 };
 

@@ -28,8 +28,8 @@ void guardTraefikRouter(const std::string& name, const std::map<std::string, Ask
         (hasOwnGuards || std::ranges::none_of(routes.routers, isTwin)))
       continue;
     if (router.isTcp && !onlyAllows) {
-      routes.refusal =
-          Problem{label, 0, "a TCP router takes only allow and the timeouts", ""}.message();
+      routes.refusals.push_back(
+          Problem{label, 0, "a TCP router takes only allow and the timeouts", ""}.message());
       continue;
     }
     router.middlewares.push_back(guards.name);

@@ -50,8 +50,8 @@ void CreateCalls::checkRoutes(orchestrator::CreateOrder& order) const {
     if (!other || (project ? *project : "") != policy.identity.project) return false;
     return project || isBackendOf(order.asked.routes, other->first, parts_.balancer);
   };
-  if (!order.asked.routes.refusal.empty() && !policy.isTask)
-    throw base::ApiError(400, order.asked.routes.refusal);
+  if (!order.asked.routes.refusals.empty() && !policy.isTask)
+    throw base::ApiError(400, order.asked.routes.refusals.front());
   const ingress::Balancer& balancer = parts_.balancer;
   if (std::string why = balancer.whyGuardIsAmbiguous(order.asked.routes, isOfOwnProject);
       !why.empty())

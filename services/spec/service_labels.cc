@@ -54,16 +54,16 @@ std::string serviceLabelError(const std::string& key, const std::string& value) 
 
 // The labels of other load balancers only cause warnings, but our timeouts can refer to their
 // routers.
-std::string routeLabelError(const ServiceSpec& spec) {
+std::vector<std::string> routeLabelErrors(const ServiceSpec& spec) {
   labels::RouteSource source;
   source.name = base::text(spec.json, "Name");
   for (const LabelMap& given : {taskLabelsOf(spec), base::textMap(spec.json, "Labels")})
     source.labels.insert(given.begin(), given.end());
   for (int attempt = 0; attempt < 2; attempt++) {
     try {
-      return labels::routesOf(source).refusal;
+      return labels::routesOf(source).refusals;
     } catch (const labels::Problem& problem) {
-      if (problem.key.starts_with(routePrefix)) return problem.message();
+      if (problem.key.starts_with(routePrefix)) return {problem.message()};
     }
     std::erase_if(source.labels,
                   [](const auto& each) { return !each.first.starts_with(routePrefix); });
@@ -74,7 +74,7 @@ std::string routeLabelError(const ServiceSpec& spec) {
 }  // namespace
 
 std::vector<std::string> labelErrors(const ServiceSpec& spec) {
-  std::vector<std::string> errors{routeLabelError(spec)};
+  std::vector<std::string> errors = routeLabelErrors(spec);
   for (const auto& [key, value] : base::textMap(spec.json, "Labels"))
     errors.push_back(serviceLabelError(key, value));
   for (const rapidjson::Value& mount :

@@ -117,7 +117,7 @@ Test(own_guards, a_guarded_route_with_the_name_of_a_traefik_router_is_served) {
 
 Test(own_guards, new_labels_that_would_bypass_or_break_a_guard_are_refused) {
   const auto isRefused = [](Site site, const std::string& name, const labels::Labels& options) {
-    return !labels::routesOf({site.own(name, options).given, {}, {80}, "a"}).refusal.empty();
+    return !labels::routesOf({site.own(name, options).given, {}, {80}, "a"}).refusals.empty();
   };
   const Site open = Site().traefik("t", {}),
              guarded = Site().traefik("t", {{"middlewares", "auth"}});
@@ -146,17 +146,26 @@ Test(own_guards, new_labels_that_would_bypass_or_break_a_guard_are_refused) {
   cr_expect_eq(Site(guarded).own("t", {{"rate", "10"}}).asks(80, "/", "other.example"), "404");
 }
 
+Test(own_guards, one_refusal_does_not_hide_another) {
+  Site site = Site().traefik("t", {{"middlewares", "auth"}});
+  site.own("t", {{"sticky", "true"}});
+  const size_t before = labels::routesOf({site.given, {}, {80}, "a"}).refusals.size();
+  site.own("w", {{"host", ""}});
+  cr_expect_gt(before, 0U);
+  cr_expect_gt(labels::routesOf({site.given, {}, {80}, "a"}).refusals.size(), before);
+}
+
 Test(own_guards, a_tcp_router_takes_an_address_list_but_no_password) {
   Site site{{{"traefik.tcp.routers.db.rule", "HostSNI(`*`)"},
              {"traefik.tcp.routers.db.entrypoints", "5432/tcp"}},
             {}};
   cr_expect_eq(Site::demandsOf(site.own("db", {{"allow", lan}}).plan().routes.at(0)), "lan");
   site.own("db", {{"users", "own:$6$a$b"}});
-  cr_expect_not(labels::routesOf({site.given, {}, {80}, "a"}).refusal.empty());
+  cr_expect_not(labels::routesOf({site.given, {}, {80}, "a"}).refusals.empty());
   site.given.erase("io.drover.lb.db.users");
   site.given.erase("io.drover.lb.db.allow");
   site.own("db", {{"host", "a.example"}});
-  cr_expect(labels::routesOf({site.given, {}, {80}, "a"}).refusal.empty());
+  cr_expect(labels::routesOf({site.given, {}, {80}, "a"}).refusals.empty());
 }
 
 Test(own_guards, an_entry_label_limits_a_guard) {
