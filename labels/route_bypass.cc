@@ -22,12 +22,12 @@ bool namesHosts(const Router& router) {
 }
 
 // Such a route, as for metrics, is not reached at a site's address.
-bool hasPortsOfItsOwn(const Router& router) {
+bool hasPortsOfItsOwn(const Router& router, const Router& other) {
   return !router.entries.empty() &&
-         std::ranges::all_of(router.entries, [](const std::string& each) {
+         std::ranges::all_of(router.entries, [&other](const std::string& each) {
            const std::string port = each.substr(0, each.find('/'));
            return std::isdigit(static_cast<unsigned char>(port[0])) && port != "80" &&
-                  port != "443";
+                  port != "443" && std::ranges::count(other.entries, each) == 0;
          });
 }
 
@@ -45,8 +45,9 @@ std::vector<std::string> describeBypasses(const Routes& routes) {
   for (const Router& own : routes.routers) {
     // The rule of our labels lists their host and path.
     const bool hasOnlyPath = own.rule.starts_with("path=");
-    if (!own.hasOwnLabels || (!own.rule.empty() && !hasOnlyPath) || hasPortsOfItsOwn(own)) continue;
+    if (!own.hasOwnLabels || (!own.rule.empty() && !hasOnlyPath)) continue;
     for (const Router& other : routes.routers) {
+      if (hasPortsOfItsOwn(own, other)) continue;
       const bool missesItsSite = !hasOnlyPath && mayHaveGuards(own, routes) && other.hasOwnLabels &&
                                  namesHosts(other) && !mayHaveGuards(other, routes);
       if (missesItsSite && mayShareBackend(own, other, routes))
@@ -56,7 +57,7 @@ std::vector<std::string> describeBypasses(const Routes& routes) {
             "; correct the name in its io.drover.lb labels, or give it a host or a rule");
       // Among our labels, a route for a path is the way to exempt that path.
       const bool isRival = other.hasOwnLabels && other.rule.empty() &&
-                           other.service != own.service && !hasPortsOfItsOwn(other) &&
+                           other.service != own.service && !hasPortsOfItsOwn(other, own) &&
                            !mayHaveGuards(own, routes);
       if ((hasOnlyPath && other.hasOwnLabels) || (!namesHosts(other) && !isRival) ||
           !mayHaveGuards(other, routes) || !mayShareBackend(own, other, routes))

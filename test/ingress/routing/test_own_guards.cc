@@ -131,6 +131,7 @@ Test(own_guards, new_labels_that_would_bypass_or_break_a_guard_are_refused) {
   cr_expect(isRefused(own, "stie", {{"sticky", "true"}}));
   cr_expect_not(isRefused(own, "health", {{"path", "/health"}}));
   cr_expect_not(isRefused(own, "metrics", {{"entry", "9100"}}));
+  cr_expect(isRefused(Site(own).own("site", {{"entry", "8088"}}), "stie", {{"entry", "8088"}}));
   cr_expect_not(isRefused(Site(own).own("site", {{"port", "80"}}), "w", {{"port", "81"}}));
   cr_expect(isRefused(Site().own("site", {{"allow", lan}}), "app", {{"sticky", "true"}}));
   cr_expect_not(isRefused(Site(), "site", {{"allow", lan}, {"tls", "redirect"}}));
