@@ -29,8 +29,9 @@ Deployer::Deployer(Site site, Stacks& stacks, StackEdits& edits, MountDelivery& 
       edits_(edits),
       delivery_(delivery),
       hooks_(hooks),
-      controller_(site.context, {.name = "stacks", .runsOn = catalog::RunsOn::leader},
-                  [this] { reconcile(); }),
+      controller_(
+          site.context, {.name = "stacks", .runsOn = catalog::RunsOn::leader},
+          [this] { reconcile(); }, [this] { lastReady_.clear(); }),
       collector_(
           site.context,
           {.name = "stack-revisions",
@@ -42,7 +43,7 @@ Deployer::Deployer(Site site, Stacks& stacks, StackEdits& edits, MountDelivery& 
 }
 
 // The services that the revision drops are removed when the others are ready, and stay if it fails.
-std::optional<Deployer::Step> Deployer::stepWhileConverging(const Stack& stack) const {
+std::optional<Deployer::Step> Deployer::stepWhileConverging(const Stack& stack) {
   const std::optional<Content> content =
       site_.context.store.get(contentKind, stack.current().content);
   if (!content) return std::nullopt;
@@ -59,7 +60,14 @@ std::optional<Deployer::Step> Deployer::stepWhileConverging(const Stack& stack) 
     }
   }
   if (kept.empty()) return Step{{true, "its services were removed"}};
-  const std::vector<ServiceProgress> progress = stacks_.progress(stack.name, kept);
+  // A new leader does not know when a service was last ready, so the deadlines start again.
+  Stacks::ReadyTimes& lastReady = lastReady_[stack.name];
+  for (const services::Service* each : kept)
+    lastReady.try_emplace(each->asked.name, base::wallTime());
+  const std::vector<ServiceProgress> progress = stacks_.progress(stack.name, kept, lastReady);
+  for (const ServiceProgress& each : progress) {
+    if (each.state == ServiceProgress::State::ready) lastReady[each.name] = base::wallTime();
+  }
   const Verdict verdict = verdictOf(progress);
   const auto lacksResources = [](const ServiceProgress& each) {
     return each.state == ServiceProgress::State::blocked &&
@@ -73,7 +81,12 @@ std::optional<Deployer::Step> Deployer::stepWhileConverging(const Stack& stack) 
 
 void Deployer::reconcile() {
   if (!controller_.hasTasks()) busy_.clear();  // leaving the cluster cancels them
-  if (!site_.context.leadership.hasQuorum()) return;
+  const bool hasQuorum = site_.context.leadership.hasQuorum();
+  std::erase_if(lastReady_, [&](const auto& each) {
+    const Stack* stack = stacks_.find(each.first);
+    return !hasQuorum || !stack || stack->current().state != Revision::State::converging;
+  });
+  if (!hasQuorum) return;
   for (const auto& [name, stack] : stacks_.all()) {
     if (!stack.current().isUnderWay()) continue;
     controller_.wakeAfter(convergencePoll);

@@ -25,7 +25,7 @@ class Deployer {
     Verdict verdict = {};
     std::vector<std::string> removals = {};  // names of services
   };
-  std::optional<Step> stepWhileConverging(const Stack& stack) const;
+  std::optional<Step> stepWhileConverging(const Stack& stack);
   void reconcile();
   base::Task<> work(Stack stack, Step step);
   base::Task<> removeServices(std::vector<std::string> names);
@@ -38,8 +38,9 @@ class Deployer {
   StackEdits& edits_;
   MountDelivery& delivery_;
   hooks::Module& hooks_;
-  std::set<std::string> busy_;                 // names of stacks
-  std::map<std::string, base::Time> orphans_;  // content of no revision, and since when
+  std::set<std::string> busy_;                           // names of stacks
+  std::map<std::string, base::Time> orphans_;            // content of no revision, and since when
+  std::map<std::string, Stacks::ReadyTimes> lastReady_;  // by stack, while it converges
   catalog::Controller controller_, collector_;
 };
 

@@ -204,8 +204,9 @@ ServiceProgress Stacks::progressOf(const services::Service& service,
   return apps::progressOf(service, tasksOf(site_, service), now);
 }
 
-std::vector<ServiceProgress> Stacks::progress(
-    const std::string& name, const std::vector<const services::Service*>& all) const {
+std::vector<ServiceProgress> Stacks::progress(const std::string& name,
+                                              const std::vector<const services::Service*>& all,
+                                              const ReadyTimes& lastReady) const {
   const Revision* revision = find(name) ? &find(name)->current() : nullptr;
   const bool hasChangedMiddlewares =
       revision && std::ranges::any_of(all, [revision](const services::Service* each) {
@@ -221,6 +222,8 @@ std::vector<ServiceProgress> Stacks::progress(
     const Revision* before = revision ? find(name)->find(revision->number - 1) : nullptr;
     seen.followsFailure = before && before->state != Revision::State::deployed;
     seen.hasChangedMiddlewares = hasChangedMiddlewares;
+    if (const auto ready = lastReady.find(service->asked.name); ready != lastReady.end())
+      seen.lastReady = ready->second;
     progress.push_back(progressOf(*service, seen));
     // Until it is applied, the tasks are those of the earlier revision. A job may be running
     // already.

@@ -43,8 +43,10 @@ class Stacks {
   std::map<std::string, std::vector<const services::Service*>> services(
       const std::string& name) const;
   LiveStack live(const std::string& name) const;
+  using ReadyTimes = std::map<std::string, services::Instant>;  // Observation::lastReady by service
   std::vector<ServiceProgress> progress(const std::string& name,
-                                        const std::vector<const services::Service*>& all) const;
+                                        const std::vector<const services::Service*>& all,
+                                        const ReadyTimes& lastReady = {}) const;
   ServiceProgress progressOf(const services::Service& service, const Observation& seen) const;
   // Return the object with exactly this name, or nullptr.
   const services::Service* service(const std::string& name) const;

@@ -115,8 +115,9 @@ ServiceProgress progressOf(const services::Service& service,
       tally.failed > 0 && tally.starting + tally.pending == 0 &&
       seen.now > progress.lastFailure + service.asked.restart.delay + firstTasksWithin &&
       tally.stable == 0;
-  const bool isLate = seen.hasDeadline && seen.now > std::max(seen.since, progress.lastStart) +
-                                                         service.asked.progressDeadline;
+  const bool isLate =
+      seen.hasDeadline && seen.now > std::max({seen.since, progress.lastStart, seen.lastReady}) +
+                                         service.asked.progressDeadline;
   if (awaitsRoute)
     return as(isLate ? ProgressState::failed : ProgressState::blocked, seen.routeProblem);
   if (tally.failed > toleratedFailures * std::max<uint64_t>(1, progress.desired) || isOutOfAttempts)

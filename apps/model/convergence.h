@@ -37,6 +37,7 @@ struct Observation {
   std::string routeProblem = {};         // why a route does not reach the service's tasks
   bool followsFailure = false;           // the revision before this one was not deployed
   bool hasChangedMiddlewares = false;    // the revision changes one of Traefik's
+  services::Instant lastReady{0};        // its deadline counts from then at the earliest
 };
 
 ServiceProgress progressOf(const services::Service& service,

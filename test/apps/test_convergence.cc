@@ -73,6 +73,20 @@ Test(convergence, a_route_that_cannot_serve_holds_the_revision_and_then_fails_it
       "service web: route web: refused");
 }
 
+Test(convergence, the_deadline_starts_again_when_a_service_is_ready) {
+  const services::Service service;
+  services::Task task;
+  task.state = TaskState::running;
+  task.created = task.ran = 100s;
+  const std::vector<const services::Task*> tasks{&task};
+  const auto hasFailed = [&](std::chrono::seconds now) {
+    const Observation seen{100s, now, true, true, {}, "checking its routes", false, false, 900s};
+    return apps::progressOf(service, tasks, seen).state == ServiceProgress::State::failed;
+  };
+  cr_expect(!hasFailed(1500s));
+  cr_expect(hasFailed(1501s));
+}
+
 Test(convergence, a_server_that_was_stopped_is_no_finished_step) {
   services::Service service;
   service.asked.isStep = true;
