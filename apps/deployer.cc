@@ -22,10 +22,11 @@ void reportFailure(Site site, hooks::Module& hooks, const std::string& stack,
       hooks.watch.made("deploy-failed", "stack " + stack + " could not be deployed: " + error));
 }
 
-Deployer::Deployer(Site site, Stacks& stacks, StackEdits& edits, MountDelivery& delivery,
-                   hooks::Module& hooks)
+Deployer::Deployer(Site site, Stacks& stacks, const PortProbes& portProbes, StackEdits& edits,
+                   MountDelivery& delivery, hooks::Module& hooks)
     : site_(site),
       stacks_(stacks),
+      portProbes_(portProbes),
       edits_(edits),
       delivery_(delivery),
       hooks_(hooks),
@@ -118,12 +119,30 @@ base::Task<> Deployer::work(Stack stack, Step step) {
   controller_.wake();
 }
 
+base::Task<> Deployer::storeServedPorts(const Stack& stack) {
+  base::Task<std::set<uint16_t>> probes =
+      portProbes_.findServedPorts(stacks_.services(stack.name)[stack.name]);
+  std::set<uint16_t> servedPorts = co_await std::move(probes);
+  // A revision that did not succeed may have closed a port already.
+  if (const Revision* before = stack.find(stack.version() - 1);
+      before && before->state != Revision::State::deployed)
+    servedPorts.insert(before->servedPorts.begin(), before->servedPorts.end());
+  const std::function<bool(Stack&)> remember = [&](Stack& now) {
+    if (now.version() != stack.version()) return false;
+    now.revisions.back().servedPorts.insert(servedPorts.begin(), servedPorts.end());
+    return true;
+  };
+  if (!servedPorts.empty()) co_await stacks_.update(stack.id, remember);
+}
+
 base::Task<> Deployer::apply(const Stack& stack) {
   const std::function<bool()> isWanted = [this, &stack] {
     const Stack* now = stacks_.find(stack.name);
     return site_.context.leadership.isLeader() && now && now->id == stack.id &&
            now->version() == stack.version() && now->current().state == Revision::State::applying;
   };
+  co_await storeServedPorts(stack);
+  if (!isWanted()) co_return;
   // A conflict with a client or with the former leader passes.
   for (int attempt = 1;; attempt++) {
     base::Task<> edits = edits_.apply(stack, isWanted);

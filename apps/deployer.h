@@ -16,8 +16,8 @@ namespace apps {
 class Deployer {
  public:
   // All must outlive it.
-  Deployer(Site site, Stacks& stacks, StackEdits& edits, MountDelivery& delivery,
-           hooks::Module& hooks);
+  Deployer(Site site, Stacks& stacks, const PortProbes& portProbes, StackEdits& edits,
+           MountDelivery& delivery, hooks::Module& hooks);
 
  private:
   // What the leader does next for a revision. With neither member set, it applies the revision.
@@ -29,12 +29,14 @@ class Deployer {
   void reconcile();
   base::Task<> work(Stack stack, Step step);
   base::Task<> removeServices(std::vector<std::string> names);
+  base::Task<> storeServedPorts(const Stack& stack);
   base::Task<> apply(const Stack& stack);
   base::Task<> finish(const Stack& stack, std::string error);
   base::Task<> collectContent();
 
   Site site_;
   Stacks& stacks_;
+  const PortProbes& portProbes_;
   StackEdits& edits_;
   MountDelivery& delivery_;
   hooks::Module& hooks_;

@@ -8,7 +8,8 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Modul
     : site{c, services, overlay, ingress.balancer},
       git(c.loop, services.directory, services.access),
       catalogs(c, git, stateDir),
-      stacks(site),
+      portProbes(c, services.directory, ingress.balancer),
+      stacks(site, portProbes),
       access(site, stacks),
       sources(stacks, git, catalogs),
       checks(site, stacks, placement.scheduler),
@@ -17,7 +18,7 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Modul
       mounts(site, stacks, copies, delivery),
       planner(site, stacks, sources, checks, access, mounts, settings.composeProgram),
       edits(site, stacks, access),
-      deployer(site, stacks, edits, delivery, hooks),
+      deployer(site, stacks, portProbes, edits, delivery, hooks),
       gitSync(site, stacks, git, planner, access, hooks) {
   addStackRoutes(*this);
 }

@@ -19,6 +19,7 @@ struct Module {
   const Site site;
   Git git;
   Catalogs catalogs;
+  PortProbes portProbes;
   Stacks stacks;
   StackAccess access;
   Sources sources;

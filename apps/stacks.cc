@@ -40,7 +40,7 @@ std::string_view nameOf(Revision::State state) {
   return names[static_cast<size_t>(state)];
 }
 
-Stacks::Stacks(Site site) : site_(site) {
+Stacks::Stacks(Site site, PortProbes& portProbes) : site_(site), portProbes_(portProbes) {
   site_.context.feed.onMembership({nullptr, [this] { stacks_.clear(); }});
   site_.context.store.watch(stackKind, [this](const std::string& id, std::optional<Stack> stack) {
     changed(id, std::move(stack));
@@ -201,7 +201,11 @@ ServiceProgress Stacks::progressOf(const services::Service& service,
                          site_.balancer};
   if (now.routeProblem.empty() && wantsTasks(service.spec))
     now.routeProblem = ports.containerOn(service.ports, service.spec);
-  return apps::progressOf(service, tasksOf(site_, service), now);
+  if (now.routeProblem.empty()) now.routeProblem = seen.routeProblem;
+  ServiceProgress progress = apps::progressOf(service, tasksOf(site_, service), now);
+  if (progress.state == ServiceProgress::State::ready && progress.message.empty())
+    progress.message = portProbes_.warningOf(service);
+  return progress;
 }
 
 std::vector<ServiceProgress> Stacks::progress(const std::string& name,
@@ -222,6 +226,10 @@ std::vector<ServiceProgress> Stacks::progress(const std::string& name,
     const Revision* before = revision ? find(name)->find(revision->number - 1) : nullptr;
     seen.followsFailure = before && before->state != Revision::State::deployed;
     seen.hasChangedMiddlewares = hasChangedMiddlewares;
+    if (seen.hasDeadline && (seen.isChanged || seen.followsFailure)) {
+      portProbes_.refresh(*service);
+      seen.routeProblem = portProbes_.problemOf(*service, revision->servedPorts);
+    }
     if (const auto ready = lastReady.find(service->asked.name); ready != lastReady.end())
       seen.lastReady = ready->second;
     progress.push_back(progressOf(*service, seen));

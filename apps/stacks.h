@@ -8,6 +8,7 @@
 
 #include "apps/model/convergence.h"
 #include "apps/model/plan.h"
+#include "apps/port_probes.h"
 #include "catalog/context.h"
 #include "services/module.h"
 
@@ -23,7 +24,7 @@ struct Site {
 
 class Stacks {
  public:
-  explicit Stacks(Site site);
+  Stacks(Site site, PortProbes& portProbes);
 
   // By name. References are valid until the next await.
   const std::map<std::string, Stack>& all() const { return stacks_; }
@@ -61,6 +62,7 @@ class Stacks {
   void changed(const std::string& id, std::optional<Stack> stack);
 
   Site site_;
+  PortProbes& portProbes_;
   std::map<std::string, Stack> stacks_;
   std::vector<std::function<void()>> listeners_;
 };

@@ -33,6 +33,11 @@ void writeRevision(base::JsonWriter& json, const Revision& revision) {
   if (!revision.useLocal.empty()) json.members("UseLocal", revision.useLocal);
   if (!revision.keepLive.empty()) json.members("KeepLive", revision.keepLive);
   if (!revision.removes.empty()) json.members("Removes", revision.removes);
+  if (!revision.servedPorts.empty()) {
+    json.list("ServedPorts");
+    for (const uint64_t each : revision.servedPorts) json.value(each);
+    json.endList();
+  }
   json.member("State", storedStates.at(static_cast<size_t>(revision.state)));
   json.member("AppliedAt", revision.appliedAt).member("Error", revision.error).endObject();
 }
@@ -58,6 +63,9 @@ Revision readRevision(const Json& json) {
   revision.useLocal = base::texts(json, "UseLocal");
   revision.keepLive = base::texts(json, "KeepLive");
   revision.removes = base::texts(json, "Removes");
+  for (const Json& each : base::elements(json, "ServedPorts")) {
+    if (each.IsUint()) revision.servedPorts.insert(static_cast<uint16_t>(each.GetUint()));
+  }
   const auto state = std::ranges::find(storedStates, text("State"));
   revision.state = state == storedStates.end()
                        ? Revision::State::failed

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -60,6 +61,7 @@ struct Revision {
   std::vector<std::string> useLocal;  // VOLUME/PATH of the files that overwrite the application's
   std::vector<std::string> keepLive;  // VOLUME/PATH of what the local files must not change
   std::vector<std::string> removes;   // VOLUME/PATH of directories that may lose most files
+  std::set<uint16_t> servedPorts;     // published ports that accepted connections before it
   State state = State::applying;
   int64_t appliedAt = 0;  // nanoseconds since 1970
   std::string error;

@@ -43,6 +43,18 @@ def run_plain(node, *options):
     return node.cli("run", "--detach", "--init", "--name=plain", *options, "busybox", *serve("plain"))
 
 
+def test_a_deploy_fails_if_a_published_port_no_longer_works(one, tmp_path):
+    def version(text, target, deadline):
+        return project(tmp_path, text, {"io.drover.update.deadline": deadline}, ports=[f"8080:{target}", "8081:81"])
+
+    deploy(one, "site", cwd=version("first", 80, "1m"))
+    wait_until(lambda: ask(one.host, "http://127.0.0.1:8080/") == ["first"], 30)
+    for _ in range(2):
+        assert "published port 8080 no longer works" in deploy(one, "site", cwd=version("first", 88, "5s"), status=1)[1]
+    deploy(one, "site", cwd=version("second", 80, "1m"))
+    wait_until(lambda: ask(one.host, "http://127.0.0.1:8080/") == ["second"], 30)
+
+
 def test_port_80_is_taken_from_a_route_only_by_force(one, tmp_path):
     deploy(one, "site", cwd=project(tmp_path, "site", ROUTE))
     refusal = "load balancer serves route web on it"

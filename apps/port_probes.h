@@ -1,0 +1,56 @@
+#pragma once
+
+// Finds out whether the tasks of a service accept connections on the TCP ports that it publishes on
+// every node. Only a deploy probes them, and only while the load balancer has entry points.
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "catalog/controller.h"
+#include "ingress/balancer.h"
+#include "services/store/service_directory.h"
+
+namespace apps {
+
+class PortProbes {
+ public:
+  // All must outlive it.
+  PortProbes(const catalog::Runtime& runtime, const services::ServiceDirectory& directory,
+             const ingress::Balancer& balancer);
+
+  // Returns the published ports on which all running tasks of their service accept connections.
+  base::Task<std::set<uint16_t>> findServedPorts(std::vector<const services::Service*> all) const;
+
+  // Probes the service's tasks soon. The next two functions use the results for a few seconds.
+  void refresh(const services::Service& service);
+  // Returns why the service does not serve one of these ports that it publishes, or an empty
+  // string.
+  std::string problemOf(const services::Service& service, const std::set<uint16_t>& ports) const;
+  // Returns a warning if the service refuses connections on all of its published ports.
+  std::string warningOf(const services::Service& service) const;
+
+ private:
+  // One published port of one task.
+  struct Listener {
+    services::ServicePort port;
+    ingress::ProbeTarget target;  // its port is 0 until the task's node has opened one
+  };
+  struct Result {
+    ingress::ProbeResult result;
+    base::Time time;
+  };
+  std::vector<Listener> listenersOf(const services::Service& service) const;
+  const Result* recentResult(const Listener& listener) const;
+  base::Task<> probeDue();
+
+  base::Loop& loop_;
+  const services::ServiceDirectory& directory_;
+  const ingress::Balancer& balancer_;
+  std::set<ingress::ProbeTarget> due_;
+  std::map<ingress::ProbeTarget, Result> results_;
+  catalog::Controller controller_;
+};
+
+}  // namespace apps
