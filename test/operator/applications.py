@@ -61,6 +61,7 @@ class Release:
     has_step: bool = False  # a second service that runs once and exits with 0
     label: str | None = None  # a further label, as KEY=VALUE
     crashes: bool = False
+    target_port: int = 80  # of the published port
     deadline: str | None = None
 
 
@@ -90,7 +91,7 @@ def compose_file(app, release):
     project = {"services": {"web": web}}
 
     if app.port:
-        web["ports"] = [f"{app.port}:80"]
+        web["ports"] = [f"{app.port}:{release.target_port}"]
     if app.data is not Data.NONE:
         web.setdefault("volumes", []).append(f"{app.source}:/data")
     if app.data is Data.VOLUME:

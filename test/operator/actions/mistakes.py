@@ -31,6 +31,15 @@ def deploy_crashing_version(world, app, via):
     deploy_broken(world, deployment, release, via, "its tasks exit at once", "--on-failure rollback")
 
 
+@action(app=installed("stack", lambda app: app.port), via=live_host)
+def mistype_port(world, app, via):
+    """The port belongs to the service, so it is closed until the automatic rollback."""
+    deployment = deployment_of(world, app)
+    world.named.add(app)
+    release = next_release(deployment, target_port=88, deadline="15s")
+    deploy_broken(world, deployment, release, via, "nothing listens on its port", "--on-failure rollback")
+
+
 @action(weight=2, app=installed("compose", lambda app: app.data is Data.VOLUME), via=live_host)
 def deploy_stack_beside_project(world, app, via):
     deployment = deployment_of(world, app)
