@@ -8,7 +8,7 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Modul
     : site{c, services, overlay, ingress.balancer},
       git(c.loop, services.directory, services.access),
       catalogs(c, git, stateDir),
-      portProbes(c, services.directory, ingress.balancer),
+      portProbes(c, services.directory, ingress.ports),
       stacks(site, portProbes),
       access(site, stacks),
       sources(stacks, git, catalogs),

@@ -18,15 +18,15 @@ constexpr std::chrono::seconds portOpensWithin(30);
 }  // namespace
 
 PortProbes::PortProbes(const catalog::Runtime& runtime, const services::ServiceDirectory& directory,
-                       const ingress::Balancer& balancer)
+                       const ingress::PortService& ports)
     : loop_(runtime.loop),
       directory_(directory),
-      balancer_(balancer),
+      ports_(ports),
       controller_(runtime, {.name = "port-probes", .runsOn = catalog::RunsOn::demand},
                   [this] { return probeDue(); }) {}
 
 std::vector<PortProbes::Listener> PortProbes::listenersOf(const services::Service& service) const {
-  if (service.ports.empty() || !balancer_.hasEntries()) return {};
+  if (service.ports.empty() || !ports_.isOn()) return {};
   const services::Instant updated =
       std::chrono::seconds(labels::parseTime(service.updated, 0).value_or(0));
   const std::set<std::string> lost = directory_.lostNodes();
@@ -34,14 +34,10 @@ std::vector<PortProbes::Listener> PortProbes::listenersOf(const services::Servic
   for (const auto& [id, task] : directory_.tasksOf(service.id)) {
     if (task.state != services::State::running || !isWanted(task) || lost.contains(task.node))
       continue;
-    const auto known = balancer_.containers().find(task.container);
-    const ingress::Served* container =
-        known == balancer_.containers().end() ? nullptr : &known->second;
     for (const services::ServicePort& port : service.ports) {
       if (port.onHost || port.protocol != "tcp") continue;
-      if (container && !container->address.empty() && container->reach.contains(port.target)) {
-        listeners.push_back(
-            {port, {task.container, container->address, container->reach.at(port.target)}});
+      if (const auto way = ports_.meshPortOf(task.container, port.target)) {
+        listeners.push_back({port, {task.container, way->first, way->second}});
       } else if (base::wallTime() < std::max(task.ran, updated) + portOpensWithin) {
         listeners.push_back({port, {task.container, "", 0}});
       }

@@ -1,7 +1,7 @@
 #pragma once
 
 // Finds out whether the tasks of a service accept connections on the TCP ports that it publishes on
-// every node. Only a deploy probes them, and only while the load balancer has entry points.
+// every node. Only a deploy probes them.
 
 #include <map>
 #include <set>
@@ -9,7 +9,8 @@
 #include <vector>
 
 #include "catalog/controller.h"
-#include "ingress/balancer.h"
+#include "ingress/ports/port_service.h"
+#include "ingress/routing/backend_probe.h"
 #include "services/store/service_directory.h"
 
 namespace apps {
@@ -18,7 +19,7 @@ class PortProbes {
  public:
   // All must outlive it.
   PortProbes(const catalog::Runtime& runtime, const services::ServiceDirectory& directory,
-             const ingress::Balancer& balancer);
+             const ingress::PortService& ports);
 
   // Returns the published ports on which all running tasks of their service accept connections.
   base::Task<std::set<uint16_t>> findServedPorts(std::vector<const services::Service*> all) const;
@@ -47,7 +48,7 @@ class PortProbes {
 
   base::Loop& loop_;
   const services::ServiceDirectory& directory_;
-  const ingress::Balancer& balancer_;
+  const ingress::PortService& ports_;
   std::set<ingress::ProbeTarget> due_;
   std::map<ingress::ProbeTarget, Result> results_;
   catalog::Controller controller_;

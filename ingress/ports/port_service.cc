@@ -178,6 +178,18 @@ std::string PortService::addressOf(const cluster::NodeId& host) const {
   return isThere ? known->second.addressV4->text() : std::string();
 }
 
+std::optional<std::pair<std::string, uint16_t>> PortService::meshPortOf(
+    const std::string& container, uint16_t port) const {
+  const auto task = services_.tasks.find(container);
+  const auto reach = services_.reach.find(container);
+  if (task == services_.tasks.end() || reach == services_.reach.end() ||
+      !reach->second.contains(port))
+    return std::nullopt;
+  std::string address = addressOf(task->second.host);
+  if (address.empty()) return std::nullopt;
+  return std::pair(std::move(address), reach->second.at(port));
+}
+
 PortPlan PortService::plan() {
   const cluster::NodeId self = parts_.nodes.self();
   const std::set<cluster::NodeId> up = nodesUp(), cutOff = parts_.dataPath.cutOff();

@@ -4,8 +4,10 @@
 // does not have itself, and shares with them what containers of one service have in common. It
 // follows the records of all nodes. What is in the kernel works on while we are away.
 
+#include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "catalog/controller.h"
 #include "ingress/ports/port_kernel.h"
@@ -43,6 +45,11 @@ class PortService {
   bool serves(const std::string& container) const;
   // The address of a host in the mesh; empty: none.
   std::string addressOf(const cluster::NodeId& host) const;
+  // Returns the address and port in the mesh that lead to a port of a task, once its node has
+  // opened one.
+  std::optional<std::pair<std::string, uint16_t>> meshPortOf(const std::string& container,
+                                                             uint16_t port) const;
+  bool isOn() const { return parts_.isOn; }
   // At how many ports others answer for this host.
   size_t shared() const { return shared_; }
   // What could not be put into the kernel, and why; empty if all is there.
