@@ -22,7 +22,7 @@ void reportFailure(Site site, hooks::Module& hooks, const std::string& stack,
       hooks.watch.made("deploy-failed", "stack " + stack + " could not be deployed: " + error));
 }
 
-Deployer::Deployer(Site site, Stacks& stacks, const PortProbes& portProbes, StackEdits& edits,
+Deployer::Deployer(Site site, Stacks& stacks, PortProbes& portProbes, StackEdits& edits,
                    MountDelivery& delivery, hooks::Module& hooks)
     : site_(site),
       stacks_(stacks),
@@ -164,9 +164,21 @@ base::Task<> Deployer::apply(const Stack& stack) {
   co_await stacks_.update(stack.id, change);
 }
 
+std::map<std::string, std::string> Deployer::portWarnings(const Revision& revision) {
+  std::map<std::string, std::string> warnings;
+  for (const std::string& name : revision.changed) {
+    const services::Service* service = stacks_.service(name);
+    std::string warning = service ? portWarning(portProbes_.statesOf(*service)) : "";
+    if (!warning.empty()) warnings[name] = std::move(warning);
+  }
+  return warnings;
+}
+
 base::Task<> Deployer::finish(const Stack& stack, std::string error) {
   const Revision& revision = stack.current();
+  std::map<std::string, std::string> warnings;
   if (error.empty()) {
+    warnings = portWarnings(revision);
     co_await edits_.prune(stack);
   } else {
     error = redactionFor(revision, stacks_.content(revision).source).apply(std::move(error));
@@ -183,6 +195,7 @@ base::Task<> Deployer::finish(const Stack& stack, std::string error) {
     now.revisions.back().state =
         error.empty() ? Revision::State::deployed : Revision::State::failed;
     now.revisions.back().error = error;
+    now.revisions.back().warnings = warnings;
     if (error.empty() || !revision.rollsBackOnFailure || revision.rollbackTo || !now.lastGood() ||
         !hasServices)
       return true;

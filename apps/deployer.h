@@ -16,7 +16,7 @@ namespace apps {
 class Deployer {
  public:
   // All must outlive it.
-  Deployer(Site site, Stacks& stacks, const PortProbes& portProbes, StackEdits& edits,
+  Deployer(Site site, Stacks& stacks, PortProbes& portProbes, StackEdits& edits,
            MountDelivery& delivery, hooks::Module& hooks);
 
  private:
@@ -31,12 +31,13 @@ class Deployer {
   base::Task<> removeServices(std::vector<std::string> names);
   base::Task<> storeServedPorts(const Stack& stack);
   base::Task<> apply(const Stack& stack);
+  std::map<std::string, std::string> portWarnings(const Revision& revision);
   base::Task<> finish(const Stack& stack, std::string error);
   base::Task<> collectContent();
 
   Site site_;
   Stacks& stacks_;
-  const PortProbes& portProbes_;
+  PortProbes& portProbes_;
   StackEdits& edits_;
   MountDelivery& delivery_;
   hooks::Module& hooks_;

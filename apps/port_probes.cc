@@ -10,7 +10,7 @@
 namespace apps {
 namespace {
 
-constexpr base::milliseconds probePortsEvery(1'000), probeResultsLast(10'000);
+constexpr base::milliseconds probePortsEvery(500), probeResultsLast(10'000);
 // A task's node opens a port a moment after the start or the update, but never for a task on the
 // host's network.
 constexpr std::chrono::seconds portOpensWithin(30);
@@ -69,20 +69,21 @@ base::Task<std::set<uint16_t>> PortProbes::findServedPorts(
   co_return ports;
 }
 
-const PortProbes::Result* PortProbes::recentResult(const Listener& listener) const {
-  const auto found = results_.find(listener.target);
-  const bool isRecent =
-      found != results_.end() && loop_.now() < found->second.time + probeResultsLast;
-  return isRecent ? &found->second : nullptr;
-}
-
-void PortProbes::refresh(const services::Service& service) {
+std::vector<PortState> PortProbes::statesOf(const services::Service& service) {
+  std::vector<PortState> states;
   for (const Listener& each : listenersOf(service)) {
-    const Result* last = recentResult(each);
-    if (each.target.port == 0 || (last && loop_.now() < last->time + probePortsEvery)) continue;
+    PortState& state = states.emplace_back(PortState{each.port.published, each.port.target});
+    if (each.target.port == 0) continue;
+    const auto last = results_.find(each.target);
+    if (last != results_.end() && loop_.now() < last->second.time + probeResultsLast) {
+      const bool isOpen = last->second.result == ingress::ProbeResult::accepted;
+      state.probe = isOpen ? PortState::Probe::open : PortState::Probe::closed;
+      if (loop_.now() < last->second.time + probePortsEvery) continue;
+    }
     due_.insert(each.target);
     controller_.wake();
   }
+  return states;
 }
 
 base::Task<> PortProbes::probeDue() {
@@ -93,37 +94,6 @@ base::Task<> PortProbes::probeDue() {
     return loop_.now() >= each.second.time + probeResultsLast;
   });
   for (const auto& [target, result] : found) results_[target] = {result, loop_.now()};
-}
-
-std::string PortProbes::problemOf(const services::Service& service,
-                                  const std::set<uint16_t>& ports) const {
-  std::string problem;
-  for (const Listener& each : listenersOf(service)) {
-    if (!ports.contains(each.port.published)) continue;
-    const Result* last = recentResult(each);
-    if (!last) {
-      problem = "checking its ports";
-    } else if (last->result != ingress::ProbeResult::accepted) {
-      return "published port " + std::to_string(each.port.published) +
-             " no longer works, because nothing accepts connections on port " +
-             std::to_string(each.port.target) +
-             " of a task; publish the port that the application listens on, and let it listen on "
-             "all addresses";
-    }
-  }
-  return problem;
-}
-
-std::string PortProbes::warningOf(const services::Service& service) const {
-  const std::vector<Listener> listeners = listenersOf(service);
-  const auto isRefused = [this](const Listener& each) {
-    const Result* last = recentResult(each);
-    return last && last->result == ingress::ProbeResult::refused;
-  };
-  if (listeners.empty() || !std::ranges::all_of(listeners, isRefused)) return {};
-  return "nothing accepts connections yet on port " +
-         std::to_string(listeners.front().port.target) + ", which is published as " +
-         std::to_string(listeners.front().port.published);
 }
 
 }  // namespace apps

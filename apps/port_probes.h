@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "apps/model/port_verdict.h"
 #include "catalog/controller.h"
 #include "ingress/ports/port_service.h"
 #include "ingress/routing/backend_probe.h"
@@ -24,13 +25,8 @@ class PortProbes {
   // Returns the published ports on which all running tasks of their service accept connections.
   base::Task<std::set<uint16_t>> findServedPorts(std::vector<const services::Service*> all) const;
 
-  // Probes the service's tasks soon. The next two functions use the results for a few seconds.
-  void refresh(const services::Service& service);
-  // Returns why the service does not serve one of these ports that it publishes, or an empty
-  // string.
-  std::string problemOf(const services::Service& service, const std::set<uint16_t>& ports) const;
-  // Returns a warning if the service refuses connections on all of its published ports.
-  std::string warningOf(const services::Service& service) const;
+  // Returns the latest results for the service's tasks, and probes those again that are due.
+  std::vector<PortState> statesOf(const services::Service& service);
 
  private:
   // One published port of one task.
@@ -43,7 +39,6 @@ class PortProbes {
     base::Time time;
   };
   std::vector<Listener> listenersOf(const services::Service& service) const;
-  const Result* recentResult(const Listener& listener) const;
   base::Task<> probeDue();
 
   base::Loop& loop_;

@@ -32,6 +32,17 @@ std::vector<const services::Task*> tasksOf(const Site& site, const services::Ser
   return tasks;
 }
 
+PortDemands portDemands(const Revision& revision,
+                        const std::vector<const services::Service*>& all) {
+  std::set<uint16_t> dropped = revision.servedPorts;
+  for (const services::Service* service : all) {
+    for (const services::ServicePort& each : service->ports) {
+      if (each.protocol == "tcp") dropped.erase(each.published);
+    }
+  }
+  return {revision.servedPorts, !dropped.empty(), revision.rollbackTo != 0};
+}
+
 }  // namespace
 
 std::string_view nameOf(Revision::State state) {
@@ -202,10 +213,7 @@ ServiceProgress Stacks::progressOf(const services::Service& service,
   if (now.routeProblem.empty() && wantsTasks(service.spec))
     now.routeProblem = ports.containerOn(service.ports, service.spec);
   if (now.routeProblem.empty()) now.routeProblem = seen.routeProblem;
-  ServiceProgress progress = apps::progressOf(service, tasksOf(site_, service), now);
-  if (progress.state == ServiceProgress::State::ready && progress.message.empty())
-    progress.message = portProbes_.warningOf(service);
-  return progress;
+  return apps::progressOf(service, tasksOf(site_, service), now);
 }
 
 std::vector<ServiceProgress> Stacks::progress(const std::string& name,
@@ -226,13 +234,14 @@ std::vector<ServiceProgress> Stacks::progress(const std::string& name,
     const Revision* before = revision ? find(name)->find(revision->number - 1) : nullptr;
     seen.followsFailure = before && before->state != Revision::State::deployed;
     seen.hasChangedMiddlewares = hasChangedMiddlewares;
-    if (seen.hasDeadline && (seen.isChanged || seen.followsFailure)) {
-      portProbes_.refresh(*service);
-      seen.routeProblem = portProbes_.problemOf(*service, revision->servedPorts);
-    }
+    if (seen.hasDeadline && (seen.isChanged || seen.followsFailure))
+      seen.routeProblem = portProblem(portProbes_.statesOf(*service), portDemands(*revision, all));
     if (const auto ready = lastReady.find(service->asked.name); ready != lastReady.end())
       seen.lastReady = ready->second;
     progress.push_back(progressOf(*service, seen));
+    if (revision && revision->warnings.contains(service->asked.name) &&
+        progress.back().state == ServiceProgress::State::ready)
+      progress.back().message = revision->warnings.at(service->asked.name);
     // Until it is applied, the tasks are those of the earlier revision. A job may be running
     // already.
     if (seen.isChanged && !seen.hasDeadline &&

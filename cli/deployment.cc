@@ -43,7 +43,8 @@ std::string awaitRevision(Context& context, const std::string& name, uint64_t nu
     try {
       revisions = context.client.get(stackPath(name) + "/revisions");
       const rapidjson::Document stack = context.client.get(stackPath(name));
-      if (base::number(stack, "Revision") == number) printProgress(context, stack, shown);
+      if (base::number(stack, "Revision") == number && base::text(stack, "State") != "failed")
+        printProgress(context, stack, shown);
       lastResponse = std::chrono::steady_clock::now();
     } catch (const ApiError&) {
       throw;

@@ -38,6 +38,7 @@ void writeRevision(base::JsonWriter& json, const Revision& revision) {
     for (const uint64_t each : revision.servedPorts) json.value(each);
     json.endList();
   }
+  if (!revision.warnings.empty()) json.members("Warnings", revision.warnings);
   json.member("State", storedStates.at(static_cast<size_t>(revision.state)));
   json.member("AppliedAt", revision.appliedAt).member("Error", revision.error).endObject();
 }
@@ -72,6 +73,7 @@ Revision readRevision(const Json& json) {
                        : static_cast<Revision::State>(state - storedStates.begin());
   revision.appliedAt = static_cast<int64_t>(base::number(json, "AppliedAt"));
   revision.error = text("Error");
+  revision.warnings = base::textMap(json, "Warnings");
   return revision;
 }
 

@@ -65,6 +65,7 @@ struct Revision {
   State state = State::applying;
   int64_t appliedAt = 0;  // nanoseconds since 1970
   std::string error;
+  std::map<std::string, std::string> warnings;  // by service, from when it was deployed
 
   bool isUnderWay() const { return state <= State::converging; }
 };

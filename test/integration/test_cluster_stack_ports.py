@@ -43,16 +43,18 @@ def run_plain(node, *options):
     return node.cli("run", "--detach", "--init", "--name=plain", *options, "busybox", *serve("plain"))
 
 
-def test_a_deploy_fails_if_a_published_port_no_longer_works(one, tmp_path):
-    def version(text, target, deadline):
-        return project(tmp_path, text, {"io.drover.update.deadline": deadline}, ports=[f"8080:{target}", "8081:81"])
+def test_a_deploy_fails_if_it_closes_a_published_port(one, tmp_path):
+    def deploy_with(port, deadline="1m", status=0):
+        labels = {"io.drover.update.deadline": deadline}
+        return deploy(one, "site", cwd=project(tmp_path, "site", labels, ports=[port, "8081:81"]), status=status)[1]
 
-    deploy(one, "site", cwd=version("first", 80, "1m"))
-    wait_until(lambda: ask(one.host, "http://127.0.0.1:8080/") == ["first"], 30)
-    for _ in range(2):
-        assert "published port 8080 no longer works" in deploy(one, "site", cwd=version("first", 88, "5s"), status=1)[1]
-    deploy(one, "site", cwd=version("second", 80, "1m"))
-    wait_until(lambda: ask(one.host, "http://127.0.0.1:8080/") == ["second"], 30)
+    assert "nothing accepted connections on port 88" in deploy_with("8080:88")
+    deploy_with("8080:80")
+    wait_until(lambda: ask(one.host, "http://127.0.0.1:8080/") == ["site"], 30)
+    for port in ("8080:88", "8082:8082"):
+        assert "failed: service site_web: nothing accepts connections" in deploy_with(port, "5s", status=1)
+    deploy_with("8082:80")
+    wait_until(lambda: ask(one.host, "http://127.0.0.1:8082/") == ["site"], 30)
 
 
 def test_port_80_is_taken_from_a_route_only_by_force(one, tmp_path):

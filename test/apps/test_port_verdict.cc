@@ -1,0 +1,43 @@
+// Which closed ports hold a deploy up.
+
+#include "apps/model/port_verdict.h"
+
+#include <criterion/criterion.h>
+
+#include <vector>
+
+using namespace apps;
+
+namespace {
+
+using Probe = PortState::Probe;
+
+// The service publishes its ports 80 and 9100 as 8080 and 9100.
+bool waitsForPorts(Probe site, Probe metrics, const PortDemands& demands) {
+  return !portProblem(std::vector<PortState>{{8080, 80, site}, {9100, 9100, metrics}}, demands)
+              .empty();
+}
+
+}  // namespace
+
+Test(port_verdict, a_served_port_must_stay_open) {
+  cr_expect(waitsForPorts(Probe::closed, Probe::open, {{8080}}));
+  cr_expect_not(waitsForPorts(Probe::open, Probe::closed, {{8080}}));
+}
+
+Test(port_verdict, a_dropped_port_needs_one_successor) {
+  cr_expect(waitsForPorts(Probe::closed, Probe::closed, {{80}, true}));
+  cr_expect_not(waitsForPorts(Probe::open, Probe::closed, {{80}, true}));
+}
+
+Test(port_verdict, a_rollback_needs_one_open_port) {
+  cr_expect_not(waitsForPorts(Probe::open, Probe::closed, {{8080, 9100}, false, true}));
+  cr_expect(waitsForPorts(Probe::closed, Probe::closed, {{8080, 9100}, false, true}));
+}
+
+Test(port_verdict, unused_ports_cause_only_a_warning_after_their_probes) {
+  cr_expect(waitsForPorts(Probe::closed, Probe::pending, {}));
+  cr_expect_not(waitsForPorts(Probe::closed, Probe::closed, {}));
+  cr_expect_not(portWarning(std::vector<PortState>{{8080, 80, Probe::closed}}).empty());
+  cr_expect(portWarning(std::vector<PortState>{{8080, 80, Probe::open}}).empty());
+}
