@@ -294,6 +294,10 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
                                     stopped->name + ", which would be removed first; check its " +
                                     "reservations, or deploy with --force");
       }
+      if (const std::string holder = ports.servingHolder(text, running);
+          !holder.empty() && !whyUnplaced(service, false).empty())
+        throw base::ApiError(400, "it could not start after taking a port from service " + holder +
+                                      ": " + change.unplaced + "; correct its placement");
       if (!running && stopped == plan.changes.end()) warnOfUnplacedBind(service, plan);
       if (change.action == Change::Action::recreate)
         plan.warnings.push_back("service " + change.name +

@@ -91,6 +91,21 @@ void PortChecks::refuseContainerPorts(const std::string& spec,
   if (!why.empty()) throw base::ApiError(409, why);
 }
 
+std::string PortChecks::servingHolder(const std::string& spec,
+                                      const services::Service* running) const {
+  for (const services::ServicePort& port : addedPorts(spec, running)) {
+    const auto isSame = [&port](const services::ServicePort& each) {
+      return each.published == port.published && each.protocol == port.protocol && !each.onHost;
+    };
+    for (const auto& [id, service] : directory.services()) {
+      if (&service != running && std::ranges::any_of(service.ports, isSame) &&
+          directory.progressOf(service).running > 0)
+        return service.asked.name;
+    }
+  }
+  return {};
+}
+
 std::string PortChecks::lostRoute(const std::string& spec, const services::Service* running,
                                   bool onlyOwnLabels) const {
   for (const services::ServicePort& port : addedPorts(spec, running)) {

@@ -34,6 +34,9 @@ struct PortChecks {
   // Throws base::ApiError if a new container would take a service's port, or the entrypoint of a
   // route with drover's own labels.
   void refuseTakenPorts(const labels::Policy& policy) const;
+  // Returns the name of another service with running tasks that has a port which `spec` adds, or an
+  // empty string.
+  std::string servingHolder(const std::string& spec, const services::Service* running) const;
 };
 
 }  // namespace apps

@@ -57,6 +57,15 @@ def test_a_deploy_fails_if_it_closes_a_published_port(one, tmp_path):
     wait_until(lambda: ask(one.host, "http://127.0.0.1:8082/") == ["site"], 30)
 
 
+def test_a_port_does_not_pass_to_a_service_that_cannot_start(one, tmp_path):
+    deploy(one, "site", cwd=project(tmp_path, "site", ports=["8080:80"]))
+    services = json.loads((project(tmp_path, "site") / "compose.yaml").read_text())["services"]
+    services["proxy"] = {"image": "busybox", "ports": ["8080:80"],
+                         "deploy": {"placement": {"constraints": ["node.labels.edge==true"]}}}
+    write(tmp_path, {"compose.yaml": json.dumps({"services": services})})
+    assert "after taking a port from service site_web" in deploy(one, "site", cwd=tmp_path, status=1)[1]
+
+
 def test_port_80_is_taken_from_a_route_only_by_force(one, tmp_path):
     deploy(one, "site", cwd=project(tmp_path, "site", ROUTE))
     refusal = "load balancer serves route web on it"
