@@ -284,7 +284,7 @@ void readBalanceLabels(const RouteSource& source, Routes& routes) {
       throw Problem{label->first, 0, "must have the form io.drover.lb.NAME.OPTION", ""};
     const std::string_view option = rest.substr(dot + 1);
     readOption(byName[std::string(rest.substr(0, dot))], label->first, option, label->second);
-    if ((option == "host" || option == "users" || option == "allow") &&
+    if ((option == "host" || option == "users" || option == "allow" || option == "entry") &&
         parts(label->second).empty())
       routes.refusals.push_back(
           Problem{label->first, 0, "is empty; set its variable, or remove the label", ""}

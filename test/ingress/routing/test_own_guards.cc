@@ -135,7 +135,7 @@ Test(own_guards, new_labels_that_would_bypass_or_break_a_guard_are_refused) {
   cr_expect_not(isRefused(Site(own).own("site", {{"port", "80"}}), "w", {{"port", "81"}}));
   cr_expect(isRefused(Site().own("site", {{"allow", lan}}), "app", {{"sticky", "true"}}));
   cr_expect_not(isRefused(Site(), "site", {{"allow", lan}, {"tls", "redirect"}}));
-  for (const char* option : {"host", "users", "allow"})
+  for (const char* option : {"host", "users", "allow", "entry"})
     cr_expect(isRefused(Site(), "site", {{option, ""}}), "%s", option);
   cr_expect(isRefused(Site().own("site", {{"host", "a.example"}}), "stie", {{"allow", lan}}));
   Site disabled = guarded;
