@@ -37,7 +37,9 @@ std::vector<PortProbes::Listener> PortProbes::listenersOf(const services::Servic
     for (const services::ServicePort& port : service.ports) {
       if (port.onHost || port.protocol != "tcp") continue;
       if (const auto way = ports_.meshPortOf(task.container, port.target)) {
-        listeners.push_back({port, {task.container, way->first, way->second}});
+        // A port of the mesh can also pass to another port of the same container.
+        std::string name = task.container + ":" + std::to_string(port.target);
+        listeners.push_back({port, {std::move(name), way->first, way->second}});
       } else if (base::wallTime() < std::max(task.ran, updated) + portOpensWithin) {
         listeners.push_back({port, {task.container, "", 0}});
       }
