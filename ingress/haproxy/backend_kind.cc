@@ -114,7 +114,7 @@ RouteBackend backendOf(const Route& route, const std::string& cookieKey) {
     out.line("  no option abortonclose");
     // Its only steps are lists of allowed addresses.
     for (const Step& step : route.steps)
-      out.line("  tcp-request content reject unless { src --" + subnets(step.words) + " }");
+      out.line("  tcp-request content reject unless " + clientIn(out, step.words));
   } else {
     writeHttpOptions(out, route, cookieKey, backend);
   }

@@ -67,8 +67,7 @@ void writeGlobal(Writer& out, const HaproxySettings& settings, const Layout& lay
 
 void writeForwarded(Writer& out, const Entry& entry, const HaproxySettings& settings) {
   const bool trustsAny = !settings.trusted.empty();
-  const std::string unlessTrusted =
-      trustsAny ? " unless { src --" + subnets(settings.trusted) + " }" : "";
+  const std::string unlessTrusted = trustsAny ? " unless " + clientIn(out, settings.trusted) : "";
   for (const char* header : {"X-Forwarded- -m beg", "Forwarded", "X-Real-IP"})
     out.line(request + "del-header " + header + unlessTrusted);
   auto set = [&](const std::string& header, const std::string& value) {
@@ -115,8 +114,7 @@ void listenAt(Writer& out, const Entry& entry, const std::string& tls,
   if (settings.hasIpv6) out.line("  bind [::]:" + port + " v6only" + tls);
   if (!tls.empty()) limitHandshake(out);
   if (entry.hearsProxies && !settings.trusted.empty())
-    out.line("  tcp-request connection expect-proxy layer4 if { src --" +
-             subnets(settings.trusted) + " }");
+    out.line("  tcp-request connection expect-proxy layer4 if " + clientIn(out, settings.trusted));
 }
 
 // Begins a frontend that ends TLS for whatever is sent to the backend "to:NAME". The PROXY protocol

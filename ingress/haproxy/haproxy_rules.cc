@@ -193,7 +193,7 @@ void write(Writer& out, const Step& step, const std::string& users, Words& param
     case Kind::basicAuth:
       return authenticate(out, words, users);
     case Kind::allowFrom:
-      return out.line(request + "deny deny_status 403 unless { src --" + subnets(words) + " }");
+      return out.line(request + "deny deny_status 403 unless " + clientIn(out, words));
     case Kind::rateLimit: {
       uint64_t most = std::stoull(words[0]) + std::stoull(words[2]);
       out.line("  stick-table type ipv6 size 100k expire " + words[1] + "ms store http_req_rate(" +

@@ -27,12 +27,6 @@ inline std::string format(std::string_view text) {
   return haproxyWord(text, true);
 }
 
-inline std::string subnets(const Words& all) {
-  std::string text;
-  for (const std::string& each : all) text += " " + word(each);
-  return text;
-}
-
 // Where HAProxy connects to itself: a socket without a file, which only this host's processes
 // reach.
 inline std::string innerSocket(const std::string& id) {
@@ -81,5 +75,22 @@ class Writer {
   std::string structure_;
   std::set<uint16_t> ports_;
 };
+
+// Returns the condition that the client is in one of the subnets. HAProxy reads at most 64 words in
+// a line, so a long list is first written as an ACL of several lines.
+inline std::string clientIn(Writer& out, const Words& subnets) {
+  constexpr size_t subnetsPerLine = 50;
+  Words lines(1);
+  std::string all;
+  for (size_t i = 0; i < subnets.size(); i++) {
+    if (i > 0 && i % subnetsPerLine == 0) lines.emplace_back();
+    lines.back() += " " + word(subnets[i]);
+    all += " " + subnets[i];
+  }
+  if (lines.size() == 1) return "{ src --" + lines.front() + " }";
+  std::string name = "clients_" + std::to_string(base::hashOf(all));
+  for (const std::string& each : lines) out.line(("  acl " + name).append(" src --").append(each));
+  return name;
+}
 
 }  // namespace ingress::haproxy

@@ -140,6 +140,15 @@ def test_a_renamed_service_does_not_lose_its_guard_by_a_typo(one, tmp_path):
     assert "site_app would lose the access control" in deploy(one, "site", cwd=tmp_path, status=1)[1]
 
 
+def test_a_long_address_list_is_applied(one, tmp_path):
+    others = [f"192.0.2.{number}" for number in range(1, 200)]
+    labels = {**ROUTE, "io.drover.update.deadline": "1m", "io.drover.lb.web.allow": ",".join([*others, "127.0.0.7"])}
+    deploy(one, "site", cwd=project(tmp_path, "site", labels))
+    status = "-o /dev/null -w '%{http_code}\\n' -H Host:site.example http://127.0.0.1/"
+    wait_until(lambda: ask(one.host, f"--interface 127.0.0.7 {status}") == ["200"], 30)
+    assert ask(one.host, status) == ["403"]
+
+
 def test_an_older_backend_does_not_open_a_protected_one(one):
     labels = ["--label=io.drover.lb.web.host=site.example", "--label=io.drover.lb.web.port=80"]
     assert run_plain(one, *labels).returncode == 0
