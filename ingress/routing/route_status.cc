@@ -202,8 +202,10 @@ RouteStatus routeStatus(const Route& route, const Definers& definers, const AllS
       !isForOtherProxy && !isElsewhere && !route.isOverridden &&
       std::ranges::any_of(definers, [](const Served* each) { return isMeantToRun(*each); });
   if (!route.problem.empty()) worsen(status, RouteState::unavailable, route.problem);
-  if (const auto rejected = seen.rejected.find(route.id); rejected != seen.rejected.end())
+  if (const auto rejected = seen.rejected.find(route.id); rejected != seen.rejected.end()) {
+    status.isRejected = true;
     worsen(status, RouteState::unavailable, rejected->second);
+  }
   if (!route.shadowedBy.empty())
     worsen(status, RouteState::unavailable, route.shadowedBy + " and receives its requests");
   if (!seen.missingLabel.empty())

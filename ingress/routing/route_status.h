@@ -47,6 +47,7 @@ struct RouteStatus {
   bool needsServers = true;                     // false if it redirects every request
   std::vector<std::string_view> definers = {};  // the IDs of the containers with its labels
   bool hasOwnPorts = false;  // it has entries, and no other program listens on one
+  bool isRejected = false;   // by HAProxy
   bool isOutdated = false;   // HAProxy takes no change, so it may have former servers and rules
 };
 

@@ -158,7 +158,8 @@ std::string routeProblemOf(const Service& service, const ServiceDirectory& direc
       if (!containers.contains(status.route->servers[i].container)) continue;
       unrouted.erase(status.route->servers[i].container);
       const ingress::ServerStatus& server = status.servers[i];
-      if (status.isOutdated) return subject + ": " + status.reason;
+      if (status.isOutdated || (status.isRejected && status.hasOwnPorts))
+        return subject + ": " + status.reason;
       if (server.state == ServerState::starting) return "checking " + subject;
       if (server.state == ServerState::unreachable) return subject + ": " + server.reason;
       if ((hasOwnLabels || !status.route->shadowedBy.empty()) &&
