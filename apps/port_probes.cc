@@ -11,8 +11,7 @@ namespace apps {
 namespace {
 
 constexpr base::milliseconds probePortsEvery(500), probeResultsLast(10'000);
-// A task's node opens a port a moment after the start or the update, but never for a task on the
-// host's network.
+// A task's node opens a port a moment after the start or the update, unless it has none left.
 constexpr std::chrono::seconds portOpensWithin(30);
 
 }  // namespace
@@ -40,8 +39,9 @@ std::vector<PortProbes::Listener> PortProbes::listenersOf(const services::Servic
         // A port of the mesh can also pass to another port of the same container.
         std::string name = task.container + ":" + std::to_string(port.target);
         listeners.push_back({port, {std::move(name), way->first, way->second}});
-      } else if (base::wallTime() < std::max(task.ran, updated) + portOpensWithin) {
-        listeners.push_back({port, {task.container, "", 0}});
+      } else {
+        const bool isOverdue = base::wallTime() >= std::max(task.ran, updated) + portOpensWithin;
+        listeners.push_back({port, {task.container, "", 0}, isOverdue});
       }
     }
   }
@@ -75,6 +75,7 @@ std::vector<PortState> PortProbes::statesOf(const services::Service& service) {
   std::vector<PortState> states;
   for (const Listener& each : listenersOf(service)) {
     PortState& state = states.emplace_back(PortState{each.port.published, each.port.target});
+    if (each.isOverdue) state.probe = PortState::Probe::closed;
     if (each.target.port == 0) continue;
     const auto last = results_.find(each.target);
     if (last != results_.end() && loop_.now() < last->second.time + probeResultsLast) {

@@ -33,6 +33,7 @@ class PortProbes {
   struct Listener {
     services::ServicePort port;
     ingress::ProbeTarget target;  // its port is 0 until the task's node has opened one
+    bool isOverdue = false;       // the node should have opened one by now
   };
   struct Result {
     ingress::ProbeResult result;

@@ -165,6 +165,9 @@ base::Task<> ContainerPorts::open(std::string container, uint64_t attempt) {
   if (!own || !isReached) co_return;
   Reach reach = table_.set(container, *address, portsOf(*own),
                            [this](uint16_t number) { return published_.contains(number); });
+  if (reach.size() < portsOf(*own).size())
+    parts_.log.warn("some ports of a container are unreachable",
+                    {{"container", container}, {"reason", "this node has no mesh port left"}});
   own->unrouted = routed ? std::nullopt : address;
   tellPorts();
   co_await parts_.ports.settled();

@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "docker/create_request.h"
+#include "ingress/ports/mesh_ports.h"
 #include "labels/decode.h"
 #include "labels/health_labels.h"
 #include "labels/problem.h"
@@ -11,7 +12,7 @@
 namespace ingress {
 namespace {
 
-constexpr size_t maxPorts = 64;  // of one container
+constexpr size_t maxPorts = 64;  // that the labels of one container name
 
 uint16_t checkedPort(const labels::Labels& all) {
   labels::Labels asked;
@@ -85,7 +86,7 @@ std::optional<Reach> decodeReach(std::string_view text) {
     auto read = std::from_chars(key.data(), key.data() + key.size(), port);
     bool isPort = read.ec == std::errc() && read.ptr == key.data() + key.size() && port != 0;
     bool isNumber = each.value.IsUint() && each.value.GetUint() - 1 < UINT16_MAX;
-    if (isPort && isNumber && reach.size() < maxPorts)
+    if (isPort && isNumber && reach.size() <= MeshPortTable::last - MeshPortTable::first)
       reach[port] = static_cast<uint16_t>(each.value.GetUint());
   }
   if (reach.empty()) return std::nullopt;

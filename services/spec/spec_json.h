@@ -32,13 +32,14 @@ inline bool isGiven(const rapidjson::Value& object, const char* name) {
   return found && !found->IsNull();
 }
 
+inline constexpr rapidjson::SizeType maxListSize = 1024;
+
 // The first thousand elements of a list.
 template <class Visit>
 void each(const rapidjson::Value& object, const char* name, Visit visit) {
-  constexpr rapidjson::SizeType most = 1024;
   const rapidjson::Value* list = base::member(object, name);
   if (!list || !list->IsArray()) return;
-  for (rapidjson::SizeType i = 0; i < std::min(list->Size(), most); i++) visit((*list)[i]);
+  for (rapidjson::SizeType i = 0; i < std::min(list->Size(), maxListSize); i++) visit((*list)[i]);
 }
 
 // Returns the object whose member Networks counts: the task template, or the spec itself if only

@@ -33,12 +33,21 @@ void setMember(ServiceSpec& spec, const char* name, const rapidjson::Value& valu
   spec.json.AddMember(rapidjson::StringRef(name), rapidjson::Value(value, memory), memory);
 }
 
-// An invalid label that `stored` already has does not block other changes, nor a rollback.
-void refuseInvalidLabels(const ServiceSpec& spec, const Service* stored) {
+std::vector<std::string> errorsOfNewSpec(const ServiceSpec& spec) {
   std::vector<std::string> errors = labelErrors(spec);
+  if (base::elements(part(spec.json, "EndpointSpec"), "Ports").size() > maxListSize)
+    errors.push_back("a service can publish at most " + std::to_string(maxListSize) +
+                     " ports; publish a smaller range, or use the host's network");
+  return errors;
+}
+
+// An error that `stored` already has does not block other changes, nor a rollback.
+void refuseNewErrors(const ServiceSpec& spec, const Service* stored) {
+  std::vector<std::string> errors = errorsOfNewSpec(spec);
   if (stored && !errors.empty()) {
     for (const std::string* each : {&stored->spec, &stored->previous}) {
-      for (const std::string& known : labelErrors(ServiceSpec(*each))) std::erase(errors, known);
+      for (const std::string& known : errorsOfNewSpec(ServiceSpec(*each)))
+        std::erase(errors, known);
     }
   }
   if (!errors.empty()) throw ApiError(400, errors.front());
@@ -160,7 +169,7 @@ Service ServiceEdits::check(const ServiceSpec& spec) const {
   Service service;
   setSpec(service, normalizedSpec(spec));
   tryContainer(service);
-  refuseInvalidLabels(spec, parts_.directory.service(service.asked.name).object);
+  refuseNewErrors(spec, parts_.directory.service(service.asked.name).object);
   return service;
 }
 
@@ -183,7 +192,7 @@ base::Task<std::string> ServiceEdits::createService(ServiceSpec spec, std::strin
     service.templates.front().isRestricted = true;
   }
   tryContainer(service);
-  refuseInvalidLabels(stored, nullptr);
+  refuseNewErrors(stored, nullptr);
   std::function<base::Task<>()> make = [this, &service]() -> base::Task<> {
     return makeService(service);
   };
@@ -232,7 +241,7 @@ void ServiceEdits::takeSpec(Service& service, const ServiceSpec& spec, const Upd
     if (service.status.isPaused()) service.status = {};  // it goes on
     return;
   }
-  refuseInvalidLabels(spec, &service);
+  refuseNewErrors(spec, &service);
   // The last templates are dropped first, and a task that runs may have to be started again.
   std::stable_partition(
       service.templates.begin(), service.templates.end(), [&](const Template& each) {

@@ -57,6 +57,17 @@ def test_a_deploy_fails_if_it_closes_a_published_port(one, tmp_path):
     wait_until(lambda: ask(one.host, "http://127.0.0.1:8082/") == ["site"], 30)
 
 
+def test_a_port_range_does_not_displace_a_higher_port(cluster, one, tmp_path):
+    def with_range(ports):
+        return project(tmp_path, "", ports=["8080:8080", f"{ports}:{ports}/udp"], command=command)
+
+    command = ["sh", "-c", "echo site >/home/index.html; exec httpd -f -p 8080 -h /home"]
+    deploy(one, "site", cwd=with_range("5000-5100"))
+    for node in cluster:
+        wait_until(lambda: ask(node.host, "http://127.0.0.1:8080/") == ["site"], 30)  # noqa: B023
+    assert "at most 1024 ports" in deploy(one, "site", cwd=with_range("5000-6100"), status=1)[1]
+
+
 def test_a_port_does_not_pass_to_a_service_that_cannot_start(one, tmp_path):
     deploy(one, "site", cwd=project(tmp_path, "site", ports=["8080:80"]))
     services = json.loads((project(tmp_path, "site") / "compose.yaml").read_text())["services"]
