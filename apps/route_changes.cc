@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "apps/model/json_edit.h"
+#include "apps/model/port_verdict.h"
 #include "apps/model/stopping.h"
 #include "ingress/routing/route_rivals.h"
 #include "services/node/route_checks.h"
@@ -21,16 +22,6 @@ ingress::AllServed routedServices(const StackSpecs& specs) {
     served.routes = services::servedRoutesOf(services::ServiceSpec(startedSpec(text)));
   }
   return all;
-}
-
-std::set<uint16_t> publishedPorts(const StackSpecs& specs) {
-  std::set<uint16_t> ports;
-  for (const auto& service : specs.services) {
-    const JsonEdit spec(service.second);
-    for (const Json& each : base::elements(spec["EndpointSpec.Ports"]))
-      ports.insert(static_cast<uint16_t>(base::number(each, "PublishedPort")));
-  }
-  return ports;
 }
 
 std::set<std::string> rivalsWithin(const ingress::AllServed& all,

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "apps/model/json_edit.h"
+
 namespace apps {
 namespace {
 
@@ -15,6 +17,16 @@ std::string describePort(const PortState& port) {
 }
 
 }  // namespace
+
+std::set<uint16_t> publishedPorts(const StackSpecs& specs) {
+  std::set<uint16_t> ports;
+  for (const auto& service : specs.services) {
+    const JsonEdit spec(service.second);
+    for (const Json& each : base::elements(spec["EndpointSpec.Ports"]))
+      ports.insert(static_cast<uint16_t>(base::number(each, "PublishedPort")));
+  }
+  return ports;
+}
 
 std::string portProblem(std::span<const PortState> ports, const PortDemands& demands) {
   const bool isAllClosed = std::ranges::all_of(ports, isClosedPort);

@@ -7,6 +7,8 @@
 #include <span>
 #include <string>
 
+#include "apps/model/specs.h"
+
 namespace apps {
 
 // One published port of one task.
@@ -21,6 +23,8 @@ struct PortDemands {
   bool dropsServedPort = false;  // the stack no longer publishes one of those
   bool isRollback = false;       // an earlier version may not have used all of them
 };
+
+std::set<uint16_t> publishedPorts(const StackSpecs& specs);
 
 // Returns why the revision has to wait for the service's ports, or an empty string. A port that was
 // served must stay open. If one was dropped, another may have replaced it, so one must be open.
