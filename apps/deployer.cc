@@ -127,12 +127,19 @@ base::Task<> Deployer::storeServedPorts(const Stack& stack) {
   if (const Revision* before = stack.find(stack.version() - 1);
       before && before->state != Revision::State::deployed)
     servedPorts.insert(before->servedPorts.begin(), before->servedPorts.end());
+  if (servedPorts.empty()) co_return;
+  std::set<uint16_t> successors;
+  if (stack.lastGood() && !stack.current().rollbackTo)
+    successors =
+        successorPorts(servedPorts, publishedPorts(stacks_.content(*stack.lastGood()).specs),
+                       publishedPorts(stacks_.content(stack.current()).specs));
   const std::function<bool(Stack&)> remember = [&](Stack& now) {
     if (now.version() != stack.version()) return false;
     now.revisions.back().servedPorts.insert(servedPorts.begin(), servedPorts.end());
+    now.revisions.back().successorPorts.insert(successors.begin(), successors.end());
     return true;
   };
-  if (!servedPorts.empty()) co_await stacks_.update(stack.id, remember);
+  co_await stacks_.update(stack.id, remember);
 }
 
 base::Task<> Deployer::apply(const Stack& stack) {

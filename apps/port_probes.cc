@@ -19,6 +19,7 @@ constexpr std::chrono::seconds portOpensWithin(30);
 PortProbes::PortProbes(const catalog::Runtime& runtime, const services::ServiceDirectory& directory,
                        const ingress::PortService& ports)
     : loop_(runtime.loop),
+      nodes_(runtime.nodes),
       directory_(directory),
       ports_(ports),
       controller_(runtime, {.name = "port-probes", .runsOn = catalog::RunsOn::demand},
@@ -71,10 +72,18 @@ base::Task<std::set<uint16_t>> PortProbes::findServedPorts(
   co_return ports;
 }
 
+std::string PortProbes::ownName() const {
+  for (const cluster::Node& node : nodes_.nodes()) {
+    if (node.id == nodes_.self()) return node.name;
+  }
+  return {};
+}
+
 std::vector<PortState> PortProbes::statesOf(const services::Service& service) {
   std::vector<PortState> states;
   for (const Listener& each : listenersOf(service)) {
     PortState& state = states.emplace_back(PortState{each.port.published, each.port.target});
+    if (ports_.isTaken(each.port.published)) state.takenOn = ownName();
     if (each.isOverdue) state.probe = PortState::Probe::closed;
     if (each.target.port == 0) continue;
     const auto last = results_.find(each.target);

@@ -40,9 +40,11 @@ class PortProbes {
     base::Time time;
   };
   std::vector<Listener> listenersOf(const services::Service& service) const;
+  std::string ownName() const;
   base::Task<> probeDue();
 
   base::Loop& loop_;
+  const cluster::Nodes& nodes_;
   const services::ServiceDirectory& directory_;
   const ingress::PortService& ports_;
   std::set<ingress::ProbeTarget> due_;

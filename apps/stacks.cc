@@ -32,17 +32,6 @@ std::vector<const services::Task*> tasksOf(const Site& site, const services::Ser
   return tasks;
 }
 
-PortDemands portDemands(const Revision& revision,
-                        const std::vector<const services::Service*>& all) {
-  std::set<uint16_t> dropped = revision.servedPorts;
-  for (const services::Service* service : all) {
-    for (const services::ServicePort& each : service->ports) {
-      if (each.protocol == "tcp") dropped.erase(each.published);
-    }
-  }
-  return {revision.servedPorts, !dropped.empty(), revision.rollbackTo != 0};
-}
-
 }  // namespace
 
 std::string_view nameOf(Revision::State state) {
@@ -235,7 +224,9 @@ std::vector<ServiceProgress> Stacks::progress(const std::string& name,
     seen.followsFailure = before && before->state != Revision::State::deployed;
     seen.hasChangedMiddlewares = hasChangedMiddlewares;
     if (seen.hasDeadline && (seen.isChanged || seen.followsFailure))
-      seen.routeProblem = portProblem(portProbes_.statesOf(*service), portDemands(*revision, all));
+      seen.routeProblem =
+          portProblem(portProbes_.statesOf(*service),
+                      {revision->servedPorts, revision->successorPorts, revision->rollbackTo != 0});
     if (const auto ready = lastReady.find(service->asked.name); ready != lastReady.end())
       seen.lastReady = ready->second;
     progress.push_back(progressOf(*service, seen));

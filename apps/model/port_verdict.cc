@@ -16,6 +16,11 @@ std::string describePort(const PortState& port) {
          std::to_string(port.published);
 }
 
+std::string describeTaken(const PortState& port) {
+  return "port " + std::to_string(port.published) + " was not published on node " + port.takenOn +
+         ", because another program listens on it; stop that program, or use another port";
+}
+
 }  // namespace
 
 std::set<uint16_t> publishedPorts(const StackSpecs& specs) {
@@ -28,12 +33,28 @@ std::set<uint16_t> publishedPorts(const StackSpecs& specs) {
   return ports;
 }
 
+std::set<uint16_t> successorPorts(const std::set<uint16_t>& served,
+                                  const std::set<uint16_t>& before, std::set<uint16_t> after) {
+  const auto isRemoved = [&](uint16_t each) {
+    return before.contains(each) && !after.contains(each);
+  };
+  if (std::ranges::none_of(served, isRemoved)) return {};
+  std::erase_if(after, [&before](uint16_t each) { return before.contains(each); });
+  return after;
+}
+
 std::string portProblem(std::span<const PortState> ports, const PortDemands& demands) {
   const bool isAllClosed = std::ranges::all_of(ports, isClosedPort);
+  const bool hasSuccessor = std::ranges::any_of(ports, [&demands](const PortState& each) {
+    return demands.successors.contains(each.published) && !isClosedPort(each) &&
+           each.takenOn.empty();
+  });
   for (const PortState& each : ports) {
-    const bool wasServed = demands.served.contains(each.published);
-    if (isAllClosed ? wasServed || demands.dropsServedPort
-                    : wasServed && isClosedPort(each) && !demands.isRollback)
+    const bool isMissed = !hasSuccessor && demands.successors.contains(each.published);
+    const bool mustStayOpen =
+        demands.served.contains(each.published) && (isAllClosed || !demands.isRollback);
+    if (isMissed && !each.takenOn.empty()) return describeTaken(each);
+    if (isClosedPort(each) && (isMissed || mustStayOpen))
       return "nothing accepts connections yet on " + describePort(each) +
              "; the application must listen there on all addresses, or else correct or remove "
              "that entry of ports";
@@ -44,6 +65,9 @@ std::string portProblem(std::span<const PortState> ports, const PortDemands& dem
 }
 
 std::string portWarning(std::span<const PortState> ports) {
+  for (const PortState& each : ports) {
+    if (!each.takenOn.empty()) return "warning: when the deploy ended, " + describeTaken(each);
+  }
   if (ports.empty() || !std::ranges::all_of(ports, isClosedPort)) return {};
   return "warning: when the deploy ended, nothing accepted connections on " +
          describePort(ports.front()) + "; check the port, or add a health check if it opens late";

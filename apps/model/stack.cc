@@ -16,6 +16,21 @@ namespace {
 constexpr std::array<std::string_view, 5> storedStates{"applying", "converging", "deployed",
                                                        "failed", "superseded"};
 
+void writePortSet(base::JsonWriter& json, const char* name, const std::set<uint16_t>& ports) {
+  if (ports.empty()) return;
+  json.list(name);
+  for (const uint64_t each : ports) json.value(each);
+  json.endList();
+}
+
+std::set<uint16_t> readPortSet(const Json& json, const char* name) {
+  std::set<uint16_t> ports;
+  for (const Json& each : base::elements(json, name)) {
+    if (each.IsUint()) ports.insert(static_cast<uint16_t>(each.GetUint()));
+  }
+  return ports;
+}
+
 void writeRevision(base::JsonWriter& json, const Revision& revision) {
   json.object().member("Number", revision.number).member("Content", revision.content);
   json.member("CreatedAt", revision.created).member("Author", revision.author);
@@ -33,11 +48,8 @@ void writeRevision(base::JsonWriter& json, const Revision& revision) {
   if (!revision.useLocal.empty()) json.members("UseLocal", revision.useLocal);
   if (!revision.keepLive.empty()) json.members("KeepLive", revision.keepLive);
   if (!revision.removes.empty()) json.members("Removes", revision.removes);
-  if (!revision.servedPorts.empty()) {
-    json.list("ServedPorts");
-    for (const uint64_t each : revision.servedPorts) json.value(each);
-    json.endList();
-  }
+  writePortSet(json, "ServedPorts", revision.servedPorts);
+  writePortSet(json, "SuccessorPorts", revision.successorPorts);
   if (!revision.warnings.empty()) json.members("Warnings", revision.warnings);
   json.member("State", storedStates.at(static_cast<size_t>(revision.state)));
   json.member("AppliedAt", revision.appliedAt).member("Error", revision.error).endObject();
@@ -64,9 +76,8 @@ Revision readRevision(const Json& json) {
   revision.useLocal = base::texts(json, "UseLocal");
   revision.keepLive = base::texts(json, "KeepLive");
   revision.removes = base::texts(json, "Removes");
-  for (const Json& each : base::elements(json, "ServedPorts")) {
-    if (each.IsUint()) revision.servedPorts.insert(static_cast<uint16_t>(each.GetUint()));
-  }
+  revision.servedPorts = readPortSet(json, "ServedPorts");
+  revision.successorPorts = readPortSet(json, "SuccessorPorts");
   const auto state = std::ranges::find(storedStates, text("State"));
   revision.state = state == storedStates.end()
                        ? Revision::State::failed

@@ -62,6 +62,7 @@ struct Revision {
   std::vector<std::string> keepLive;  // VOLUME/PATH of what the local files must not change
   std::vector<std::string> removes;   // VOLUME/PATH of directories that may lose most files
   std::set<uint16_t> servedPorts;     // published ports that accepted connections before it
+  std::set<uint16_t> successorPorts;  // new ones that may replace one of those
   State state = State::applying;
   int64_t appliedAt = 0;  // nanoseconds since 1970
   std::string error;

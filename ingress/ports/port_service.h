@@ -49,6 +49,8 @@ class PortService {
   // opened one.
   std::optional<std::pair<std::string, uint16_t>> meshPortOf(const std::string& container,
                                                              uint16_t port) const;
+  // Returns whether a process of this host has the TCP port, so that it is not published here.
+  bool isTaken(uint16_t port) const { return taken_.contains({32, "tcp", port}); }
   bool isOn() const { return parts_.isOn; }
   // At how many ports others answer for this host.
   size_t shared() const { return shared_; }

@@ -25,14 +25,25 @@ Test(port_verdict, a_served_port_must_stay_open) {
   cr_expect_not(waitsForPorts(Probe::open, Probe::closed, {{8080}}));
 }
 
-Test(port_verdict, a_dropped_port_needs_one_successor) {
-  cr_expect(waitsForPorts(Probe::closed, Probe::closed, {{80}, true}));
-  cr_expect_not(waitsForPorts(Probe::open, Probe::closed, {{80}, true}));
+Test(port_verdict, a_removed_port_needs_an_open_successor) {
+  const std::set<uint16_t> successors = successorPorts({80, 9100}, {80, 9100}, {8080, 9100});
+  cr_expect(successors == std::set<uint16_t>{8080});
+  cr_expect(waitsForPorts(Probe::closed, Probe::open, {{80, 9100}, successors}));
+  cr_expect_not(waitsForPorts(Probe::open, Probe::closed, {{80}, successors}));
+  const std::vector<PortState> taken{{8080, 80, Probe::open, "node1"}};
+  cr_expect_not(portProblem(taken, {{80}, successors}).empty());
+  cr_expect(portProblem(taken, {}).empty());
+  cr_expect_not(portWarning(taken).empty());
+}
+
+Test(port_verdict, a_port_that_was_unused_is_no_successor) {
+  cr_expect(successorPorts({80}, {80, 9100}, {9100}).empty());
+  cr_expect(successorPorts({80}, {80}, {80, 9100}).empty());
 }
 
 Test(port_verdict, a_rollback_needs_one_open_port) {
-  cr_expect_not(waitsForPorts(Probe::open, Probe::closed, {{8080, 9100}, false, true}));
-  cr_expect(waitsForPorts(Probe::closed, Probe::closed, {{8080, 9100}, false, true}));
+  cr_expect_not(waitsForPorts(Probe::open, Probe::closed, {{8080, 9100}, {}, true}));
+  cr_expect(waitsForPorts(Probe::closed, Probe::closed, {{8080, 9100}, {}, true}));
 }
 
 Test(port_verdict, unused_ports_cause_only_a_warning_after_their_probes) {
