@@ -295,9 +295,14 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
                                     "reservations, or deploy with --force");
       }
       if (const std::string holder = ports.servingHolder(text, running);
-          !holder.empty() && !whyUnplaced(service, false).empty())
-        throw base::ApiError(400, "it could not start after taking a port from service " + holder +
-                                      ": " + change.unplaced + "; correct its placement");
+          !holder.empty() && !change.unplaced.empty()) {
+        const std::string why = "it could not start after taking a port from service " + holder +
+                                ": " + change.unplaced + "; correct its placement";
+        if (!whyUnplaced(service, false).empty()) throw base::ApiError(400, why);
+        if (change.unplaced.find(services::insufficientResources) != std::string::npos)
+          plan.needsForce.push_back("service " + change.name + ": " + why +
+                                    ", or deploy with --force");
+      }
       if (!running && stopped == plan.changes.end()) warnOfUnplacedBind(service, plan);
       if (change.action == Change::Action::recreate)
         plan.warnings.push_back("service " + change.name +
