@@ -17,7 +17,7 @@ constexpr std::chrono::seconds portOpensWithin(30);
 }  // namespace
 
 PortProbes::PortProbes(const catalog::Runtime& runtime, const services::ServiceDirectory& directory,
-                       const ingress::PortService& ports)
+                       ingress::PortService& ports)
     : loop_(runtime.loop),
       nodes_(runtime.nodes),
       directory_(directory),
@@ -37,8 +37,9 @@ std::vector<PortProbes::Listener> PortProbes::listenersOf(const services::Servic
     for (const services::ServicePort& port : service.ports) {
       if (port.onHost || port.protocol != "tcp") continue;
       if (const auto way = ports_.meshPortOf(task.container, port.target)) {
-        // A port of the mesh can also pass to another port of the same container.
-        std::string name = task.container + ":" + std::to_string(port.target);
+        // A changed entry of the service's ports must not get the earlier one's result.
+        std::string name = task.container + ":" + std::to_string(port.published) + ":" +
+                           std::to_string(port.target);
         listeners.push_back({port, {std::move(name), way->first, way->second}});
       } else {
         const bool isOverdue = base::wallTime() >= std::max(task.ran, updated) + portOpensWithin;
@@ -101,6 +102,7 @@ std::vector<PortState> PortProbes::statesOf(const services::Service& service) {
 base::Task<> PortProbes::probeDue() {
   auto work = [targets = due_] { return ingress::probeServers(targets); };
   const ingress::ProbeResults found = co_await base::offload(loop_, std::move(work));
+  co_await ports_.settled();  // only its pass finds the ports that other programs have
   due_.clear();
   std::erase_if(results_, [this](const auto& each) {
     return loop_.now() >= each.second.time + probeResultsLast;

@@ -20,7 +20,7 @@ class PortProbes {
  public:
   // All must outlive it.
   PortProbes(const catalog::Runtime& runtime, const services::ServiceDirectory& directory,
-             const ingress::PortService& ports);
+             ingress::PortService& ports);
 
   // Returns the published ports on which all running tasks of their service accept connections.
   base::Task<std::set<uint16_t>> findServedPorts(std::vector<const services::Service*> all) const;
@@ -46,7 +46,7 @@ class PortProbes {
   base::Loop& loop_;
   const cluster::Nodes& nodes_;
   const services::ServiceDirectory& directory_;
-  const ingress::PortService& ports_;
+  ingress::PortService& ports_;
   std::set<ingress::ProbeTarget> due_;
   std::map<ingress::ProbeTarget, Result> results_;
   catalog::Controller controller_;
