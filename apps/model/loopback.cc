@@ -23,9 +23,14 @@ bool hasLoopbackBinding(const JsonEdit& hostConfig) {
 
 }  // namespace
 
-bool needsLoopbackPin(const JsonEdit& spec) {
+bool hasLoopbackPort(const JsonEdit& spec) {
   Labels given = textMembers(spec["TaskTemplate.ContainerSpec.Labels"]);
-  if (!hasLoopbackBinding(JsonEdit(given["io.drover.host-config"]))) return false;
+  return hasLoopbackBinding(JsonEdit(given["io.drover.host-config"]));
+}
+
+bool needsLoopbackPin(const JsonEdit& spec) {
+  if (!hasLoopbackPort(spec)) return false;
+  const Labels given = textMembers(spec["TaskTemplate.ContainerSpec.Labels"]);
   const services::Spec asked = services::readSpec(services::ServiceSpec(spec.json()));
   if (asked.mode != services::Mode::replicated || asked.replicas != 1 || !asked.constraints.empty())
     return false;

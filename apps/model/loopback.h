@@ -9,6 +9,8 @@
 
 namespace apps {
 
+bool hasLoopbackPort(const JsonEdit& spec);
+
 // Returns whether the service has one replica and a loopback port, and says nothing about its node.
 bool needsLoopbackPin(const JsonEdit& spec);
 

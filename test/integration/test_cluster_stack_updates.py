@@ -287,6 +287,14 @@ def test_a_loopback_port_stays_on_the_node_that_was_asked(cluster, tmp_path):
         await_page(cluster[1], version)
 
 
+def test_a_port_that_is_restricted_to_loopback_moves_to_the_node_that_was_asked(cluster, tmp_path):
+    write(tmp_path, {"compose.yaml": SITE})
+    deploy(cluster[0], "site", cwd=tmp_path, env={"PORT": "5140:80", "VERSION": "1"})
+    other = next(each for each in cluster if each.id() != task_of(cluster[0], "site_web")["NodeID"])
+    deploy(other, "site", cwd=tmp_path, env={"PORT": "127.0.0.1:5140:80", "VERSION": "2"})
+    await_page(other, "2")
+
+
 def test_a_loopback_port_returns_to_its_bind_mount(cluster, tmp_path):
     keys = "ports: ['127.0.0.1:5141:80'], volumes: ['/run/pinned:/data']"
     write(tmp_path, {"compose.yaml": f"services: {{db: {{{SLEEPER}, {keys}}}}}"})
