@@ -124,15 +124,20 @@ base::Task<> Deployer::storeServedPorts(const Stack& stack) {
       portProbes_.findServedPorts(stacks_.services(stack.name)[stack.name]);
   std::set<uint16_t> servedPorts = co_await std::move(probes);
   // A revision that did not succeed may have closed a port already.
-  if (const Revision* before = stack.find(stack.version() - 1);
-      before && before->state != Revision::State::deployed)
-    servedPorts.insert(before->servedPorts.begin(), before->servedPorts.end());
+  const Revision* before = stack.find(stack.version() - 1);
+  std::set<uint16_t> earlierPorts;
+  if (before && before->state != Revision::State::deployed) earlierPorts = before->servedPorts;
+  servedPorts.insert(earlierPorts.begin(), earlierPorts.end());
   if (servedPorts.empty()) co_return;
+  if (stack.lastGood()) {
+    earlierPorts = publishedPorts(stacks_.content(*stack.lastGood()).specs);
+  } else if (earlierPorts.empty()) {
+    earlierPorts = publishedPorts(stacks_.live(stack.name).specs);
+  }
   std::set<uint16_t> successors;
-  if (stack.lastGood() && !stack.current().rollbackTo)
-    successors =
-        successorPorts(servedPorts, publishedPorts(stacks_.content(*stack.lastGood()).specs),
-                       publishedPorts(stacks_.content(stack.current()).specs));
+  if (!stack.current().rollbackTo)
+    successors = successorPorts(servedPorts, earlierPorts,
+                                publishedPorts(stacks_.content(stack.current()).specs));
   const std::function<bool(Stack&)> remember = [&](Stack& now) {
     if (now.version() != stack.version()) return false;
     now.revisions.back().servedPorts.insert(servedPorts.begin(), servedPorts.end());
