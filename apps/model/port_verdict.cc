@@ -45,12 +45,16 @@ std::set<uint16_t> successorPorts(const std::set<uint16_t>& served,
 
 std::string portProblem(std::span<const PortState> ports, const PortDemands& demands) {
   const bool isAllClosed = std::ranges::all_of(ports, isClosedPort);
-  const bool hasSuccessor = std::ranges::any_of(ports, [&demands](const PortState& each) {
-    return demands.successors.contains(each.published) && !isClosedPort(each) &&
-           each.takenOn.empty();
+  // A spec has 0 for a port whose number the cluster assigns.
+  const auto isSuccessor = [&demands](const PortState& each) {
+    return demands.successors.contains(each.published) ||
+           (demands.successors.contains(0) && !demands.served.contains(each.published));
+  };
+  const bool hasSuccessor = std::ranges::any_of(ports, [&isSuccessor](const PortState& each) {
+    return isSuccessor(each) && !isClosedPort(each) && each.takenOn.empty();
   });
   for (const PortState& each : ports) {
-    const bool isMissed = !hasSuccessor && demands.successors.contains(each.published);
+    const bool isMissed = !hasSuccessor && isSuccessor(each);
     const bool mustStayOpen =
         demands.served.contains(each.published) && (isAllClosed || !demands.isRollback);
     if (isMissed && !each.takenOn.empty()) return describeTaken(each);

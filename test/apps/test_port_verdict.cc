@@ -36,6 +36,11 @@ Test(port_verdict, a_removed_port_needs_an_open_successor) {
   cr_expect_not(portWarning(taken).empty());
 }
 
+Test(port_verdict, a_successor_may_have_an_assigned_number) {
+  const std::vector<PortState> assigned{{30000, 8080, Probe::closed}};
+  cr_expect_not(portProblem(assigned, {{80}, successorPorts({80}, {80}, {0})}).empty());
+}
+
 Test(port_verdict, a_port_that_was_unused_is_no_successor) {
   cr_expect(successorPorts({80}, {80, 9100}, {9100}).empty());
   cr_expect(successorPorts({80}, {80}, {80, 9100}).empty());
