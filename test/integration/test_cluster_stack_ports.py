@@ -1,6 +1,7 @@
 """No workload takes a port on which clients reach another one."""
 
 import json
+import subprocess
 
 import pytest
 from harness import plugin
@@ -55,6 +56,23 @@ def test_a_deploy_fails_if_it_closes_a_published_port(one, tmp_path):
         assert "failed: service site_web: nothing accepts connections" in deploy_with(port, "5s", status=1)
     deploy_with("8082:80")
     wait_until(lambda: ask(one.host, "http://127.0.0.1:8082/") == ["site"], 30)
+
+
+def test_a_site_does_not_move_to_the_port_of_another_program(cluster, one, tmp_path):
+    response = "SYSTEM:echo HTTP/1.0 200 OK; echo; echo own"
+    programs = [subprocess.Popen([*each.host.inside("net"), "socat", "TCP-LISTEN:8090,fork,reuseaddr", response])
+                for each in cluster]
+    try:
+        for node in cluster:
+            wait_until(lambda: ask(node.host, "http://127.0.0.1:8090/") == ["own"], 30)  # noqa: B023
+        deploy(one, "site", cwd=project(tmp_path, "site", ports=["8080:80"]))
+        wait_until(lambda: ask(one.host, "http://127.0.0.1:8080/") == ["site"], 30)
+        project(tmp_path, "site", {"io.drover.update.deadline": "5s"}, ports=["8090:80"])
+        assert "another program listens on it" in deploy(one, "site", cwd=tmp_path, status=1)[1]
+    finally:
+        for each in programs:
+            each.kill()
+            each.wait()
 
 
 def test_a_port_range_does_not_displace_a_higher_port(cluster, one, tmp_path):
