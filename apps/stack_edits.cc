@@ -15,6 +15,7 @@
 #include "catalog/unprotected.h"
 #include "orchestrator/model/container_labels.h"
 #include "overlay/model/network_request.h"
+#include "services/spec/port_address.h"
 #include "services/spec/spec_json.h"
 #include "services/store/dependencies.h"
 
@@ -23,6 +24,20 @@ namespace {
 
 constexpr base::milliseconds tasksLeaveWithin(60'000), tasksPoll(200), taskStartsWithin(1000);
 constexpr int networkRemovalAttempts = 5;
+
+// Leaves out a port whose address only the later template has; it would be open on all addresses.
+std::string withEarlierTemplate(const std::string& text, const std::string& taskTemplate) {
+  const JsonEdit later(text), earlier(taskTemplate);
+  JsonEdit spec(text);
+  spec.set("TaskTemplate", JsonEdit(taskTemplate)).erase("EndpointSpec.Ports");
+  for (const Json& each : base::elements(later["EndpointSpec.Ports"])) {
+    const services::ServicePort port = services::readPort(each);
+    if (!services::bindsToAddress(later["TaskTemplate"], port) ||
+        services::bindsToAddress(earlier.json(), port))
+      spec.append("EndpointSpec.Ports", JsonEdit(jsonText(each)));
+  }
+  return spec.text();
+}
 
 // Only its tasks show which version a service runs while its update is unfinished, and a stop
 // removes them. Returns the spec with that version, so that a start does not run the one that has
@@ -37,7 +52,7 @@ std::string specAsItRuns(const services::Service& service,
     };
     if (each.revision != service.revision &&
         std::ranges::any_of(directory.tasksOf(service.id), runsIt))
-      return JsonEdit(service.spec).set("TaskTemplate", JsonEdit(each.json)).text();
+      return withEarlierTemplate(service.spec, each.json);
   }
   return service.spec;
 }

@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "catalog/volume_record.h"
 #include "labels/text.h"
+#include "services/spec/port_address.h"
 #include "services/spec/predefined_networks.h"
 #include "services/spec/spec_json.h"
 #include "services/spec/task_files.h"
@@ -219,8 +220,11 @@ void writeHostConfig(JsonWriter& json, const Value& template_, const Service& se
     json.endObject();
   }
   json.object("PortBindings");
+  // A task of an earlier revision would publish a restricted port on all addresses.
+  const rapidjson::Document newer =
+      base::parseJson(task.revision == service.revision ? "{}" : service.spec);
   for (const ServicePort& port : service.asked.ports) {
-    if (!port.onHost) continue;
+    if (!port.onHost || bindsToAddress(part(newer, "TaskTemplate"), port)) continue;
     json.list(std::to_string(port.target) + "/" + port.protocol).object();
     json.member("HostPort", port.published ? std::to_string(port.published) : "");
     json.endObject().endList();

@@ -75,6 +75,19 @@ def test_a_site_does_not_move_to_the_port_of_another_program(cluster, one, tmp_p
             each.wait()
 
 
+def test_a_restored_version_does_not_expose_a_loopback_port(one, tmp_path):
+    def running_ports():
+        return one.docker("ps", "--filter=name=site_web", "--format=[{{.Ports}}]").strip()
+
+    deploy(one, "site", cwd=project(tmp_path, "site", volumes=["./data:/data"]))
+    project(tmp_path, "site", volumes=["./data:/data"], ports=["127.0.0.1:8080:80"], devices=["/dev/none:/dev/none"])
+    deploy(one, "site", cwd=tmp_path, status=1)
+    assert "8080" not in wait_until(running_ports, 60)
+    for verb in ("stop", "start"):
+        plugin.run(one, "stack", verb, "site")
+    assert "8080" not in wait_until(running_ports, 60)
+
+
 def test_a_port_range_does_not_displace_a_higher_port(cluster, one, tmp_path):
     def with_range(ports):
         return project(tmp_path, "", ports=["8080:8080", f"{ports}:{ports}/udp"], command=command)

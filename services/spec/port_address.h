@@ -1,0 +1,25 @@
+#pragma once
+
+// A service's ports have no address. A stack stores it in a label of the task template, so a port
+// and a template from different revisions must not be combined unchecked. Pure.
+
+#include <algorithm>
+#include <string>
+
+#include "services/spec/spec.h"
+#include "services/spec/spec_json.h"
+
+namespace services {
+
+// Returns whether the template's containers publish this host-mode port on a specific address.
+inline bool bindsToAddress(const rapidjson::Value& taskTemplate, const ServicePort& port) {
+  const rapidjson::Document hostConfig = base::parseJson(
+      base::text(part(part(taskTemplate, "ContainerSpec"), "Labels"), "io.drover.host-config"));
+  const std::string key = std::to_string(port.target) + "/" + port.protocol;
+  return port.onHost &&
+         std::ranges::any_of(
+             base::elements(part(hostConfig, "PortBindings"), key.c_str()),
+             [](const rapidjson::Value& each) { return !base::text(each, "HostIp").empty(); });
+}
+
+}  // namespace services
