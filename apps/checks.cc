@@ -78,20 +78,21 @@ std::string Checks::loopbackNodeOf(const std::string& stack, const std::string& 
                                    const JsonEdit& spec) const {
   const catalog::Context& context = site_.context;
   std::vector<std::string> nodes, bindKeys;
-  bool hasVolume = false;
+  bool hasLocalMount = false;
   for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
     const std::string volume(base::text(mount, "Source"));
+    hasLocalMount |= base::text(mount, "Type") == "bind" || base::text(mount, "Type") == "volume";
     if (base::text(mount, "Type") == "bind" && services::mayHoldData(mount))
       bindKeys.push_back(services::bindKeyOf(name, 1, docker::cleanSource(volume)));
     if (base::text(mount, "Type") != "volume" || volume.empty()) continue;
-    hasVolume = true;
     if (context.objects.holders(docker::ObjectKind::volume, volume).size() <= 1)
       nodes.push_back(site_.services.volumeHomes.find(volume, nullptr, {}).node);
   }
   if (const services::Service* running = stacks_.service(name)) {
     nodes.push_back(pinnedNodeOf(JsonEdit(running->spec)));
-    // Without data or a loopback port, a task is on its node by chance.
-    const bool isBound = hasVolume || !bindKeys.empty() || hasLoopbackPort(JsonEdit(running->spec));
+    // Without a local mount or a host port, a task is on its node by chance.
+    const bool isBound =
+        hasLocalMount || std::ranges::any_of(running->asked.ports, &services::ServicePort::onHost);
     for (const auto& [id, task] : site_.services.directory.tasksOf(running->id)) {
       if (isLive(task) && isBound) nodes.push_back(task.node);
     }

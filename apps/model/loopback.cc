@@ -23,14 +23,9 @@ bool hasLoopbackBinding(const JsonEdit& hostConfig) {
 
 }  // namespace
 
-bool hasLoopbackPort(const JsonEdit& spec) {
-  Labels given = textMembers(spec["TaskTemplate.ContainerSpec.Labels"]);
-  return hasLoopbackBinding(JsonEdit(given["io.drover.host-config"]));
-}
-
 bool needsLoopbackPin(const JsonEdit& spec) {
-  if (!hasLoopbackPort(spec)) return false;
-  const Labels given = textMembers(spec["TaskTemplate.ContainerSpec.Labels"]);
+  Labels given = textMembers(spec["TaskTemplate.ContainerSpec.Labels"]);
+  if (!hasLoopbackBinding(JsonEdit(given["io.drover.host-config"]))) return false;
   const services::Spec asked = services::readSpec(services::ServiceSpec(spec.json()));
   if (asked.mode != services::Mode::replicated || asked.replicas != 1 || !asked.constraints.empty())
     return false;

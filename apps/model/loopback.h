@@ -9,8 +9,6 @@
 
 namespace apps {
 
-bool hasLoopbackPort(const JsonEdit& spec);
-
 // Returns whether the service has one replica and a loopback port, and says nothing about its node.
 bool needsLoopbackPin(const JsonEdit& spec);
 
