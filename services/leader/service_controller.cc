@@ -315,9 +315,10 @@ PlanNodes ServiceController::nodesFor(const Service& service, bool staysWithData
   }
   for (const cluster::NodeView& each : parts_.nodes.nodeViews()) {
     auto node = nodes.find(std::string(each.id.text()));
-    if (node != nodes.end()) node->second.isPaused = each.record.availability == "pause";
-    if (node != nodes.end() && each.record.availability == "drain")
-      node->second.keeps = node->second.keeps && staysWithData;
+    if (node == nodes.end()) continue;
+    node->second.isPaused = each.record.availability == "pause";
+    node->second.isDrained = each.record.availability == "drain" && !staysWithData;
+    if (node->second.isDrained) node->second.keeps = false;
   }
   return nodes;
 }

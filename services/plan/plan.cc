@@ -210,8 +210,10 @@ class Planner {
       return;
     }
     if (here.empty()) return fill(key, place);
-    bool mustLeave = std::all_of(here.begin(), here.end(),
-                                 [this](const Task* each) { return isLeaving(*each); });
+    // If the service's new rules exclude a node, an update moves the task.
+    const bool mustLeave = std::ranges::all_of(here, [this](const Task* each) {
+      return isExpelled(*each) || isEvicted(*each) || node(each->node).isDrained;
+    });
     if (mustLeave) {
       makeWhenDue(key, Instant(0), hasOneWriter_ || isEvicted(*here.front()));
       inFlight_++;

@@ -30,6 +30,7 @@ struct PlanNode {
   std::set<std::string> evicted = {};  // tasks whose volume is being moved or restored, or has left
   Instant upSince{0};                  // as far as this leader has seen
   bool isPaused = false;
+  bool isDrained = false;  // and the service's tasks do not stay with their data
 };
 using PlanNodes = std::map<std::string, PlanNode>;  // by id
 

@@ -80,6 +80,23 @@ Test(preparation, constraints_that_no_node_meets_stop_nothing) {
   cr_expect_eq(world.count(State::running), 1);
 }
 
+Test(preparation, an_update_that_changes_the_node_pauses_after_its_first_failure) {
+  constexpr const char* three = R"({"Replicated":{"Replicas":3}})";
+  ServiceWorld world = runningWorld(three);
+  world.write(specJson(three, "bad"));
+  world.service.asked.constraints = {"node.hostname==d"};
+  for (auto& [id, node] : world.nodes) node.keeps = node.takes = false;
+  world.nodes["d"] = {};
+  world.run(seconds(20));
+  cr_expect(world.service.status.isPaused());
+  const auto countOld = [&world] {
+    return std::ranges::count_if(world.tasks, [&world](const auto& each) {
+      return isLive(each.second) && each.second.revision != world.service.revision;
+    });
+  };
+  cr_expect_eq(countOld(), 2);
+}
+
 Test(preparation, after_a_rejected_update_the_previous_version_is_restarted) {
   ServiceWorld world = runningWorld(oneReplica);
   Task& old = world.tasks.begin()->second;
