@@ -1,5 +1,6 @@
 #include "scheduler/filters.h"
 
+#include "docker/loopback_address.h"
 #include "labels/text.h"
 #include "scheduler/amounts.h"
 #include "scheduler/place.h"
@@ -139,12 +140,25 @@ bool hasBinds(const Decision& decision, const NodeInfo& node, std::string* why) 
                      "node; set io.drover.bind=any if the path exists on all nodes");
 }
 
+// Only the node that has an address can publish a port on it. A host's other addresses are unknown.
+bool hasPortAddresses(const Decision& decision, const NodeInfo& node, std::string* why) {
+  for (const labels::PortRequest& port : decision.policy.ports) {
+    if (port.ip.empty() || port.ip == node.facts.ip || docker::isLoopbackAddress(port.ip)) continue;
+    for (const auto& [id, other] : decision.world.nodes()) {
+      if (other->facts.ip == port.ip)
+        return why && no(why, "the address " + port.ip + " of a published port belongs to node " +
+                                  other->facts.name);
+    }
+  }
+  return true;
+}
+
 // The container's data and dependencies take precedence; the client then gets a warning.
 bool hasLoopback(const Decision& decision, const NodeInfo& node, std::string* why) {
   const std::string& id = decision.options.loopbackNode;
   const NodeInfo* home = id.empty() ? nullptr : decision.world.node(id);
   if (!home || home == &node) return true;
-  for (Passes passes : {hasDependencies, hasVolumes, hasNetworks, hasBinds}) {
+  for (Passes passes : {hasDependencies, hasVolumes, hasNetworks, hasBinds, hasPortAddresses}) {
     if (!passes(decision, *home, nullptr)) return true;
   }
   return why && no(why, "a port on a loopback address belongs to node " + home->facts.name +
@@ -256,6 +270,7 @@ constexpr Filter list[] = {
     {"network", hasNetworks},
     {"bind", hasBinds},
     {"loopback", hasLoopback},
+    {"address", hasPortAddresses},
     {"affinity", meetsAffinities},
     {"max-per-node", isBelowMaxPerNode},
     {"slots", hasSlots},

@@ -22,6 +22,7 @@ std::string whyNowhere(const scheduler::Placement& placement) {
       {"constraint", "scheduling constraints not satisfied"},
       {"require-any", "scheduling constraints not satisfied"},
       {"platform", "unsupported platform"},
+      {"address", "the address of a published port is missing"},
       {"port", "host-mode port already in use"},
       {"max-per-node", perNodeLimitReached, false},
   };

@@ -66,6 +66,20 @@ Test(homes, a_loopback_port_is_on_the_node_that_was_asked_unless_a_label_places_
   cr_expect(test::holds(stage.warnings, "moves with it"));
 }
 
+Test(homes, a_port_on_a_nodes_address_is_on_that_node) {
+  HomeStage stage;
+  scheduler::Node owner = small::node("c");
+  owner.ip = "10.0.0.3";
+  stage.world.putNode(owner);
+  const auto nodesFor = [&stage](const std::string& address) {
+    const std::string binding = R"("HostConfig":{"PortBindings":{"80/tcp":[{"HostIp":")" + address +
+                                R"(","HostPort":"80"}]}})";
+    return small::nodesFor(stage.world, small::asking({}, binding));
+  };
+  cr_expect_eq(nodesFor("10.0.0.3"), "c");
+  cr_expect_eq(nodesFor("100.64.0.1"), "a b c");
+}
+
 Test(homes, a_loopback_port_that_is_taken_is_not_published_elsewhere) {
   HomeStage stage;
   scheduler::Container holder = small::container("holder", "a");
