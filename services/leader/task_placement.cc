@@ -25,6 +25,11 @@ std::string obstacleOn(const std::string& node, const scheduler::Placement& plac
   return "cannot run the task: " + found->message;
 }
 
+// Returns whether the task's node did not have the address of one of its published ports.
+bool lackedAddress(const Task& task) {
+  return task.error.find("cannot assign requested address") != std::string::npos;
+}
+
 }  // namespace
 
 TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& task,
@@ -37,6 +42,8 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
   const bool prefersPrevious = volumes.hasPerNode || volumes.hasBinds ||
                                std::ranges::any_of(service.asked.ports, &ServicePort::onHost);
   const Task* previous = prefersPrevious && task.slot ? previousOf(task) : nullptr;
+  if (previous && !volumes.hasPerNode && !volumes.hasBinds && lackedAddress(*previous))
+    previous = nullptr;
   const std::string home = previous ? previous->node : homes_.bindHomeOf(service, task, volumes);
   if (choice.node.empty() && !home.empty() && task.node.empty())
     choice = choosePrevious(service, task, policy, home, previous && isLive(*previous));

@@ -295,6 +295,13 @@ def test_a_port_that_is_restricted_to_loopback_moves_to_the_node_that_was_asked(
     await_page(other, "2")
 
 
+def test_a_port_on_the_address_of_a_host_is_published_there(cluster, tmp_path):
+    write(tmp_path, {"compose.yaml": SITE})
+    for node in cluster:
+        deploy(cluster[0], "site", cwd=tmp_path, env={"PORT": f"{node.host.address}:5140:80", "VERSION": "1"})
+        assert task_of(node, "site_web")["NodeID"] == node.id()
+
+
 def test_a_loopback_port_returns_to_its_bind_mount(cluster, tmp_path):
     keys = "ports: ['127.0.0.1:5141:80'], volumes: ['/run/pinned:/data']"
     write(tmp_path, {"compose.yaml": f"services: {{db: {{{SLEEPER}, {keys}}}}}"})
