@@ -89,11 +89,14 @@ std::string Checks::loopbackNodeOf(const std::string& stack, const std::string& 
       nodes.push_back(site_.services.volumeHomes.find(volume, nullptr, {}).node);
   }
   if (const services::Service* running = stacks_.service(name)) {
-    nodes.push_back(pinnedNodeOf(JsonEdit(running->spec)));
+    const std::string pinned = pinnedNodeOf(JsonEdit(running->spec));
+    const auto& tasks = site_.services.directory.tasksOf(running->id);
+    const auto wasThere = [&pinned](const auto& each) { return each.second.node == pinned; };
+    if (tasks.empty() || std::ranges::any_of(tasks, wasThere)) nodes.push_back(pinned);
     // Without a local mount or a host port, a task is on its node by chance.
     const bool isBound =
         hasLocalMount || std::ranges::any_of(running->asked.ports, &services::ServicePort::onHost);
-    for (const auto& [id, task] : site_.services.directory.tasksOf(running->id)) {
+    for (const auto& [id, task] : tasks) {
       if (isLive(task) && isBound) nodes.push_back(task.node);
     }
   }
@@ -108,11 +111,25 @@ std::string Checks::loopbackNodeOf(const std::string& stack, const std::string& 
   return member == nodes.end() ? std::string(context.nodes.self().text()) : *member;
 }
 
+// A service's earlier ports close at once, although its task could not start on that node.
+void Checks::refuseInactivePin(const std::string& name, const std::string& node) const {
+  const services::Service* running = stacks_.service(name);
+  if (running && pinnedNodeOf(JsonEdit(running->spec)) == node) return;
+  for (const cluster::NodeView& each : site_.context.nodes.nodeViews()) {
+    if (each.id.text() != node || each.record.availability == "active") continue;
+    throw base::ApiError(400, "service " + name + " has a loopback port, so it would run on node " +
+                                  each.name + ", whose availability is " +
+                                  each.record.availability +
+                                  "; activate that node, or set deploy.placement.constraints");
+  }
+}
+
 void Checks::pinLoopbackPorts(StackSpecs& wanted, Plan& plan) const {
   for (auto& [name, text] : wanted.services) {
     JsonEdit spec(text);
     if (!needsLoopbackPin(spec)) continue;
     const std::string node = loopbackNodeOf(plan.stack, name, spec);
+    refuseInactivePin(name, node);
     pinToNode(spec, node);
     text = spec.text();
     plan.warnings.push_back("service " + name + " runs only on node " +

@@ -21,6 +21,7 @@ class Checks {
                              Plan& plan);
 
   // Gives each service with a loopback port a constraint on its node, which is this one at first.
+  // Throws base::ApiError if a service would newly depend on a drained or paused node.
   void pinLoopbackPorts(StackSpecs& wanted, Plan& plan) const;
 
   // Throws base::ApiError if the plan's changes could not be applied. Otherwise it adds warnings,
@@ -31,6 +32,7 @@ class Checks {
  private:
   std::string loopbackNodeOf(const std::string& stack, const std::string& name,
                              const JsonEdit& spec) const;
+  void refuseInactivePin(const std::string& name, const std::string& node) const;
   bool runsOtherImage(const std::string& name, const std::string& imageId) const;
   void markRebuiltImage(const std::string& name, const JsonEdit& running, JsonEdit& spec,
                         ResolveImages mode) const;

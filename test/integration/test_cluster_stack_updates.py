@@ -295,6 +295,18 @@ def test_a_port_that_is_restricted_to_loopback_moves_to_the_node_that_was_asked(
     await_page(other, "2")
 
 
+def test_a_port_is_not_restricted_to_the_loopback_of_a_drained_node(cluster, tmp_path):
+    one = cluster[0]
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": SITE}), env={"PORT": "5140:80", "VERSION": "1"})
+    one.docker("node", "update", "--availability=drain", one.name)
+    try:
+        _, error = deploy(one, "site", cwd=tmp_path, env={"PORT": "127.0.0.1:5140:80", "VERSION": "2"}, status=1)
+        assert f"would run on node {one.name}" in error
+        await_page(cluster[1], "1")
+    finally:
+        one.docker("node", "update", "--availability=active", one.name)
+
+
 def test_a_port_on_the_address_of_a_host_is_published_there(cluster, tmp_path):
     write(tmp_path, {"compose.yaml": SITE})
     for node in cluster:
