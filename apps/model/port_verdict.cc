@@ -48,7 +48,8 @@ std::string portProblem(std::span<const PortState> ports, const PortDemands& dem
   // A spec has 0 for a port whose number the cluster assigns.
   const auto isSuccessor = [&demands](const PortState& each) {
     return demands.successors.contains(each.published) ||
-           (demands.successors.contains(0) && !demands.served.contains(each.published));
+           (each.isAssigned && demands.successors.contains(0) &&
+            !demands.served.contains(each.published));
   };
   const bool hasSuccessor = std::ranges::any_of(ports, [&isSuccessor](const PortState& each) {
     return isSuccessor(each) && !isClosedPort(each) && each.takenOn.empty();

@@ -17,7 +17,8 @@ struct PortState {
   uint16_t published = 0, target = 0;
   Probe probe = Probe::pending;
   std::string takenOn =
-      {};  // the name of this node, if one of its processes has the published port
+      {};                   // the name of this node, if one of its processes has the published port
+  bool isAssigned = false;  // the cluster has chosen the published port
 };
 
 struct PortDemands {

@@ -37,8 +37,10 @@ Test(port_verdict, a_removed_port_needs_an_open_successor) {
 }
 
 Test(port_verdict, a_successor_may_have_an_assigned_number) {
-  const std::vector<PortState> assigned{{30000, 8080, Probe::closed}};
-  cr_expect_not(portProblem(assigned, {{80}, successorPorts({80}, {80}, {0})}).empty());
+  const std::vector<PortState> assigned{{30000, 8080, Probe::closed, "", true}};
+  const PortDemands demands{{80}, successorPorts({80}, {80}, {0})};
+  cr_expect_not(portProblem(assigned, demands).empty());
+  cr_expect_not(waitsForPorts(Probe::closed, Probe::closed, demands), "these have fixed numbers");
 }
 
 Test(port_verdict, a_port_that_was_unused_is_no_successor) {
