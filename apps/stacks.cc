@@ -195,13 +195,13 @@ ServiceProgress Stacks::progressOf(const services::Service& service,
         now.lostNodes.emplace(node.id.text());
     }
   }
-  now.routeProblem = services::routeProblemOf(service, site_.services.directory, site_.balancer,
+  now.reachProblem = services::routeProblemOf(service, site_.services.directory, site_.balancer,
                                               seen.followsFailure);
   const PortChecks ports{site_.context.nodes, site_.context.index, site_.services.directory,
                          site_.balancer};
-  if (now.routeProblem.empty() && wantsTasks(service.spec))
-    now.routeProblem = ports.containerOn(service.ports, service.spec);
-  if (now.routeProblem.empty()) now.routeProblem = seen.routeProblem;
+  if (now.reachProblem.empty() && wantsTasks(service.spec))
+    now.reachProblem = ports.containerOn(service.ports, service.spec);
+  if (now.reachProblem.empty()) now.reachProblem = seen.reachProblem;
   return apps::progressOf(service, tasksOf(site_, service), now);
 }
 
@@ -224,7 +224,7 @@ std::vector<ServiceProgress> Stacks::progress(const std::string& name,
     seen.followsFailure = before && before->state != Revision::State::deployed;
     seen.hasChangedMiddlewares = hasChangedMiddlewares;
     if (seen.hasDeadline && (seen.isChanged || seen.followsFailure))
-      seen.routeProblem =
+      seen.reachProblem =
           portProblem(portProbes_.statesOf(*service),
                       {revision->servedPorts, revision->successorPorts, revision->rollbackTo != 0});
     if (const auto ready = lastReady.find(service->asked.name); ready != lastReady.end())

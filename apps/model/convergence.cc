@@ -107,10 +107,10 @@ ServiceProgress progressOf(const services::Service& service,
   const bool hasTasks = hasConverged(service, tally, progress.desired, seen);
   // A route of a service that the revision does not change does not hold it up, unless a failed
   // revision or another service's middleware may have broken it.
-  const bool awaitsRoute =
-      hasTasks && !seen.routeProblem.empty() &&
+  const bool isUnreachable =
+      hasTasks && !seen.reachProblem.empty() &&
       (seen.isChanged || seen.followsFailure || seen.hasChangedMiddlewares || !seen.hasDeadline);
-  if (hasTasks && !awaitsRoute) return as(ProgressState::ready, tally.warning);
+  if (hasTasks && !isUnreachable) return as(ProgressState::ready, tally.warning);
   const bool isOutOfAttempts =
       tally.failed > 0 && tally.starting + tally.pending == 0 &&
       seen.now > progress.lastFailure + service.asked.restart.delay + firstTasksWithin &&
@@ -118,8 +118,8 @@ ServiceProgress progressOf(const services::Service& service,
   const bool isLate =
       seen.hasDeadline && seen.now > std::max({seen.since, progress.lastStart, seen.lastReady}) +
                                          service.asked.progressDeadline;
-  if (awaitsRoute)
-    return as(isLate ? ProgressState::failed : ProgressState::blocked, seen.routeProblem);
+  if (isUnreachable)
+    return as(isLate ? ProgressState::failed : ProgressState::blocked, seen.reachProblem);
   if (tally.failed > toleratedFailures * std::max<uint64_t>(1, progress.desired) || isOutOfAttempts)
     return as(isOutOfAttempts ? ProgressState::failed : ProgressState::failing,
               "its tasks fail" + cause);

@@ -34,7 +34,7 @@ struct Observation {
   bool isChanged = false;                // the revision has created or updated the service
   bool hasDeadline = false;              // the revision is under way
   std::set<std::string> lostNodes = {};  // by ID
-  std::string routeProblem = {};         // why a route or port does not reach the service's tasks
+  std::string reachProblem = {};         // why a route or port does not reach the service's tasks
   bool followsFailure = false;           // the revision before this one was not deployed
   bool hasChangedMiddlewares = false;    // the revision changes one of Traefik's
   services::Instant lastReady{0};        // its deadline counts from then at the earliest

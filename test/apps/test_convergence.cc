@@ -15,7 +15,7 @@ using TaskState = services::State;
 
 // One task for each state, created a second apart from 100 s on. Only the last is wanted.
 ServiceProgress observe(const std::vector<TaskState>& states, std::chrono::seconds now,
-                        std::string routeProblem = {}) {
+                        std::string reachProblem = {}) {
   services::Service service;
   service.asked.name = "web";
   std::vector<services::Task> tasks(states.size());
@@ -27,7 +27,7 @@ ServiceProgress observe(const std::vector<TaskState>& states, std::chrono::secon
     if (i + 1 < tasks.size()) tasks[i].desired = services::Desired::shutdown;
     pointers.push_back(&tasks[i]);
   }
-  return progressOf(service, pointers, {100s, now, true, true, {}, std::move(routeProblem)});
+  return progressOf(service, pointers, {100s, now, true, true, {}, std::move(reachProblem)});
 }
 
 bool isFinal(const std::vector<ServiceProgress>& all) {
