@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cctype>
 
+#include "base/spelling.h"
+
 namespace labels {
 namespace {
 
@@ -31,6 +33,12 @@ bool hasPortsOfItsOwn(const Router& router, const Router& other) {
          });
 }
 
+// The name of a route in our labels follows that of its project.
+bool hasSimilarName(const Router& one, const Router& other) {
+  const auto nameOf = [](const Router& each) { return each.name.substr(each.name.rfind('/') + 1); };
+  return !base::nearest(nameOf(one), {nameOf(other)}).empty();
+}
+
 bool mayShareBackend(const Router& one, const Router& other, const Routes& routes) {
   const auto mine = std::ranges::find(routes.services, one.service, &RoutedService::name);
   const auto theirs = std::ranges::find(routes.services, other.service, &RoutedService::name);
@@ -48,8 +56,11 @@ std::vector<std::string> describeBypasses(const Routes& routes) {
     if (!own.hasOwnLabels || (!own.rule.empty() && !hasOnlyPath)) continue;
     for (const Router& other : routes.routers) {
       if (hasPortsOfItsOwn(own, other)) continue;
+      // A route for a path or a port may be an exception, unless the names suggest a typo.
+      const bool mayBeMeant =
+          namesHosts(other) || (own.entries.empty() && hasSimilarName(own, other));
       const bool missesItsSite = !hasOnlyPath && mayHaveGuards(own, routes) && other.hasOwnLabels &&
-                                 namesHosts(other) && !mayHaveGuards(other, routes);
+                                 mayBeMeant && !mayHaveGuards(other, routes);
       if (missesItsSite && mayShareBackend(own, other, routes))
         bypasses.push_back(
             "route " + own.service + " has no host, so its access control would not protect " +

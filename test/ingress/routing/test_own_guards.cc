@@ -138,6 +138,10 @@ Test(own_guards, new_labels_that_would_bypass_or_break_a_guard_are_refused) {
   for (const char* option : {"host", "users", "allow", "entry"})
     cr_expect(isRefused(Site(), "site", {{option, ""}}), "%s", option);
   cr_expect(isRefused(Site().own("site", {{"host", "a.example"}}), "stie", {{"allow", lan}}));
+  for (const labels::Labels& options : {labels::Labels{{"entry", "9100"}}, {{"path", "/admin"}}}) {
+    cr_expect(isRefused(Site().own("admin", options), "admn", {{"allow", lan}}));
+    cr_expect_not(isRefused(Site().own("metrics", options), "site", {{"allow", lan}}));
+  }
   Site disabled = guarded;
   disabled.given["traefik.enable"] = "false";
   cr_expect(isRefused(disabled, "t", {{"allow", lan}}));
