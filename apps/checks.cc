@@ -72,12 +72,14 @@ void guardService(const services::Service& service, std::string_view action) {
                          docker::whyProtected(action, "service", service.asked.name, protection));
 }
 
-// Returns the node of the service's volumes, of its earlier pin, of its task or of its bind mounts,
-// or else this node. The leader deploys from Git, so such a stack keeps the node that it has.
+// Returns the node of another port's address, of the service's volumes, of its earlier pin, of its
+// task or of its bind mounts, or else this node. The leader deploys from Git, so such a stack keeps
+// the node that it has.
 std::string Checks::loopbackNodeOf(const std::string& stack, const std::string& name,
                                    const JsonEdit& spec) const {
   const catalog::Context& context = site_.context;
-  std::vector<std::string> nodes, bindKeys;
+  std::vector<std::string> nodes{site_.services.volumeHomes.portHomeOf(spec["TaskTemplate"])};
+  std::vector<std::string> bindKeys;
   bool hasLocalMount = false;
   for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
     const std::string volume(base::text(mount, "Source"));

@@ -25,6 +25,9 @@ VolumeGroup volumeGroupOf(const Service& service, std::vector<std::string> volum
     for (auto& [other, mounted] : others) {
       if (std::ranges::count(mounted, group.volumes[i]) == 0) continue;
       std::ranges::copy(other->asked.constraints, std::back_inserter(group.constraints));
+      const std::string node =
+          homes.portHomeOf(base::parseJson(other->templateOf(other->revision)));
+      if (!node.empty()) group.constraints.push_back("node.id==" + node);
       for (std::string& each : std::exchange(mounted, {})) {
         if (std::ranges::count(group.volumes, each) == 0) group.volumes.push_back(std::move(each));
       }

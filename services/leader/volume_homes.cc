@@ -6,6 +6,8 @@
 
 #include "base/wall_clock.h"
 #include "catalog/volume_record.h"
+#include "docker/loopback_address.h"
+#include "services/spec/port_address.h"
 #include "services/spec/spec_json.h"
 #include "volumes/volume_conflicts.h"
 
@@ -180,6 +182,14 @@ VolumeEvidence::Node VolumeHomes::stateOf(const std::string& node) const {
                                     : VolumeEvidence::Node::silent;
   }
   return VolumeEvidence::Node::removed;
+}
+
+std::string VolumeHomes::portHomeOf(const rapidjson::Value& taskTemplate) const {
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    if (each.address.empty() || docker::isLoopbackAddress(each.address)) continue;
+    if (publishesOn(taskTemplate, each.address)) return std::string(each.id.text());
+  }
+  return {};
 }
 
 std::string VolumeHomes::nameOf(const std::string& node) const {

@@ -62,6 +62,9 @@ class VolumeHomes : public orchestrator::TaskPins {
   // The same for keys of bindKeyOf(), whose service need not exist yet.
   std::string bindHomeOf(const std::string& stack, const std::vector<std::string>& keys) const;
 
+  // Returns the node on whose cluster address the template publishes a port, or an empty string.
+  std::string portHomeOf(const rapidjson::Value& taskTemplate) const;
+
   // Returns an empty string for a node that has left the cluster.
   std::string nameOf(const std::string& node) const;
   bool isStored(const std::string& volume) const { return stored_.contains(volume); }
