@@ -43,6 +43,10 @@ bool fitsOneNode(const services::Spec& spec) {
   return services::isJob(spec.mode) || most == 0 || spec.replicas <= most;
 }
 
+std::string portHomeOf(const services::VolumeHomes& homes, const services::Service& service) {
+  return homes.portHomeOf(base::parseJson(service.templateOf(service.revision)));
+}
+
 }  // namespace
 
 std::string checkRoutes(const Site& site, const Stacks& stacks, const std::string& stack,
@@ -193,7 +197,8 @@ void Checks::checkPorts(const StackSpecs& wanted, const StackSpecs& live) const 
     take(services::readSpec(services::ServiceSpec(spec)).ports, name);
 }
 
-void Checks::checkVolumeNodes(const services::Service& service, Plan& plan) const {
+services::VolumeHomes::Home Checks::checkVolumeNodes(const services::Service& service,
+                                                     Plan& plan) const {
   const services::VolumeHomes& homes = site_.services.volumeHomes;
   services::Task task;
   task.slot = 1;
@@ -219,12 +224,45 @@ void Checks::checkVolumeNodes(const services::Service& service, Plan& plan) cons
   }
   const services::TaskVolumes volumes = services::volumesOf(service, task);
   const std::string bindHome = homes.bindHomeOf(service, task, volumes);
-  if (first.node.empty() || first.node == bindHome || volumes.mayStartEmpty) return;
-  if (const std::string name = homes.nameOf(bindHome); !name.empty())
-    plan.needsForce.push_back("service " + service.asked.name + " would leave " +
-                              volumes.boundData.front() + " on node " + name + ", because volume " +
-                              first.volume + " is on node " + first.nodeName +
-                              "; move that volume, or deploy with --force");
+  if (volumes.mayStartEmpty) first = {};
+  const bool hasHome = !first.node.empty();
+  const std::string node = hasHome ? first.node : portHomeOf(homes, service);
+  if (node.empty() || node == bindHome || homes.nameOf(bindHome).empty()) return first;
+  const std::string why =
+      hasHome ? "volume " + first.volume + " is on node " + first.nodeName + "; move that volume"
+              : "the address of its port belongs to node " + homes.nameOf(node) + "; correct it";
+  plan.needsForce.push_back("service " + service.asked.name + " would leave " +
+                            volumes.boundData.front() + " on node " + homes.nameOf(bindHome) +
+                            ", because " + why + ", or deploy with --force");
+  return first;
+}
+
+// A port closes at once, while the task that is to replace its server would stay pending.
+void Checks::checkPortChange(const services::Service& service, const services::Service& running,
+                             const services::VolumeHomes::Home& volumes, Plan& plan) {
+  const auto closed = std::ranges::find_if(running.asked.ports, [&service](const auto& each) {
+    return !each.onHost && std::ranges::count(service.asked.ports, each) == 0;
+  });
+  if (closed == running.asked.ports.end() ||
+      site_.services.directory.progressOf(running).running == 0)
+    return;
+  const services::VolumeHomes& homes = site_.services.volumeHomes;
+  const std::string node = portHomeOf(homes, service);
+  std::string why;
+  if (!node.empty() && !volumes.node.empty() && node != volumes.node) {
+    why = "the address of its port belongs to node " + homes.nameOf(node) + ", and volume " +
+          volumes.volume + " is on node " + volumes.nodeName;
+  } else if (service.revision != running.revision) {
+    why = whyUnplaced(service, false, node.empty() ? volumes.node : node);
+    if (!why.empty() && !node.empty())
+      why =
+          "the address of its port belongs to node " + homes.nameOf(node) + ", which cannot run it";
+  }
+  if (why.empty()) return;
+  plan.needsForce.push_back("service " + service.asked.name + " would close its port " +
+                            std::to_string(closed->published ? closed->published : closed->target) +
+                            ", but no new task could start: " + why +
+                            "; correct its placement or ports, or deploy with --force");
 }
 
 void Checks::warnOfUnplacedBind(const services::Service& service, Plan& plan) const {
@@ -242,7 +280,8 @@ void Checks::warnOfUnplacedBind(const services::Service& service, Plan& plan) co
 }
 
 // The tasks that run would count against their successors, so those are only matched to nodes.
-std::string Checks::whyUnplaced(const services::Service& service, bool isNew) {
+std::string Checks::whyUnplaced(const services::Service& service, bool isNew,
+                                std::string onlyNode) {
   if (!isGlobal(service.asked.mode) && service.asked.replicas == 0) return {};
   services::Task task;
   task.slot = 1;
@@ -256,7 +295,8 @@ std::string Checks::whyUnplaced(const services::Service& service, bool isNew) {
     policy.ports.clear();
     policy.maxPerNode = 0;
   }
-  const scheduler::Placement placement = scheduler_.place(policy, "");
+  const scheduler::Placement placement =
+      scheduler_.place(policy, "", false, false, std::move(onlyNode));
   return placement.candidates.empty() ? services::whyNowhere(placement) : "";
 }
 
@@ -290,7 +330,8 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       checkReferences(text, wanted);
       if (change.action == Change::Action::none) continue;
       const services::Service service = site_.services.edits.check(changed.emplace_back(text));
-      checkVolumeNodes(service, plan);
+      const services::VolumeHomes::Home volumes = checkVolumeNodes(service, plan);
+      if (running) checkPortChange(service, *running, volumes, plan);
       if (!running || change.restarts) checkUpdateOrder(service, plan);
       if (std::string shared = checkRoutes(site_, stacks_, plan.stack, changed.back(), running);
           !shared.empty())

@@ -40,10 +40,13 @@ class Checks {
                            const std::string& wanted, Plan& plan) const;
   void checkData(const StackSpecs& wanted, const StackSpecs& live) const;
   void checkReferences(const std::string& spec, const StackSpecs& wanted) const;
-  void checkVolumeNodes(const services::Service& service, Plan& plan) const;
+  // Returns the home of the service's volumes, whose node is empty if they bind it to none.
+  services::VolumeHomes::Home checkVolumeNodes(const services::Service& service, Plan& plan) const;
+  void checkPortChange(const services::Service& service, const services::Service& running,
+                       const services::VolumeHomes::Home& volumes, Plan& plan);
   void warnOfUnplacedBind(const services::Service& service, Plan& plan) const;
   void checkPorts(const StackSpecs& wanted, const StackSpecs& live) const;
-  std::string whyUnplaced(const services::Service& service, bool isNew);
+  std::string whyUnplaced(const services::Service& service, bool isNew, std::string onlyNode = {});
 
   Site site_;
   const Stacks& stacks_;

@@ -314,6 +314,17 @@ def test_a_port_on_the_address_of_a_host_is_published_there(cluster, tmp_path):
         assert task_of(node, "site_web")["NodeID"] == node.id()
 
 
+@pytest.mark.parametrize("mount, refusal", [("./data:/data", "would close its port 5140"),
+                                            ("/run/addressed:/data", "would leave /run/addressed")])
+def test_a_port_is_not_restricted_to_a_node_without_its_data(cluster, tmp_path, mount, refusal):
+    for node in cluster:
+        on_host(node, "mkdir", "-p", "/run/addressed")
+    deploy(cluster[0], "site", cwd=write(tmp_path, {"compose.yaml": f"{SITE}    volumes: ['{mount}']\n"}))
+    other = next(each for each in cluster if each.id() != task_of(cluster[0], "site_web")["NodeID"])
+    assert refusal in deploy(other, "site", cwd=tmp_path, env={"PORT": f"{other.host.address}:5140:80"}, status=1)[1]
+    await_page(other, "1")
+
+
 def test_a_loopback_port_returns_to_its_bind_mount(cluster, tmp_path):
     keys = "ports: ['127.0.0.1:5141:80'], volumes: ['/run/pinned:/data']"
     write(tmp_path, {"compose.yaml": f"services: {{db: {{{SLEEPER}, {keys}}}}}"})
