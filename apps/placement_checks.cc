@@ -1,0 +1,198 @@
+// Checks on which nodes the services of a stack could run.
+
+#include "apps/checks.h"
+
+#include "apps/model/loopback.h"
+#include "docker/mount_source.h"
+#include "services/plan/unplaced.h"
+
+namespace apps {
+namespace {
+
+bool fitsOneNode(const services::Spec& spec) {
+  const bool hasHostPort = std::ranges::any_of(spec.ports, [](const services::ServicePort& each) {
+    return each.onHost && each.published != 0;
+  });
+  const uint64_t most = hasHostPort ? 1 : spec.maxPerNode;
+  return services::isJob(spec.mode) || most == 0 || spec.replicas <= most;
+}
+
+std::string portHomeOf(const services::VolumeHomes& homes, const services::Service& service) {
+  return homes.portHomeOf(base::parseJson(service.templateOf(service.revision)));
+}
+
+}  // namespace
+
+// Returns the node of another port's address, of the service's volumes, of its earlier pin, of its
+// task or of its bind mounts, or else this node. The leader deploys from Git, so such a stack keeps
+// the node that it has.
+std::string Checks::loopbackNodeOf(const std::string& stack, const std::string& name,
+                                   const JsonEdit& spec) const {
+  const catalog::Context& context = site_.context;
+  std::vector<std::string> nodes{site_.services.volumeHomes.portHomeOf(spec["TaskTemplate"])};
+  std::vector<std::string> bindKeys;
+  bool hasLocalMount = false;
+  for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
+    const std::string volume(base::text(mount, "Source"));
+    hasLocalMount |= base::text(mount, "Type") == "bind" || base::text(mount, "Type") == "volume";
+    if (base::text(mount, "Type") == "bind" && services::mayHoldData(mount))
+      bindKeys.push_back(services::bindKeyOf(name, 1, docker::cleanSource(volume)));
+    if (base::text(mount, "Type") != "volume" || volume.empty()) continue;
+    if (context.objects.holders(docker::ObjectKind::volume, volume).size() <= 1)
+      nodes.push_back(site_.services.volumeHomes.find(volume, nullptr, {}).node);
+  }
+  if (const services::Service* running = stacks_.service(name)) {
+    const std::string pinned = pinnedNodeOf(JsonEdit(running->spec));
+    const auto& tasks = site_.services.directory.tasksOf(running->id);
+    const auto wasThere = [&pinned](const auto& each) { return each.second.node == pinned; };
+    if (tasks.empty() || std::ranges::any_of(tasks, wasThere)) nodes.push_back(pinned);
+    // Without a local mount or a host port, a task is on its node by chance.
+    const bool isBound =
+        hasLocalMount || std::ranges::any_of(running->asked.ports, &services::ServicePort::onHost);
+    for (const auto& [id, task] : tasks) {
+      if (isLive(task) && isBound) nodes.push_back(task.node);
+    }
+  }
+  nodes.push_back(site_.services.volumeHomes.bindHomeOf(stack, bindKeys));
+  if (const Stack* stored = stacks_.find(stack); stored && stored->git) {
+    const StackSpecs live = stacks_.live(stack).specs;
+    for (const auto& each : live.services) nodes.push_back(pinnedNodeOf(JsonEdit(each.second)));
+  }
+  const auto member = std::ranges::find_if(nodes, [this](const std::string& each) {
+    return !site_.services.volumeHomes.nameOf(each).empty();
+  });
+  return member == nodes.end() ? std::string(context.nodes.self().text()) : *member;
+}
+
+// A service's earlier ports close at once, although its task could not start on that node.
+void Checks::refuseInactivePin(const std::string& name, const std::string& node) const {
+  const services::Service* running = stacks_.service(name);
+  if (running && pinnedNodeOf(JsonEdit(running->spec)) == node) return;
+  for (const cluster::NodeView& each : site_.context.nodes.nodeViews()) {
+    if (each.id.text() != node || each.record.availability == "active") continue;
+    throw base::ApiError(400, "service " + name + " has a loopback port, so it would run on node " +
+                                  each.name + ", whose availability is " +
+                                  each.record.availability +
+                                  "; activate that node, or set deploy.placement.constraints");
+  }
+}
+
+void Checks::pinLoopbackPorts(StackSpecs& wanted, Plan& plan) const {
+  for (auto& [name, text] : wanted.services) {
+    JsonEdit spec(text);
+    if (!needsLoopbackPin(spec)) continue;
+    const std::string node = loopbackNodeOf(plan.stack, name, spec);
+    refuseInactivePin(name, node);
+    pinToNode(spec, node);
+    text = spec.text();
+    plan.warnings.push_back("service " + name + " runs only on node " +
+                            site_.services.volumeHomes.nameOf(node) +
+                            ", because it has a loopback port; to choose its node, set "
+                            "deploy.placement.constraints");
+  }
+}
+
+services::VolumeHomes::Home Checks::checkVolumeNodes(const services::Service& service,
+                                                     Plan& plan) const {
+  const services::VolumeHomes& homes = site_.services.volumeHomes;
+  services::Task task;
+  task.slot = 1;
+  task.revision = service.revision;
+  services::VolumeHomes::Home first;
+  for (const std::string& volume : homes.localVolumesOf(service, task).single) {
+    // Of several volumes with one name, a task gets the one on the node where it ran.
+    if (site_.context.objects.holders(docker::ObjectKind::volume, volume).size() > 1) continue;
+    if (!fitsOneNode(service.asked) && std::ranges::count(service.asked.dataVolumes, volume) > 0)
+      throw base::ApiError(400,
+                           "its replicas need several nodes, but share the one volume " + volume +
+                               "; add :ro to every mount of that directory, or use a named volume");
+    const services::VolumeHomes::Home home = homes.find(volume, nullptr, {});
+    if (home.hasLeft) continue;
+    if (first.node.empty()) first = home;
+    if (home.node.empty() || home.node == first.node) continue;
+    std::string why = "volume " + first.volume + " is on node " + first.nodeName;
+    why.append(", and volume ").append(volume).append(" is on node ").append(home.nodeName);
+    why.append("; run \"docker drover volume move ")
+        .append(volume)
+        .append(" " + first.nodeName + "\"");
+    throw base::ApiError(400, why);
+  }
+  const services::TaskVolumes volumes = services::volumesOf(service, task);
+  const std::string bindHome = homes.bindHomeOf(service, task, volumes);
+  if (volumes.mayStartEmpty) first = {};
+  const bool hasHome = !first.node.empty();
+  const std::string node = hasHome ? first.node : portHomeOf(homes, service);
+  if (node.empty() || node == bindHome || homes.nameOf(bindHome).empty()) return first;
+  const std::string why =
+      hasHome ? "volume " + first.volume + " is on node " + first.nodeName + "; move that volume"
+              : "the address of its port belongs to node " + homes.nameOf(node) + "; correct it";
+  plan.needsForce.push_back("service " + service.asked.name + " would leave " +
+                            volumes.boundData.front() + " on node " + homes.nameOf(bindHome) +
+                            ", because " + why + ", or deploy with --force");
+  return first;
+}
+
+// A port closes at once, while the task that is to replace its server would stay pending.
+void Checks::checkPortChange(const services::Service& service, const services::Service& running,
+                             const services::VolumeHomes::Home& volumes, Plan& plan) {
+  const auto closed = std::ranges::find_if(running.asked.ports, [&service](const auto& each) {
+    return !each.onHost && std::ranges::count(service.asked.ports, each) == 0;
+  });
+  if (closed == running.asked.ports.end() ||
+      site_.services.directory.progressOf(running).running == 0)
+    return;
+  const services::VolumeHomes& homes = site_.services.volumeHomes;
+  const std::string node = portHomeOf(homes, service);
+  std::string why;
+  if (!node.empty() && !volumes.node.empty() && node != volumes.node) {
+    why = "the address of its port belongs to node " + homes.nameOf(node) + ", and volume " +
+          volumes.volume + " is on node " + volumes.nodeName;
+  } else if (service.revision != running.revision) {
+    why = whyUnplaced(service, false, node.empty() ? volumes.node : node);
+    if (!why.empty() && !node.empty())
+      why =
+          "the address of its port belongs to node " + homes.nameOf(node) + ", which cannot run it";
+  }
+  if (why.empty()) return;
+  plan.needsForce.push_back("service " + service.asked.name + " would close its port " +
+                            std::to_string(closed->published ? closed->published : closed->target) +
+                            ", but no new task could start: " + why +
+                            "; correct its placement or ports, or deploy with --force");
+}
+
+void Checks::warnOfUnplacedBind(const services::Service& service, Plan& plan) const {
+  services::Task task;
+  task.slot = 1;
+  task.revision = service.revision;
+  const services::TaskVolumes volumes = services::volumesOf(service, task);
+  if (volumes.boundData.empty() || isGlobal(service.asked.mode) ||
+      !service.asked.constraints.empty() || site_.context.nodes.nodes().size() < 2 ||
+      !site_.services.volumeHomes.bindHomeOf(service, task, volumes).empty())
+    return;
+  plan.warnings.push_back("service " + service.asked.name + " starts on any node that has " +
+                          volumes.boundData.front() +
+                          "; if its data is on one of them, add a constraint on that node");
+}
+
+// The tasks that run would count against their successors, so those are only matched to nodes.
+std::string Checks::whyUnplaced(const services::Service& service, bool isNew,
+                                std::string onlyNode) {
+  if (!isGlobal(service.asked.mode) && service.asked.replicas == 0) return {};
+  services::Task task;
+  task.slot = 1;
+  task.revision = service.revision;
+  labels::Policy policy = site_.services.tasks.policyOf(service, task);
+  policy.networks.clear();
+  policy.volumes.clear();
+  policy.affinities.clear();  // they may refer to services that come with it
+  if (!isNew) {
+    policy.reserve = {};
+    policy.ports.clear();
+    policy.maxPerNode = 0;
+  }
+  const scheduler::Placement placement =
+      scheduler_.place(policy, "", false, false, std::move(onlyNode));
+  return placement.candidates.empty() ? services::whyNowhere(placement) : "";
+}
+
+}  // namespace apps
