@@ -145,7 +145,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       if (change.action == Change::Action::none) continue;
       const services::Service service = site_.services.edits.check(changed.emplace_back(text));
       const services::VolumeHomes::Home volumes = checkVolumeNodes(service, plan);
-      if (running) checkPortChange(service, *running, volumes, plan);
+      if (running) checkSuccessor(service, *running, volumes, plan);
       if (!running || change.restarts) checkUpdateOrder(service, plan);
       if (std::string shared = checkRoutes(site_, stacks_, plan.stack, changed.back(), running);
           !shared.empty())

@@ -42,11 +42,15 @@ class Checks {
   void checkReferences(const std::string& spec, const StackSpecs& wanted) const;
   // Returns the home of the service's volumes, whose node is empty if they bind it to none.
   services::VolumeHomes::Home checkVolumeNodes(const services::Service& service, Plan& plan) const;
-  void checkPortChange(const services::Service& service, const services::Service& running,
-                       const services::VolumeHomes::Home& volumes, Plan& plan);
+  std::map<std::string, labels::Resources> freedReservations(const Plan& plan) const;
+  std::string whyNoSuccessor(const services::Service& service,
+                             const services::VolumeHomes::Home& volumes, const Plan& plan);
+  void checkSuccessor(const services::Service& service, const services::Service& running,
+                      const services::VolumeHomes::Home& volumes, Plan& plan);
   void warnOfUnplacedBind(const services::Service& service, Plan& plan) const;
   void checkPorts(const StackSpecs& wanted, const StackSpecs& live) const;
-  std::string whyUnplaced(const services::Service& service, bool isNew, std::string onlyNode = {});
+  std::string whyUnplaced(const services::Service& service, bool isNew, std::string onlyNode = {},
+                          const labels::Resources& added = {});
 
   Site site_;
   const Stacks& stacks_;

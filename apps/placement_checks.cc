@@ -21,6 +21,14 @@ std::string portHomeOf(const services::VolumeHomes& homes, const services::Servi
   return homes.portHomeOf(base::parseJson(service.templateOf(service.revision)));
 }
 
+bool addsPlacementRules(const services::Spec& before, const services::Spec& after) {
+  const auto isNew = [&]<class Rule>(Rule services::Spec::*rule) {
+    return after.*rule != before.*rule && after.*rule != Rule();
+  };
+  return isNew(&services::Spec::constraints) || isNew(&services::Spec::platforms) ||
+         isNew(&services::Spec::reserve);
+}
+
 }  // namespace
 
 // Returns the node of another port's address, of the service's volumes, of its earlier pin, of its
@@ -132,32 +140,59 @@ services::VolumeHomes::Home Checks::checkVolumeNodes(const services::Service& se
   return first;
 }
 
-// A port closes at once, while the task that is to replace its server would stay pending.
-void Checks::checkPortChange(const services::Service& service, const services::Service& running,
-                             const services::VolumeHomes::Home& volumes, Plan& plan) {
+// Returns, by node, the reservations of the tasks that the plan may stop.
+std::map<std::string, labels::Resources> Checks::freedReservations(const Plan& plan) const {
+  std::map<std::string, labels::Resources> freed;
+  for (const Change& change : plan.changes) {
+    const services::Service* other = stacks_.service(change.name);
+    if (!other || change.kind != "service" || change.action == Change::Action::none) continue;
+    for (const auto& [id, task] : site_.services.directory.tasksOf(other->id)) {
+      if (isLive(task) && !task.node.empty()) freed[task.node] += other->asked.reserve;
+    }
+  }
+  return freed;
+}
+
+std::string Checks::whyNoSuccessor(const services::Service& service,
+                                   const services::VolumeHomes::Home& volumes, const Plan& plan) {
+  const services::VolumeHomes& homes = site_.services.volumeHomes;
+  const std::string node = portHomeOf(homes, service);
+  const std::string address = "the address of its port belongs to node " + homes.nameOf(node);
+  const std::string volume = "volume " + volumes.volume + " is on node " + volumes.nodeName;
+  if (!node.empty() && !volumes.node.empty() && node != volumes.node)
+    return address + ", and " + volume;
+  const std::string& home = node.empty() ? volumes.node : node;
+  for (const auto& [each, freed] : freedReservations(plan)) {
+    labels::Resources added = service.asked.reserve;
+    added -= freed;
+    if ((home.empty() || home == each) && whyUnplaced(service, false, each, added).empty())
+      return {};
+  }
+  std::string why = whyUnplaced(service, false, home, service.asked.reserve);
+  if (why.empty() || home.empty()) return why;
+  return (node.empty() ? volume : address) + ", so there is " + why;
+}
+
+// Ports and placement rules belong to the service and apply at once. A port would close, and a task
+// of the earlier version that ends could not be replaced.
+void Checks::checkSuccessor(const services::Service& service, const services::Service& running,
+                            const services::VolumeHomes::Home& volumes, Plan& plan) {
   const auto closed = std::ranges::find_if(running.asked.ports, [&service](const auto& each) {
     return !each.onHost && std::ranges::count(service.asked.ports, each) == 0;
   });
-  if (closed == running.asked.ports.end() ||
+  const bool closesPort =
+      closed != running.asked.ports.end() && service.revision != running.revision;
+  if ((!closesPort && !addsPlacementRules(running.asked, service.asked)) ||
       site_.services.directory.progressOf(running).running == 0)
     return;
-  const services::VolumeHomes& homes = site_.services.volumeHomes;
-  const std::string node = portHomeOf(homes, service);
-  std::string why;
-  if (!node.empty() && !volumes.node.empty() && node != volumes.node) {
-    why = "the address of its port belongs to node " + homes.nameOf(node) + ", and volume " +
-          volumes.volume + " is on node " + volumes.nodeName;
-  } else if (service.revision != running.revision) {
-    why = whyUnplaced(service, false, node.empty() ? volumes.node : node);
-    if (!why.empty() && !node.empty())
-      why =
-          "the address of its port belongs to node " + homes.nameOf(node) + ", which cannot run it";
-  }
+  const std::string why = whyNoSuccessor(service, volumes, plan);
   if (why.empty()) return;
-  plan.needsForce.push_back("service " + service.asked.name + " would close its port " +
-                            std::to_string(closed->published ? closed->published : closed->target) +
-                            ", but no new task could start: " + why +
-                            "; correct its placement or ports, or deploy with --force");
+  std::string message = "service " + service.asked.name;
+  message += closesPort ? " would close its port " +
+                              std::to_string(closed->published ? closed->published : closed->target)
+                        : " is running";
+  plan.needsForce.push_back(message + ", but no new task could start: " + why +
+                            "; correct its placement, or deploy with --force");
 }
 
 void Checks::warnOfUnplacedBind(const services::Service& service, Plan& plan) const {
@@ -174,9 +209,9 @@ void Checks::warnOfUnplacedBind(const services::Service& service, Plan& plan) co
                           "; if its data is on one of them, add a constraint on that node");
 }
 
-// The tasks that run would count against their successors, so those are only matched to nodes.
-std::string Checks::whyUnplaced(const services::Service& service, bool isNew,
-                                std::string onlyNode) {
+// The tasks that run would count against their successors, so those only need room for `added`.
+std::string Checks::whyUnplaced(const services::Service& service, bool isNew, std::string onlyNode,
+                                const labels::Resources& added) {
   if (!isGlobal(service.asked.mode) && service.asked.replicas == 0) return {};
   services::Task task;
   task.slot = 1;
@@ -186,7 +221,7 @@ std::string Checks::whyUnplaced(const services::Service& service, bool isNew,
   policy.volumes.clear();
   policy.affinities.clear();  // they may refer to services that come with it
   if (!isNew) {
-    policy.reserve = {};
+    policy.reserve = added;
     policy.ports.clear();
     policy.maxPerNode = 0;
   }

@@ -279,6 +279,31 @@ def test_a_constraint_that_no_node_meets_stops_nothing(cluster, tmp_path):
     assert task_of(one, "site_web")["ID"] == first["ID"]
 
 
+@pytest.mark.parametrize("rule, cause", [("placement: {constraints: [node.labels.disk==sdd]}", "constraints"),
+                                         ("resources: {reservations: {memory: 900000g}}", "insufficient resources")])
+def test_a_rule_that_no_node_meets_is_refused_for_a_running_service(cluster, tmp_path, rule, cause):
+    one = cluster[0]
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": SITE}))
+    first = task_of(one, "site_web")
+    broken = SITE.replace("deploy: {", f"deploy: {{labels: [io.drover.update.deadline=1s], {rule}, ")
+    _, error = deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": broken}), env={"VERSION": "2"}, status=1)
+    assert "no new task could start" in error and cause in error
+    one.docker("kill", first["Status"]["ContainerStatus"]["ContainerID"])
+    wait_until(lambda: task_of(one, "site_web")["ID"] != first["ID"], 60)
+    await_page(one, "1")
+    assert "revision 2 failed" in deploy(one, "site", "--force", cwd=tmp_path, status=1)[1]
+
+
+def test_a_reservation_can_grow_on_a_node_without_room_for_two(cluster, tmp_path):
+    one = cluster[0]
+    for share in (0.6, 0.7):
+        service = {"image": "busybox", "init": True, "command": "sleep 1d",
+                   "mem_reservation": int(one.direct.get("/info").json()["MemTotal"] * share),
+                   "deploy": {"update_config": {"monitor": "1ms"},
+                              "placement": {"constraints": [f"node.id=={one.id()}"]}}}
+        deploy(one, "full", cwd=write(tmp_path, {"compose.yaml": json.dumps({"services": {"big": service}})}))
+
+
 def test_a_loopback_port_stays_on_the_node_that_was_asked(cluster, tmp_path):
     write(tmp_path, {"compose.yaml": SITE})
     for node, version in ((cluster[1], "1"), (cluster[2], "2")):
