@@ -25,6 +25,14 @@ std::string whyDriftBlocks(const Draft& draft) {
          "; add them to the files, or overwrite them with --force";
 }
 
+// Such a service has the spec of an earlier deploy, which may still fail or roll back.
+bool isUnfinished(const services::Service* service) {
+  if (!service) return false;
+  if (service->asked.mode == services::Mode::replicatedJob) return !service->isCompleted;
+  return service->status.isPaused() ||
+         service->status.state == services::UpdateStatus::State::updating;
+}
+
 void warnOfExistingVolumes(const catalog::ObjectIndex& held, Draft& draft) {
   for (const auto& service : draft.content.specs.services) {
     const JsonEdit spec(service.second);
@@ -106,8 +114,8 @@ base::Task<> Planner::plan(const DeployRequest& request, Draft& draft) {
     throw base::ApiError(409, whyDriftBlocks(draft));
   co_await mounts_.check(request, live.specs, draft);
   for (const Change& each : draft.plan.changes) {
-    if (each.kind == "service" && each.action != Change::Action::none &&
-        each.action != Change::Action::remove)
+    if (each.kind != "service" || each.action == Change::Action::remove) continue;
+    if (each.action != Change::Action::none || isUnfinished(stacks_.service(each.name)))
       draft.revision.changed.push_back(each.name);
   }
 }

@@ -57,7 +57,7 @@ struct Revision {
   bool rollsBackOnFailure = false;
   bool isRestricted = false;          // it is applied with the rights of a member
   ReplicaCounts replicas;             // to set; all other services keep their count
-  std::vector<std::string> changed;   // services that the plan creates or updates
+  std::vector<std::string> changed;   // services that it creates, updates or finds unfinished
   std::vector<std::string> useLocal;  // VOLUME/PATH of the files that overwrite the application's
   std::vector<std::string> keepLive;  // VOLUME/PATH of what the local files must not change
   std::vector<std::string> removes;   // VOLUME/PATH of directories that may lose most files

@@ -181,6 +181,36 @@ services:
     assert run_in(one, "app_app", "echo $V") == "3"
 
 
+def test_a_repeated_deploy_waits_for_a_migration_that_is_being_retried(one, tmp_path):
+    write(tmp_path, {"compose.yaml": f"""
+services:
+  app: {{{SLEEPER}, environment: [V=$V], depends_on: {{migrate: {{condition: service_completed_successfully}}}}}}
+  migrate: {{image: busybox, command: "test $V != 2", deploy: {{restart_policy: {{delay: 1s}}}}}}
+"""})
+    deploy(one, "app", "--set=V=1", cwd=tmp_path)
+    for _ in range(2):
+        assert "service app_migrate: its tasks fail" in deploy(one, "app", "--set=V=2", cwd=tmp_path, status=1)[1]
+        assert inspect(one, "app_app")["Spec"]["TaskTemplate"]["ContainerSpec"]["Env"] == ["V=1"]
+
+
+def test_a_repeated_deploy_fails_if_the_update_of_the_first_rolls_back(one, tmp_path):
+    write(tmp_path, {"compose.yaml": """
+services:
+  app:
+    image: busybox
+    init: true
+    command: sleep 1d
+    healthcheck: {test: "test $V = 1", interval: 1s, retries: 1000}
+    deploy: {update_config: {order: start-first, failure_action: rollback, monitor: 1ms}}
+"""})
+    deploy(one, "app", "--set=V=1", cwd=tmp_path)
+    for _ in range(2):
+        deploy(one, "app", "--set=V=2", "--detach", cwd=tmp_path)
+        starting = wait_until(lambda: one.docker("ps", "--quiet", "--filter=health=starting").split(), 60)
+    one.docker("kill", *starting)
+    await_revision(one, "app", 3, "failed")
+
+
 def test_ten_revisions_are_kept(one):
     for number in range(1, 13):
         file = f"services: {{app: {{image: busybox, deploy: {{replicas: 0, labels: [n={number}]}}}}}}"
