@@ -33,6 +33,20 @@ void setMember(ServiceSpec& spec, const char* name, const rapidjson::Value& valu
   spec.json.AddMember(rapidjson::StringRef(name), rapidjson::Value(value, memory), memory);
 }
 
+ServiceSpec withModeOf(ServiceSpec spec, const ServiceSpec& other) {
+  setMember(spec, "Mode", other.json["Mode"]);
+  return spec;
+}
+
+// Such a change must neither hide the failure of the update nor replace the spec that it returns
+// to.
+bool scalesUpdateWithRollback(const Service& service, const ServiceSpec& spec) {
+  return service.status.state == UpdateStatus::State::updating && !service.previous.empty() &&
+         service.asked.update.onFailure == UpdatePolicy::OnFailure::rollBack &&
+         readSpec(spec).mode == service.asked.mode &&
+         withModeOf(ServiceSpec(service.spec), spec).json == spec.json;
+}
+
 std::vector<std::string> errorsOfNewSpec(const ServiceSpec& spec) {
   std::vector<std::string> errors = labelErrors(spec);
   if (base::elements(part(spec.json, "EndpointSpec"), "Ports").size() > maxListSize)
@@ -266,8 +280,7 @@ void ServiceEdits::goBack(Service& service) const {
     refuse(400, "FailedPrecondition", "service " + service.id + " does not have a previous spec");
   std::string before = std::move(service.spec);
   const ServiceSpec current(before), previous(service.previous);
-  ServiceSpec next = previous;
-  setMember(next, "Mode", current.json["Mode"]);
+  const ServiceSpec next = withModeOf(previous, current);
   setSpec(service, next.json == current.json ? previous : next);
   service.previous = std::move(before);
   std::swap(service.auth, service.previousAuth);
@@ -281,6 +294,10 @@ void ServiceEdits::apply(Service& service, const ServiceSpec& spec, const Update
     refuse(500, "Unknown", "update out of sequence");
   if (update.rollsBack) {
     goBack(service);
+  } else if (update.auth.empty() && scalesUpdateWithRollback(service, spec)) {
+    setSpec(service, spec);
+    tryAnswerer(service);
+    service.previous = withModeOf(ServiceSpec(service.previous), spec).text();
   } else {
     takeSpec(service, spec, update);
   }

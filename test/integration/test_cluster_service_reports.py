@@ -65,6 +65,17 @@ def test_an_update_that_fails_in_any_way_goes_back_to_the_same_tasks(one, two, c
     assert ids(one) == before
 
 
+def test_an_update_still_rolls_back_after_the_service_was_scaled(one):
+    service(one, "web", "--update-failure-action", "rollback", "--restart-delay", "0s", "--rollback-monitor", "1ms")
+    await_running(one, "web", 1)
+    one.docker("service", "update", "--detach", "--health-cmd", "false", "--health-interval", "1h", "web")
+    starting = wait_until(lambda: one.docker("ps", "--quiet", "--filter=health=starting").split(), 60)
+    one.docker("service", "scale", "--detach", "web=2")
+    one.docker("kill", *starting)
+    await_update(one, "web", "rollback_completed")
+    await_running(one, "web", 2)
+
+
 def test_an_update_that_hangs_says_why_and_can_be_cancelled(one, two):
     service(one, "web", *START_FIRST, "--restart-delay", "0s", "--rollback-monitor", "1s", "--label", "io.drover.update.deadline=1s", replicas=2)
     before = await_running(one, "web", 2)
