@@ -15,19 +15,22 @@
 
 namespace proxy {
 
-// After a restart of all nodes, only its container shows that a global job must not run again.
-std::set<std::string> PruneCalls::containersOfCompletedTasks() const {
-  std::set<std::string> containers;
+// An update prepares a container long before it starts it. After a restart of all nodes, only its
+// container shows that a global job must not run again.
+std::set<std::string> PruneCalls::tasksThatNeedContainers() const {
+  std::set<std::string> tasks;
   for (const auto& [id, service] : parts_.services.services()) {
     for (const auto& [taskId, task] : parts_.services.tasksOf(id)) {
-      if (services::hasDoneItsWork(service, task)) containers.insert(task.container);
+      if (services::hasDoneItsWork(service, task) ||
+          (isLive(task) && task.state < services::State::running))
+        tasks.insert(task.id);
     }
   }
-  return containers;
+  return tasks;
 }
 
 base::Task<> PruneCalls::containers(Exchange& exchange, RouteMatch match) {
-  bool hasLocked = !containersOfCompletedTasks().empty();
+  bool hasLocked = !tasksThatNeedContainers().empty();
   for (const cluster::Node& node : parts_.nodes.nodes()) {
     for (const auto& [id, entry] : parts_.index.of(node.id))
       hasLocked =
@@ -69,7 +72,7 @@ base::Task<> PruneCalls::pruneUnlocked(Exchange& exchange, RouteMatch match,
   if (!rules.ok()) throw base::ApiError(400, rules.why());
   rules.value().clusterId = parts_.nodes.clusterId();
   if (kind == "volumes") rules.value().keptVolumes = volumesOfServices();
-  if (kind == "containers") rules.value().keptContainers = containersOfCompletedTasks();
+  if (kind == "containers") rules.value().keptTasks = tasksThatNeedContainers();
 
   std::vector<Prunable> removed;
   base::Scope pruning(base::tellFaults(parts_.log, "prune"));

@@ -23,7 +23,7 @@ class PruneCalls {
   base::Task<> volumes(Exchange& exchange, RouteMatch match);
 
  private:
-  std::set<std::string> containersOfCompletedTasks() const;
+  std::set<std::string> tasksThatNeedContainers() const;
   std::set<std::string> volumesOfServices() const;
   base::Task<> pruneUnlocked(Exchange& exchange, RouteMatch match, std::string_view kind);
   base::Task<> pruneNode(cluster::Node node, std::string_view kind, const PruneRules& rules,

@@ -6,6 +6,7 @@
 #include "docker/version.h"
 #include "labels/protection_labels.h"
 #include "labels/quantity.h"
+#include "services/spec/task.h"
 
 namespace proxy {
 namespace {
@@ -58,7 +59,7 @@ std::vector<Prunable> prunableContainers(std::string_view list, const PruneRules
     const bool isCandidate = (state == "created" || state == "exited" || state == "dead") &&
                              static_cast<int64_t>(base::number(each, "Created")) <= rules.until &&
                              passesPruneLabels(given, rules) &&
-                             !rules.keptContainers.contains(std::string(base::text(each, "Id")));
+                             !rules.keptTasks.contains(given[std::string(services::label::taskId)]);
     if (isCandidate && docker::markedProtection(given[docker::protectionMarkLabel],
                                                 rules.clusterId) == docker::Protection::none)
       found.push_back({std::string(base::text(each, "Id")), base::number(each, "SizeRw")});

@@ -21,8 +21,8 @@ struct PruneRules {
   int64_t until = INT64_MAX;          // seconds since 1970
   bool takesNamedVolumes = true;
   std::string clusterId;
-  std::set<std::string> keptVolumes;     // those of services, which may have no task right now
-  std::set<std::string> keptContainers;  // by ID
+  std::set<std::string> keptVolumes;  // those of services, which may have no task right now
+  std::set<std::string> keptTasks;    // by ID; their containers stay
 };
 
 // `kind` is "containers" or "volumes". Fails for a filter that the engine rejects.

@@ -692,6 +692,19 @@ def test_a_prune_spares_the_container_of_a_completed_step(cluster, tmp_path):
     assert "done_seed" in names and "unused" not in names
 
 
+def test_a_prune_spares_the_container_that_an_update_has_prepared(cluster, tmp_path):
+    one = cluster[0]
+    slow = SITE.replace("init: true", "stop_grace_period: 10m")
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": slow}))
+    old = task_of(one, "site_web")["Status"]["ContainerStatus"]["ContainerID"]
+    deploy(one, "site", "--detach", cwd=write(tmp_path, {"compose.yaml": SITE}), env={"VERSION": "2"})
+    prepared = wait_until(lambda: one.docker("ps", "--all", "--quiet", "--filter=status=created"), 60)
+    assert prepared not in one.docker("container", "prune", "--force")
+    one.docker("kill", old)
+    await_update(one, "site_web")
+    await_page(one, "2")
+
+
 def test_a_prune_spares_the_volumes_of_a_stopped_stack(cluster, tmp_path):
     one = cluster[0]
     file = f"services: {{db: {{{SLEEPER}, volumes: ['./data:/data', 'named:/named']}}}}\nvolumes: {{named: {{}}}}"
