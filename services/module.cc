@@ -16,8 +16,16 @@ std::string defaultLogDriver(const std::string& spec) {
   return textOf(part(part(base::parseJson(spec), "TaskDefaults"), "LogDriver"));
 }
 
-// The nodes whose tasks do not count as running: lost hosts, and those whose engine does not
-// respond.
+// A reinstalled host responds, but as another node.
+bool isReplaced(const cluster::NodeView& node, const std::vector<cluster::NodeView>& all) {
+  return node.status == cluster::Status::failed &&
+         std::ranges::any_of(all, [&node](const cluster::NodeView& other) {
+           return other.status == cluster::Status::alive && other.api == node.api;
+         });
+}
+
+// The nodes whose tasks do not count as running: lost or replaced hosts, and those whose engine
+// does not respond.
 class LostNodes {
  public:
   LostNodes(const catalog::Context& context, orchestrator::LostHosts& hosts)
@@ -27,8 +35,10 @@ class LostNodes {
     if (!context_.nodes.clustered()) return {};
     if (std::exchange(revision_, context_.nodes.revision()) != context_.nodes.revision()) {
       withoutEngine_.clear();
-      for (const cluster::NodeView& each : context_.nodes.nodeViews()) {
-        if (!each.record.engineError.empty()) withoutEngine_.emplace(each.id.text());
+      const std::vector<cluster::NodeView> views = context_.nodes.nodeViews();
+      for (const cluster::NodeView& each : views) {
+        if (!each.record.engineError.empty() || isReplaced(each, views))
+          withoutEngine_.emplace(each.id.text());
       }
     }
     std::set<std::string> lost = withoutEngine_;
