@@ -219,12 +219,13 @@ void checkHandovers(const ClusterContainers& containers, const StackSpecs& wante
       for (const auto& [name, gainer] : gainers) {
         const std::string source = sourceTakenOver(task, next->second, gainer);
         if (source.empty()) continue;
-        plan.needsForce.push_back("service " + name + " would start on " +
-                                  Overlap{.source = source}.data() +
-                                  " while the present task of service " + *service +
-                                  " still writes to it; deploy the change to " + *service +
-                                  " by itself first, or deploy with --force");
-        return;
+        std::string why = "service " + name + " would start on " + Overlap{.source = source}.data();
+        why += " while the present task of service " + *service + " still writes to it";
+        why += "; deploy the change to " + *service + " by itself first";
+        // If the update of the old service fails, its earlier version returns to the database.
+        if (task.sources.at(source) && gainer.sources.at(source)) throw base::ApiError(409, why);
+        why += ", or deploy with --force";
+        if (std::ranges::count(plan.needsForce, why) == 0) plan.needsForce.push_back(why);
       }
     }
   }

@@ -34,7 +34,8 @@ void checkRunningProjects(const ClusterContainers& containers, const StackSpecs&
                           const StackSpecs& live, Plan& plan);
 
 // Makes the plan need --force if a service that stays passes its data to another one. Services are
-// updated independently, so its task would run beside the new writer.
+// updated independently, so its task would run beside the new writer. Throws base::ApiError if the
+// data is a database.
 void checkHandovers(const ClusterContainers& containers, const StackSpecs& wanted,
                     const StackSpecs& live, Plan& plan);
 

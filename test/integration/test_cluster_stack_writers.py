@@ -76,6 +76,14 @@ def test_compose_may_take_over_only_after_a_failed_stack_is_stopped(one, tmp_pat
     assert "again uses volume data-" in plugin.error(one, "stack", "start", "again")
 
 
+def test_a_database_does_not_pass_to_another_service_by_force(one, tmp_path):
+    deploy(one, "pass", cwd=project(tmp_path, f"data:{DATABASE}"))
+    file = json.loads((tmp_path / "compose.yaml").read_text())
+    file["services"] = {"next": file["services"]["db"], "db": {**file["services"]["db"], "volumes": []}}
+    _, error = deploy(one, "pass", "--force", cwd=write(tmp_path, {"compose.yaml": json.dumps(file)}), status=1)
+    assert "deploy the change to pass_db by itself first" in error
+
+
 def test_a_second_stack_needs_force(one, tmp_path):
     deploy(one, "first", cwd=project(tmp_path, "/run/habit:/var/lib/postgresql/data"))
     assert "first_db writes to /run/habit too" in deploy(one, "second", cwd=tmp_path, status=1)[1]
