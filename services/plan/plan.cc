@@ -50,6 +50,7 @@ class Planner {
     for (const auto& [key, place] : places_)
       running_ += std::any_of(place.tasks.begin(), place.tasks.end(), isRunning);
     trial_ = isProven() ? Instant(0) : firstRun;
+    isInDoubt_ = isVersionInDoubt();
   }
 
   Plan run() {
@@ -154,6 +155,35 @@ class Planner {
       }
     }
     return false;
+  }
+
+  // Whether another version or placement still serves, and no task of this one has run for the
+  // monitor period.
+  bool isVersionInDoubt() {
+    if (service_.asked.isStep || policy_.maxFailureRatio > 0 ||
+        policy_.onFailure == UpdatePolicy::OnFailure::goOn)
+      return false;
+    bool hasOther = false;
+    for (const auto& [key, place] : places_) {
+      for (const Task* each : place.tasks) {
+        if (!isRunning(each)) continue;
+        if (each->revision != service_.revision || (isLeaving(*each) && !isExpelled(*each))) {
+          hasOther = true;
+        } else if (now_ >= provesVersionAt(*each)) {
+          return false;
+        }
+      }
+    }
+    return hasOther;
+  }
+  Instant provesVersionAt(const Task& task) const {
+    return task.ran + std::max(policy_.monitor, firstRun);
+  }
+
+  // An update that continues after a failure first waits for the tasks that it has left behind.
+  bool isLeftInDoubt(const Task& task, const Place& place) const {
+    return isInDoubt_ && &task == place.tasks.front() && task.revision == service_.revision &&
+           task.created < service_.status.started;
   }
 
   void choosePlaces() {
@@ -271,6 +301,10 @@ class Planner {
     lookAt(runs ? takesOverAt : task.notBefore);
     bool isOfUpdate = task.created >= service_.status.started;
     (isOfUpdate ? updated_ : updatedBefore_)++;
+    if (isLeftInDoubt(task, place) && !isSpare(task, place)) {
+      awaitsProof_ = true;
+      if (runs) lookAt(provesVersionAt(task));
+    }
     if (!isOfUpdate || isSpare(task, place)) return;
     bool isDone = runs && othersEnd && now_ >= task.ran + std::max(policy_.delay, trial_);
     if (!isDone) inFlight_++;
@@ -321,6 +355,8 @@ class Planner {
     if (!again && place.tasks.front()->revision != service_.revision) outdated_.push_back(key);
     if (!again) return;
     makeWhenDue(key, *again, isAwaited(place));
+    awaitsProof_ |=
+        isInDoubt_ && hasEnded && place.tasks.front()->created < service_.status.started;
     if (!place.tasks.empty() && place.tasks.front()->created >= service_.status.started)
       inFlight_++;
   }
@@ -336,6 +372,7 @@ class Planner {
     } else if (const Task* failed = tooManyFailed()) {
       return giveUp(*failed);
     }
+    if (awaitsProof_) return;
     bool isTrial = service_.asked.canaries > updatedBefore_ && !status.isRollback();
     uint64_t left = service_.asked.canaries - std::min(service_.asked.canaries, updated_);
     for (const PlaceKey& key : outdated_) {
@@ -377,14 +414,21 @@ class Planner {
       for (const Task* each : place.tasks) {
         bool isOfUpdate =
             each->revision == service_.revision && each->created >= service_.status.started;
-        if (!isOfUpdate || !isWanted(*each)) continue;
+        const bool isLeft = isLeftInDoubt(*each, place);
+        if ((!isOfUpdate && !isLeft) || !isWanted(*each)) continue;
         if (isSpare(*each, place)) continue;
         if (service_.asked.isStep && each->state == State::complete) continue;
         bool hasEnded = isOver(each->state) &&
                         (each->ran.count() == 0 || each->changed < each->ran + policy_.monitor);
+        // The cause may have been removed since, so its successor decides, if it gets one.
+        if (isLeft)
+          hasEnded = std::ranges::none_of(place.tasks, [](auto* task) { return isLive(*task); }) &&
+                     !restartOf(service_.asked.restart, place, false);
+        const Instant deadline =
+            std::max(waitsSince(*each), service_.status.started) + service_.asked.progressDeadline;
         bool isLate = !isOver(each->state) && each->ran.count() == 0;
-        if (isLate) lookAt(waitsSince(*each) + service_.asked.progressDeadline);
-        isLate = isLate && now_ >= waitsSince(*each) + service_.asked.progressDeadline;
+        if (isLate) lookAt(deadline);
+        isLate = isLate && now_ >= deadline;
         if (!hasEnded && !isLate) continue;
         failures++;
         last = each;
@@ -421,8 +465,10 @@ class Planner {
   const bool staysWithData_;
   UpdatePolicy policy_;
   bool hasOneWriter_ = false;  // no two tasks of a slot may run at once
-  Instant trial_{0};           // for so long a new task has to run before anything goes by it
-  uint64_t running_ = 0;       // places in which a task does
+  bool isInDoubt_ = false;
+  bool awaitsProof_ = false;  // the update replaces no further task for now
+  Instant trial_{0};          // for so long a new task has to run before anything goes by it
+  uint64_t running_ = 0;      // places in which a task does
   Plan plan_;
   std::vector<PlaceKey> outdated_;            // whose task another spec has made
   uint64_t inFlight_ = 0;                     // places in which one task gives way to another

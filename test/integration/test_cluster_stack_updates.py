@@ -294,6 +294,17 @@ def test_a_rule_that_no_node_meets_is_refused_for_a_running_service(cluster, tmp
     assert "revision 2 failed" in deploy(one, "site", "--force", cwd=tmp_path, status=1)[1]
 
 
+def test_a_failed_update_keeps_its_last_healthy_replica(cluster, tmp_path):
+    one = cluster[0]
+    file = SITE.replace("sh -c '", "sh -c '$${CRASH:+exit 1}; ").replace("deploy: {", "deploy: {replicas: 2, ")
+    write(tmp_path, {"compose.yaml": file.replace("monitor: 1ms", "monitor: 5s") + "    environment: [CRASH]\n"})
+    deploy(one, "site", cwd=tmp_path)
+    healthy = await_running(one, "site_web", 2)[2]["ID"]
+    for _ in range(2):
+        assert "its update has paused" in deploy(one, "site", cwd=tmp_path, env={"CRASH": "1"}, status=1)[1]
+    assert healthy in [each["ID"] for each in tasks(one, "site_web") if each["DesiredState"] == "running"]
+
+
 def test_a_reservation_can_grow_on_a_node_without_room_for_two(cluster, tmp_path):
     one = cluster[0]
     for share in (0.6, 0.7):

@@ -97,6 +97,21 @@ Test(preparation, an_update_that_changes_the_node_pauses_after_its_first_failure
   cr_expect_eq(countOld(), 2);
 }
 
+Test(preparation, a_failed_update_that_continues_stops_no_further_task) {
+  constexpr const char* two = R"({"Replicated":{"Replicas":2}})";
+  ServiceWorld world = runningWorld(two);
+  world.write(specJson(two, "bad"));
+  for (int attempt = 0; attempt < 5; attempt++) {
+    world.run(seconds(20 + attempt));
+    cr_expect(world.service.status.isPaused(), "attempt %d", attempt);
+    const auto isOld = [&world](const auto& each) {
+      return isLive(each.second) && each.second.revision != world.service.revision;
+    };
+    cr_expect_eq(std::ranges::count_if(world.tasks, isOld), 1, "attempt %d", attempt);
+    world.service.status = {};
+  }
+}
+
 Test(preparation, after_a_rejected_update_the_previous_version_is_restarted) {
   ServiceWorld world = runningWorld(oneReplica);
   Task& old = world.tasks.begin()->second;
