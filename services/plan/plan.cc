@@ -204,7 +204,10 @@ class Planner {
     std::vector<std::pair<uint64_t, PlaceKey>> ranked;  // by its rank on its node
     for (const auto& [key, place] : places_) {
       auto task = std::find_if(place.tasks.begin(), place.tasks.end(), [this](const Task* each) {
-        return isHere(*each) && isRunning(each);
+        // A version that has failed may run for a moment each time.
+        const bool hasFailed =
+            isInDoubt_ && service_.status.isPaused() && each->revision == service_.revision;
+        return isHere(*each) && isRunning(each) && !hasFailed;
       });
       ranked.emplace_back(task == place.tasks.end() ? UINT64_MAX : ++perNode[(*task)->node], key);
     }

@@ -38,12 +38,23 @@ ServiceSpec withModeOf(ServiceSpec spec, const ServiceSpec& other) {
   return spec;
 }
 
-// Such a change must neither hide the failure of the update nor replace the spec that it returns
-// to.
-bool scalesUpdateWithRollback(const Service& service, const ServiceSpec& spec) {
-  return service.status.state == UpdateStatus::State::updating && !service.previous.empty() &&
-         service.asked.update.onFailure == UpdatePolicy::OnFailure::rollBack &&
-         readSpec(spec).mode == service.asked.mode &&
+bool runsEarlierVersion(const Service& service, const ServiceDirectory& directory) {
+  return std::ranges::any_of(directory.tasksOf(service.id), [&service](const auto& each) {
+    return isLive(each.second) && each.second.revision != service.revision;
+  });
+}
+
+// Such a change must neither hide the update's failure, nor continue it, nor replace the spec that
+// a rollback returns to.
+bool scalesUnfinishedUpdate(const Service& service, const ServiceSpec& spec,
+                            const ServiceDirectory& directory) {
+  const Spec asked = readSpec(spec);
+  const bool mayRollBack = service.status.state == UpdateStatus::State::updating &&
+                           service.asked.update.onFailure == UpdatePolicy::OnFailure::rollBack;
+  const bool staysPaused = service.status.state == UpdateStatus::State::paused &&
+                           asked.replicas > 0 && runsEarlierVersion(service, directory);
+  return (mayRollBack || staysPaused) && !service.previous.empty() &&
+         asked.mode == service.asked.mode && asked.replicas != service.asked.replicas &&
          withModeOf(ServiceSpec(service.spec), spec).json == spec.json;
 }
 
@@ -294,7 +305,7 @@ void ServiceEdits::apply(Service& service, const ServiceSpec& spec, const Update
     refuse(500, "Unknown", "update out of sequence");
   if (update.rollsBack) {
     goBack(service);
-  } else if (update.auth.empty() && scalesUpdateWithRollback(service, spec)) {
+  } else if (update.auth.empty() && scalesUnfinishedUpdate(service, spec, parts_.directory)) {
     setSpec(service, spec);
     tryAnswerer(service);
     service.previous = withModeOf(ServiceSpec(service.previous), spec).text();

@@ -302,7 +302,11 @@ def test_a_failed_update_keeps_its_last_healthy_replica(cluster, tmp_path):
     healthy = await_running(one, "site_web", 2)[2]["ID"]
     for _ in range(2):
         assert "its update has paused" in deploy(one, "site", cwd=tmp_path, env={"CRASH": "1"}, status=1)[1]
-    assert healthy in [each["ID"] for each in tasks(one, "site_web") if each["DesiredState"] == "running"]
+    for count in (3, 1):
+        assert b"update paused" in one.cli("service", "scale", f"site_web={count}").stderr
+    one.docker("service", "rollback", "--detach", "site_web")
+    await_update(one, "site_web", "rollback_completed")
+    assert await_running(one, "site_web", 1)[2]["ID"] == healthy
 
 
 def test_a_reservation_can_grow_on_a_node_without_room_for_two(cluster, tmp_path):
