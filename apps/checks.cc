@@ -125,6 +125,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
   checkRunningProjects(containers, wanted, live, plan);
   checkHandovers(containers, wanted, live, plan);
   checkOtherServices(wanted, site_.services.directory, plan);
+  checkOwnDatabases(wanted, live, plan);
   const PortChecks ports{context.nodes, context.index, site_.services.directory, site_.balancer};
   std::vector<services::ServiceSpec> changed;
   const auto stopped = std::ranges::find_if(plan.changes, [this](const Change& each) {

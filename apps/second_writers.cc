@@ -10,6 +10,7 @@
 #include "docker/mount_source.h"
 #include "labels/routes.h"
 #include "labels/text.h"
+#include "services/spec/spec_json.h"
 
 namespace apps {
 namespace {
@@ -119,6 +120,24 @@ void refuseBesideStack(const Writer& container, const Writer& service) {
 bool hasSameConstraints(const std::string& spec, const std::string& other) {
   constexpr const char* constraints = "TaskTemplate.Placement.Constraints";
   return jsonText(JsonEdit(spec)[constraints]) == jsonText(JsonEdit(other)[constraints]);
+}
+
+// Returns the database that both services would run on, or an empty string.
+std::string sharedDatabase(const std::string& spec, const std::string& other) {
+  const Writer one = writerOfService(spec), two = writerOfService(other);
+  const auto runsServer = [](const std::string& text) {
+    const services::Spec asked = services::readSpec(services::ServiceSpec(text));
+    return wantsTasks(text) && !services::isJob(asked.mode) &&
+           asked.restart.condition != services::RestartPolicy::Condition::none;
+  };
+  for (const auto& [source, isDatabase] : one.sources) {
+    const auto same = two.sources.find(source);
+    if (isDatabase && same != two.sources.end() && same->second && one.image == two.image &&
+        source.find("{{") == std::string::npos && hasSameConstraints(spec, other) &&
+        runsServer(spec) && runsServer(other))
+      return source;
+  }
+  return {};
 }
 
 // Returns a source that a running task has and its service gives up, and that `gainer` begins to
@@ -252,6 +271,23 @@ void checkUpdateOrder(const services::Service& service, Plan& plan) {
     plan.needsForce.push_back("service " + service.asked.name +
                               " has the order start-first, so each update would run two databases "
                               "on the same files; use stop-first, or deploy with --force");
+}
+
+void checkOwnDatabases(const StackSpecs& wanted, const StackSpecs& live, Plan& plan) {
+  for (auto one = wanted.services.begin(); one != wanted.services.end(); ++one) {
+    if (writerOfService(one->second).sources.empty()) continue;
+    for (auto two = std::next(one); two != wanted.services.end(); ++two) {
+      const std::string source = sharedDatabase(one->second, two->second);
+      const auto hasIt = [&](const std::string& name) {
+        return live.services.contains(name) &&
+               writerOfService(live.services.at(name)).sources.contains(source);
+      };
+      if (source.empty() || (hasIt(one->first) && hasIt(two->first))) continue;
+      plan.needsForce.push_back("services " + one->first + " and " + two->first +
+                                " would run two databases on " + Overlap{.source = source}.data() +
+                                "; give each its own volume, add :ro, or deploy with --force");
+    }
+  }
 }
 
 void checkOtherServices(const StackSpecs& wanted, const services::ServiceDirectory& directory,

@@ -84,6 +84,16 @@ def test_a_database_does_not_pass_to_another_service_by_force(one, tmp_path):
     assert "deploy the change to pass_db by itself first" in error
 
 
+def test_a_copied_service_does_not_share_its_database(one, tmp_path):
+    deploy(one, "copy", cwd=project(tmp_path, f"data:{DATABASE}"))
+    file = json.loads((tmp_path / "compose.yaml").read_text())
+    file["services"]["test"] = file["services"]["db"]
+    write(tmp_path, {"compose.yaml": json.dumps(file)})
+    assert "copy_db and copy_test would run two databases" in deploy(one, "copy", cwd=tmp_path, status=1)[1]
+    deploy(one, "copy", "--force", cwd=tmp_path)
+    deploy(one, "copy", cwd=tmp_path)
+
+
 def test_a_second_stack_needs_force(one, tmp_path):
     deploy(one, "first", cwd=project(tmp_path, "/run/habit:/var/lib/postgresql/data"))
     assert "first_db writes to /run/habit too" in deploy(one, "second", cwd=tmp_path, status=1)[1]
