@@ -13,6 +13,9 @@ using ProgressState = ServiceProgress::State;
 constexpr uint64_t toleratedFailures = 2;
 // A global service without tasks may yet get some.
 constexpr std::chrono::seconds firstTasksWithin(3);
+// By then the leader has confirmed a task's node or begun to move it. Earlier versions confirm
+// none.
+constexpr std::chrono::seconds confirmsNodeWithin(10);
 
 struct TaskTally {
   uint64_t stable = 0, completed = 0, failed = 0, pending = 0;
@@ -38,6 +41,8 @@ TaskTally tallyTasks(const services::Service& service, std::span<const services:
         return each->revision == service.revision && each->state == services::State::failed;
       });
   const auto monitor = isInDoubt ? service.asked.update.monitor : services::Instant(0);
+  const bool awaitsConfirmation = seen.isChanged && seen.now < seen.since + confirmsNodeWithin;
+  const uint64_t constraints = constraintsHash(service.asked);
   TaskTally tally;
   for (const services::Task* task : tasks) {
     if (isLive(*task) && seen.lostNodes.contains(task->node)) continue;
@@ -46,7 +51,8 @@ TaskTally tallyTasks(const services::Service& service, std::span<const services:
     const bool isCurrent = task->revision == service.revision;
     const bool isComplete = task->state == services::State::complete;
     const bool runs = task->state == services::State::running && isWanted(*task);
-    if (runs && isCurrent && task->ran + monitor <= seen.now) {
+    const bool mayMove = awaitsConfirmation && task->constraints != constraints;
+    if (runs && isCurrent && !mayMove && task->ran + monitor <= seen.now) {
       tally.stable++;
       if (!task->warning.empty()) tally.warning = task->warning;
       progress.lastStart = std::max(progress.lastStart, task->ran);

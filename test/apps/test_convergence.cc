@@ -41,6 +41,17 @@ Test(convergence, a_new_task_must_run_for_the_monitor_period) {
   cr_expect(isFinal({observe({TaskState::running}, 105s)}));
 }
 
+Test(convergence, a_task_is_not_ready_until_its_node_is_known_to_meet_new_constraints) {
+  services::Service service;
+  service.asked.constraints = {"node.hostname==b"};
+  services::Task task;
+  task.state = TaskState::running;
+  const std::vector<const services::Task*> tasks{&task};
+  cr_expect(!isFinal({progressOf(service, tasks, {100s, 101s, true, true})}));
+  task.constraints = constraintsHash(service.asked);
+  cr_expect(isFinal({progressOf(service, tasks, {100s, 101s, true, true})}));
+}
+
 Test(convergence, a_pending_task_fails_the_revision_at_the_deadline) {
   cr_expect(!isFinal({observe({TaskState::pending}, 700s)}));
   cr_expect(verdictOf(std::vector{observe({TaskState::pending}, 701s)})
