@@ -40,7 +40,8 @@ base::Task<> AllNodes::answer(Exchange& exchange, RouteMatch match, Options opti
   call.idempotent = call.method == "GET";
   std::vector<cluster::Node> nodes = parts_.nodes.nodes();
   std::erase_if(nodes, [&](const cluster::Node& node) {
-    return !docker::wantsNode(wanted, node.id.text(), node.name);
+    return !docker::wantsNode(wanted, node.id.text(), node.name) ||
+           options.skippedNodes.contains(std::string(node.id.text()));
   });
   // A node that rejects the version would be missing from the list. `docker info` and `docker
   // version` go on without it, because they explain the conflict.

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,6 +38,7 @@ class AllNodes {
     bool walksDisk = false;       // which takes its time
     std::optional<docker::ObjectKind>
         listed;  // the kind of which records know what silent nodes have
+    std::set<std::string> skippedNodes = {};  // by ID
   };
 
   // Asks each node what the client asks, and answers the client with what `merge` makes of it.

@@ -87,6 +87,19 @@ std::string serviceOn(const std::string& network, const services::ServiceDirecto
   return {};
 }
 
+// An engine takes a network for unused while its containers wait to be started.
+std::set<std::string> nodesWithPreparedTasks(const services::ServiceDirectory& directory) {
+  std::set<std::string> nodes;
+  for (const auto& [id, service] : directory.services()) {
+    for (const auto& [taskId, task] : directory.tasksOf(id)) {
+      if (!service.asked.networks.empty() && isLive(task) && task.state <= services::State::ready &&
+          task.state != services::State::pending)
+        nodes.insert(task.node);
+    }
+  }
+  return nodes;
+}
+
 }  // namespace
 
 const overlay::Network* NetworkCalls::find(std::string_view object) const {
@@ -179,6 +192,7 @@ base::Task<> NetworkCalls::prune(Exchange& exchange, RouteMatch match) {
   }
   AllNodes::Options options;
   options.walksDisk = true;
+  options.skippedNodes = nodesWithPreparedTasks(parts_.services);
   AllNodes::Merge merge = [this, removed](const auto& answers) {
     return withPruned(mergePrune(answers, "networks"), removed);
   };

@@ -715,6 +715,7 @@ def test_a_prune_spares_the_container_that_an_update_has_prepared(cluster, tmp_p
     deploy(one, "site", "--detach", cwd=write(tmp_path, {"compose.yaml": SITE}), env={"VERSION": "2"})
     prepared = wait_until(lambda: one.docker("ps", "--all", "--quiet", "--filter=status=created"), 60)
     assert prepared not in one.docker("container", "prune", "--force")
+    one.docker("network", "prune", "--force")
     one.docker("kill", old)
     await_update(one, "site_web")
     await_page(one, "2")
