@@ -55,7 +55,12 @@ class Planner {
 
   Plan run() {
     choosePlaces();
-    for (const auto& [key, place] : places_) settle(key, place);
+    const bool isPartlyUpdated = service_.status.isPaused() && revision_ == service_.revision;
+    for (const auto& [key, place] : places_) {
+      // A slot that a paused update has not reached keeps its version.
+      if (isPartlyUpdated) revision_ = revisionToRun(service_, {{key, place}});
+      settle(key, place);
+    }
     update();
     const bool mayMove = service_.asked.rebalancesAfter && !staysWithData_ && !hasOneWriter_;
     if (mayMove && plan_.orders.empty() && !plan_.status)
@@ -461,7 +466,7 @@ class Planner {
 
   const Service& service_;
   Places places_;
-  const std::string revision_;  // that its tasks should have
+  std::string revision_;  // that the tasks of the place at hand should have
   const PlanNodes& nodes_;
   const Instant now_;
   const uint64_t kept_;  // tasks that have ended

@@ -112,6 +112,22 @@ Test(preparation, a_failed_update_that_continues_stops_no_further_task) {
   }
 }
 
+Test(preparation, a_slot_that_a_paused_update_has_not_reached_keeps_its_version) {
+  constexpr const char* two = R"({"Replicated":{"Replicas":2}})";
+  ServiceWorld world = runningWorld(two);
+  const std::string earlier = world.service.revision;
+  world.write(specJson(two, "bad"));
+  world.run(seconds(20));
+  const auto isOld = [&earlier](const auto& each) {
+    return isLive(each.second) && each.second.revision == earlier;
+  };
+  const Task survivor = std::ranges::find_if(world.tasks, isOld)->second;
+  world.nodes[survivor.node] = {.keeps = false, .takes = false, .isDrained = true};
+  world.run(seconds(20));
+  cr_assert_eq(std::ranges::count_if(world.tasks, isOld), 1);
+  cr_expect(std::ranges::find_if(world.tasks, isOld)->second.node != survivor.node);
+}
+
 Test(preparation, after_a_rejected_update_the_previous_version_is_restarted) {
   ServiceWorld world = runningWorld(oneReplica);
   Task& old = world.tasks.begin()->second;
