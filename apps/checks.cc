@@ -95,6 +95,28 @@ void Checks::checkReferences(const std::string& text, const StackSpecs& wanted) 
   }
 }
 
+// An engine would create the volume, and the task would start without its data.
+void Checks::checkExternalVolumes(const std::string& text, const services::Service* running,
+                                  Plan& plan) const {
+  const JsonEdit spec(text);
+  const std::set<std::string> mounted =
+      running ? services::namedVolumesOf(*running) : std::set<std::string>();
+  for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
+    const std::string name(base::text(mount, "Source"));
+    const bool isExternal = base::text(mount, "Type") == "volume" && !name.empty() &&
+                            at(mount, "VolumeOptions.Labels").IsNull();
+    if (!isExternal || name.find("{{") != std::string::npos || mounted.contains(name) ||
+        !site_.context.objects.holders(docker::ObjectKind::volume, name).empty())
+      continue;
+    const services::VolumeHomes::Home home = site_.services.volumeHomes.find(name, nullptr, {});
+    if (!home.node.empty() && !home.hasLeft) continue;
+    const std::string why = "the external volume " + name +
+                            " does not exist; correct its name, create it with \"docker volume "
+                            "create\", or deploy with --force to start with an empty one";
+    if (std::ranges::count(plan.needsForce, why) == 0) plan.needsForce.push_back(why);
+  }
+}
+
 void Checks::checkPorts(const StackSpecs& wanted, const StackSpecs& live) const {
   std::map<std::string, std::string> owners;
   auto take = [&](const std::vector<services::ServicePort>& ports, const std::string& service) {
@@ -145,6 +167,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       checkReferences(text, wanted);
       if (change.action == Change::Action::none) continue;
       const services::Service service = site_.services.edits.check(changed.emplace_back(text));
+      checkExternalVolumes(text, running, plan);
       const services::VolumeHomes::Home volumes = checkVolumeNodes(service, plan);
       if (running) checkSuccessor(service, *running, volumes, plan);
       if (!running || change.restarts) checkUpdateOrder(service, plan);

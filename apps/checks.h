@@ -40,6 +40,8 @@ class Checks {
                            const std::string& wanted, Plan& plan) const;
   void checkData(const StackSpecs& wanted, const StackSpecs& live) const;
   void checkReferences(const std::string& spec, const StackSpecs& wanted) const;
+  void checkExternalVolumes(const std::string& text, const services::Service* running,
+                            Plan& plan) const;
   // Returns the home of the service's volumes, whose node is empty if they bind it to none.
   services::VolumeHomes::Home checkVolumeNodes(const services::Service& service, Plan& plan) const;
   std::map<std::string, labels::Resources> freedReservations(const Plan& plan) const;

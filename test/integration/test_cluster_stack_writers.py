@@ -94,6 +94,18 @@ def test_a_copied_service_does_not_share_its_database(one, tmp_path):
     deploy(one, "copy", cwd=tmp_path)
 
 
+def test_a_database_does_not_start_on_a_misspelled_external_volume(cluster, one, tmp_path):
+    file = json.loads((project(tmp_path, f"data:{DATABASE}") / "compose.yaml").read_text())
+    file["volumes"]["data"] = {"external": True, "name": "$NAME"}
+    write(tmp_path, {"compose.yaml": json.dumps(file)})
+    cluster[1].docker("volume", "create", "orders")
+    wait_until(lambda: "orders" in one.docker("volume", "ls"))
+    deploy(one, "outer", cwd=tmp_path, env={"NAME": "orders"})
+    _, error = deploy(one, "outer", cwd=tmp_path, env={"NAME": "ordres"}, status=1)
+    assert "the external volume ordres does not exist" in error
+    assert "ordres" not in one.docker("volume", "ls")
+
+
 def test_a_second_stack_needs_force(one, tmp_path):
     deploy(one, "first", cwd=project(tmp_path, "/run/habit:/var/lib/postgresql/data"))
     assert "first_db writes to /run/habit too" in deploy(one, "second", cwd=tmp_path, status=1)[1]
