@@ -122,6 +122,18 @@ bool hasSameConstraints(const std::string& spec, const std::string& other) {
   return jsonText(JsonEdit(spec)[constraints]) == jsonText(JsonEdit(other)[constraints]);
 }
 
+// Returns the database that several replicas of the service could run on, or an empty string.
+std::string replicatedDatabase(const std::string& spec) {
+  const services::Spec asked = services::readSpec(services::ServiceSpec(spec));
+  if (asked.mode != services::Mode::replicated || asked.replicas < 2 || asked.maxPerNode == 1)
+    return {};
+  const Writer writer = writerOfService(spec);
+  for (const auto& [source, isDatabase] : writer.sources) {
+    if (isDatabase && source.find("{{") == std::string::npos) return source;
+  }
+  return {};
+}
+
 // Returns the database that both services would run on, or an empty string.
 std::string sharedDatabase(const std::string& spec, const std::string& other) {
   const Writer one = writerOfService(spec), two = writerOfService(other);
@@ -276,6 +288,14 @@ void checkUpdateOrder(const services::Service& service, Plan& plan) {
 void checkOwnDatabases(const StackSpecs& wanted, const StackSpecs& live, Plan& plan) {
   for (auto one = wanted.services.begin(); one != wanted.services.end(); ++one) {
     if (writerOfService(one->second).sources.empty()) continue;
+    const auto before = live.services.find(one->first);
+    if (const std::string source = replicatedDatabase(one->second);
+        !source.empty() && (before == live.services.end() ||
+                            replicatedDatabase(startedSpec(before->second)) != source))
+      plan.needsForce.push_back(
+          "the replicas of service " + one->first + " could run two databases on " +
+          Overlap{.source = source}.data() +
+          "; use one replica or max_replicas_per_node: 1, or deploy with --force");
     for (auto two = std::next(one); two != wanted.services.end(); ++two) {
       const std::string source = sharedDatabase(one->second, two->second);
       const auto hasIt = [&](const std::string& name) {

@@ -51,7 +51,8 @@ void checkUpdateOrder(const services::Service& service, Plan& plan);
 void checkOtherServices(const StackSpecs& wanted, const services::ServiceDirectory& directory,
                         Plan& plan);
 
-// Makes the plan need --force if two of its services with one image begin to share a database.
+// Makes the plan need --force if two replicas, or two of its services with one image, begin to
+// share a database.
 void checkOwnDatabases(const StackSpecs& wanted, const StackSpecs& live, Plan& plan);
 
 }  // namespace apps

@@ -106,6 +106,11 @@ def test_a_database_does_not_start_on_a_misspelled_external_volume(cluster, one,
     assert "ordres" not in one.docker("volume", "ls")
 
 
+def test_a_second_replica_of_a_database_needs_force(one, tmp_path):
+    project(tmp_path, f"./data:{DATABASE}", deploy={"replicas": 2})
+    assert "could run two databases" in deploy(one, "twice", cwd=tmp_path, status=1)[1]
+
+
 def test_a_second_stack_needs_force(one, tmp_path):
     deploy(one, "first", cwd=project(tmp_path, "/run/habit:/var/lib/postgresql/data"))
     assert "first_db writes to /run/habit too" in deploy(one, "second", cwd=tmp_path, status=1)[1]
