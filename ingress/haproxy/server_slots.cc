@@ -42,9 +42,10 @@ Slots placeServers(const std::vector<Server>& servers, Slots slots) {
   return slots;
 }
 
+// Open connections continue in the state "maint". In "drain", a server would also get the new
+// requests of clients with its sticky cookie.
 const char* stateOf(const Server& slot) {
-  if (slot.container.empty()) return "maint";
-  return slot.isStopping ? "drain" : "ready";
+  return slot.container.empty() || slot.isStopping ? "maint" : "ready";
 }
 
 }  // namespace
