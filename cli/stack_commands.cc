@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <ctime>
 #include <ostream>
+#include <set>
 
 #include "cli/deployment.h"
 #include "cli/process.h"
@@ -247,13 +248,38 @@ int changeStacks(Context& context, std::string_view verb) {
   return exitSuccess;
 }
 
-void removeStackVolumes(Context& context, const std::string& stack) {
+// Returns the volumes that the stack mounts as external, or that any other service mounts. An
+// engine protects a volume only while a container has it.
+std::set<std::string> foreignVolumes(Context& context, const std::string& stack) {
+  constexpr const char* label = "com.docker.stack.namespace";
+  std::set<std::string> names;
+  const rapidjson::Document services = context.client.get("/services");
+  for (const Json& service : base::elements(services)) {
+    const Json& spec = base::child(service, "Spec");
+    const Json& container = base::child(base::child(spec, "TaskTemplate"), "ContainerSpec");
+    for (const Json& mount : base::elements(container, "Mounts")) {
+      const Json& labels = base::child(base::child(mount, "VolumeOptions"), "Labels");
+      if (base::text(base::child(spec, "Labels"), label) != stack ||
+          base::text(labels, label) != stack)
+        names.emplace(base::text(mount, "Source"));
+    }
+  }
+  return names;
+}
+
+void removeStackVolumes(Context& context, const std::string& stack,
+                        const std::set<std::string>& kept) {
   const std::string query = stackFilter(stack);
   awaitNoContainers(context, "all=1&" + query);
   const rapidjson::Document listed = context.client.get("/volumes?" + query);
   printWarnings(context, base::texts(listed, "Warnings"));
   for (const Json& each : base::elements(listed, "Volumes")) {
     const std::string name = textOf(each, "Name");
+    if (kept.contains(name)) {
+      context.err << "Kept volume " << printable(name)
+                  << ", which is external or mounted by another service.\n";
+      continue;
+    }
     try {
       context.client.call({"DELETE", "/volumes/" + escaped(name)});
       context.err << "Removed volume " << printable(name) << ".\n";
@@ -269,8 +295,10 @@ int removeStacks(Context& context) {
               (context.has("volumes") ? " with all revisions, and delete the data in its volumes?"
                                       : " with all revisions and generated passwords?"));
   for (const std::string& each : context.operands) {
+    const std::set<std::string> kept =
+        context.has("volumes") ? foreignVolumes(context, each) : std::set<std::string>();
     context.client.call({"DELETE", stackPath(each)});
-    if (context.has("volumes")) removeStackVolumes(context, each);
+    if (context.has("volumes")) removeStackVolumes(context, each, kept);
     context.out << each << "\n";
   }
   return exitSuccess;

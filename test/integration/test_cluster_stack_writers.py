@@ -111,6 +111,20 @@ def test_a_second_replica_of_a_database_needs_force(one, tmp_path):
     assert "could run two databases" in deploy(one, "twice", cwd=tmp_path, status=1)[1]
 
 
+def test_removing_a_stack_keeps_a_volume_that_is_external_or_shared(one, tmp_path):
+    own = (project(tmp_path, "data:/data") / "compose.yaml").read_text()
+    file = json.loads(own)
+    volume = file["volumes"]["data"]["name"]
+    file["volumes"]["data"]["external"] = True
+    for second in ("owner", "user"):
+        deploy(one, "owner", cwd=write(tmp_path, {"compose.yaml": own}))
+        plugin.run(one, "stack", "stop", "owner")
+        deploy(one, second, "--force", cwd=write(tmp_path, {"compose.yaml": json.dumps(file)}))
+        plugin.run(one, "stack", "stop", second)
+        assert f"Kept volume {volume}" in plugin.run(one, "stack", "rm", "--force", "--volumes", "owner")[1]
+        assert volume in one.docker("volume", "ls")
+
+
 def test_a_second_stack_needs_force(one, tmp_path):
     deploy(one, "first", cwd=project(tmp_path, "/run/habit:/var/lib/postgresql/data"))
     assert "first_db writes to /run/habit too" in deploy(one, "second", cwd=tmp_path, status=1)[1]

@@ -1,5 +1,5 @@
 import { ApiError, get, path, post, remove } from "../api/client";
-import type { Network, Volume } from "../api/types";
+import type { Network, Service, Volume } from "../api/types";
 import { docker } from "../model/commands";
 import { sentence } from "../model/format";
 import { isProject, type Stack } from "../model/stacks";
@@ -71,6 +71,17 @@ async function removeWhenUnused({ Name, Node }: Volume): Promise<undefined> {
   }
 }
 
+/** Returns the volumes that the stack mounts as external, or that any other service mounts. */
+async function foreignVolumes(stack: string): Promise<Set<string | undefined>> {
+  const services = await get<Service[]>("/services");
+  const names = services.flatMap(({ Spec }) =>
+    (Spec.TaskTemplate.ContainerSpec.Mounts ?? [])
+      .filter((mount) => Spec.Labels?.[stackLabel] !== stack || mount.VolumeOptions?.Labels?.[stackLabel] !== stack)
+      .map((mount) => mount.Source),
+  );
+  return new Set(names);
+}
+
 export function removeStack(stack: Stack): Action {
   if (isProject(stack)) return removeProject(stack);
   const { name, services } = stack;
@@ -86,13 +97,15 @@ export function removeStack(stack: Stack): Action {
     needsQuorum: true,
     command: ({ volumes }) => docker("drover stack rm", name, volumes && "--volumes"),
     async run({ volumes }, { progress }) {
+      const kept = volumes ? await foreignVolumes(name) : undefined;
       await remove(path`/drover/stacks/${name}`);
-      if (!volumes) return undefined;
+      if (!kept) return undefined;
       progress("Removing the volumes");
       const { Volumes } = await get<{ Volumes: Volume[] | null }>("/volumes", {
         query: { filters: { label: [`${stackLabel}=${name}`] } },
       });
-      return forEach(Volumes ?? [], (each) => each.Name, removeWhenUnused);
+      const own = (Volumes ?? []).filter((each) => !kept.has(each.Name));
+      return forEach(own, (each) => each.Name, removeWhenUnused);
     },
   });
 }

@@ -103,7 +103,7 @@ export interface ServiceSpec {
       Image: string;
       Env?: string[];
       Labels?: Labels;
-      Mounts?: { Type: string; Source?: string }[];
+      Mounts?: { Type: string; Source?: string; VolumeOptions?: { Labels?: Labels } }[];
       Secrets?: { SecretID: string }[];
       Configs?: { ConfigID: string }[];
     };
