@@ -122,8 +122,14 @@ Spec readSpec(const ServiceSpec& document) {
     spec.networks.push_back(
         {std::string(text(network, "Target")), base::texts(network, "Aliases")});
   });
-  spec.isStep = !isJob(spec.mode) && spec.restart.condition != RestartPolicy::Condition::any &&
-                spec.ports.empty() && !labels::mayAskForRoutes(document.text());
+  // Servers often have the condition on-failure. A step may inherit the health check of one.
+  const std::vector<std::string> check =
+      base::texts(part(part(task, "ContainerSpec"), "Healthcheck"), "Test");
+  const bool isServer = spec.restart.condition == RestartPolicy::Condition::onFailure &&
+                        !check.empty() && check.front() != "NONE";
+  spec.isStep = !isJob(spec.mode) && !isServer &&
+                spec.restart.condition != RestartPolicy::Condition::any && spec.ports.empty() &&
+                !labels::mayAskForRoutes(document.text());
   for (const DataVolume& volume : treesOf(part(task, "ContainerSpec")).data)
     spec.dataVolumes.push_back(volume.name);
   const Value& given = part(part(task, "ContainerSpec"), "Labels");

@@ -309,6 +309,15 @@ def test_a_failed_update_keeps_its_last_healthy_replica(cluster, tmp_path):
     assert await_running(one, "site_web", 1)[2]["ID"] == healthy
 
 
+def test_a_server_with_a_health_check_does_not_succeed_by_exiting(cluster, tmp_path):
+    api = {"image": "busybox", "init": True, "command": "$COMMAND", "restart": "on-failure",
+           "healthcheck": {"test": "true", "interval": "1s"}, "deploy": {"replicas": 2}}
+    write(tmp_path, {"compose.yaml": json.dumps({"services": {"api": api}})})
+    deploy(cluster[0], "shop", cwd=tmp_path, env={"COMMAND": "sleep 1d"})
+    assert "exits with status 0" in deploy(cluster[0], "shop", cwd=tmp_path, env={"COMMAND": "true"}, status=1)[1]
+    await_running(cluster[0], "shop_api", 1)
+
+
 def test_a_reservation_can_grow_on_a_node_without_room_for_two(cluster, tmp_path):
     one = cluster[0]
     for share in (0.6, 0.7):
