@@ -165,12 +165,12 @@ class Planner {
   // Whether another version or placement still serves, and no task of this one has run for the
   // monitor period.
   bool isVersionInDoubt() {
-    if (service_.asked.isStep || policy_.maxFailureRatio > 0 ||
-        policy_.onFailure == UpdatePolicy::OnFailure::goOn)
+    if (policy_.maxFailureRatio > 0 || policy_.onFailure == UpdatePolicy::OnFailure::goOn)
       return false;
     bool hasOther = false;
     for (const auto& [key, place] : places_) {
       for (const Task* each : place.tasks) {
+        if (isFinishedStep(service_, *each)) return false;
         if (!isRunning(each)) continue;
         if (each->revision != service_.revision || (isLeaving(*each) && !isExpelled(*each))) {
           hasOther = true;
