@@ -425,7 +425,10 @@ class Planner {
         const bool isLeft = isLeftInDoubt(*each, place);
         if ((!isOfUpdate && !isLeft) || !isWanted(*each)) continue;
         if (isSpare(*each, place)) continue;
-        if (service_.asked.isStep && each->state == State::complete) continue;
+        // A task that was to start first and has exited cannot take over from the one that runs.
+        if (service_.asked.isStep && each->state == State::complete &&
+            (!policy_.startsFirst || std::ranges::none_of(place.tasks, isRunning)))
+          continue;
         bool hasEnded = isOver(each->state) &&
                         (each->ran.count() == 0 || each->changed < each->ran + policy_.monitor);
         // The cause may have been removed since, so its successor decides, if it gets one.

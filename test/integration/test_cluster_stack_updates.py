@@ -318,6 +318,16 @@ def test_a_server_with_a_health_check_does_not_succeed_by_exiting(cluster, tmp_p
     await_running(cluster[0], "shop_api", 1)
 
 
+def test_a_worker_that_starts_first_and_exits_fails_its_update(cluster, tmp_path):
+    worker = {"image": "busybox", "init": True, "command": "$COMMAND", "restart": "on-failure",
+              "deploy": {"update_config": {"order": "start-first"}}}
+    write(tmp_path, {"compose.yaml": json.dumps({"services": {"worker": worker}})})
+    deploy(cluster[0], "shop", cwd=tmp_path, env={"COMMAND": "sleep 1d"})
+    first = task_of(cluster[0], "shop_worker")
+    assert "its update has paused" in deploy(cluster[0], "shop", cwd=tmp_path, env={"COMMAND": "true"}, status=1)[1]
+    assert first["ID"] in [each["ID"] for each in tasks(cluster[0], "shop_worker") if each["DesiredState"] == "running"]
+
+
 def test_a_reservation_can_grow_on_a_node_without_room_for_two(cluster, tmp_path):
     one = cluster[0]
     for share in (0.6, 0.7):
