@@ -12,6 +12,18 @@ constexpr Instant shortestBackoff = std::chrono::seconds(1),
                   longestBackoff = std::chrono::minutes(1);
 constexpr Instant takesTasksWithin = std::chrono::seconds(5);  // a node that has come up
 
+// Returns whether a task of a start-first update has ended while the earlier version still served.
+bool failedToTakeOver(const Service& service, const Task& task, const Place& place) {
+  const UpdatePolicy& policy =
+      service.status.isRollback() ? service.asked.rollback : service.asked.update;
+  if (!policy.startsFirst || task.revision != service.revision || !isOver(task.state)) return false;
+  return task.ran.count() == 0 || std::ranges::any_of(place.tasks, [&task](const Task* each) {
+           const bool hasOutlived =
+               isLive(*each) || (isWanted(*each) && each->changed > task.changed);
+           return each->revision != task.revision && (hasOutlived || each->created > task.created);
+         });
+}
+
 }  // namespace
 
 Places placesOf(const Service& service, std::span<const Task* const> tasks) {
@@ -72,6 +84,7 @@ std::string revisionToRun(const Service& service, const Places& places) {
   const Task* latest = nullptr;
   for (const auto& [key, place] : places) {
     for (const Task* each : place.tasks) {
+      if (failedToTakeOver(service, *each, place)) continue;
       const bool mayHaveStarted = !each->container.empty() && each->state != State::rejected;
       if (each->revision == service.revision && mayHaveStarted) return service.revision;
       if (each->ran.count() == 0 && (!mayHaveStarted || each->state < State::starting)) continue;

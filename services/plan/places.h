@@ -32,7 +32,8 @@ std::optional<Instant> restartOf(const RestartPolicy& policy, const Place& place
 bool hasGivenUp(const Service& service, const Places& places);
 
 // Returns the revision of new tasks. It is the service's own, unless its update has paused before
-// any container of it could start: a task that ends is then replaced as it was.
+// any container of it could start, or take over if it starts first: a task that ends is then
+// replaced as it was.
 std::string revisionToRun(const Service& service, const Places& places);
 
 // Returns when the next task of this revision may be created in `place`. A task is created at once

@@ -186,3 +186,23 @@ Test(preparation, a_version_that_has_started_is_not_replaced_with_the_previous_o
   cr_expect(world.service.status.state == UpdateStatus::State::paused);
   cr_expect(world.tasks.rbegin()->second.revision == world.service.revision);
 }
+
+Test(preparation, a_version_that_outlived_a_start_first_update_survives_its_task) {
+  const std::string startFirst = R"(,"UpdateConfig":{"Order":"start-first"})";
+  for (const std::string event : {"crash", "drain", "loss"}) {
+    ServiceWorld world = runningWorld(oneReplica, startFirst);
+    Task& old = world.tasks.begin()->second;
+    const std::string revision = old.revision;
+    world.write(specJson(oneReplica, "bad", startFirst));
+    world.run(seconds(10));
+    cr_assert(isLive(old));
+    if (event == "crash") world.enter(old, State::failed);
+    if (event == "drain")
+      world.nodes[old.node] = {.keeps = false, .takes = false, .isDrained = true};
+    if (event == "loss") world.nodes[old.node] = {.isLost = true, .takes = false};
+    world.run(seconds(20));
+    const Task& last = world.tasks.rbegin()->second;
+    cr_expect(last.revision == revision && last.state == State::running, "%s", event.c_str());
+    cr_expect(world.service.status.isPaused());
+  }
+}
