@@ -117,41 +117,6 @@ void refuseBesideStack(const Writer& container, const Writer& service) {
                wayToShare(*overlap));
 }
 
-bool hasSameConstraints(const std::string& spec, const std::string& other) {
-  constexpr const char* constraints = "TaskTemplate.Placement.Constraints";
-  return jsonText(JsonEdit(spec)[constraints]) == jsonText(JsonEdit(other)[constraints]);
-}
-
-// Returns the database that several replicas of the service could run on, or an empty string.
-std::string replicatedDatabase(const std::string& spec) {
-  const services::Spec asked = services::readSpec(services::ServiceSpec(spec));
-  if (asked.mode != services::Mode::replicated || asked.replicas < 2 || asked.maxPerNode == 1)
-    return {};
-  const Writer writer = writerOfService(spec);
-  for (const auto& [source, isDatabase] : writer.sources) {
-    if (isDatabase && source.find("{{") == std::string::npos) return source;
-  }
-  return {};
-}
-
-// Returns the database that both services would run on, or an empty string.
-std::string sharedDatabase(const std::string& spec, const std::string& other) {
-  const Writer one = writerOfService(spec), two = writerOfService(other);
-  const auto runsServer = [](const std::string& text) {
-    const services::Spec asked = services::readSpec(services::ServiceSpec(text));
-    return wantsTasks(text) && !services::isJob(asked.mode) &&
-           asked.restart.condition != services::RestartPolicy::Condition::none;
-  };
-  for (const auto& [source, isDatabase] : one.sources) {
-    const auto same = two.sources.find(source);
-    if (isDatabase && same != two.sources.end() && same->second && one.image == two.image &&
-        source.find("{{") == std::string::npos && hasSameConstraints(spec, other) &&
-        runsServer(spec) && runsServer(other))
-      return source;
-  }
-  return {};
-}
-
 // Returns a source that a running task has and its service gives up, and that `gainer` begins to
 // write to. Returns an empty string if there is none.
 std::string sourceTakenOver(const Writer& task, const std::string& nextSpec, const Writer& gainer) {

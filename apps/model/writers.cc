@@ -4,9 +4,11 @@
 
 #include "apps/model/json_edit.h"
 #include "apps/model/specs.h"
+#include "apps/model/stopping.h"
 #include "docker/compose_project.h"
 #include "docker/mount_source.h"
 #include "labels/text.h"
+#include "services/spec/spec_json.h"
 #include "services/spec/task.h"
 
 namespace apps {
@@ -173,6 +175,39 @@ std::optional<Overlap> overlapOf(const Writer& service, const Writer& other) {
   }
   const std::optional<Overlap> copy = copyOverlap(service, other);
   return copy && (!worst || copy->risk > worst->risk) ? copy : worst;
+}
+
+bool hasSameConstraints(const std::string& spec, const std::string& other) {
+  constexpr const char* constraints = "TaskTemplate.Placement.Constraints";
+  return jsonText(JsonEdit(spec)[constraints]) == jsonText(JsonEdit(other)[constraints]);
+}
+
+std::string replicatedDatabase(const std::string& spec) {
+  const services::Spec asked = services::readSpec(services::ServiceSpec(spec));
+  if (asked.mode != services::Mode::replicated || asked.replicas < 2 || asked.maxPerNode == 1)
+    return {};
+  const Writer writer = writerOfService(spec);
+  for (const auto& [source, isDatabase] : writer.sources) {
+    if (isDatabase && source.find("{{") == std::string::npos) return source;
+  }
+  return {};
+}
+
+std::string sharedDatabase(const std::string& spec, const std::string& other) {
+  const Writer one = writerOfService(spec), two = writerOfService(other);
+  const auto runsServer = [](const std::string& text) {
+    const services::Spec asked = services::readSpec(services::ServiceSpec(text));
+    return wantsTasks(text) && !services::isJob(asked.mode) &&
+           asked.restart.condition != services::RestartPolicy::Condition::none;
+  };
+  for (const auto& [source, isDatabase] : one.sources) {
+    const auto same = two.sources.find(source);
+    if (isDatabase && same != two.sources.end() && same->second && one.image == two.image &&
+        source.find("{{") == std::string::npos && hasSameConstraints(spec, other) &&
+        runsServer(spec) && runsServer(other))
+      return source;
+  }
+  return {};
 }
 
 }  // namespace apps

@@ -54,4 +54,11 @@ struct Overlap {
 // Returns the overlap with the highest risk, if there is any.
 std::optional<Overlap> overlapOf(const Writer& service, const Writer& other);
 
+// The arguments of these functions are the specs of services.
+bool hasSameConstraints(const std::string& spec, const std::string& other);
+// Returns the database that several replicas of the service could run on, or an empty string.
+std::string replicatedDatabase(const std::string& spec);
+// Returns the database that both services would run on, or an empty string.
+std::string sharedDatabase(const std::string& spec, const std::string& other);
+
 }  // namespace apps
