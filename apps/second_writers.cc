@@ -257,10 +257,10 @@ void checkOwnDatabases(const StackSpecs& wanted, const StackSpecs& live, Plan& p
     if (const std::string source = replicatedDatabase(one->second);
         !source.empty() && (before == live.services.end() ||
                             replicatedDatabase(startedSpec(before->second)) != source))
-      plan.needsForce.push_back(
-          "the replicas of service " + one->first + " could run two databases on " +
-          Overlap{.source = source}.data() +
-          "; use one replica or max_replicas_per_node: 1, or deploy with --force");
+      plan.needsForce.push_back("the replicas of service " + one->first +
+                                " could run two databases on " + Overlap{.source = source}.data() +
+                                "; use one replica, put {{.Task.Slot}} into the name of a volume, "
+                                "or deploy with --force");
     for (auto two = std::next(one); two != wanted.services.end(); ++two) {
       const std::string source = sharedDatabase(one->second, two->second);
       const auto hasIt = [&](const std::string& name) {
@@ -273,6 +273,26 @@ void checkOwnDatabases(const StackSpecs& wanted, const StackSpecs& live, Plan& p
                                 "; give each its own volume, add :ro, or deploy with --force");
     }
   }
+}
+
+void refuseSecondReplica(const std::string& spec, const services::Service& stored) {
+  const std::string source = replicatedDatabase(spec);
+  if (source.empty() || replicatedDatabase(startedSpec(stored.spec)) == source) return;
+  // The user may have scaled it down for a moment.
+  if (!stored.previous.empty() && replicatedDatabase(stored.previous) == source) return;
+  throw base::ApiError(409, "the replicas of service " + stored.asked.name +
+                                " could run two databases on " + Overlap{.source = source}.data() +
+                                "; keep one replica, or, if each node has its own data, add "
+                                "--replicas-max-per-node 1");
+}
+
+void refuseCloneOfDatabase(const std::string& spec, const services::Service& original) {
+  const std::string source = sharedDatabase(spec, original.spec);
+  if (source.empty()) return;
+  throw base::ApiError(409, "service " + original.asked.name +
+                                " and its clone would run two databases on " +
+                                Overlap{.source = source}.data() +
+                                "; update the service itself, or create one with another volume");
 }
 
 void checkOtherServices(const StackSpecs& wanted, const services::ServiceDirectory& directory,

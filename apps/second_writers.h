@@ -55,4 +55,8 @@ void checkOtherServices(const StackSpecs& wanted, const services::ServiceDirecto
 // share a database.
 void checkOwnDatabases(const StackSpecs& wanted, const StackSpecs& live, Plan& plan);
 
+// Both throw base::ApiError if `spec` would begin to run a second server on the service's database.
+void refuseSecondReplica(const std::string& spec, const services::Service& stored);
+void refuseCloneOfDatabase(const std::string& spec, const services::Service& original);
+
 }  // namespace apps

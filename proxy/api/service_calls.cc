@@ -148,6 +148,7 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
   guardService(exchange, parts_.edits.service(service));
   refuseBesideContainers(parts_, parts_.directory, spec);
   if (!update.rollsBack) {
+    apps::refuseSecondReplica(spec.text(), parts_.edits.service(service));
     refuseTakenPorts(parts_, spec, &parts_.edits.service(service));
     services::refuseBrokenRoutes(spec, &parts_.edits.service(service), parts_.balancer);
   }
@@ -167,6 +168,7 @@ base::Task<> ServiceCalls::clone(Exchange& exchange, RouteMatch match) {
   const Service& service = parts_.edits.service(original);
   services::ServiceSpec spec(
       understoodObject(services::cloneSpec(service.spec, changes), docker::serviceSpecType));
+  apps::refuseCloneOfDatabase(spec.text(), service);
   if (auth.empty() &&
       (rights == services::Rights::admin ||
        services::registryOfSpec(service.spec) == services::registryOfSpec(spec.text())))

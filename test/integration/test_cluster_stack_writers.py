@@ -125,6 +125,14 @@ def test_removing_a_stack_keeps_a_volume_that_is_external_or_shared(one, tmp_pat
         assert volume in one.docker("volume", "ls")
 
 
+def test_a_database_is_neither_scaled_nor_cloned_onto_its_files(one, tmp_path):
+    deploy(one, "once", cwd=project(tmp_path, f"./data:{DATABASE}"))
+    scaled = one.cli("service", "scale", "once_db=2")
+    assert scaled.returncode == 1 and b"could run two databases" in scaled.stderr
+    assert "would run two databases" in plugin.run(one, "service", "clone", "once_db", "twin", status=1)[1]
+    assert one.docker("service", "ls", "--format={{.Name}} {{.Replicas}}").split() == ["once_db", "1/1"]
+
+
 def test_a_second_stack_needs_force(one, tmp_path):
     deploy(one, "first", cwd=project(tmp_path, "/run/habit:/var/lib/postgresql/data"))
     assert "first_db writes to /run/habit too" in deploy(one, "second", cwd=tmp_path, status=1)[1]
