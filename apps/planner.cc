@@ -1,6 +1,7 @@
 #include "apps/planner.h"
 
 #include "apps/model/json_edit.h"
+#include "apps/model/lost_variables.h"
 #include "apps/tools/compose.h"
 #include "base/sandbox.h"
 namespace apps {
@@ -59,12 +60,28 @@ Draft Planner::begin(const DeployRequest& request) const {
   return draft;
 }
 
+void Planner::checkVariables(const DeployRequest& request, const std::vector<std::string>& warnings,
+                             Draft& draft) const {
+  if (draft.stack.revisions.empty() || draft.revision.origin || warnings.empty()) return;
+  const Source before = stacks_.content(draft.stack.current()).source;
+  std::string names;
+  for (const std::string& each : lostVariables(request.stack, before, warnings)) {
+    if (!request.unset.contains(each)) names.append(names.empty() ? "" : ", ").append(each);
+  }
+  if (names.empty()) return;
+  draft.plan.needsForce.push_back(
+      "revision " + std::to_string(draft.stack.version()) + " has a value for " + names +
+      ", but this deploy has none and would use an empty string; provide it in .env, in your shell "
+      "or with --set, or deploy with --force");
+}
+
 base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
   const docker::ComposeProject project = co_await sources_.read(request, draft);
   const LoadedProject loaded =
       co_await loadProject(site_.context.loop, composeProgram_, request.stack, project);
   for (const auto* each : {&project.warnings, &loaded.warnings})
     draft.plan.warnings.insert(draft.plan.warnings.end(), each->begin(), each->end());
+  checkVariables(request, loaded.warnings, draft);
   co_await mounts_.map(request, project, loaded.json, draft);
   draft.commit.reset();
   co_await checks_.resolveImages(draft.stack, request.resolve, draft.content.specs, draft.plan);

@@ -30,6 +30,8 @@ class Planner {
 
  private:
   Draft begin(const DeployRequest& request) const;
+  void checkVariables(const DeployRequest& request, const std::vector<std::string>& warnings,
+                      Draft& draft) const;
   base::Task<> load(const DeployRequest& request, Draft& draft);
   base::Task<> plan(const DeployRequest& request, Draft& draft);
   base::Task<> judge(const DeployRequest& request, const StackSpecs& wanted, Draft& draft);

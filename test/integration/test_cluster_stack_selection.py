@@ -133,3 +133,14 @@ def test_a_token_follows_a_redirect_only_on_its_own_server(one, lab, git, tmp_pa
         assert not (other.root / "requests.log").exists()
     assert TOKEN.partition(":")[2] not in one.log()
     one.docker("secret", "rm", "git-token")
+
+
+def test_a_deploy_does_not_blank_a_variable_that_had_a_value(one, tmp_path):
+    file = f"services: {{app: {{{SLEEPER}, environment: ['URL=$PASSWORD@$DOMAIN$NEVER']}}}}"
+    write(tmp_path, {"compose.yaml": file, ".env": "DOMAIN=example.com\n"})
+    deploy(one, "site", cwd=tmp_path, env={"PASSWORD": "hunter2"})
+    (tmp_path / ".env").unlink()
+    assert "revision 1 has a value for DOMAIN, PASSWORD, but" in deploy(one, "site", cwd=tmp_path, status=1)[1]
+    assert variables(one) == ["URL=hunter2@example.com"]
+    deploy(one, "site", "--unset=DOMAIN", cwd=tmp_path, env={"PASSWORD": ""})
+    assert variables(one) == ["URL=@"]

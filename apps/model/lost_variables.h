@@ -1,0 +1,17 @@
+#pragma once
+
+// Finds the variables that a deploy would blank, as when a checkout lacks the .env file. Pure.
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "apps/model/stack.h"
+
+namespace apps {
+
+// Returns the variables that have a value in `before`, and that Compose's warnings report as unset.
+std::set<std::string> lostVariables(const std::string& stack, const Source& before,
+                                    const std::vector<std::string>& warnings);
+
+}  // namespace apps
