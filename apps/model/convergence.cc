@@ -28,9 +28,8 @@ std::string whyExitIsFailure(const services::Service& service) {
     return "it has stopped with status 0 and is not restarted; deploy again to start it, or, if it "
            "is a long step, raise its label io.drover.update.deadline";
   if (service.asked.restart.condition != services::RestartPolicy::Condition::any)
-    return "the command exits with status 0, so nothing serves the ports, routes or health check "
-           "of "
-           "the service; a step must have none of them";
+    return "the command exits with status 0, so the service is down; if it is meant to run once, "
+           "set restart: \"no\" and give it no ports or routes";
   return "the command exits with status 0 and is then restarted; if it is meant to run once, set "
          "restart: \"no\"";
 }
