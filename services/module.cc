@@ -34,14 +34,14 @@ class LostNodes {
   std::set<std::string> operator()() {
     if (!context_.nodes.clustered()) return {};
     if (std::exchange(revision_, context_.nodes.revision()) != context_.nodes.revision()) {
-      withoutEngine_.clear();
+      unavailable_.clear();
       const std::vector<cluster::NodeView> views = context_.nodes.nodeViews();
       for (const cluster::NodeView& each : views) {
         if (!each.record.engineError.empty() || isReplaced(each, views))
-          withoutEngine_.emplace(each.id.text());
+          unavailable_.emplace(each.id.text());
       }
     }
-    std::set<std::string> lost = withoutEngine_;
+    std::set<std::string> lost = unavailable_;
     if (!context_.leadership.isDegraded()) return lost;
     for (const cluster::Node& each : context_.nodes.nodes()) {
       if (hosts_.isLost(each)) lost.emplace(each.id.text());
@@ -52,8 +52,8 @@ class LostNodes {
  private:
   const catalog::Context& context_;
   orchestrator::LostHosts& hosts_;
-  std::optional<uint64_t> revision_;  // of the nodes, when `withoutEngine_` was read
-  std::set<std::string> withoutEngine_;
+  std::optional<uint64_t> revision_;  // of the nodes, when `unavailable_` was read
+  std::set<std::string> unavailable_;
 };
 
 }  // namespace

@@ -50,7 +50,7 @@ class Planner {
     for (const auto& [key, place] : places_)
       running_ += std::any_of(place.tasks.begin(), place.tasks.end(), isRunning);
     trial_ = isProven() ? Instant(0) : firstRun;
-    isInDoubt_ = isVersionInDoubt();
+    isUnverified_ = isVersionUnverified();
   }
 
   Plan run() {
@@ -164,7 +164,7 @@ class Planner {
 
   // Whether another version or placement still serves, and no task of this one has run for the
   // monitor period.
-  bool isVersionInDoubt() {
+  bool isVersionUnverified() {
     if (policy_.maxFailureRatio > 0 || policy_.onFailure == UpdatePolicy::OnFailure::goOn)
       return false;
     bool hasOther = false;
@@ -174,20 +174,20 @@ class Planner {
         if (!isRunning(each)) continue;
         if (each->revision != service_.revision || (isLeaving(*each) && !isExpelled(*each))) {
           hasOther = true;
-        } else if (now_ >= provesVersionAt(*each)) {
+        } else if (now_ >= verifiesVersionAt(*each)) {
           return false;
         }
       }
     }
     return hasOther;
   }
-  Instant provesVersionAt(const Task& task) const {
+  Instant verifiesVersionAt(const Task& task) const {
     return task.ran + std::max(policy_.monitor, firstRun);
   }
 
   // An update that continues after a failure first waits for the tasks that it has left behind.
-  bool isLeftInDoubt(const Task& task, const Place& place) const {
-    return isInDoubt_ && &task == place.tasks.front() && task.revision == service_.revision &&
+  bool isFromEarlierAttempt(const Task& task, const Place& place) const {
+    return isUnverified_ && &task == place.tasks.front() && task.revision == service_.revision &&
            task.created < service_.status.started;
   }
 
@@ -211,7 +211,7 @@ class Planner {
       auto task = std::find_if(place.tasks.begin(), place.tasks.end(), [this](const Task* each) {
         // A version that has failed may run for a moment each time.
         const bool hasFailed =
-            isInDoubt_ && service_.status.isPaused() && each->revision == service_.revision;
+            isUnverified_ && service_.status.isPaused() && each->revision == service_.revision;
         return isHere(*each) && isRunning(each) && !hasFailed;
       });
       ranked.emplace_back(task == place.tasks.end() ? UINT64_MAX : ++perNode[(*task)->node], key);
@@ -309,9 +309,9 @@ class Planner {
     lookAt(runs ? takesOverAt : task.notBefore);
     bool isOfUpdate = task.created >= service_.status.started;
     (isOfUpdate ? updated_ : updatedBefore_)++;
-    if (isLeftInDoubt(task, place) && !isSpare(task, place)) {
-      awaitsProof_ = true;
-      if (runs) lookAt(provesVersionAt(task));
+    if (isFromEarlierAttempt(task, place) && !isSpare(task, place)) {
+      awaitsVerification_ = true;
+      if (runs) lookAt(verifiesVersionAt(task));
     }
     if (!isOfUpdate || isSpare(task, place)) return;
     bool isDone = runs && othersEnd && now_ >= task.ran + std::max(policy_.delay, trial_);
@@ -363,8 +363,8 @@ class Planner {
     if (!again && place.tasks.front()->revision != service_.revision) outdated_.push_back(key);
     if (!again) return;
     makeWhenDue(key, *again, isAwaited(place));
-    awaitsProof_ |=
-        isInDoubt_ && hasEnded && place.tasks.front()->created < service_.status.started;
+    awaitsVerification_ |=
+        isUnverified_ && hasEnded && place.tasks.front()->created < service_.status.started;
     if (!place.tasks.empty() && place.tasks.front()->created >= service_.status.started)
       inFlight_++;
   }
@@ -380,7 +380,7 @@ class Planner {
     } else if (const Task* failed = tooManyFailed()) {
       return giveUp(*failed);
     }
-    if (awaitsProof_) return;
+    if (awaitsVerification_) return;
     bool isTrial = service_.asked.canaries > updatedBefore_ && !status.isRollback();
     uint64_t left = service_.asked.canaries - std::min(service_.asked.canaries, updated_);
     for (const PlaceKey& key : outdated_) {
@@ -422,7 +422,7 @@ class Planner {
       for (const Task* each : place.tasks) {
         bool isOfUpdate =
             each->revision == service_.revision && each->created >= service_.status.started;
-        const bool isLeft = isLeftInDoubt(*each, place);
+        const bool isLeft = isFromEarlierAttempt(*each, place);
         if ((!isOfUpdate && !isLeft) || !isWanted(*each)) continue;
         if (isSpare(*each, place)) continue;
         // A task that was to start first and has exited cannot take over from the one that runs.
@@ -476,10 +476,10 @@ class Planner {
   const bool staysWithData_;
   UpdatePolicy policy_;
   bool hasOneWriter_ = false;  // no two tasks of a slot may run at once
-  bool isInDoubt_ = false;
-  bool awaitsProof_ = false;  // the update replaces no further task for now
-  Instant trial_{0};          // for so long a new task has to run before anything goes by it
-  uint64_t running_ = 0;      // places in which a task does
+  bool isUnverified_ = false;
+  bool awaitsVerification_ = false;  // the update replaces no further task for now
+  Instant trial_{0};                 // for so long a new task has to run before anything goes by it
+  uint64_t running_ = 0;             // places in which a task does
   Plan plan_;
   std::vector<PlaceKey> outdated_;            // whose task another spec has made
   uint64_t inFlight_ = 0;                     // places in which one task gives way to another
