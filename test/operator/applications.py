@@ -61,6 +61,7 @@ class Release:
     has_step: bool = False  # a second service that runs once and exits with 0
     label: str | None = None  # a further label, as KEY=VALUE
     crashes: bool = False
+    starts_first: bool = False
     target_port: int = 80  # of the published port
     deadline: str | None = None
 
@@ -84,6 +85,8 @@ def compose_file(app, release):
     ]
     # A short monitor period makes a deploy cheap, but a crash needs the default to be noticed reliably.
     deploy = {"replicas": app.replicas, "update_config": {"monitor": "5s" if release.crashes else "1s"}}
+    if release.starts_first:
+        deploy["update_config"]["order"] = "start-first"
     if release.deadline:
         deploy["labels"] = [f"io.drover.update.deadline={release.deadline}"]
     web = {"image": image, "init": True, "restart": "always", "environment": environment, "labels": labels,

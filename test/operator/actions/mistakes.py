@@ -1,7 +1,7 @@
 """Deploys that must fail, and leave the previous version in place."""
 
 from applications import Data
-from choices import installed, live_host, one_of
+from choices import host_of_whole_cluster, installed, live_host, one_of
 from deploying import deploy_broken, deploy_command, deployment_of, next_release, write_files
 from planning import action
 from verdicts import Violation
@@ -29,6 +29,16 @@ def deploy_crashing_version(world, app, via):
     world.named.add(app)
     release = next_release(deployment, crashes=True)
     deploy_broken(world, deployment, release, via, "its tasks exit at once", "--on-failure rollback")
+
+
+@action(app=installed("stack", lambda app: app.data is Data.NONE), via=host_of_whole_cluster)
+def crash_after_failed_update(world, app, via):
+    """The previous version outlives a start-first update, and must return when its own tasks are killed."""
+    deployment = deployment_of(world, app)
+    world.named.add(app)
+    release = next_release(deployment, crashes=True, starts_first=True)
+    deploy_broken(world, deployment, release, via, "its tasks exit at once")
+    world.shell.run(f"on {via} docker kill $(on {via} docker ps --quiet --filter label=test.application={app})")
 
 
 @action(app=installed("stack", lambda app: app.port), via=live_host)
