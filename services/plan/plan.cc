@@ -203,18 +203,23 @@ class Planner {
       places_.try_emplace({slot, ""});
   }
 
-  // Those first in which nothing runs; then on the nodes that have most.
+  // Those first in which nothing runs; then those of a version that may be broken; then on the
+  // nodes that have most.
   void dropPlaces() {
-    std::map<std::string, uint64_t> perNode;
-    std::vector<std::pair<uint64_t, PlaceKey>> ranked;  // by its rank on its node
+    enum class Need { serving, unverified, idle };
+    std::map<std::pair<Need, std::string>, uint64_t> perNode;
+    std::vector<std::pair<std::pair<Need, uint64_t>, PlaceKey>>
+        ranked;  // with its rank on its node
+    const bool mayBeBroken = isUnverified_ || service_.status.state == Status::paused;
     for (const auto& [key, place] : places_) {
-      auto task = std::find_if(place.tasks.begin(), place.tasks.end(), [this](const Task* each) {
-        // A version that has failed may run for a moment each time.
-        const bool hasFailed =
-            isUnverified_ && service_.status.isPaused() && each->revision == service_.revision;
-        return isHere(*each) && isRunning(each) && !hasFailed;
-      });
-      ranked.emplace_back(task == place.tasks.end() ? UINT64_MAX : ++perNode[(*task)->node], key);
+      std::pair<Need, std::string> best(Need::idle, "");
+      for (const Task* each : place.tasks) {
+        if (!isHere(*each) || !isRunning(each)) continue;
+        const bool isNew = mayBeBroken && each->revision == service_.revision;
+        if (const Need need = isNew ? Need::unverified : Need::serving; need < best.first)
+          best = {need, each->node};
+      }
+      ranked.push_back({{best.first, ++perNode[best]}, key});
     }
     std::sort(ranked.begin(), ranked.end());
     for (; ranked.size() > service_.asked.replicas; ranked.pop_back()) {

@@ -206,3 +206,19 @@ Test(preparation, a_version_that_outlived_a_start_first_update_survives_its_task
     cr_expect(world.service.status.isPaused());
   }
 }
+
+Test(preparation, a_scale_down_removes_the_unverified_version_first) {
+  constexpr const char* two = R"({"Replicated":{"Replicas":2}})";
+  const std::string slow =
+      R"(,"UpdateConfig":{"Parallelism":1,"Delay":20000000000,"Monitor":20000000000})";
+  for (const bool isCanary : {false, true}) {
+    ServiceWorld world = runningWorld(two, slow);
+    world.write(specJson(two, "second", slow));
+    world.service.asked.canaries = isCanary ? 1 : 0;
+    world.run(seconds(isCanary ? 40 : 5));
+    world.service.asked.replicas = 1;
+    const Order first = world.plan().orders.at(0);
+    cr_expect(first.what == Order::What::remove);
+    cr_expect(world.tasks.at(first.task).revision == world.service.revision);
+  }
+}
