@@ -248,6 +248,10 @@ base::Task<> ServiceController::workOn(std::string id) {
     if (!leads() || (now ? now->index : 0) != service.index) co_return;
     parts_.runner.carryOut(service, orders[i]);
   }
+  // After a scale-down, the volume of the remaining task is the one to return to.
+  if (service.asked.replicas == 1 &&
+      std::ranges::count(orders, Order::What::remove, &Order::what) > 0)
+    parts_.runner.confirmHomes(id);
 }
 
 std::vector<Order> ServiceController::ordersFor(const std::string& id) {
@@ -302,10 +306,12 @@ PlanNodes ServiceController::nodesFor(const Service& service, bool staysWithData
   PlanNodes nodes;
   scheduler::Scheduler::Fitting fitting =
       parts_.scheduler.fitting(parts_.runner.policyOf(service, Task()));
+  const std::string original = parts_.homes.originalOf(service);
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     std::string id(each.id.text());
     PlanNode& node = nodes[id];
     node.isLost = parts_.hosts.isLost(each);
+    node.hasOriginal = id == original;
     node.keeps = fitting.keeping.contains(id);
     // A node that has just booted may have yet to report the container of a completed task.
     const bool runsOnce = isJob(service.asked.mode) || service.asked.isStep;

@@ -50,6 +50,11 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
   if (!choice.why.empty()) return choice;
   if (choice.node.empty() && task.node.empty() && !volumes.single.empty() && !volumes.mayStartEmpty)
     choice = chooseForGroup(service, task, policy, volumes.single);
+  if (choice.node.empty() && task.node.empty() && task.slot == 1 && !volumes.copied.empty()) {
+    if (const std::string original = homes_.originalOf(service);
+        !original.empty() && !rejections_.contains(task, original))
+      choice.node = placeOn(service, task, policy, original).candidates.empty() ? "" : original;
+  }
   if (choice.node.empty()) choice = chooseAnyNode(service, task, policy, volumes.hasBinds);
   if (!home.empty() && !choice.node.empty() && choice.node != home && !volumes.boundData.empty()) {
     const std::string name = homes_.nameOf(home);

@@ -50,7 +50,8 @@ void TaskRunner::adopt(Task task) {
   task.changed = task.state < State::running ? now : std::min(task.changed, now);
   task.ran = std::min(task.ran, now);
   latest_ = std::max(latest_, task.created);
-  if (task.state == State::running && isWanted(task)) steps_.spawn(storeUnknownHomes(task));
+  // An earlier version of droverd may have started it.
+  if (task.state == State::running && isWanted(task)) steps_.spawn(storeHomesOfRunning(task, true));
   advance(tasks_.add(std::move(task)).id);
 }
 
@@ -117,6 +118,13 @@ void TaskRunner::carryOut(const Service& service, const Order& order) {
     return tasks_.enter(*task, State::shutdown, task->error);
   tasks_.put(*task);
   advance(order.task);
+}
+
+void TaskRunner::confirmHomes(const std::string& service) {
+  for (const auto& [id, task] : tasks_.tasksOf(service)) {
+    if (task.state == State::running && isWanted(task))
+      steps_.spawn(storeHomesOfRunning(task, false));
+  }
 }
 
 void TaskRunner::confirmConstraints(const Service& service, const PlanNodes& nodes) {

@@ -62,6 +62,8 @@ class TaskRunner {
   // Records of ours of tasks that are no more.
   void eraseUnknown(const std::vector<std::string>& tasks) { tasks_.eraseUnknown(tasks); }
   void carryOut(const Service& service, const Order& order);
+  // Stores the node of each running task of the service as the home of its volumes.
+  void confirmHomes(const std::string& service);
   // Notes in each running task whose node meets the service's constraints that it does.
   void confirmConstraints(const Service& service, const PlanNodes& nodes);
   // A task's container has changed, or is gone.
@@ -95,7 +97,7 @@ class TaskRunner {
   base::Task<base::Status> deliver(std::string id, const Delivery& step);
   base::Task<> make(std::string id);
   base::Task<bool> storeHomes(Task task, bool onlyUnknown);
-  base::Task<> storeUnknownHomes(Task task);
+  base::Task<> storeHomesOfRunning(Task task, bool onlyUnknown);
   // Returns the ID of a task that is being removed and still uses this one's data, if there is one.
   std::string leavingWriter(const Task& task);
   base::Task<> start(std::string id);

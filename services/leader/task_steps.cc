@@ -161,9 +161,8 @@ base::Task<bool> TaskRunner::storeHomes(Task task, bool onlyUnknown) {
   co_return isStored;
 }
 
-// For a task that an earlier version of droverd has started.
-base::Task<> TaskRunner::storeUnknownHomes(Task task) {
-  co_await storeHomes(std::move(task), true);
+base::Task<> TaskRunner::storeHomesOfRunning(Task task, bool onlyUnknown) {
+  co_await storeHomes(std::move(task), onlyUnknown);
 }
 
 // The plan orders the tasks of one slot, but knows none of a slot or a service that was removed,

@@ -60,7 +60,7 @@ VolumeHomes::VolumeHomes(Parts parts)
 
 TaskVolumes VolumeHomes::localVolumesOf(const Service& service, const Task& task) const {
   TaskVolumes volumes = volumesOf(service, task);
-  std::erase_if(volumes.single, [this](const std::string& name) {
+  const auto isOnNoNode = [this](const std::string& name) {
     const scheduler::ManagedVolume* managed = parts_.scheduler.managedVolume(name);
     if (managed && managed->isShared) return true;
     const auto holders = parts_.held.holders(docker::ObjectKind::volume, name);
@@ -68,7 +68,9 @@ TaskVolumes VolumeHomes::localVolumesOf(const Service& service, const Task& task
       const catalog::VolumeFacts facts = catalog::volumeFactsOn(parts_.records, node, name);
       return facts.isShared || facts.isExternal;
     });
-  });
+  };
+  std::erase_if(volumes.single, isOnNoNode);
+  std::erase_if(volumes.copied, isOnNoNode);
   // Under earlier releases, the replicas wrote to a data directory's volume on each of their nodes.
   const size_t copied = std::erase_if(volumes.single, [&](const std::string& name) {
     return service.asked.replicas > 1 && std::ranges::count(service.asked.dataVolumes, name) > 0 &&
@@ -131,6 +133,29 @@ VolumeHomes::Home VolumeHomes::find(const std::string& volume, const Task* previ
           stateOf(node) == VolumeEvidence::Node::removed,
           managed != nullptr,
           managed ? managed->standby : std::string()};
+}
+
+std::string VolumeHomes::originalOf(const std::string& volume) const {
+  std::vector<cluster::NodeId> nodes = parts_.held.holders(docker::ObjectKind::volume, volume);
+  const auto stored = stored_.find(volume);
+  for (const cluster::NodeId& each : nodes) {
+    if (stored != stored_.end() && stored->second.node == each.text()) return stored->second.node;
+  }
+  if (nodes.size() > 1)
+    std::erase_if(nodes, [&](const cluster::NodeId& each) {
+      return catalog::volumeFactsOn(parts_.records, each, volume).isPerNode;
+    });
+  return nodes.size() == 1 ? std::string(nodes.front().text()) : std::string();
+}
+
+std::string VolumeHomes::originalOf(const Service& service) const {
+  Task first;
+  first.slot = 1;
+  const TaskVolumes volumes = localVolumesOf(service, first);
+  for (const std::string& each : service.asked.replicas == 1 ? volumes.single : volumes.copied) {
+    if (std::string node = originalOf(each); !node.empty()) return node;
+  }
+  return {};
 }
 
 bool VolumeHomes::hasService(const std::string& name) const {

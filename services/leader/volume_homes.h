@@ -56,6 +56,11 @@ class VolumeHomes : public orchestrator::TaskPins {
   // `previous` and `assigned` are as in VolumeEvidence.
   Home find(const std::string& volume, const Task* previous, std::string assigned) const;
 
+  // Returns the node that had a volume before replicas created empty ones of its name elsewhere, or
+  // an empty string if that is unknown.
+  std::string originalOf(const std::string& volume) const;
+  std::string originalOf(const Service& service) const;
+
   // Returns the node on which the task's slot last started with its bind mount, or an empty string.
   std::string bindHomeOf(const Service& service, const Task& task,
                          const TaskVolumes& volumes) const;

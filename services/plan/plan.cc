@@ -203,6 +203,13 @@ class Planner {
       places_.try_emplace({slot, ""});
   }
 
+  // The volumes of the other replicas began empty, so a scale-down keeps such a slot.
+  bool usesOriginal(const Place& place) const {
+    const auto last =
+        std::ranges::find_if(place.tasks, [](const Task* each) { return !each->node.empty(); });
+    return last != place.tasks.end() && node((*last)->node).hasOriginal;
+  }
+
   // Those first in which nothing runs; then those of a version that may be broken; then on the
   // nodes that have most.
   void dropPlaces() {
@@ -222,6 +229,9 @@ class Planner {
       ranked.push_back({{best.first, ++perNode[best]}, key});
     }
     std::sort(ranked.begin(), ranked.end());
+    const auto withData = std::ranges::find_if(
+        ranked, [this](const auto& each) { return usesOriginal(places_.at(each.second)); });
+    if (withData != ranked.end()) std::rotate(ranked.begin(), withData, withData + 1);
     for (; ranked.size() > service_.asked.replicas; ranked.pop_back()) {
       for (const Task* each : places_.at(ranked.back().second).tasks)
         plan_.orders.push_back({.what = What::remove, .task = each->id});

@@ -30,7 +30,8 @@ struct PlanNode {
   std::set<std::string> evicted = {};  // tasks whose volume is being moved or restored, or has left
   Instant upSince{0};                  // as far as this leader has seen
   bool isPaused = false;
-  bool isDrained = false;  // and the service's tasks do not stay with their data
+  bool isDrained = false;    // and the service's tasks do not stay with their data
+  bool hasOriginal = false;  // of a volume whose name the replicas share
 };
 using PlanNodes = std::map<std::string, PlanNode>;  // by id
 

@@ -9,6 +9,14 @@
 #include "services/spec/template.h"
 
 namespace services {
+namespace {
+
+bool mountsDevice(const rapidjson::Value& mount) {
+  const rapidjson::Value& driver = part(part(mount, "VolumeOptions"), "DriverConfig");
+  return !base::text(part(driver, "Options"), "device").empty();
+}
+
+}  // namespace
 
 bool mayHoldData(const rapidjson::Value& mount) {
   return !base::isTrue(mount, "ReadOnly") && docker::isDataSource(base::text(mount, "Source"));
@@ -26,11 +34,10 @@ VolumeScope scopeOf(const rapidjson::Value& mount, const Spec& spec) {
   const rapidjson::Value& driver = part(part(mount, "VolumeOptions"), "DriverConfig");
   const std::string_view plugin = base::text(driver, "Name");
   if (!plugin.empty() && plugin != "local") return VolumeScope::none;
-  const bool isDevice = !base::text(part(driver, "Options"), "device").empty();
   // All mounts of a relative path show the same files, as they do under Compose.
   const bool isOfMany = isGlobal(spec.mode) || (spec.replicas > 1 && !mentions(".Task.Slot") &&
                                                 std::ranges::count(spec.dataVolumes, source) == 0);
-  return isDevice || isOfMany ? VolumeScope::perNode : VolumeScope::single;
+  return mountsDevice(mount) || isOfMany ? VolumeScope::perNode : VolumeScope::single;
 }
 
 TaskVolumes volumesOf(const Service& service, const Task& task) {
@@ -51,6 +58,8 @@ TaskVolumes volumesOf(const Service& service, const Task& task) {
         !source.empty() && mayHoldData(mount))
       volumes.written.push_back(docker::cleanSource(expand(source, values).text));
     volumes.hasPerNode = volumes.hasPerNode || scope == VolumeScope::perNode;
+    if (scope == VolumeScope::perNode && !mountsDevice(mount))
+      volumes.copied.push_back(expand(base::text(mount, "Source"), values).text);
     if (scope == VolumeScope::single)
       volumes.single.push_back(expand(base::text(mount, "Source"), values).text);
   });

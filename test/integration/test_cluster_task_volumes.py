@@ -113,6 +113,33 @@ def test_replicas_have_a_volume_on_each_node(three):
     assert all(node.direct.get("/volumes/data").status == 404 for node in three)
 
 
+def test_a_scale_down_keeps_the_replica_with_the_original_volume(three):
+    with cleaned(three):
+        home, (other, _) = database(three, "--restart-delay", "3s")
+        other.docker("service", "scale", "--detach", "db=3")
+        other.docker("kill", await_running(other, "db", 3)[1]["Status"]["ContainerStatus"]["ContainerID"])
+        wait_until(lambda: 1 not in running(other, "db"))
+        other.docker("service", "scale", "--detach", "db=1")
+        wait_until(lambda: list(running(other, "db")) == [1], 30)
+        assert in_task(other, running(other, "db")[1], "ls", "/data") == "rows"
+
+
+def test_the_last_replica_returns_to_the_volume_that_it_wrote(three):
+    with cleaned(three):
+        home, (other, _) = database(three)
+        other.docker("service", "scale", "--detach", "db=2")
+        other.docker("node", "update", "--availability", "drain", home.name)
+        wait_until(lambda: [each["NodeID"] != home.id() for each in running(other, "db").values()] == [True] * 2, 30)
+        other.docker("node", "update", "--availability", "active", home.name)
+        other.docker("service", "scale", "db=1")
+        (last,) = await_running(other, "db", 1).values()
+        in_task(other, last, "touch", "/data/newer")
+        other.docker("service", "scale", "db=0")
+        wait_until(lambda: not tasks(other, "db"), 30)
+        other.docker("service", "scale", "db=1")
+        assert in_task(other, await_running(other, "db", 1)[1], "ls", "/data") == "newer"
+
+
 def test_a_volume_that_mounts_a_device_holds_no_task(three):
     """A tmpfs stands in for an NFS export, which the test machines cannot serve."""
     one = three[0]
