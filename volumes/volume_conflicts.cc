@@ -44,6 +44,26 @@ std::string namesOf(const VolumeConflict& conflict, const cluster::Nodes& all) {
   return inWords(std::move(names));
 }
 
+// Returns a warning if replicas run on volumes that began empty, and nothing uses the original.
+std::string whyOriginalIsUnused(const VolumeConflict& copies, const cluster::Nodes& nodes,
+                                const cluster::Records& records,
+                                const catalog::ContainerIndex& index) {
+  VolumeConflict originals, inUse;
+  for (const cluster::NodeId& node : copies.nodes) {
+    const catalog::VolumeFacts facts = catalog::volumeFactsOn(records, node, copies.name);
+    const bool isUsed = std::ranges::any_of(usersOn(index, node, copies.name),
+                                            [](const auto* user) { return user->second.running; });
+    if (facts.isShared || facts.isExternal || (isUsed && !facts.isPerNode)) return {};
+    if (!facts.isPerNode) originals.nodes.push_back(node);
+    if (isUsed) inUse.nodes.push_back(node);
+  }
+  if (originals.nodes.size() != 1 || inUse.nodes.empty()) return {};
+  return "volume " + copies.name + " on node " + namesOf(originals, nodes) +
+         " is not in use, and tasks have other data under its name on " + namesOf(inUse, nodes) +
+         "; remove the volumes that you do not need with \"docker volume rm NODE/" + copies.name +
+         "\"";
+}
+
 }  // namespace
 
 std::vector<const catalog::ContainerIndex::Entry*> usersOn(const catalog::ContainerIndex& index,
@@ -103,6 +123,10 @@ std::vector<std::string> volumeWarnings(const cluster::Nodes& nodes,
     warnings.push_back("volume " + each.name + " is on nodes " + namesOf(each, nodes) +
                        "; keep one of them" +
                        (inUse.nodes.empty() ? "" : " (in use on " + namesOf(inUse, nodes) + ")"));
+  }
+  for (const auto& [name, holders] : objects.shared(docker::ObjectKind::volume)) {
+    std::string why = whyOriginalIsUnused({name, holders}, nodes, records, index);
+    if (!why.empty()) warnings.push_back(std::move(why));
   }
   return warnings;
 }

@@ -134,6 +134,7 @@ def test_the_last_replica_returns_to_the_volume_that_it_wrote(three):
         other.docker("service", "scale", "db=1")
         (last,) = await_running(other, "db", 1).values()
         in_task(other, last, "touch", "/data/newer")
+        wait_until(lambda: any(f"data on node {home.name} is not in use" in each for each in warnings(other)))
         other.docker("service", "scale", "db=0")
         wait_until(lambda: not tasks(other, "db"), 30)
         other.docker("service", "scale", "db=1")
