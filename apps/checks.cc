@@ -169,6 +169,8 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       const services::Service service = site_.services.edits.check(changed.emplace_back(text));
       checkExternalVolumes(text, running, plan);
       const services::VolumeHomes::Home volumes = checkVolumeNodes(service, plan);
+      checkSplitVolumes(service, running, wanted, plan);
+      if (running) checkLastReplica(service, *running, plan);
       if (running) checkSuccessor(service, *running, volumes, plan);
       if (!running || change.restarts) checkUpdateOrder(service, plan);
       if (std::string shared = checkRoutes(site_, stacks_, plan.stack, changed.back(), running);

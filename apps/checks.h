@@ -44,6 +44,10 @@ class Checks {
                             Plan& plan) const;
   // Returns the home of the service's volumes, whose node is empty if they bind it to none.
   services::VolumeHomes::Home checkVolumeNodes(const services::Service& service, Plan& plan) const;
+  void checkSplitVolumes(const services::Service& service, const services::Service* running,
+                         const StackSpecs& wanted, Plan& plan);
+  void checkLastReplica(const services::Service& service, const services::Service& running,
+                        Plan& plan) const;
   std::map<std::string, labels::Resources> freedReservations(const Plan& plan) const;
   std::string whyNoSuccessor(const services::Service& service,
                              const services::VolumeHomes::Home& volumes, const Plan& plan);

@@ -123,6 +123,11 @@ VolumeHomes::Home VolumeHomes::find(const std::string& volume, const Task* previ
     evidence.stored = found->second;
     evidence.storedNode = stateOf(found->second.node);
   }
+  if (evidence.holders.size() > 1) {
+    const std::string original = originalOf(volume);
+    std::ranges::stable_partition(
+        evidence.holders, [&original](const std::string& each) { return each == original; });
+  }
   const scheduler::ManagedVolume* managed = parts_.scheduler.managedVolume(volume);
   const std::string node = managed ? managed->home : homeOf(evidence), name = nameOf(node);
   return {volume,

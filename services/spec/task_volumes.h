@@ -57,7 +57,7 @@ struct StoredHome {
 struct VolumeEvidence {
   enum class Node : uint8_t { reporting, silent, removed };
 
-  std::vector<std::string> holders;  // the nodes that have it, the most recent user first
+  std::vector<std::string> holders;  // the original first, and then the most recent user
   const Task* previous = nullptr;    // the latest task of this slot that was started
   std::string assigned = {};         // the node of another live task that mounts it
   StoredHome stored = {};

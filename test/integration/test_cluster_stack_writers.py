@@ -6,7 +6,7 @@ import pytest
 from harness import plugin
 from harness.cluster import clustered
 from harness.engine import wait_until
-from harness.stacks import compose_option, deploy, on_host, remove_all, write
+from harness.stacks import compose_option, deploy, on_host, remove_all, run_in, write
 
 DATABASE = "/var/lib/mysql"
 
@@ -180,3 +180,23 @@ def test_a_stack_is_refused_beside_the_database_of_a_plain_container(one, tmp_pa
         assert "container plain uses directory /run/habit" in error
     finally:
         one.docker("rm", "--force", "plain")
+
+
+def test_replicas_do_not_start_on_empty_volumes_beside_their_data(cluster, one, tmp_path):
+    home, volume = cluster[1].name, f"data-{tmp_path.name}"
+    one.docker("run", "--rm", f"--label=io.drover.node={home}", f"-v={volume}:/data", "busybox", "touch", "/data/a")
+    project(tmp_path, "data:/data", deploy={"replicas": 2})
+    assert f"add the constraint node.hostname=={home}" in deploy(one, "media", cwd=tmp_path, status=1)[1]
+    project(tmp_path, "data:/data", deploy={"replicas": 2, "placement": {"constraints": [f"node.hostname=={home}"]}})
+    deploy(one, "media", cwd=tmp_path)
+    replicas = one.docker("ps", "--quiet", "--filter=name=media_db").split()
+    assert [one.docker("exec", each, "ls", "/data") for each in replicas] == ["a", "a"]
+
+    project(tmp_path, "data:/data", deploy={"replicas": 2, "placement": {"constraints": [f"node.hostname!={home}"]}})
+    assert "would get an empty volume" in deploy(one, "media", cwd=tmp_path, status=1)[1]
+    deploy(one, "media", "--force", cwd=tmp_path)
+    project(tmp_path, "data:/data", deploy={"replicas": 1})
+    assert "would not have the original data" in deploy(one, "media", cwd=tmp_path, status=1)[1]
+    plugin.run(one, "stack", "stop", "media")
+    deploy(one, "media", cwd=tmp_path)
+    assert run_in(one, "media_db", "ls /data") == "a"
