@@ -50,11 +50,8 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
   if (!choice.why.empty()) return choice;
   if (choice.node.empty() && task.node.empty() && !volumes.single.empty() && !volumes.mayStartEmpty)
     choice = chooseForGroup(service, task, policy, volumes.single);
-  if (choice.node.empty() && task.node.empty() && task.slot == 1 && !volumes.copied.empty()) {
-    if (const std::string original = homes_.originalOf(service);
-        !original.empty() && !rejections_.contains(task, original))
-      choice.node = placeOn(service, task, policy, original).candidates.empty() ? "" : original;
-  }
+  if (choice.node.empty() && task.node.empty() && !volumes.copied.empty())
+    choice.node = unusedHolder(service, task, policy, volumes.copied);
   if (choice.node.empty()) choice = chooseAnyNode(service, task, policy, volumes.hasBinds);
   if (!home.empty() && !choice.node.empty() && choice.node != home && !volumes.boundData.empty()) {
     const std::string name = homes_.nameOf(home);
@@ -146,6 +143,25 @@ TaskPlacement::Choice TaskPlacement::chooseHome(const Service& service, const Ta
   if (placement.candidates.empty())
     return {"", whyPendingAt(home, obstacleOn(home.node, placement))};
   return {home.node};
+}
+
+// Returns an eligible node that has one of the replicas' volumes and no replica, or an empty
+// string.
+std::string TaskPlacement::unusedHolder(const Service& service, const Task& task,
+                                        const labels::Policy& policy,
+                                        const std::vector<std::string>& volumes) {
+  std::set<std::string> tried;
+  for (const auto& [id, each] : tasks_.tasksOf(service.id)) {
+    if (isLive(each)) tried.insert(each.node);
+  }
+  for (const std::string& volume : volumes) {
+    for (const std::string& node : homes_.holdersOf(volume)) {
+      if (tried.insert(node).second && !rejections_.contains(task, node) &&
+          !placeOn(service, task, policy, node).candidates.empty())
+        return node;
+    }
+  }
+  return {};
 }
 
 // For a task whose volumes are all new. Returns no node if no other service limits the choice.

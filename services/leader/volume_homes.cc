@@ -123,11 +123,6 @@ VolumeHomes::Home VolumeHomes::find(const std::string& volume, const Task* previ
     evidence.stored = found->second;
     evidence.storedNode = stateOf(found->second.node);
   }
-  if (evidence.holders.size() > 1) {
-    const std::string original = originalOf(volume);
-    std::ranges::stable_partition(
-        evidence.holders, [&original](const std::string& each) { return each == original; });
-  }
   const scheduler::ManagedVolume* managed = parts_.scheduler.managedVolume(volume);
   const std::string node = managed ? managed->home : homeOf(evidence), name = nameOf(node);
   return {volume,
@@ -189,9 +184,11 @@ std::string VolumeHomes::bindHomeOf(const std::string& stack,
 
 std::vector<std::string> VolumeHomes::holdersOf(const std::string& volume) const {
   const auto nodes = parts_.held.holders(docker::ObjectKind::volume, volume);
-  std::vector<std::tuple<bool, int64_t, std::string>> ranked;  // in use, latest container, node
+  const std::string original = originalOf(volume);
+  std::vector<std::tuple<bool, bool, int64_t, std::string>> ranked;
   for (const cluster::NodeId& node : nodes) {
-    auto& [isInUse, created, id] = ranked.emplace_back(false, 0, node.text());
+    auto& [isOriginal, isInUse, created, id] =
+        ranked.emplace_back(node.text() == original, false, 0, node.text());
     if (nodes.size() == 1) break;
     for (const auto* entry : volumes::usersOn(parts_.index, node, volume)) {
       isInUse = isInUse || entry->second.running;

@@ -56,6 +56,8 @@ class VolumeHomes : public orchestrator::TaskPins {
   // `previous` and `assigned` are as in VolumeEvidence.
   Home find(const std::string& volume, const Task* previous, std::string assigned) const;
 
+  // Returns the nodes that have the volume, in the order of VolumeEvidence.
+  std::vector<std::string> holdersOf(const std::string& volume) const;
   // Returns the node that had a volume before replicas created empty ones of its name elsewhere, or
   // an empty string if that is unknown.
   std::string originalOf(const std::string& volume) const;
@@ -80,7 +82,6 @@ class VolumeHomes : public orchestrator::TaskPins {
   using Homes = StoredHomes;
 
   bool hasService(const std::string& name) const;
-  std::vector<std::string> holdersOf(const std::string& volume) const;
   VolumeEvidence::Node stateOf(const std::string& node) const;
   base::Task<> write();
 

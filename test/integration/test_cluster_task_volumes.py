@@ -141,6 +141,19 @@ def test_the_last_replica_returns_to_the_volume_that_it_wrote(three):
         assert in_task(other, await_running(other, "db", 1)[1], "ls", "/data") == "newer"
 
 
+def test_replicas_that_start_again_find_their_volumes_on_busy_nodes(three):
+    one = three[0]
+    with cleaned(three):
+        service(one, "web", *mount(), replicas=2)
+        homes = {each["NodeID"] for each in await_running(one, "web", 2).values()}
+        service(one, "load", "--constraint", f"node.id=={min(homes)}", replicas=3)
+        await_running(one, "load", 3)
+        one.docker("service", "scale", "--detach", "web=0")
+        wait_until(lambda: not tasks(one, "web"), 30)
+        one.docker("service", "scale", "--detach", "web=2")
+        assert {each["NodeID"] for each in await_running(one, "web", 2).values()} == homes
+
+
 def test_a_volume_that_mounts_a_device_holds_no_task(three):
     """A tmpfs stands in for an NFS export, which the test machines cannot serve."""
     one = three[0]
