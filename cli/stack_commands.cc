@@ -206,6 +206,8 @@ void awaitNoContainers(Context& context, const std::string& query) {
   waitUntil(context, tasksEndWithin, [&] {
     const rapidjson::Document containers = context.client.get("/containers/json?" + query);
     for (const Json& each : base::elements(containers)) {
+      // The container of a lost host is removed when that host returns.
+      if (base::text(each, "Status").starts_with("Host Down")) continue;
       for (const std::string& name : base::texts(each, "Names"))
         return "task " + name.substr(name.rfind('/') + 1) + " has not ended yet";
     }
@@ -273,6 +275,7 @@ void removeStackVolumes(Context& context, const std::string& stack,
   awaitNoContainers(context, "all=1&" + query);
   const rapidjson::Document listed = context.client.get("/volumes?" + query);
   printWarnings(context, base::texts(listed, "Warnings"));
+  Words failed;
   for (const Json& each : base::elements(listed, "Volumes")) {
     const std::string name = textOf(each, "Name");
     if (kept.contains(name)) {
@@ -284,9 +287,15 @@ void removeStackVolumes(Context& context, const std::string& stack,
       context.client.call({"DELETE", "/volumes/" + escaped(name)});
       context.err << "Removed volume " << printable(name) << ".\n";
     } catch (const ApiError& error) {
-      if (error.status != 404) throw;  // a volume of each node is listed several times
+      // A volume of each node is listed several times.
+      if (error.status == 404 || std::ranges::count(failed, name) > 0) continue;
+      context.err << printable(error.what()) << "\n";
+      failed.push_back(name);
     }
   }
+  if (!failed.empty())
+    throw std::runtime_error("stack " + stack + " is removed, but not all of its volumes; remove " +
+                             printable(joined(failed)) + " with \"docker volume rm\"");
 }
 
 int removeStacks(Context& context) {
