@@ -17,6 +17,7 @@
 #include "base/base64.h"
 #include "base/command.h"
 #include "base/digest.h"
+#include "base/json.h"
 #include "base/private_file.h"
 #include "base/response_text.h"
 #include "base/status.h"
@@ -77,6 +78,15 @@ std::string bashWord(const std::string& text) {
 // The last of what it said is why it gave up.
 std::string lastWords(const base::CommandResult& result) {
   std::string said = result.out + result.err;
+  // For a failed challenge, dehydrated prints each member of the response on a line.
+  constexpr std::string_view detailKey = R"(["error","detail"])";
+  if (const size_t key = said.find(detailKey); key != std::string::npos) {
+    const size_t start = key + detailKey.size();
+    const rapidjson::Document detail =
+        base::parseJson(said.substr(start, said.find('\n', start) - start));
+    if (detail.IsString())
+      said = ("the challenge failed: " + std::string(base::asText(detail))).substr(0, maxWords);
+  }
   said.erase(said.find_last_not_of(" \n") + 1);
   std::replace(said.begin(), said.end(), '\n', ' ');
   return said.size() > maxWords ? said.substr(said.size() - maxWords) : said;
