@@ -73,7 +73,6 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
   request.stack = name;
   request.author = stack.git->author;
   request.version = stack.version();
-  request.resolve = ResolveImages::changed;
   request.isSync = true;
   request.isRestricted = stack.git->isRestricted;
   request.git = stack.git;

@@ -168,3 +168,21 @@ def test_every_shipped_template_has_a_valid_plan(one):
         assert response.status == 200, response.body
         assert not any(change["Unplaced"] for change in response.json()["Changes"]), response.body
         assert [warning for warning in response.json()["Warnings"] if "Landlock" not in warning] == []
+
+
+def test_a_new_commit_deploys_the_current_image_of_a_tag(cluster, git):
+    one = cluster[0]
+    image = f"{one.host.address}:5000/moving"
+
+    def release(number):
+        dockerfile = f"FROM busybox\nENV BUILD={number}\n".encode()
+        one.docker("build", "--tag", image, "-", input=dockerfile, env={"DOCKER_BUILDKIT": "0"})
+        one.docker("push", "--quiet", image)
+        file = f"services: {{app: {{{SLEEPER}}}}}".replace("busybox", f"'{image}'")
+        git.commit("moving", {"compose.yaml": file, "main.c": str(number)})
+
+    release(1)
+    plugin.run(one, "stack", "deploy", "moving", "--git", git.url("moving"), "--ca", git.ca, "--poll=5s", timeout=180)
+    release(2)
+    await_revision(one, "moving", 2)
+    assert run_in(one, "moving_app", "echo $BUILD") == "2"
