@@ -4,6 +4,8 @@
 #include "apps/model/lost_variables.h"
 #include "apps/tools/compose.h"
 #include "base/sandbox.h"
+#include "docker/project_search.h"
+
 namespace apps {
 namespace {
 
@@ -32,6 +34,10 @@ bool isUnfinished(const services::Service* service) {
   if (service->asked.mode == services::Mode::replicatedJob) return !service->isCompleted;
   return service->status.isPaused() ||
          service->status.state == services::UpdateStatus::State::updating;
+}
+
+std::set<std::string> variablesOf(const std::string& stack, const Source& source) {
+  return docker::searchFiles(source.files, optionsOf(stack, source)).variables();
 }
 
 void warnOfExistingVolumes(const catalog::ObjectIndex& held, Draft& draft) {
@@ -156,6 +162,10 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
     isNeeded = current.state != Revision::State::deployed || current.origin != revision.origin ||
                current.rollsBackOnFailure != revision.rollsBackOnFailure ||
                stacks_.content(current).source != draft.content.source;
+  } else if (!isNeeded) {
+    // A later --set applies to the files of the current revision.
+    isNeeded = variablesOf(request.stack, stacks_.content(draft.stack.current()).source) !=
+               variablesOf(request.stack, draft.content.source);
   }
   if (!site_.context.leadership.hasQuorum())
     throw base::ApiError(503, "cannot change stack " + request.stack +

@@ -186,3 +186,14 @@ def test_a_new_commit_deploys_the_current_image_of_a_tag(cluster, git):
     release(2)
     await_revision(one, "moving", 2)
     assert run_in(one, "moving_app", "echo $BUILD") == "2"
+
+
+def test_a_variable_that_a_commit_introduces_can_be_set(cluster, git):
+    one = cluster[0]
+    file = f"services: {{app: {{{SLEEPER}, environment: ['WHO=all']}}}}"
+    git.commit("open", {"compose.yaml": file})
+    deploy(one, "open", "--git", git.url("open"), "--ca", git.ca, "--poll=off")
+    git.commit("open", {"compose.yaml": file.replace("all", "${WHO:-all}")})
+    plugin.run(one, "stack", "sync", "open", timeout=180)
+    deploy(one, "open", "--set=WHO=office")
+    assert run_in(one, "open_app", "echo $WHO") == "office"
