@@ -19,7 +19,11 @@ VolumeGroup volumeGroupOf(const Service& service, std::vector<std::string> volum
     Task first;
     first.slot = 1;
     first.revision = other.revision;
-    others[&other] = homes.localVolumesOf(other, first).single;
+    const TaskVolumes mounted = homes.localVolumesOf(other, first);
+    others[&other] = mounted.single;
+    // Replicas share a volume if their constraints keep them on one node.
+    if (!other.asked.constraints.empty())
+      std::ranges::copy(mounted.copied, std::back_inserter(others[&other]));
   }
   for (size_t i = 0; i < group.volumes.size(); i++) {
     for (auto& [other, mounted] : others) {

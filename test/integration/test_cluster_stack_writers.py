@@ -200,3 +200,13 @@ def test_replicas_do_not_start_on_empty_volumes_beside_their_data(cluster, one, 
     plugin.run(one, "stack", "stop", "media")
     deploy(one, "media", cwd=tmp_path)
     assert run_in(one, "media_db", "ls /data") == "a"
+
+
+@pytest.mark.parametrize("number", [0, 1])
+def test_a_service_joins_the_pinned_replicas_whose_volume_it_shares(cluster, one, tmp_path, number):
+    worker = {"image": "busybox", "init": True, "command": "sleep 1d", "volumes": ["files:/files"]}
+    pin = {"replicas": 2, "placement": {"constraints": [f"node.hostname=={cluster[number].name}"]}}
+    content = {"services": {"assets": worker, "web": {**worker, "deploy": pin}}, "volumes": {"files": {}}}
+    deploy(one, f"joined{number}", cwd=write(tmp_path, {"compose.yaml": json.dumps(content)}))
+    run_in(one, f"joined{number}_assets", "touch /files/a")
+    assert run_in(one, f"joined{number}_web", "ls /files") == "a"
