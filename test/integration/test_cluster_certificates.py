@@ -34,6 +34,18 @@ def test_a_route_without_a_certificate_raises_an_alert_when_its_order_fails(clus
     tidy(cluster)
 
 
+def test_a_failed_challenge_reports_the_reason_of_the_ca(cluster):
+    one = cluster[0]
+    # The ACME server is to look for this name where nothing listens.
+    one.host.run("curl", "-sf", "-d", '{"host":"astray.example","addresses":["127.0.0.9"]}', "http://127.0.0.1:8055/add-a")
+    one.host.run("ip", "route", "add", "unreachable", "127.0.0.9", "table", "local")
+    serve(one, one, "astray", {"io.drover.lb.astray.host": "astray.example", "io.drover.lb.astray.tls": "true"})
+    wait_until(lambda: orders(one).get("astray.example", {}).get("State") == "invalid", 90, 0.5)
+    one.host.run("ip", "route", "delete", "unreachable", "127.0.0.9", "table", "local")
+    assert orders(one)["astray.example"]["Reason"].startswith("the challenge failed: Failed to connect")
+    tidy(cluster)
+
+
 def test_certificates_are_ordered_at_port_443_and_failures_are_remembered(cluster):
     one, two, three = cluster
     serve(one, three, "shop", {"io.drover.lb.shop.host": "alpn.example,*.all.example", "io.drover.lb.shop.tls": "true"})

@@ -4,7 +4,7 @@ import json
 
 import pytest
 from harness import plugin
-from harness.cluster import clustered
+from harness.cluster import await_agreement, await_voters, clustered, lose
 from harness.engine import wait_until
 from harness.stacks import compose_option, deploy, on_host, remove_all, run_in, write
 
@@ -210,3 +210,18 @@ def test_a_service_joins_the_pinned_replicas_whose_volume_it_shares(cluster, one
     deploy(one, f"joined{number}", cwd=write(tmp_path, {"compose.yaml": json.dumps(content)}))
     run_in(one, f"joined{number}_assets", "touch /files/a")
     assert run_in(one, f"joined{number}_web", "ls /files") == "a"
+
+
+def test_a_stack_and_its_volumes_are_removed_while_a_node_is_down(cluster, one, tmp_path):
+    worker = {"image": "busybox", "init": True, "command": "sleep 1d"}
+    db = {**worker, "volumes": ["rows:/rows"], "deploy": {"placement": {"constraints": [f"node.id=={one.id()}"]}}}
+    content = {"services": {"db": db, "web": {**worker, "deploy": {"mode": "global"}}}, "volumes": {"rows": {}}}
+    deploy(one, "gone", cwd=write(tmp_path, {"compose.yaml": json.dumps(content)}))
+    await_voters(cluster)
+    lose(cluster[2], cluster[:2])
+    try:
+        plugin.run(one, "stack", "rm", "--force", "--volumes", "gone", timeout=90)
+        assert one.direct.get("/volumes/gone_rows").status == 404
+    finally:
+        cluster[2].start()
+        await_agreement(cluster, 30)
