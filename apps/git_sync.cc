@@ -82,7 +82,10 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
     const Git::Head head = co_await git_.resolve(stack.git->remote);
     if (head.commit != commit) {
       request.git->commit = head.commit;
-      co_await planner_.deploy(request);
+      const std::string plan = co_await planner_.deploy(request);
+      for (const std::string& each : base::texts(base::parseJson(plan), "Warnings"))
+        site_.context.log.warn("a commit was deployed with a warning",
+                               {{"stack", name}, {"commit", head.commit}, {"warning", each}});
       co_return;
     }
     // An error that names the commit stays until the next one.
