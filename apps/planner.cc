@@ -68,17 +68,22 @@ Draft Planner::begin(const DeployRequest& request) const {
 
 void Planner::checkVariables(const DeployRequest& request, const std::vector<std::string>& warnings,
                              Draft& draft) const {
-  if (draft.stack.revisions.empty() || draft.revision.origin || warnings.empty()) return;
-  const Source before = stacks_.content(draft.stack.current()).source;
-  std::string names;
-  for (const std::string& each : lostVariables(request.stack, before, warnings)) {
-    if (!request.unset.contains(each)) names.append(names.empty() ? "" : ", ").append(each);
+  if (draft.revision.origin) return;
+  for (auto each = draft.stack.revisions.rbegin(); each != draft.stack.revisions.rend(); ++each) {
+    const Source before = stacks_.content(*each).source;
+    std::string names;
+    for (const std::string& name :
+         lostVariables(request.stack, before, draft.content.source, warnings)) {
+      if (!request.unset.contains(name)) names.append(names.empty() ? "" : ", ").append(name);
+    }
+    if (!names.empty())
+      draft.plan.needsForce.push_back("revision " + std::to_string(each->number) +
+                                      " has a value for " + names +
+                                      ", but this deploy has none; provide it in .env, in your "
+                                      "shell or with --set, or deploy with --force");
+    // A rollback drops the variables that the undone revision has set.
+    if (!names.empty() || !each->rollbackTo) return;
   }
-  if (names.empty()) return;
-  draft.plan.needsForce.push_back(
-      "revision " + std::to_string(draft.stack.version()) + " has a value for " + names +
-      ", but this deploy has none and would use an empty string; provide it in .env, in your shell "
-      "or with --set, or deploy with --force");
 }
 
 base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {

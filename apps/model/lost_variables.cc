@@ -2,18 +2,29 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
+
 #include "apps/model/request.h"
 #include "docker/project_search.h"
 
 namespace apps {
 
 std::set<std::string> lostVariables(const std::string& stack, const Source& before,
-                                    const std::vector<std::string>& warnings) {
+                                    const Source& after, const std::vector<std::string>& warnings) {
   // Only this warning tells that a variable was needed and had no default.
   const RE2 unset(R"re(^The "(\w+)" variable is not set)re");
   std::set<std::string> names;
   for (const std::string& each : warnings) {
     if (std::string name; RE2::PartialMatch(each, unset, &name)) names.insert(std::move(name));
+  }
+  const auto isMissingDotEnv = [&after](const auto& file) {
+    return ("/" + file.first).ends_with("/.env") && !after.files.contains(file.first);
+  };
+  if (!after.envFiles.named && std::ranges::any_of(before.files, isMissingDotEnv)) {
+    const docker::ProjectSearch now = docker::searchFiles(after.files, optionsOf(stack, after));
+    for (const std::string& each : now.variables()) {
+      if (!now.valueOf(each) && !before.environment.contains(each)) names.insert(each);
+    }
   }
   if (names.empty()) return names;
   const docker::ProjectSearch search = docker::searchFiles(before.files, optionsOf(stack, before));

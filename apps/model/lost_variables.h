@@ -11,7 +11,8 @@
 namespace apps {
 
 // Returns the variables that have a value in `before`, and that Compose's warnings report as unset.
+// If `after` lacks the whole .env file, its variables are lost even where the files have a default.
 std::set<std::string> lostVariables(const std::string& stack, const Source& before,
-                                    const std::vector<std::string>& warnings);
+                                    const Source& after, const std::vector<std::string>& warnings);
 
 }  // namespace apps

@@ -144,3 +144,21 @@ def test_a_deploy_does_not_blank_a_variable_that_had_a_value(one, tmp_path):
     assert variables(one) == ["URL=hunter2@example.com"]
     deploy(one, "site", "--unset=DOMAIN", cwd=tmp_path, env={"PASSWORD": ""})
     assert variables(one) == ["URL=@"]
+
+
+def test_a_checkout_without_dotenv_does_not_fall_back_to_defaults(one, tmp_path):
+    file = f"services: {{app: {{{SLEEPER}, environment: [PASSWORD, 'HOST=${{DOMAIN:-localhost}}']}}}}"
+    write(tmp_path, {"compose.yaml": file, ".env": "DOMAIN=example.com\nPASSWORD=hunter2\n"})
+    deploy(one, "site", cwd=tmp_path)
+    (tmp_path / ".env").unlink()
+    assert "has a value for DOMAIN, PASSWORD, but" in deploy(one, "site", cwd=tmp_path, status=1)[1]
+    deploy(one, "site", cwd=write(tmp_path, {".env": "PASSWORD=hunter2\n"}))
+    assert variables(one) == ["HOST=localhost", "PASSWORD=hunter2"]
+
+
+def test_a_variable_that_a_rollback_has_dropped_is_not_blanked(one, tmp_path):
+    deploy(one, "site", cwd=write(tmp_path, {"compose.yaml": APP}))
+    write(tmp_path, {"compose.yaml": f"services: {{app: {{{SLEEPER}, environment: [KEY=$KEY]}}}}"})
+    deploy(one, "site", "--set=KEY=hunter2", cwd=tmp_path)
+    plugin.run(one, "stack", "rollback", "site", timeout=180)
+    assert "revision 2 has a value for KEY" in deploy(one, "site", cwd=tmp_path, status=1)[1]
