@@ -1,6 +1,7 @@
 #include "apps/planner.h"
 
 #include "apps/model/json_edit.h"
+#include "apps/model/loopback.h"
 #include "apps/model/lost_variables.h"
 #include "apps/tools/compose.h"
 #include "base/sandbox.h"
@@ -96,12 +97,18 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
   co_await mounts_.map(request, project, loaded.json, draft);
   draft.commit.reset();
   co_await checks_.resolveImages(draft.stack, request.resolve, draft.content.specs, draft.plan);
+  // A loopback port pins a service to one node, where a second replica could not start.
+  for (const auto& [name, spec] : draft.content.specs.services) {
+    const services::Service* running = stacks_.service(name);
+    if (running && running->asked.replicas > 1 && needsLoopbackPin(JsonEdit(spec)))
+      draft.revision.replicas.emplace(name, 1);
+  }
   checks_.pinLoopbackPorts(draft.content.specs, draft.plan);
   if (draft.revision.origin && draft.stack.revisions.empty())
     warnOfExistingVolumes(site_.context.objects, draft);
   const std::vector<StackSpecs> deployed = stacks_.sinceDeployed(draft.stack);
-  draft.revision.replicas =
-      changedReplicas(draft.content.specs, deployed.empty() ? nullptr : &deployed.back());
+  draft.revision.replicas.merge(
+      changedReplicas(draft.content.specs, deployed.empty() ? nullptr : &deployed.back()));
   // A revision that did not succeed may not have set its counts.
   if (deployed.size() > 1)
     draft.revision.replicas.merge(changedReplicas(draft.content.specs, &deployed.front()));

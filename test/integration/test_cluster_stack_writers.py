@@ -212,6 +212,12 @@ def test_a_service_joins_the_pinned_replicas_whose_volume_it_shares(cluster, one
     assert run_in(one, f"joined{number}_web", "ls /files") == "a"
 
 
+def test_a_service_that_a_loopback_port_pins_gets_one_replica(one, tmp_path):
+    for keys in ({"deploy": {"replicas": 2}}, {}):
+        deploy(one, "local", cwd=project(tmp_path, "/etc/hosts:/hosts:ro", ports=["127.0.0.1:8480:80"], **keys))
+    assert one.docker("service", "ls", "--format={{.Replicas}}") == "1/1"
+
+
 def test_a_stack_and_its_volumes_are_removed_while_a_node_is_down(cluster, one, tmp_path):
     worker = {"image": "busybox", "init": True, "command": "sleep 1d"}
     db = {**worker, "volumes": ["rows:/rows"], "deploy": {"placement": {"constraints": [f"node.id=={one.id()}"]}}}
