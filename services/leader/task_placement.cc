@@ -51,7 +51,7 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
   if (choice.node.empty() && task.node.empty() && !volumes.single.empty() && !volumes.mayStartEmpty)
     choice = chooseForGroup(service, task, policy, volumes.single);
   if (choice.node.empty() && task.node.empty() && !volumes.copied.empty())
-    choice.node = unusedHolder(service, task, policy, volumes.copied);
+    choice.node = chooseHolder(service, task, policy, volumes);
   if (choice.node.empty()) choice = chooseAnyNode(service, task, policy, volumes.hasBinds);
   if (!home.empty() && !choice.node.empty() && choice.node != home && !volumes.boundData.empty()) {
     const std::string name = homes_.nameOf(home);
@@ -145,23 +145,23 @@ TaskPlacement::Choice TaskPlacement::chooseHome(const Service& service, const Ta
   return {home.node};
 }
 
-// Returns an eligible node that has one of the replicas' volumes and no replica, or an empty
-// string.
-std::string TaskPlacement::unusedHolder(const Service& service, const Task& task,
-                                        const labels::Policy& policy,
-                                        const std::vector<std::string>& volumes) {
-  std::set<std::string> tried;
+// Returns an eligible node that has one of the replicas' volumes: the slot's last one, or else one
+// without a replica. Returns an empty string if there is none.
+std::string TaskPlacement::chooseHolder(const Service& service, const Task& task,
+                                        const labels::Policy& policy, const TaskVolumes& volumes) {
+  std::vector<std::string> holders;
+  for (const std::string& volume : volumes.copied)
+    std::ranges::copy(homes_.holdersOf(volume), std::back_inserter(holders));
+  const std::string last = homes_.bindHomeOf("", copyKeysOf(service, task, volumes));
   for (const auto& [id, each] : tasks_.tasksOf(service.id)) {
-    if (isLive(each)) tried.insert(each.node);
+    if (isLive(each) && each.node != last) std::erase(holders, each.node);
   }
-  for (const std::string& volume : volumes) {
-    for (const std::string& node : homes_.holdersOf(volume)) {
-      if (tried.insert(node).second && !rejections_.contains(task, node) &&
-          !placeOn(service, task, policy, node).candidates.empty())
-        return node;
-    }
-  }
-  return {};
+  std::ranges::stable_partition(holders, [&last](const std::string& each) { return each == last; });
+  const auto found = std::ranges::find_if(holders, [&](const std::string& node) {
+    return !rejections_.contains(task, node) &&
+           !placeOn(service, task, policy, node).candidates.empty();
+  });
+  return found == holders.end() ? std::string() : *found;
 }
 
 // For a task whose volumes are all new. Returns no node if no other service limits the choice.

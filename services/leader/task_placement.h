@@ -52,8 +52,8 @@ class TaskPlacement {
                     const std::vector<std::string>& volumes);
   Choice chooseForGroup(const Service& service, const Task& task, labels::Policy policy,
                         const std::vector<std::string>& volumes);
-  std::string unusedHolder(const Service& service, const Task& task, const labels::Policy& policy,
-                           const std::vector<std::string>& volumes);
+  std::string chooseHolder(const Service& service, const Task& task, const labels::Policy& policy,
+                           const TaskVolumes& volumes);
   scheduler::Placement placeOn(const Service& service, const Task& task,
                                const labels::Policy& policy, const std::string& node);
   const Task* previousOf(const Task& task) const;

@@ -154,6 +154,7 @@ base::Task<bool> TaskRunner::storeHomes(Task task, bool onlyUnknown) {
     const TaskVolumes local = parts_.homes.localVolumesOf(*service, task);
     volumes = local.single;
     for (std::string& key : bindKeysOf(*service, task, local)) volumes.push_back(std::move(key));
+    for (std::string& key : copyKeysOf(*service, task, local)) volumes.push_back(std::move(key));
   }
   if (onlyUnknown)
     std::erase_if(volumes, [this](const std::string& each) { return parts_.homes.isStored(each); });

@@ -29,6 +29,12 @@ std::string bindKeyOf(const std::string& service, uint64_t slot, std::string_vie
   return (service + "/" + std::to_string(slot)).append(path.substr(0, maxPathInKey));
 }
 
+std::vector<std::string> copyKeysOf(const Service& service, const Task& task,
+                                    const TaskVolumes& volumes) {
+  if (volumes.copied.empty() || task.slot == 0 || task.slot > maxRememberedSlot) return {};
+  return {bindKeyOf(service.asked.name, task.slot, "/volume:" + volumes.copied.front())};
+}
+
 bool isBindKey(const std::string& key) {
   return key.find('/') != std::string::npos;
 }

@@ -21,6 +21,9 @@ using ServiceExists = std::function<bool(const std::string& name)>;
 std::vector<std::string> bindKeysOf(const Service& service, const Task& task,
                                     const TaskVolumes& volumes);
 std::string bindKeyOf(const std::string& service, uint64_t slot, std::string_view path);
+// Returns such a key for the slot's copy of a volume whose name the replicas share, or none.
+std::vector<std::string> copyKeysOf(const Service& service, const Task& task,
+                                    const TaskVolumes& volumes);
 bool isBindKey(const std::string& key);
 
 // Returns the key's home, or else that of a removed service of the same stack with this slot and

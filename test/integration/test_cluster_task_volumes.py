@@ -154,6 +154,17 @@ def test_replicas_that_start_again_find_their_volumes_on_busy_nodes(three):
         assert {each["NodeID"] for each in await_running(one, "web", 2).values()} == homes
 
 
+def test_replicas_that_shared_a_volume_share_it_after_a_stop(three):
+    one = three[0]
+    with cleaned(three):
+        service(one, "web", *mount(), "--constraint", f"node.id=={one.id()}", replicas=2)
+        await_running(one, "web", 2)
+        one.docker("service", "update", "--detach", "--replicas=0", f"--constraint-rm=node.id=={one.id()}", "web")
+        wait_until(lambda: not tasks(one, "web"), 30)
+        one.docker("service", "scale", "--detach", "web=2")
+        assert {each["NodeID"] for each in await_running(one, "web", 2).values()} == {one.id()}
+
+
 def test_a_volume_that_mounts_a_device_holds_no_task(three):
     """A tmpfs stands in for an NFS export, which the test machines cannot serve."""
     one = three[0]
