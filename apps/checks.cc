@@ -18,6 +18,28 @@
 namespace apps {
 namespace {
 
+// A database initializes an empty volume and looks healthy, so a misspelled name would go
+// unnoticed.
+void checkReplacedDatabase(const catalog::ObjectIndex& held, const std::string& spec,
+                           const services::Service& running, Plan& plan) {
+  const Writer before = writerOfService(running.spec), after = writerOfService(spec);
+  const auto volumeOnlyIn = [&held](const Writer& one, const Writer& other, bool exists) {
+    for (const auto& [source, isDatabase] : one.sources) {
+      if (isDatabase && !source.starts_with('/') && !other.sources.contains(source) &&
+          !source.starts_with(one.project + "_dir-") &&
+          held.holders(docker::ObjectKind::volume, source).empty() != exists)
+        return source;
+    }
+    return std::string();
+  };
+  const std::string left = volumeOnlyIn(before, after, true),
+                    empty = volumeOnlyIn(after, before, false);
+  if (left.empty() || empty.empty()) return;
+  plan.needsForce.push_back(
+      "service " + running.asked.name + " would leave its database in volume " + left +
+      " and start on the empty volume " + empty + "; correct the name, or deploy with --force");
+}
+
 // Swarm mode's errors start with the gRPC status.
 std::string withoutRpcPrefix(const std::string& message) {
   constexpr std::string_view marker = " desc = ";
@@ -170,6 +192,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       checkExternalVolumes(text, running, plan);
       const services::VolumeHomes::Home volumes = checkVolumeNodes(service, plan);
       checkSplitVolumes(service, running, wanted, plan);
+      if (running) checkReplacedDatabase(context.objects, text, *running, plan);
       if (running) checkLastReplica(service, *running, plan);
       if (running) checkSuccessor(service, *running, volumes, plan);
       if (!running || change.restarts) checkUpdateOrder(service, plan);

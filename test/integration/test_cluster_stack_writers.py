@@ -106,6 +106,14 @@ def test_a_database_does_not_start_on_a_misspelled_external_volume(cluster, one,
     assert "ordres" not in one.docker("volume", "ls")
 
 
+def test_a_database_does_not_start_on_a_renamed_volume(one, tmp_path):
+    deploy(one, "orders", cwd=project(tmp_path / "rows", f"data:{DATABASE}"))
+    renamed = project(tmp_path / "rwos", f"data:{DATABASE}")
+    assert "would leave its database in volume data-rows" in deploy(one, "orders", cwd=renamed, status=1)[1]
+    deploy(one, "orders", "--force", cwd=renamed)
+    plugin.run(one, "stack", "rollback", "orders", timeout=180)
+
+
 def test_a_second_replica_of_a_database_needs_force(one, tmp_path):
     project(tmp_path, f"./data:{DATABASE}", deploy={"replicas": 2})
     assert "could run two databases" in deploy(one, "twice", cwd=tmp_path, status=1)[1]
