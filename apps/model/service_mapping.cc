@@ -313,8 +313,8 @@ class ServiceMapper {
       if (!address.empty() && address != "0.0.0.0" && address != "::") {
         hasAddress = true;
         mode = "host";
-        mapping_.warn(service_, "port " + std::to_string(target) + " is published on " + address +
-                                    " of the task's node only");
+        mapping_.warn(service_, "port " + std::to_string(published ? published : target) +
+                                    " is published on " + address + " of the task's node only");
       }
       ports.emplace(published, target, protocol, mode);
       if (mode != "host") continue;
