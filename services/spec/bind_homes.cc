@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "docker/compose_project.h"
+
 namespace services {
 namespace {
 
@@ -45,14 +47,16 @@ const StoredHome* findBindHome(const StoredHomes& homes, const std::string& key,
   if (const auto own = homes.find(key); own != homes.end()) return &own->second;
   // Earlier versions stored a path as the user had written it.
   if (const auto own = homes.find(key + "/"); own != homes.end()) return &own->second;
-  if (stack.empty()) return nullptr;
   const std::string mount = key.substr(key.find('/'));
   const StoredHome* latest = nullptr;
   for (const auto& [other, home] : homes) {
     const std::string service = serviceOfBindKey(other);
-    if (other == service + mount && service.starts_with(stack + "_") && !exists(service) &&
-        (!latest || home.since > latest->since))
-      latest = &home;
+    // The slot may now mount the parent of its directory, or a part of it.
+    const bool isNested =
+        isBindKey(other) && (docker::isWithin(other, key) || docker::isWithin(key, other));
+    const bool isRenamed = !stack.empty() && other == service + mount &&
+                           service.starts_with(stack + "_") && !exists(service);
+    if ((isNested || isRenamed) && (!latest || home.since > latest->since)) latest = &home;
   }
   return latest;
 }

@@ -36,3 +36,13 @@ Test(bind_homes, only_the_oldest_homes_of_removed_services_are_dropped) {
   for (const char* kept : {"shop_cache/1/srv", "volume", "job45/1/srv"})
     cr_expect(homes.contains(kept), "%s", kept);
 }
+
+Test(bind_homes, a_slot_keeps_its_home_for_a_parent_or_a_part_of_its_directory) {
+  const services::StoredHomes homes{{"db/1/srv/pg/data", {"a", "", services::Instant(1)}},
+                                    {"db", {"b", "", services::Instant(2)}}};
+  for (const char* key : {"db/1/srv/pg", "db/1/srv/pg/data/18"})
+    cr_expect(services::findBindHome(homes, key, "", isLiveService) ==
+              &homes.at("db/1/srv/pg/data"));
+  for (const char* key : {"db/2/srv/pg", "db/1/srv/p", "db/1/srv/pg/wal"})
+    cr_expect_null(services::findBindHome(homes, key, "", isLiveService), "%s", key);
+}
