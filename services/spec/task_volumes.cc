@@ -11,9 +11,12 @@
 namespace services {
 namespace {
 
+const rapidjson::Value& driverOptionsOf(const rapidjson::Value& mount) {
+  return part(part(part(mount, "VolumeOptions"), "DriverConfig"), "Options");
+}
+
 bool mountsDevice(const rapidjson::Value& mount) {
-  const rapidjson::Value& driver = part(part(mount, "VolumeOptions"), "DriverConfig");
-  return !base::text(part(driver, "Options"), "device").empty();
+  return !base::text(driverOptionsOf(mount), "device").empty();
 }
 
 }  // namespace
@@ -54,6 +57,11 @@ TaskVolumes volumesOf(const Service& service, const Task& task) {
       if (mayHoldData(mount))
         volumes.boundData.push_back(docker::cleanSource(base::text(mount, "Source")));
     }
+    // Such a volume stands for a directory of the host.
+    if (const rapidjson::Value& options = driverOptionsOf(mount);
+        base::text(options, "o").find("bind") != std::string_view::npos &&
+        base::text(options, "device").starts_with('/') && mayHoldData(mount))
+      volumes.boundData.push_back(docker::cleanSource(base::text(options, "device")));
     if (const std::string_view source = base::text(mount, "Source");
         !source.empty() && mayHoldData(mount))
       volumes.written.push_back(docker::cleanSource(expand(source, values).text));

@@ -165,6 +165,20 @@ def test_replicas_that_shared_a_volume_share_it_after_a_stop(three):
         assert {each["NodeID"] for each in await_running(one, "web", 2).values()} == {one.id()}
 
 
+def test_a_task_returns_to_the_directory_of_a_bind_volume(three, tmp_path):
+    one = three[0]
+    with cleaned(three):
+        service(one, "db", *mount(f"bound,volume-opt=type=none,volume-opt=o=bind,volume-opt=device={tmp_path}"))
+        home = await_running(one, "db", 1)[1]["NodeID"]
+        one.docker("service", "scale", "--detach", "db=0")
+        wait_until(lambda: not tasks(one, "db"), 30)
+        wait_until(lambda: one.cli("volume", "rm", "bound").returncode == 0)
+        service(one, "load", "--constraint", f"node.id=={home}", replicas=3)
+        await_running(one, "load", 3)
+        one.docker("service", "scale", "--detach", "db=1")
+        assert await_running(one, "db", 1)[1]["NodeID"] == home
+
+
 def test_a_volume_that_mounts_a_device_holds_no_task(three):
     """A tmpfs stands in for an NFS export, which the test machines cannot serve."""
     one = three[0]
