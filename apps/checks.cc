@@ -12,6 +12,7 @@
 #include "services/node/service_ingress.h"
 #include "services/plan/unplaced.h"
 #include "services/spec/predefined_networks.h"
+#include "services/spec/shared_directory.h"
 #include "services/spec/spec_json.h"
 #include "services/spec/volume_options.h"
 
@@ -38,6 +39,20 @@ void checkReplacedDatabase(const catalog::ObjectIndex& held, const std::string& 
   plan.needsForce.push_back(
       "service " + running.asked.name + " would leave its database in volume " + left +
       " and start on the empty volume " + empty + "; correct the name, or deploy with --force");
+}
+
+void warnOfSharedDirectory(const std::string& name, const StackSpecs& wanted, Plan& plan) {
+  const std::string& spec = wanted.services.at(name);
+  if (!base::elements(JsonEdit(spec)["TaskTemplate.Placement.Constraints"]).empty()) return;
+  const auto other = std::ranges::find_if(wanted.services, [&](const auto& each) {
+    return each.first != name && !services::sharedDirectory(spec, each.second).empty();
+  });
+  if (other == wanted.services.end()) return;
+  plan.warnings.push_back("service " + name + " shares " +
+                          services::sharedDirectory(spec, other->second) + " with service " +
+                          other->first +
+                          " only while they run on one node; unless it is on shared storage, "
+                          "constrain both to that node");
 }
 
 // Swarm mode's errors start with the gRPC status.
@@ -231,6 +246,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
           plan.needsForce.push_back("service " + change.name + ": " + why +
                                     ", or deploy with --force");
       }
+      if (context.nodes.nodes().size() > 1) warnOfSharedDirectory(change.name, wanted, plan);
       if (!running && stopped == plan.changes.end()) warnOfUnplacedBind(service, plan);
       if (change.action == Change::Action::recreate)
         plan.warnings.push_back("service " + change.name +

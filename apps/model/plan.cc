@@ -93,7 +93,11 @@ bool limitsVolumeNodes(const JsonEdit& spec) {
   const auto volumes =
       std::ranges::count_if(base::elements(spec["TaskTemplate.ContainerSpec.Mounts"]),
                             [](const Json& each) { return base::text(each, "Type") == "volume"; });
-  return volumes > (base::elements(spec["TaskTemplate.Placement.Constraints"]).empty() ? 1 : 0);
+  const bool hasBind =
+      std::ranges::any_of(base::elements(spec["TaskTemplate.ContainerSpec.Mounts"]),
+                          [](const Json& each) { return base::text(each, "Type") == "bind"; });
+  const bool hasConstraint = !base::elements(spec["TaskTemplate.Placement.Constraints"]).empty();
+  return volumes > 1 || (hasConstraint && (volumes > 0 || hasBind));
 }
 
 }  // namespace

@@ -30,6 +30,16 @@ bool lackedAddress(const Task& task) {
   return task.error.find("cannot assign requested address") != std::string::npos;
 }
 
+// Returns the node on which the service runs, or last ran with its bind mount, or an empty string.
+std::string nodeOfService(const Service& service, const TaskBook& tasks, const VolumeHomes& homes) {
+  for (const auto& [id, task] : tasks.tasksOf(service.id)) {
+    if (isLive(task) && !task.node.empty()) return task.node;
+  }
+  Task first;
+  first.slot = 1;
+  return homes.bindHomeOf(service, first, volumesOf(service, first));
+}
+
 }  // namespace
 
 TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& task,
@@ -48,6 +58,9 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
   if (choice.node.empty() && !home.empty() && task.node.empty())
     choice = choosePrevious(service, task, policy, home, previous && isLive(*previous));
   if (!choice.why.empty()) return choice;
+  // Replicas with one directory are meant to be spread, so that directory is on shared storage.
+  if (choice.node.empty() && task.node.empty() && volumes.hasBinds && service.asked.replicas == 1)
+    choice.node = chooseBySharedDirectory(service, task, policy);
   if (choice.node.empty() && task.node.empty() && !volumes.single.empty() && !volumes.mayStartEmpty)
     choice = chooseForGroup(service, task, policy, volumes.single);
   if (choice.node.empty() && task.node.empty() && !volumes.copied.empty())
@@ -162,6 +175,23 @@ std::string TaskPlacement::chooseHolder(const Service& service, const Task& task
            !placeOn(service, task, policy, node).candidates.empty();
   });
   return found == holders.end() ? std::string() : *found;
+}
+
+// Returns an eligible node that suits a service with the same directory, or an empty string.
+std::string TaskPlacement::chooseBySharedDirectory(const Service& service, const Task& task,
+                                                   labels::Policy policy) {
+  std::string node;
+  const size_t ownConstraints = policy.constraints.size();
+  for (const Service* other : servicesSharingDirectory(service, directory_)) {
+    if (node.empty()) node = nodeOfService(*other, tasks_, homes_);
+    for (const std::string& each : other->asked.constraints)
+      policy.constraints.push_back(readConstraint(each).rule);
+  }
+  if (node.empty() && policy.constraints.size() == ownConstraints) return {};
+  for (const scheduler::Candidate& each : placeOn(service, task, policy, node).candidates) {
+    if (!rejections_.contains(task, each.id)) return each.id;
+  }
+  return {};
 }
 
 // For a task whose volumes are all new. Returns no node if no other service limits the choice.

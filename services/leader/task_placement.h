@@ -54,6 +54,8 @@ class TaskPlacement {
                         const std::vector<std::string>& volumes);
   std::string chooseHolder(const Service& service, const Task& task, const labels::Policy& policy,
                            const TaskVolumes& volumes);
+  std::string chooseBySharedDirectory(const Service& service, const Task& task,
+                                      labels::Policy policy);
   scheduler::Placement placeOn(const Service& service, const Task& task,
                                const labels::Policy& policy, const std::string& node);
   const Task* previousOf(const Task& task) const;

@@ -4,18 +4,31 @@
 #include <map>
 #include <utility>
 
+#include "services/spec/shared_directory.h"
 #include "services/spec/spec_json.h"
 
 namespace services {
+namespace {
+
+std::vector<const Service*> siblingsOf(const Service& service, const ServiceDirectory& directory) {
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  const std::string stack(base::text(part(spec, "Labels"), "com.docker.stack.namespace"));
+  std::vector<const Service*> siblings;
+  for (const auto& [id, other] : directory.services()) {
+    if (!stack.empty() && id != service.id && other.asked.name.starts_with(stack + "_"))
+      siblings.push_back(&other);
+  }
+  return siblings;
+}
+
+}  // namespace
 
 VolumeGroup volumeGroupOf(const Service& service, std::vector<std::string> volumes,
                           const ServiceDirectory& directory, const VolumeHomes& homes) {
   VolumeGroup group{std::move(volumes), {}};
-  const rapidjson::Document spec = base::parseJson(service.spec);
-  const std::string stack(base::text(part(spec, "Labels"), "com.docker.stack.namespace"));
   std::map<const Service*, std::vector<std::string>> others;
-  for (const auto& [id, other] : directory.services()) {
-    if (stack.empty() || id == service.id || !other.asked.name.starts_with(stack + "_")) continue;
+  for (const Service* sibling : siblingsOf(service, directory)) {
+    const Service& other = *sibling;
     Task first;
     first.slot = 1;
     first.revision = other.revision;
@@ -38,6 +51,15 @@ VolumeGroup volumeGroupOf(const Service& service, std::vector<std::string> volum
     }
   }
   return group;
+}
+
+std::vector<const Service*> servicesSharingDirectory(const Service& service,
+                                                     const ServiceDirectory& directory) {
+  std::vector<const Service*> others = siblingsOf(service, directory);
+  std::erase_if(others, [&service](const Service* each) {
+    return sharedDirectory(service.spec, each->spec).empty();
+  });
+  return others;
 }
 
 }  // namespace services

@@ -18,4 +18,8 @@ struct VolumeGroup {
 VolumeGroup volumeGroupOf(const Service& service, std::vector<std::string> volumes,
                           const ServiceDirectory& directory, const VolumeHomes& homes);
 
+// Returns the other services of its stack with which the service shares a directory of the host.
+std::vector<const Service*> servicesSharingDirectory(const Service& service,
+                                                     const ServiceDirectory& directory);
+
 }  // namespace services
