@@ -30,6 +30,14 @@ bool lackedAddress(const Task& task) {
   return task.error.find("cannot assign requested address") != std::string::npos;
 }
 
+// Returns whether the engine did not find the directory of a bind mount, or of a volume with
+// o=bind.
+bool isMissingDirectory(const std::string& error) {
+  const auto has = [&error](const char* text) { return error.find(text) != std::string::npos; };
+  return has("bind source path does not exist") ||
+         (has("failed to mount local volume") && has("no such file or directory"));
+}
+
 // Returns the node on which the service runs, or last ran with its bind mount, or an empty string.
 std::string nodeOfService(const Service& service, const TaskBook& tasks, const VolumeHomes& homes) {
   for (const auto& [id, task] : tasks.tasksOf(service.id)) {
@@ -103,8 +111,7 @@ TaskPlacement::Choice TaskPlacement::choosePrevious(const Service& service, cons
 bool TaskPlacement::triesAnotherNode(const Service& service, const Task& task,
                                      const labels::Policy& policy, const std::string& error) {
   const bool isFull = labels::lowered(error).find("no space left on device") != std::string::npos;
-  if (!task.slot || (!isFull && error.find("bind source path does not exist") == std::string::npos))
-    return false;
+  if (!task.slot || (!isFull && !isMissingDirectory(error))) return false;
   const TaskVolumes volumes = homes_.localVolumesOf(service, task);
   const bool isFree = isFull && policy.volumes.empty() && !volumes.hasBinds &&
                       !volumes.hasPerNode &&
@@ -236,8 +243,9 @@ labels::Policy TaskPlacement::policyOn(const Task& task, labels::Policy policy,
 const Task* TaskPlacement::previousOf(const Task& task) const {
   const Task* previous = nullptr;
   for (const Task* each : tasks_.inSlotOf(task)) {
-    const bool hasRun = each->ran.count() != 0 || each->state == State::starting ||
-                        (isOver(each->state) && !each->container.empty());
+    const bool hasRun =
+        each->ran.count() != 0 || each->state == State::starting ||
+        (isOver(each->state) && !each->container.empty() && !isMissingDirectory(each->error));
     if (hasRun && (!previous || each->created > previous->created)) previous = each;
   }
   return previous;

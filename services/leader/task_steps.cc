@@ -153,7 +153,10 @@ base::Task<bool> TaskRunner::storeHomes(Task task, bool onlyUnknown) {
   if (service) {
     const TaskVolumes local = parts_.homes.localVolumesOf(*service, task);
     volumes = local.single;
-    for (std::string& key : bindKeysOf(*service, task, local)) volumes.push_back(std::move(key));
+    // Only the start shows whether the node has the directory of a volume with o=bind.
+    if (!local.hasPerNode || task.state >= State::starting) {
+      for (std::string& key : bindKeysOf(*service, task, local)) volumes.push_back(std::move(key));
+    }
     for (std::string& key : copyKeysOf(*service, task, local)) volumes.push_back(std::move(key));
   }
   if (onlyUnknown)
@@ -231,6 +234,7 @@ base::Task<> TaskRunner::start(std::string id) {
   if (!now || isOver(now->state)) co_return;
   if (reply.done) {
     if (now->state == State::ready) tasks_.enter(*now, State::starting);
+    steps_.spawn(storeHomesOfRunning(*now, false));
   } else if (merged.ok() ? reply.status == 0 || reply.outcomeUnknown() : merged.code() == 503) {
     pausedUntil_[id] = parts_.loop.now() + pauseAfterFailure;
   } else {

@@ -19,6 +19,14 @@ bool mountsDevice(const rapidjson::Value& mount) {
   return !base::text(driverOptionsOf(mount), "device").empty();
 }
 
+// Returns the source of a bind mount, or the device of a volume with o=bind, or an empty string.
+std::string_view hostPathOf(const rapidjson::Value& mount) {
+  if (base::text(mount, "Type") == "bind") return base::text(mount, "Source");
+  const rapidjson::Value& options = driverOptionsOf(mount);
+  const bool isBind = base::text(options, "o").find("bind") != std::string_view::npos;
+  return isBind ? base::text(options, "device") : std::string_view();
+}
+
 }  // namespace
 
 bool mayHoldData(const rapidjson::Value& mount) {
@@ -52,16 +60,10 @@ TaskVolumes volumesOf(const Service& service, const Task& task) {
   const TemplateValues values = valuesOf(service, task, {});
   each(container, "Mounts", [&](const rapidjson::Value& mount) {
     const VolumeScope scope = scopeOf(mount, service.asked);
-    if (base::text(mount, "Type") == "bind") {
+    if (const std::string_view path = hostPathOf(mount); !path.empty()) {
       volumes.hasBinds = true;
-      if (mayHoldData(mount))
-        volumes.boundData.push_back(docker::cleanSource(base::text(mount, "Source")));
+      if (mayHoldData(mount)) volumes.boundData.push_back(docker::cleanSource(path));
     }
-    // Such a volume stands for a directory of the host.
-    if (const rapidjson::Value& options = driverOptionsOf(mount);
-        base::text(options, "o").find("bind") != std::string_view::npos &&
-        base::text(options, "device").starts_with('/') && mayHoldData(mount))
-      volumes.boundData.push_back(docker::cleanSource(base::text(options, "device")));
     if (const std::string_view source = base::text(mount, "Source");
         !source.empty() && mayHoldData(mount))
       volumes.written.push_back(docker::cleanSource(expand(source, values).text));

@@ -5,6 +5,7 @@ import pytest
 from harness.cluster import await_agreement, await_voters, lose
 from harness.engine import wait_until
 from harness.services import await_running, await_update, cleaned, running, service, tasks
+from harness.stacks import on_host
 
 QUICK = ("--update-monitor", "100ms", "--restart-delay", "100ms")
 
@@ -177,6 +178,20 @@ def test_a_task_returns_to_the_directory_of_a_bind_volume(three, tmp_path):
         await_running(one, "load", 3)
         one.docker("service", "scale", "--detach", "db=1")
         assert await_running(one, "db", 1)[1]["NodeID"] == home
+
+
+def test_a_task_finds_the_only_node_with_the_directory_of_its_volume(three):
+    one, home = three[0], three[2]
+    on_host(home, "mkdir", "-p", "/run/only")
+    with cleaned(three):
+        service(one, "load", "--constraint", f"node.id=={home.id()}", replicas=2)
+        await_running(one, "load", 2)
+        service(one, "db", *mount("only,volume-opt=type=none,volume-opt=o=bind,volume-opt=device=/run/only"))
+        first = wait_until(lambda: running(one, "db"), 60)[1]
+        one.docker("node", "update", "--availability", "drain", home.name)
+        wait_until(lambda: first["ID"] not in [each["ID"] for each in tasks(one, "db")], 120, 0.5)
+        one.docker("node", "update", "--availability", "active", home.name)
+        assert wait_until(lambda: running(one, "db"), 90)[1]["NodeID"] == home.id()
 
 
 def test_a_volume_that_mounts_a_device_holds_no_task(three):
