@@ -262,6 +262,30 @@ RoutedService readService(LabelGroup group, const std::string& protocol, Routes&
   return service;
 }
 
+// HAProxy finds a server name only in a connection that begins with a TLS handshake.
+void warnOfUnreachableTcpRouters(Routes& routes) {
+  constexpr uint16_t postgresPort = 5432;
+  const auto needsName = [](const Condition& condition) {
+    return std::ranges::any_of(condition, [](const Matcher& each) {
+      return each.kind == Matcher::Kind::serverName && each.value != "*";
+    });
+  };
+  for (const Router& router : routes.routers) {
+    if (!router.isTcp) continue;
+    const std::string label = "traefik.tcp.routers." + router.name.substr(ofTcp("").size());
+    const auto service = std::ranges::find(routes.services, router.service, &RoutedService::name);
+    if (router.isTls && service != routes.services.end() && service->port == postgresPort)
+      routes.warnings.push_back(
+          label +
+          ".tls: PostgreSQL's clients cannot connect, because STARTTLS is not supported; use "
+          "HostSNI(`*`) without tls, and enable TLS in PostgreSQL");
+    if (!router.isTls && std::ranges::all_of(router.any, needsName))
+      routes.warnings.push_back(
+          label +
+          ".rule: a connection without TLS has no server name; use HostSNI(`*`), or set tls");
+  }
+}
+
 // Of connections only the client is known. Whatever else is asked for may guard access.
 Middleware readTcpMiddleware(const LabelGroup& group, Routes& routes) {
   Middleware middleware = readMiddleware(group, routes);
@@ -339,6 +363,7 @@ void readRouterLabels(const RouteSource& source, Routes& routes) {
     routes.middlewares.push_back(readMiddleware(group, routes));
   for (const auto& [name, group] : sorted.tcpMiddlewares)
     routes.middlewares.push_back(readTcpMiddleware(group, routes));
+  warnOfUnreachableTcpRouters(routes);
 }
 
 }  // namespace
