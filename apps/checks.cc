@@ -26,19 +26,21 @@ void checkReplacedDatabase(const catalog::ObjectIndex& held, const std::string& 
   const Writer before = writerOfService(running.spec), after = writerOfService(spec);
   const auto volumeOnlyIn = [&held](const Writer& one, const Writer& other, bool exists) {
     for (const auto& [source, isDatabase] : one.sources) {
-      if (isDatabase && !source.starts_with('/') && !other.sources.contains(source) &&
-          !source.starts_with(one.project + "_dir-") &&
-          held.holders(docker::ObjectKind::volume, source).empty() != exists)
+      const bool mayHaveData =
+          source.starts_with('/') || !held.holders(docker::ObjectKind::volume, source).empty();
+      if (isDatabase && mayHaveData == exists && !other.sources.contains(source) &&
+          !source.starts_with(one.project + "_dir-"))
         return source;
     }
     return std::string();
   };
   const std::string left = volumeOnlyIn(before, after, true),
                     empty = volumeOnlyIn(after, before, false);
-  if (left.empty() || empty.empty()) return;
-  plan.needsForce.push_back(
-      "service " + running.asked.name + " would leave its database in volume " + left +
-      " and start on the empty volume " + empty + "; correct the name, or deploy with --force");
+  // A new volume with a device has the data of that directory.
+  if (left.empty() || empty.empty() || spec.find("\"device\"") != std::string::npos) return;
+  plan.needsForce.push_back("service " + running.asked.name + " would leave its database in " +
+                            Overlap{.source = left}.data() + " and start on the empty volume " +
+                            empty + "; correct the name, copy the data, or deploy with --force");
 }
 
 void warnOfSharedDirectory(const std::string& name, const StackSpecs& wanted, Plan& plan) {

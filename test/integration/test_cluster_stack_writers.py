@@ -114,6 +114,12 @@ def test_a_database_does_not_start_on_a_renamed_volume(one, tmp_path):
     plugin.run(one, "stack", "rollback", "orders", timeout=180)
 
 
+def test_a_database_does_not_leave_its_directory_for_an_empty_volume(one, tmp_path):
+    deploy(one, "orders", cwd=project(tmp_path, f"/run/habit:{DATABASE}"))
+    project(tmp_path, f"data:{DATABASE}")
+    assert "would leave its database in directory /run/habit" in deploy(one, "orders", cwd=tmp_path, status=1)[1]
+
+
 def test_a_second_replica_of_a_database_needs_force(one, tmp_path):
     project(tmp_path, f"./data:{DATABASE}", deploy={"replicas": 2})
     assert "could run two databases" in deploy(one, "twice", cwd=tmp_path, status=1)[1]
