@@ -20,7 +20,8 @@ std::set<std::string> lostVariables(const std::string& stack, const Source& befo
   const auto isMissingDotEnv = [&after](const auto& file) {
     return ("/" + file.first).ends_with("/.env") && !after.files.contains(file.first);
   };
-  if (!after.envFiles.named && std::ranges::any_of(before.files, isMissingDotEnv)) {
+  if (!after.envFiles.named &&
+      (before.envFiles.named || std::ranges::any_of(before.files, isMissingDotEnv))) {
     const docker::ProjectSearch now = docker::searchFiles(after.files, optionsOf(stack, after));
     for (const std::string& each : now.variables()) {
       if (!now.valueOf(each) && !before.environment.contains(each)) names.insert(each);

@@ -162,3 +162,9 @@ def test_a_variable_that_a_rollback_has_dropped_is_not_blanked(one, tmp_path):
     deploy(one, "site", "--set=KEY=hunter2", cwd=tmp_path)
     plugin.run(one, "stack", "rollback", "site", timeout=180)
     assert "revision 2 has a value for KEY" in deploy(one, "site", cwd=tmp_path, status=1)[1]
+
+
+def test_a_forgotten_env_file_is_noticed(one, tmp_path):
+    write(tmp_path, {"compose.yaml": f"services: {{app: {{{SLEEPER}, environment: [KEY]}}}}", "prod.env": "KEY=1\n"})
+    deploy(one, "site", "--env-file=prod.env", cwd=tmp_path)
+    assert "has a value for KEY" in deploy(one, "site", cwd=tmp_path, status=1)[1]
