@@ -97,18 +97,12 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
   co_await mounts_.map(request, project, loaded.json, draft);
   draft.commit.reset();
   co_await checks_.resolveImages(draft.stack, request.resolve, draft.content.specs, draft.plan);
-  // A loopback port pins a service to one node, where a second replica could not start.
-  for (const auto& [name, spec] : draft.content.specs.services) {
-    const services::Service* running = stacks_.service(name);
-    if (running && running->asked.replicas > 1 && needsLoopbackPin(JsonEdit(spec)))
-      draft.revision.replicas.emplace(name, 1);
-  }
   checks_.pinLoopbackPorts(draft.content.specs, draft.plan);
   if (draft.revision.origin && draft.stack.revisions.empty())
     warnOfExistingVolumes(site_.context.objects, draft);
   const std::vector<StackSpecs> deployed = stacks_.sinceDeployed(draft.stack);
-  draft.revision.replicas.merge(
-      changedReplicas(draft.content.specs, deployed.empty() ? nullptr : &deployed.back()));
+  draft.revision.replicas =
+      changedReplicas(draft.content.specs, deployed.empty() ? nullptr : &deployed.back());
   // A revision that did not succeed may not have set its counts.
   if (deployed.size() > 1)
     draft.revision.replicas.merge(changedReplicas(draft.content.specs, &deployed.front()));
@@ -127,6 +121,12 @@ base::Task<> Planner::judge(const DeployRequest& request, const StackSpecs& want
 }
 
 base::Task<> Planner::plan(const DeployRequest& request, Draft& draft) {
+  // A loopback port pins a service to one node, where a second replica could not start.
+  for (const auto& [name, spec] : draft.content.specs.services) {
+    const services::Service* running = stacks_.service(name);
+    if (running && running->asked.replicas > 1 && hasLoopbackPin(JsonEdit(spec)))
+      draft.revision.replicas.emplace(name, 1);
+  }
   LiveStack live = stacks_.live(request.stack);
   const StackSpecs wanted =
       withKeptValues(draft.content.specs, live.specs, draft.revision.replicas);

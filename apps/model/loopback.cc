@@ -48,4 +48,10 @@ void pinToNode(JsonEdit& spec, const std::string& node) {
   spec.setTexts("TaskTemplate.Placement.Constraints", {std::string(pinPrefix) + node});
 }
 
+bool hasLoopbackPin(JsonEdit spec) {
+  if (pinnedNodeOf(spec).empty()) return false;
+  spec.erase("TaskTemplate.Placement.Constraints");
+  return needsLoopbackPin(spec);
+}
+
 }  // namespace apps

@@ -16,4 +16,7 @@ bool needsLoopbackPin(const JsonEdit& spec);
 std::string pinnedNodeOf(const JsonEdit& spec);
 void pinToNode(JsonEdit& spec, const std::string& node);
 
+// Returns whether the service has a loopback port, one replica, and a constraint on one node's ID.
+bool hasLoopbackPin(JsonEdit spec);
+
 }  // namespace apps

@@ -241,6 +241,9 @@ def test_a_service_that_a_loopback_port_pins_gets_one_replica(one, tmp_path):
     for keys in ({"deploy": {"replicas": 2}}, {}):
         deploy(one, "local", cwd=project(tmp_path, "/etc/hosts:/hosts:ro", ports=["127.0.0.1:8480:80"], **keys))
     assert one.docker("service", "ls", "--format={{.Replicas}}") == "1/1"
+    deploy(one, "local", cwd=project(tmp_path, "/etc/hosts:/hosts:ro", deploy={"replicas": 2}))
+    plugin.run(one, "stack", "rollback", "local", timeout=120)
+    assert one.docker("service", "ls", "--format={{.Replicas}}") == "1/1"
 
 
 def test_a_stack_and_its_volumes_are_removed_while_a_node_is_down(cluster, one, tmp_path):
