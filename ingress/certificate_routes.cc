@@ -1,5 +1,7 @@
 #include "ingress/certificate_routes.h"
 
+#include <algorithm>
+#include <ctime>
 #include <filesystem>
 #include <stdexcept>
 
@@ -10,6 +12,7 @@ namespace {
 
 constexpr size_t maxPem = 64 * 1024;  // bytes of a chain with its key
 constexpr size_t maxShownName = 64;
+constexpr int64_t maxClockSkew = 60;  // seconds
 
 std::string listCertificates(const catalog::ObjectStore& store, const Balancer& balancer,
                              const CertificateOrders& orders) {
@@ -40,11 +43,19 @@ base::Task<> createCertificate(catalog::ObjectStore& store, const std::string& b
       std::string(base::text(json, "Certificate")) + "\n" + std::string(base::text(json, "Key"));
   if (name.empty() || name.size() > maxShownName)
     throw base::ApiError(400, "Name must have 1 to 64 characters");
+  Certificate parsed;
   try {
-    parseCertificate(pem);
+    parsed = parseCertificate(pem);
   } catch (const std::runtime_error& wrong) {
     throw base::ApiError(400, std::string("the certificate cannot be used: ") + wrong.what());
   }
+  const int64_t now = std::time(nullptr);
+  const auto isReplaced = [&name](const auto& each) { return each.second.name == name; };
+  if ((parsed.until < now || parsed.since > now + maxClockSkew) &&
+      std::ranges::any_of(store.list(certificateKind), isReplaced))
+    throw base::ApiError(400, "cannot replace certificate " + name + ": the new one " +
+                                  (parsed.until < now ? "has expired" : "is not valid yet") +
+                                  "; check that it is the right file");
   return putCertificate(store, {std::move(name), std::move(pem)});
 }
 

@@ -46,6 +46,18 @@ def test_a_failed_challenge_reports_the_reason_of_the_ca(cluster):
     tidy(cluster)
 
 
+def test_an_expired_certificate_does_not_replace_a_stored_one(cluster, tmp_path):
+    one = cluster[0]
+    certificate, key = make_certificate(tmp_path, "kept", "DNS:kept.example")
+    body = {"Name": "kept", "Certificate": certificate.read_text(), "Key": key.read_text()}
+    assert one.api.post("/drover/certificates", body).status == 201
+    expired = subprocess.run(["openssl", "x509", "-in", certificate, "-signkey", key, "-days", "-1"],
+                             check=True, capture_output=True, text=True).stdout
+    response = one.api.post("/drover/certificates", body | {"Certificate": expired})
+    assert response.status == 400 and "has expired" in response.json()["message"]
+    one.api.call("DELETE", "/drover/certificates/kept")
+
+
 def test_certificates_are_ordered_at_port_443_and_failures_are_remembered(cluster):
     one, two, three = cluster
     serve(one, three, "shop", {"io.drover.lb.shop.host": "alpn.example,*.all.example", "io.drover.lb.shop.tls": "true"})
