@@ -23,8 +23,18 @@ bool outranks(const Router& wide, const Router& narrow) {
   });
 }
 
+// A connection is routed by its server name before any of its requests is read.
+bool takesServerName(const Router& tcp, const Router& http) {
+  return std::ranges::any_of(http.any, [&tcp](const Condition& each) {
+    const Condition name{{labels::Matcher::Kind::serverName, exactHost(each)}};
+    return std::ranges::count(tcp.any, name) > 0;
+  });
+}
+
 bool competesWith(const Router& one, const Router& other) {
-  if (one.isTcp != other.isTcp || one.isUdp != other.isUdp) return false;
+  if (one.isUdp != other.isUdp) return false;
+  if (one.isTcp != other.isTcp)
+    return one.isTcp ? takesServerName(one, other) : takesServerName(other, one);
   return (sharesRequests(one, other) || outranks(one, other) || outranks(other, one)) &&
          (one.priority == other.priority || (hasDefaultPriority(one) && hasDefaultPriority(other)));
 }
@@ -49,6 +59,10 @@ std::string describeRival(const Router& router, const Router& other, const std::
   if (isShared)
     return "route " + other.name + " is that of " + workload +
            " too, and both would share its requests";
+  if (router.isTcp != other.isTcp)
+    return "route " + router.name + " and route " + other.name + " of " + workload +
+           " have one host, and the TCP router would get all connections; give it another host or "
+           "entry point";
   if (!sharesRequests(router, other))
     return "route " + router.name + " and route " + other.name + " of " + workload +
            " overlap, and the one for the whole host would get all requests; give the other one a "

@@ -58,6 +58,16 @@ def test_an_expired_certificate_does_not_replace_a_stored_one(cluster, tmp_path)
     one.api.call("DELETE", "/drover/certificates/kept")
 
 
+def test_a_tcp_router_cannot_take_the_host_of_an_https_route(cluster):
+    one = cluster[0]
+    serve(one, one, "site", {"io.drover.lb.site.host": "both.example", "io.drover.lb.site.tls": "true"})
+    wait_until(lambda: " active" in drover(one, "lb", "ls"), 30)
+    labels = {"traefik.tcp.routers.mq.rule": "HostSNI(`both.example`)", "traefik.tcp.routers.mq.tls": "true"}
+    response = one.api.post("/services/create", {"Name": "mq", "Labels": labels, "TaskTemplate": {"ContainerSpec": {"Image": "busybox"}}})
+    assert "the TCP router would get all connections" in response.json()["message"]
+    tidy(cluster)
+
+
 def test_certificates_are_ordered_at_port_443_and_failures_are_remembered(cluster):
     one, two, three = cluster
     serve(one, three, "shop", {"io.drover.lb.shop.host": "alpn.example,*.all.example", "io.drover.lb.shop.tls": "true"})
