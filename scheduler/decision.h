@@ -51,6 +51,7 @@ struct Decision {
   std::vector<uint32_t> hasImage;
   uint64_t tieSeed = 0;
   bool ignoresPortsOfReplicas = false;
+  bool ignoresPortsOfProject = false;  // of its other services
 
  private:
   void addRules(const std::vector<labels::Rule>& rules, std::vector<Tally>& hard);

@@ -194,6 +194,11 @@ bool hasSlots(const Decision& decision, const NodeInfo& node, std::string* why) 
 bool competes(const Decision& decision, const NodeInfo& node, size_t place) {
   const Container* holder = node.portHolders[place];
   if (holder == decision.replaced) return false;
+  if (decision.ignoresPortsOfProject) {
+    const labels::Identity &own = decision.policy.identity,
+                           other = labels::identityOf(holder->labels);
+    if (other.project == own.project && other.service != own.service) return false;
+  }
   return !decision.ignoresPortsOfReplicas || !node.rules.ips.empty() ||
          labels::identityOf(holder->labels).fullService() != decision.policy.identity.fullService();
 }
@@ -210,7 +215,7 @@ const labels::PortRequest* unmetOn(const Decision& decision, const NodeInfo& nod
                                    std::string_view ip) {
   const Container* replaced = decision.replaced;
   const bool freesPorts = replaced && !replaced->ports.empty() && replaced->node == node.facts.id;
-  if (!freesPorts && !decision.ignoresPortsOfReplicas)
+  if (!freesPorts && !decision.ignoresPortsOfReplicas && !decision.ignoresPortsOfProject)
     return labels::unmetPort(decision.policy.ports, node.ports, ip);
   return labels::unmetPort(decision.policy.ports, competingPorts(decision, node), ip);
 }

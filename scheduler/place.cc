@@ -107,6 +107,15 @@ Placement place(const labels::Policy& policy, const World& world, const Options&
     out.clear();
     world.eachNode(filterNode);
   }
+  // Compose creates a new service while it removes or recreates the one that had its port. The
+  // engine reports a conflict that remains when the container starts.
+  if (left.empty() && !policy.ports.empty() && policy.replaces.empty() &&
+      policy.labels.contains("com.docker.compose.config-hash")) {
+    decision.ignoresPortsOfProject = true;
+    out.clear();
+    world.eachNode(filterNode);
+    if (!left.empty()) decision.ignoresPortsOfReplicas = false;
+  }
 
   size_t told =
       options.maxCandidates == 0 ? left.size() : std::min(options.maxCandidates, left.size());

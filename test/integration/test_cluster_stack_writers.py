@@ -237,6 +237,16 @@ def test_a_reader_starts_beside_the_writer_of_its_directory(cluster, one, tmp_pa
     assert name in run_in(one, f"{name}_reader", "ls /files")
 
 
+@pytest.mark.parametrize("port", ["127.0.0.1:8481:80", "8481:80"])
+def test_a_renamed_compose_service_takes_over_its_port(one, tmp_path, port):
+    file = project(tmp_path, "data:/data", ports=[port], command="httpd -f -h /etc") / "compose.yaml"
+    assert not compose(one, tmp_path, "renamed", "up", "--detach")
+    file.write_text(file.read_text().replace('"db"', '"www"'))
+    assert not compose(one, tmp_path, "renamed", "up", "--detach", "--remove-orphans")
+    served = one.host.run("curl", "-sf", "--retry", "9", "--retry-all-errors", "http://127.0.0.1:8481/hostname")
+    assert served.strip() == one.docker("exec", "renamed-www-1", "hostname")
+
+
 def test_a_service_that_a_loopback_port_pins_gets_one_replica(one, tmp_path):
     for keys in ({"deploy": {"replicas": 2}}, {}):
         deploy(one, "local", cwd=project(tmp_path, "/etc/hosts:/hosts:ro", ports=["127.0.0.1:8480:80"], **keys))
