@@ -2,6 +2,9 @@
 
 #include "services/leader/task_runner.h"
 
+#include <algorithm>
+
+#include "catalog/volume_record.h"
 #include "labels/decode.h"
 #include "labels/fields.h"
 #include "services/spec/constraint.h"
@@ -10,6 +13,21 @@
 #include "services/spec/task_request.h"
 
 namespace services {
+namespace {
+
+// drover creates a shared volume on each node that needs it, but no other volume with a device.
+bool hasUnsharedDevice(const TaskRunner::Parts& parts, const std::string& volume) {
+  const scheduler::ManagedVolume* managed = parts.scheduler.managedVolume(volume);
+  if (managed && managed->isShared) return false;
+  return std::ranges::any_of(parts.homes.holdersOf(volume), [&](const std::string& node) {
+    const std::optional<cluster::NodeId> id = cluster::NodeId::parse(node);
+    if (!id) return false;
+    const catalog::VolumeFacts facts = catalog::volumeFactsOn(parts.records, *id, volume);
+    return facts.isExternal && !facts.isShared;
+  });
+}
+
+}  // namespace
 
 std::string TaskRunner::networkName(const std::string& reference) const {
   if (const overlay::Network* network = parts_.networks.find(reference)) return network->name;
@@ -46,6 +64,14 @@ labels::Policy TaskRunner::policyOf(const Service& service, const Task& task) co
   for (const std::string& each : service.asked.platforms)
     policy.platform += (policy.platform.empty() ? "" : ",") + each;
   policy.reserve = service.asked.reserve;
+  // Another engine would create an empty local volume, without the device.
+  const TaskVolumes mounted = volumesOf(service, task);
+  for (const auto* names : {&mounted.single, &mounted.copied}) {
+    for (const std::string& name : *names) {
+      if (!mounted.mayStartEmpty && hasUnsharedDevice(parts_, name))
+        policy.boundVolumes.push_back(name);
+    }
+  }
   // With io.drover.volumes=empty, the task still prefers the node that has its volume.
   if (service.asked.replicas == 1) {
     for (const std::string& each : policy.volumes)

@@ -66,7 +66,8 @@ TaskVolumes VolumeHomes::localVolumesOf(const Service& service, const Task& task
     const auto holders = parts_.held.holders(docker::ObjectKind::volume, name);
     return !holders.empty() && std::all_of(holders.begin(), holders.end(), [&](const auto& node) {
       const catalog::VolumeFacts facts = catalog::volumeFactsOn(parts_.records, node, name);
-      return facts.isShared || facts.isExternal;
+      // The mount has no options, so only a node that has the volume can reach its device.
+      return facts.isShared || (facts.isExternal && holders.size() > 1);
     });
   };
   std::erase_if(volumes.single, isOnNoNode);

@@ -194,6 +194,20 @@ def test_a_task_finds_the_only_node_with_the_directory_of_its_volume(three):
         assert wait_until(lambda: running(one, "db"), 90)[1]["NodeID"] == home.id()
 
 
+@pytest.mark.parametrize("replicas", [1, 2])
+def test_tasks_run_only_where_their_external_volume_has_its_device(three, tmp_path, replicas):
+    one, home, name = three[0], three[2], f"outer{replicas}"
+    with cleaned(three):
+        one.docker("volume", "create", f"--label=io.drover.node={home.name}", "--opt=type=none", "--opt=o=bind",
+                   f"--opt=device={tmp_path}", name)
+        one.docker("node", "update", "--availability", "pause", home.name)
+        service(one, "db", *mount(name), replicas=replicas)
+        wait_until(lambda: "no suitable node" in errors(one, "db"), 30)
+        one.docker("node", "update", "--availability", "active", home.name)
+        assert {each["NodeID"] for each in await_running(one, "db", replicas).values()} == {home.id()}
+        assert one.direct.get(f"/volumes/{name}").status == 404
+
+
 def test_a_volume_that_mounts_a_device_holds_no_task(three):
     """A tmpfs stands in for an NFS export, which the test machines cannot serve."""
     one = three[0]
