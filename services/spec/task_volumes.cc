@@ -5,26 +5,15 @@
 #include "docker/mount_source.h"
 #include "labels/storage_policy.h"
 #include "labels/text.h"
+#include "services/spec/mount_options.h"
 #include "services/spec/spec_json.h"
 #include "services/spec/template.h"
 
 namespace services {
 namespace {
 
-const rapidjson::Value& driverOptionsOf(const rapidjson::Value& mount) {
-  return part(part(part(mount, "VolumeOptions"), "DriverConfig"), "Options");
-}
-
 bool mountsDevice(const rapidjson::Value& mount) {
   return !base::text(driverOptionsOf(mount), "device").empty();
-}
-
-// Returns the source of a bind mount, or the device of a volume with o=bind, or an empty string.
-std::string_view hostPathOf(const rapidjson::Value& mount) {
-  if (base::text(mount, "Type") == "bind") return base::text(mount, "Source");
-  const rapidjson::Value& options = driverOptionsOf(mount);
-  const bool isBind = base::text(options, "o").find("bind") != std::string_view::npos;
-  return isBind ? base::text(options, "device") : std::string_view();
 }
 
 }  // namespace

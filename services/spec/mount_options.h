@@ -1,0 +1,23 @@
+#pragma once
+
+// Reads an element of ContainerSpec.Mounts. Pure.
+
+#include <string_view>
+
+#include "services/spec/spec_json.h"
+
+namespace services {
+
+inline const rapidjson::Value& driverOptionsOf(const rapidjson::Value& mount) {
+  return part(part(part(mount, "VolumeOptions"), "DriverConfig"), "Options");
+}
+
+// Returns the source of a bind mount, or the device of a volume with o=bind, or an empty string.
+inline std::string_view hostPathOf(const rapidjson::Value& mount) {
+  if (base::text(mount, "Type") == "bind") return base::text(mount, "Source");
+  const rapidjson::Value& options = driverOptionsOf(mount);
+  const bool isBind = base::text(options, "o").find("bind") != std::string_view::npos;
+  return isBind ? base::text(options, "device") : std::string_view();
+}
+
+}  // namespace services
