@@ -3,7 +3,7 @@
 #include <map>
 
 #include "docker/mount_source.h"
-#include "services/spec/spec_json.h"
+#include "services/spec/mount_options.h"
 
 namespace services {
 namespace {
@@ -11,14 +11,13 @@ namespace {
 // A value is true if the service can write to the directory.
 std::map<std::string, bool> hostDirectoriesOf(const std::string& text) {
   std::map<std::string, bool> directories;
-  if (text.find("\"bind\"") == std::string::npos) return directories;
+  if (text.find("bind") == std::string::npos) return directories;
   const rapidjson::Document spec = base::parseJson(text);
   if (base::child(part(spec, "Mode"), "Global").IsObject()) return directories;
   for (const rapidjson::Value& mount :
        base::elements(part(part(spec, "TaskTemplate"), "ContainerSpec"), "Mounts")) {
-    const std::string source = docker::cleanSource(base::text(mount, "Source"));
-    if (base::text(mount, "Type") == "bind" && source.starts_with('/') &&
-        docker::isDataSource(source) && !docker::isSystemPath(source))
+    const std::string source = docker::cleanSource(hostPathOf(mount));
+    if (source.starts_with('/') && docker::isDataSource(source) && !docker::isSystemPath(source))
       directories[source] |= !base::isTrue(mount, "ReadOnly");
   }
   return directories;

@@ -226,12 +226,13 @@ def test_a_service_joins_the_pinned_replicas_whose_volume_it_shares(cluster, one
     assert run_in(one, f"joined{number}_web", "ls /files") == "a"
 
 
-@pytest.mark.parametrize("is_pinned", [False, True])
-def test_a_reader_starts_beside_the_writer_of_its_directory(cluster, one, tmp_path, is_pinned):
-    name = f"beside{is_pinned:d}"
-    reader = {"image": "busybox", "init": True, "command": "sleep 1d", "volumes": ["/run/habit:/files:ro"]}
+@pytest.mark.parametrize("source, is_pinned", [("/run/habit", False), ("/run/habit", True), ("bound", True)])
+def test_a_reader_starts_beside_the_writer_of_its_directory(cluster, one, tmp_path, source, is_pinned):
+    name = f"{source[-5:]}{is_pinned:d}"
+    reader = {"image": "busybox", "init": True, "command": "sleep 1d", "volumes": [f"{source}:/files:ro"]}
     pin = {"placement": {"constraints": [f"node.hostname=={cluster[1].name}"] * is_pinned}}
-    content = {"services": {"reader": reader, "writer": {**reader, "volumes": ["/run/habit:/files"], "deploy": pin}}}
+    content = {"services": {"reader": reader, "writer": {**reader, "volumes": [f"{source}:/files"], "deploy": pin}},
+               "volumes": {"bound": {"driver_opts": {"type": "none", "o": "bind", "device": "/run/habit"}}}}
     assert "shares /run/habit" in deploy(one, name, cwd=write(tmp_path, {"compose.yaml": json.dumps(content)}))[1]
     run_in(one, f"{name}_writer", f"touch /files/{name}")
     assert name in run_in(one, f"{name}_reader", "ls /files")
