@@ -66,11 +66,11 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
   if (choice.node.empty() && !home.empty() && task.node.empty())
     choice = choosePrevious(service, task, policy, home, previous && isLive(*previous));
   if (!choice.why.empty()) return choice;
+  if (choice.node.empty() && task.node.empty() && !volumes.single.empty() && !volumes.mayStartEmpty)
+    choice = chooseForGroup(service, task, policy, volumes.single);
   // Replicas with one directory are meant to be spread, so that directory is on shared storage.
   if (choice.node.empty() && task.node.empty() && volumes.hasBinds && service.asked.replicas == 1)
     choice.node = chooseBySharedDirectory(service, task, policy);
-  if (choice.node.empty() && task.node.empty() && !volumes.single.empty() && !volumes.mayStartEmpty)
-    choice = chooseForGroup(service, task, policy, volumes.single);
   if (choice.node.empty() && task.node.empty() && !volumes.copied.empty())
     choice.node = chooseHolder(service, task, policy, volumes);
   if (choice.node.empty()) choice = chooseAnyNode(service, task, policy, volumes.hasBinds);
