@@ -36,8 +36,15 @@ void checkReplacedDatabase(const catalog::ObjectIndex& held, const std::string& 
   };
   const std::string left = volumeOnlyIn(before, after, true),
                     empty = volumeOnlyIn(after, before, false);
-  // A new volume with a device has the data of that directory.
-  if (left.empty() || empty.empty() || spec.find("\"device\"") != std::string::npos) return;
+  // A new volume with a device has the data of that device.
+  const auto hasDevice = [&empty](const Json& mount) {
+    return base::text(mount, "Source") == empty &&
+           !at(mount, "VolumeOptions.DriverConfig.Options.device").IsNull();
+  };
+  const JsonEdit json(spec);
+  if (left.empty() || empty.empty() ||
+      std::ranges::any_of(base::elements(json["TaskTemplate.ContainerSpec.Mounts"]), hasDevice))
+    return;
   plan.needsForce.push_back("service " + running.asked.name + " would leave its database in " +
                             Overlap{.source = left}.data() + " and start on the empty volume " +
                             empty + "; correct the name, copy the data, or deploy with --force");
