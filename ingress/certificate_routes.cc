@@ -51,11 +51,12 @@ base::Task<> createCertificate(catalog::ObjectStore& store, const std::string& b
   }
   const int64_t now = std::time(nullptr);
   const auto isReplaced = [&name](const auto& each) { return each.second.name == name; };
-  if ((parsed.until < now || parsed.since > now + maxClockSkew) &&
-      std::ranges::any_of(store.list(certificateKind), isReplaced))
-    throw base::ApiError(400, "cannot replace certificate " + name + ": the new one " +
-                                  (parsed.until < now ? "has expired" : "is not valid yet") +
-                                  "; check that it is the right file");
+  // It would be served at once, because it expires last.
+  if (parsed.since > now + maxClockSkew)
+    throw base::ApiError(400, "certificate " + name + " is not valid yet; add it when it is");
+  if (parsed.until < now && std::ranges::any_of(store.list(certificateKind), isReplaced))
+    throw base::ApiError(400, "cannot replace certificate " + name +
+                                  ": the new one has expired; check that it is the right file");
   return putCertificate(store, {std::move(name), std::move(pem)});
 }
 
