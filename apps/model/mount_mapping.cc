@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "apps/model/mapping_parts.h"
+#include "services/spec/mount_options.h"
 
 namespace apps {
 namespace {
@@ -66,6 +67,11 @@ class MountMapper {
     volume.take("name");
     mount.setLabels("VolumeOptions.Labels", mapping_.labelsOf(volume.take("labels")));
     volume.copy(volumeKeys(), mount);
+    if (const std::string_view path = services::hostPathOf(mount.json());
+        !path.empty() && !path.starts_with('/') && !path.starts_with("{{"))
+      volume.refuse(
+          "its device must be an absolute path on the nodes; to send local files, mount the "
+          "relative path itself");
     volume.finish();
   }
 

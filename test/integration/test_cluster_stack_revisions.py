@@ -281,6 +281,7 @@ BOMB = "a0: &a0 [x, x]\n" + "".join(f"a{i}: &a{i} [{', '.join([f'*a{i - 1}'] * 9
     ("services: {a: {image: x, labels: [io.drover.helth.tcp=1]}}", "io.drover.helth.tcp"),
     ("services: {a: {image: x, ports: ['1:1']}, b: {image: x, ports: ['1:2']}}", "port 1/tcp is already published"),
     ("services: {a: {image: x, networks: [n]}}\nnetworks: {n: {external: true}}", "network n does not exist"),
+    ("volumes: {v: {driver_opts: {o: bind, device: ./v}}}\nservices: {a: {image: x, volumes: ['v:/v']}}", "absolute"),
     (BOMB, "aliases expand to too much data"),
     ("[" * 100_000, "nested more than 64 levels"),
     ("#" * 600_000, "512 KiB"),
