@@ -176,7 +176,8 @@ std::string TaskPlacement::chooseHolder(const Service& service, const Task& task
   for (const auto& [id, each] : tasks_.tasksOf(service.id)) {
     if (isLive(each) && each.node != last) std::erase(holders, each.node);
   }
-  std::ranges::stable_partition(holders, [&last](const std::string& each) { return each == last; });
+  std::stable_partition(holders.begin(), holders.end(),
+                        [&last](const std::string& each) { return each == last; });
   const auto found = std::ranges::find_if(holders, [&](const std::string& node) {
     return !rejections_.contains(task, node) &&
            !placeOn(service, task, policy, node).candidates.empty();
