@@ -8,6 +8,7 @@
 #include "docker/compose_project.h"
 #include "docker/mount_source.h"
 #include "labels/text.h"
+#include "services/spec/mount_options.h"
 #include "services/spec/spec_json.h"
 #include "services/spec/task.h"
 
@@ -37,9 +38,8 @@ void addMounts(Writer& writer, const Json& mounts) {
     if (base::isTrue(mount, "ReadOnly")) continue;
     addSource(writer, base::text(mount, "Source"), base::text(mount, "Target"));
     // Volumes with different names can stand for one directory.
-    const Json& options = at(mount, "VolumeOptions.DriverConfig.Options");
-    if (base::text(options, "o").find("bind") != std::string_view::npos)
-      addSource(writer, base::text(options, "device"), base::text(mount, "Target"));
+    if (const std::string_view path = services::hostPathOf(mount); !path.empty())
+      addSource(writer, path, base::text(mount, "Target"));
   }
 }
 

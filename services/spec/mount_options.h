@@ -2,8 +2,10 @@
 
 // Reads an element of ContainerSpec.Mounts. Pure.
 
+#include <algorithm>
 #include <string_view>
 
+#include "labels/text.h"
 #include "services/spec/spec_json.h"
 
 namespace services {
@@ -16,7 +18,9 @@ inline const rapidjson::Value& driverOptionsOf(const rapidjson::Value& mount) {
 inline std::string_view hostPathOf(const rapidjson::Value& mount) {
   if (base::text(mount, "Type") == "bind") return base::text(mount, "Source");
   const rapidjson::Value& options = driverOptionsOf(mount);
-  const bool isBind = base::text(options, "o").find("bind") != std::string_view::npos;
+  const bool isBind = std::ranges::any_of(
+      labels::parts(base::text(options, "o")),
+      [](const labels::Part& each) { return each.text == "bind" || each.text == "rbind"; });
   return isBind ? base::text(options, "device") : std::string_view();
 }
 
