@@ -6,14 +6,11 @@
 #include "labels/storage_policy.h"
 
 namespace catalog {
-namespace {
 
 bool isOffDiskType(std::string_view type) {
   return type == "nfs" || type == "nfs4" || type == "cifs" || type == "smb3" || type == "ceph" ||
          type == "tmpfs";
 }
-
-}  // namespace
 
 std::optional<Records> volumeRecords(std::string_view list) {
   std::optional<docker::JsonObject> answer = docker::JsonObject::parse(list);
@@ -55,6 +52,7 @@ std::optional<VolumeFacts> volumeFacts(std::string_view record) {
   return VolumeFacts{
       .isShared = base::text(json, "Scope") == "global",
       .isExternal = (!driver.empty() && driver != "local") || base::member(json, "Options"),
+      .isOffDisk = base::isTrue(base::child(json, "Options"), "offDisk"),
       .isPerNode = labels && base::text(*labels, perNodeVolumeLabel) == "true",
       .isLocked = labels::protectionOf(json) != docker::Protection::none,
       .hasStoragePolicy = !labels::storageLabelsOf({given.begin(), given.end()}).empty()};

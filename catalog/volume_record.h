@@ -24,9 +24,13 @@ std::optional<Records> volumeRecords(std::string_view list);
 // Marks a volume of which each node has its own by design.
 inline constexpr const char* perNodeVolumeLabel = "io.drover.per-node";
 
+// Returns whether the option `type` of a local volume names a network file system or memory.
+bool isOffDiskType(std::string_view type);
+
 struct VolumeFacts {
   bool isShared = false;    // its driver shows it on every node (scope global)
   bool isExternal = false;  // a plugin or a device, such as an NFS export, holds its data
+  bool isOffDisk = false;   // that device is not on a disk of the host
   bool isPerNode = false;
   bool isLocked = false;
   bool hasStoragePolicy = false;

@@ -79,6 +79,11 @@ TaskVolumes VolumeHomes::localVolumesOf(const Service& service, const Task& task
            parts_.held.holders(docker::ObjectKind::volume, name).size() > 1;
   });
   volumes.hasPerNode = volumes.hasPerNode || copied > 0;
+  // Snapshots are taken on the volume's home, and can pause only a task on that node.
+  for (const std::string& name : volumes.devices) {
+    const scheduler::ManagedVolume* managed = parts_.scheduler.managedVolume(name);
+    if (managed && !managed->isShared) volumes.single.push_back(name);
+  }
   return volumes;
 }
 

@@ -58,8 +58,8 @@ class VolumeHomes : public orchestrator::TaskPins {
 
   // Returns the nodes that have the volume, in the order of VolumeEvidence.
   std::vector<std::string> holdersOf(const std::string& volume) const;
-  // Returns the node that had a volume before replicas created empty ones of its name elsewhere, or
-  // an empty string if that is unknown.
+  // Returns the node on which a single replica last used the volume, or else the one that had it
+  // before replicas created empty ones elsewhere, or an empty string.
   std::string originalOf(const std::string& volume) const;
   std::string originalOf(const Service& service) const;
 

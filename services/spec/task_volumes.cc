@@ -16,6 +16,12 @@ bool mountsDevice(const rapidjson::Value& mount) {
   return !base::text(driverOptionsOf(mount), "device").empty();
 }
 
+bool isOfOneSlot(const rapidjson::Value& mount, const Spec& spec) {
+  return !isGlobal(spec.mode) &&
+         (spec.replicas <= 1 ||
+          base::text(mount, "Source").find(".Task.Slot") != std::string_view::npos);
+}
+
 }  // namespace
 
 bool mayHoldData(const rapidjson::Value& mount) {
@@ -59,6 +65,8 @@ TaskVolumes volumesOf(const Service& service, const Task& task) {
     volumes.hasPerNode = volumes.hasPerNode || scope == VolumeScope::perNode;
     if (scope == VolumeScope::perNode && !mountsDevice(mount))
       volumes.copied.push_back(expand(base::text(mount, "Source"), values).text);
+    if (scope == VolumeScope::perNode && mountsDevice(mount) && isOfOneSlot(mount, service.asked))
+      volumes.devices.push_back(expand(base::text(mount, "Source"), values).text);
     if (scope == VolumeScope::single)
       volumes.single.push_back(expand(base::text(mount, "Source"), values).text);
   });

@@ -6,6 +6,7 @@
 #include "labels/identity.h"
 #include "orchestrator/model/container_labels.h"
 #include "storage/jobs/backups.h"
+#include "storage/jobs/per_node_volumes.h"
 #include "storage/jobs/volume_access.h"
 namespace storage {
 namespace {
@@ -105,8 +106,9 @@ void Adoption::reconcileVolume(const std::string& name, const labels::Labels& ow
     return each.second.name == name && each.second.isLeftOn(site_.peers.self());
   });
   const cluster::NodeId self = site_.context.nodes.self();
-  if ((!source && !hasOwnPolicy) || isLeftHere ||
-      catalog::volumeFactsOn(site_.context.records, self, name).isPerNode)
+  if ((!source && !hasOwnPolicy) || isLeftHere) return;
+  if (catalog::volumeFactsOn(site_.context.records, self, name).isPerNode &&
+      !perNodeVolumeTakesPolicy(site_, name, own, source ? source->labels : labels::Labels()))
     return;
   const base::Time now = site_.context.loop.now();
   const base::Time due = unusedSince_.try_emplace(name, now).first->second + adoptUnusedAfter;
@@ -161,7 +163,13 @@ base::Task<> Adoption::adoptUnlessStale(std::string name) {
   const base::Time synced = site_.context.leadership.enteredAt() + std::chrono::seconds(10);
   if (!site_.context.leadership.isSynced(synced))
     throw std::runtime_error("this node has not heard from all others yet");
-  co_await adopt(std::move(name));
+  if (!catalog::volumeFactsOn(site_.context.records, site_.context.nodes.self(), name).isPerNode) {
+    co_await adopt(std::move(name));
+    co_return;
+  }
+  // The replicas of a service create a shared volume on several nodes at once.
+  std::function<base::Task<>()> work = [this, &name]() -> base::Task<> { co_await adopt(name); };
+  co_await site_.context.store.withLease("adopt/" + name, "protect volume " + name, work);
 }
 
 base::Task<std::string> Adoption::adopt(std::string name, std::optional<Volume> from) {

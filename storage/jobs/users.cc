@@ -88,7 +88,8 @@ void addToCargo(const Site& site, const catalog::ContainerIndex::Entry& entry, C
         catalog::volumeFactsOn(site.context.records, facts.owner, name);
     const Volume* managed = site.volumes.named(name);
     if (isAnonymous(name) || volume.isShared || (managed && managed->policy.isShared) ||
-        (orchestrator::isTask(facts.labels) && volume.isPerNode) || hasName(cargo.volumes, name))
+        (orchestrator::isTask(facts.labels) && volume.isPerNode && !managed) ||
+        hasName(cargo.volumes, name))
       continue;
     if (volume.isExternal)
       obstacle = "its volume " + name + " has a driver or driver options, and lacks the label " +

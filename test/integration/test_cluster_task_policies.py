@@ -1,0 +1,61 @@
+"""The storage labels of a service protect its volumes, or the client is told that they do not."""
+
+import pytest
+
+from harness.services import await_running, await_update, running, service
+from harness.storage import Volume, eventually
+
+HOURLY = "io.drover.snapshot.schedule=1h"
+
+
+def mount(volume, *options):
+    return "--mount=" + ",".join((f"source={volume.name}", "target=/data", *options))
+
+
+def bound_to(directory):
+    return f"volume-opt=type=none,volume-opt=o=bind,volume-opt=device={directory}"
+
+
+def await_snapshot(volume):
+    volume.awaits(bool, "a policy")
+    eventually(volume.snapshots, "the first scheduled snapshot")
+
+
+@pytest.mark.parametrize("labeled", ["volume", "container"])
+def test_a_host_directory_gets_snapshots_and_keeps_its_task(site, tmp_path, labeled):
+    volume = Volume(site, site.name("bound"))
+    (tmp_path / "file").write_text("rows")
+    if labeled == "volume":
+        service(site.via, "db", mount(volume, bound_to(tmp_path), f"volume-label={HOURLY}"))
+    else:
+        service(site.via, "db", mount(volume, bound_to(tmp_path)), f"--container-label={HOURLY}")
+    task = await_running(site.via, "db", 1)[1]
+    await_snapshot(volume)
+    assert volume.do("export", "file") == "rows"
+    home = volume.home.name
+    site.docker("node", "update", "--availability=drain", home)
+    eventually(lambda: volume.name in site.docker("node", "inspect", "--format={{.Status.Message}}", home), "a reason")
+    assert running(site.via, "db")[1]["ID"] == task["ID"]
+
+
+def test_a_volume_that_began_with_two_replicas_gets_snapshots_and_moves(site):
+    volume, pin = Volume(site, site.name("data")), f"node.id=={site.via.id()}"
+    service(site.via, "db", mount(volume), f"--constraint={pin}", "--update-monitor=100ms", replicas=2)
+    await_running(site.via, "db", 2)
+    volume.write("rows")
+    site.docker("service", "update", "-d", "--replicas=1", f"--constraint-rm={pin}", f"--container-label-add={HOURLY}", "db")
+    await_snapshot(volume)
+    await_update(site.via, "db")
+    volume.do("move", site.nodes[2].name)
+    assert await_running(site.via, "db", 1)[1]["NodeID"] == site.nodes[2].id()
+    assert volume.read() == "rows"
+
+
+def test_a_shared_volume_of_several_replicas_gets_one_policy(site, tmp_path):
+    """A directory that all hosts see stands in for an NFS export."""
+    volume = Volume(site, site.name("share"))
+    labels = (HOURLY, "io.drover.shared=true", "io.drover.snapshot.consistency=none")
+    service(site.via, "web", mount(volume, bound_to(tmp_path), *(f"volume-label={each}" for each in labels)), replicas=3)
+    await_snapshot(volume)
+    assert len({each["NodeID"] for each in await_running(site.via, "web", 3).values()}) == 3
+    assert [each["Name"] for each in site.volumes()].count(volume.name) == 1
