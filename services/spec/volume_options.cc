@@ -1,10 +1,15 @@
 #include "services/spec/volume_options.h"
 
+#include <algorithm>
 #include <map>
+#include <optional>
 #include <utility>
 
 #include "base/url.h"
 #include "catalog/fan_out.h"
+#include "catalog/volume_record.h"
+#include "labels/storage_policy.h"
+#include "services/spec/mount_options.h"
 #include "services/spec/spec_json.h"
 
 namespace services {
@@ -28,20 +33,54 @@ VolumeConfig volumeConfig(const rapidjson::Value& json, const char* driverMember
   return config;
 }
 
-// By volume name. A mount without a driver configuration accepts any volume, and a template has
-// another value in each task.
-std::map<std::string, VolumeConfig> requestedVolumes(const ServiceSpec& spec) {
-  std::map<std::string, VolumeConfig> volumes;
-  const rapidjson::Value& container = part(part(spec.json, "TaskTemplate"), "ContainerSpec");
+labels::Labels policyLabelsOf(const rapidjson::Value& object) {
+  const std::map<std::string, std::string> given = base::textMap(object, "Labels");
+  labels::Labels policy = labels::storageLabelsOf({given.begin(), given.end()});
+  policy.erase(labels::restoreFromLabel);
+  return policy;
+}
+
+struct RequestedVolume {
+  std::optional<VolumeConfig> config;  // without one, a mount accepts any volume
+  labels::Labels policy;
+};
+
+// By volume name. A template has another value in each task.
+std::map<std::string, RequestedVolume> requestedVolumes(const rapidjson::Value& container) {
+  std::map<std::string, RequestedVolume> volumes;
   each(container, "Mounts", [&](const rapidjson::Value& mount) {
-    const rapidjson::Value& driver = part(part(mount, "VolumeOptions"), "DriverConfig");
+    const rapidjson::Value& options = part(mount, "VolumeOptions");
+    RequestedVolume volume{std::nullopt, policyLabelsOf(options)};
+    if (const rapidjson::Value& driver = part(options, "DriverConfig"); !driver.ObjectEmpty())
+      volume.config = volumeConfig(driver, "Name");
     std::string name(base::text(mount, "Source"));
     bool isTemplate = textOf(mount).find("{{") != std::string::npos;
-    if (base::text(mount, "Type") == "volume" && !name.empty() && !driver.ObjectEmpty() &&
-        !isTemplate)
-      volumes.emplace(std::move(name), volumeConfig(driver, "Name"));
+    if (base::text(mount, "Type") == "volume" && !name.empty() && !isTemplate &&
+        (volume.config || !volume.policy.empty()))
+      volumes.emplace(std::move(name), std::move(volume));
   });
   return volumes;
+}
+
+// Names the devices to which storage/jobs/per_node_volumes does not apply the container's policy.
+std::vector<std::string> unprotectedDevices(const rapidjson::Value& container) {
+  const labels::Labels given = policyLabelsOf(container);
+  if (given.size() == given.count(labels::volumesLabel)) return {};
+  const bool moves = labels::decodeStorage(given).policy.moves;
+  std::vector<std::string> warnings;
+  each(container, "Mounts", [&](const rapidjson::Value& mount) {
+    const rapidjson::Value& options = driverOptionsOf(mount);
+    const labels::Labels own = policyLabelsOf(part(mount, "VolumeOptions"));
+    if (base::isTrue(mount, "ReadOnly") || base::text(options, "device").empty() ||
+        own.size() > own.count(labels::sharedVolumeLabel))
+      return;
+    if (moves || labels::decodeStorage(own).policy.isShared ||
+        catalog::isOffDiskType(base::text(options, "type")))
+      warnings.push_back("the storage labels of a task do not apply to the device of volume " +
+                         std::string(base::text(mount, "Source")) +
+                         "; to protect it, use \"docker drover volume update\"");
+  });
+  return warnings;
 }
 
 }  // namespace
@@ -49,8 +88,9 @@ std::map<std::string, VolumeConfig> requestedVolumes(const ServiceSpec& spec) {
 base::Task<std::vector<std::string>> volumeOptionWarnings(const ServiceSpec& spec,
                                                           catalog::Locator& locator,
                                                           catalog::NodeClient nodeClient) {
-  std::vector<std::string> warnings;
-  const std::map<std::string, VolumeConfig> volumes = requestedVolumes(spec);
+  const rapidjson::Value& container = part(part(spec.json, "TaskTemplate"), "ContainerSpec");
+  std::vector<std::string> warnings = unprotectedDevices(container);
+  const std::map<std::string, RequestedVolume> volumes = requestedVolumes(container);
   for (const auto& volume : volumes) {
     const std::string object = base::encodeQueryValue(volume.first);
     catalog::Locator::Holders holders = co_await locator.holders(catalog::Kind::volume, object);
@@ -59,10 +99,18 @@ base::Task<std::vector<std::string>> volumeOptionWarnings(const ServiceSpec& spe
     std::vector<catalog::NodeReply> replies =
         co_await catalog::askAll(nodeClient.engine(), std::move(holders.up), std::move(call));
     std::string nodes;
+    bool lacksPolicy = false;
     for (const catalog::NodeReply& reply : replies) {
-      if (reply.done && volumeConfig(base::parseJson(reply.body), "Driver") != volume.second)
+      if (!reply.done) continue;
+      const rapidjson::Document found = base::parseJson(reply.body);
+      lacksPolicy |= !std::ranges::includes(policyLabelsOf(found), volume.second.policy);
+      if (volume.second.config && volumeConfig(found, "Driver") != volume.second.config)
         nodes.append(nodes.empty() ? "" : ", ").append(reply.node.name);
     }
+    if (lacksPolicy)
+      warnings.push_back("volume " + volume.first +
+                         " already exists, so its new storage labels have no effect; put them on "
+                         "the service's containers, or use \"docker drover volume update\"");
     if (nodes.empty()) continue;
     warnings.push_back("volume " + volume.first + " already exists on " + nodes +
                        " with another driver or other options, and tasks there use it as it is; " +

@@ -1,7 +1,8 @@
 #pragma once
 
 // An engine applies a mount's volume options only when it creates the volume. This finds the
-// existing volumes for which a service requests another driver or other options.
+// existing volumes for which a service requests another driver, other options or other storage
+// labels, and the devices that its own storage labels do not protect.
 
 #include <string>
 #include <vector>

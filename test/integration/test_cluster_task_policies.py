@@ -59,3 +59,15 @@ def test_a_shared_volume_of_several_replicas_gets_one_policy(site, tmp_path):
     await_snapshot(volume)
     assert len({each["NodeID"] for each in await_running(site.via, "web", 3).values()}) == 3
     assert [each["Name"] for each in site.volumes()].count(volume.name) == 1
+
+
+def test_labels_without_an_effect_draw_a_warning(site):
+    """A tmpfs stands in for an NFS export."""
+    old, share = Volume(site, site.name("old")), Volume(site, site.name("share"))
+    site.docker("volume", "create", old.name)
+    create = ("service", "create", "--detach", "--no-resolve-image", "--replicas=0")
+    late = site.via.cli(*create, mount(old, f"volume-label={HOURLY}"), "busybox")
+    assert "its new storage labels have no effect" in late.stderr
+    device = mount(share, "volume-opt=type=tmpfs,volume-opt=device=tmpfs")
+    skipped = site.via.cli(*create, device, f"--container-label={HOURLY}", "busybox")
+    assert f"do not apply to the device of volume {share.name}" in skipped.stderr
