@@ -132,16 +132,21 @@ std::string connectionTable(const EntryRoutes& routes, const BackendNames& backe
         rowsOf(*route, stage + std::string(backends.at(route->id)));
   }
   const std::string https = "to:" + routes.entry.name;
-  // HostSNI(`*`) gets the names that no HTTPS router has.
-  for (const Route* route : others.empty() ? std::vector<const Route*>() : routes.http) {
-    for (const Condition& each : route->router.any) {
-      const Matcher name{Matcher::Kind::serverName, exactHost(each)};
-      const std::optional<std::string> host = hostPattern(name);
-      if (host && !host->empty()) named += "^[^:]*+:" + *host + ": " + https + "\n";
+  // As in Traefik, the exact host of a router with tls comes first, and HostSNI(`*`) comes last.
+  std::string first, later;
+  for (const Route* route : routes.tcp.empty() ? std::vector<const Route*>() : routes.http) {
+    for (const Condition& condition : route->router.any) {
+      for (const Matcher& each : condition) {
+        const std::optional<std::string> host = each.isNot ? std::nullopt : hostPattern(each);
+        if (host && each.value.size() <= maxValueInRow)
+          (each.isRegex || !route->router.isTls ? later : first) +=
+              "^[^:]*+:" + *host + ": " + https + "\n";
+      }
     }
   }
   // HAProxy closes a connection whose backend does not exist.
-  return named + others + "^ " + (routes.entry.kind == Entry::Kind::tls ? https : "-") + "\n";
+  return first + named + later + others + "^ " +
+         (routes.entry.kind == Entry::Kind::tls ? https : "-") + "\n";
 }
 
 }  // namespace

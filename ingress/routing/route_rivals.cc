@@ -61,7 +61,8 @@ std::string describeRival(const Router& router, const Router& other, const std::
            " too, and both would share its requests";
   if (router.isTcp != other.isTcp)
     return "route " + router.name + " and route " + other.name + " of " + workload +
-           " have one host, and the TCP router would get all connections; give it another host or "
+           " have one host, and only one of them would get its connections; give the TCP router "
+           "another host or "
            "entry point";
   if (!sharesRequests(router, other))
     return "route " + router.name + " and route " + other.name + " of " + workload +
@@ -112,6 +113,26 @@ class EarlierRoutes {
   std::map<Key, std::vector<std::pair<const Route*, const Condition*>>> byKey_;
 };
 
+// Returns a route of the other protocol that gets the connections for all of this one's hosts, or
+// nullptr. `others` are the routes of that protocol.
+const Route* takingServerNames(const Route& route, const Entry& entry,
+                               const std::vector<const Route*>& others) {
+  if (entry.kind != Entry::Kind::tls || (!route.router.isTcp && route.router.isTls)) return nullptr;
+  const Route* found = nullptr;
+  for (const Condition& condition : route.router.any) {
+    Router part;
+    part.any = {condition};
+    const auto other = std::ranges::find_if(others, [&](const Route* each) {
+      return each->router.isTls && std::ranges::count(each->entries, entry) > 0 &&
+             (route.router.isTcp ? takesServerName(part, each->router)
+                                 : takesServerName(each->router, part));
+    });
+    if (other == others.end()) return nullptr;
+    found = *other;
+  }
+  return found;
+}
+
 }  // namespace
 
 std::string rivalOf(const labels::Routes& routes, const AllServed& all,
@@ -138,16 +159,21 @@ std::string rivalOf(const labels::Routes& routes, const AllServed& all,
 void markShadowedRoutes(BalancePlan& plan) {
   EarlierRoutes earlier;
   std::set<std::string> unreached;
+  std::vector<const Route*> tcp, http;
+  for (const Route& each : plan.routes) (each.router.isTcp ? tcp : http).push_back(&each);
   for (Route& route : plan.routes) {
     if (!route.partOf.empty()) continue;
     size_t shadowed = 0;
     for (const Entry& entry : route.entries) {
       const Route* other = earlier.shadowing(route, entry);
       earlier.add(route, entry);
+      if (!other) other = takingServerNames(route, entry, route.router.isTcp ? http : tcp);
       if (!other) continue;
+      const bool isOtherProtocol = other->router.isTcp != route.router.isTcp;
       const std::string reason =
           "router " + other->router.name +
-          (sharesRequests(route.router, other->router) || route.router.any == other->router.any
+          (isOtherProtocol ? " has the same host"
+           : sharesRequests(route.router, other->router) || route.router.any == other->router.any
                ? " has the same rule"
                : " has a higher priority");
       plan.conflicts.push_back("router " + route.router.name +
@@ -155,9 +181,9 @@ void markShadowedRoutes(BalancePlan& plan) {
       if (++shadowed < route.entries.size()) continue;
       route.shadowedBy = reason;
       unreached.insert(route.router.name);
-      route.isOverridden =
-          (other->router.priority > route.router.priority && !hasDefaultPriority(other->router)) ||
-          route.guardedRouters.contains(other->router.name);
+      route.isOverridden = (!isOtherProtocol && other->router.priority > route.router.priority &&
+                            !hasDefaultPriority(other->router)) ||
+                           route.guardedRouters.contains(other->router.name);
     }
   }
   std::erase_if(plan.routes, [&](const Route& each) {

@@ -64,7 +64,7 @@ def test_a_tcp_router_cannot_take_the_host_of_an_https_route(cluster):
     wait_until(lambda: " active" in drover(one, "lb", "ls"), 30)
     labels = {"traefik.tcp.routers.mq.rule": "HostSNI(`both.example`)", "traefik.tcp.routers.mq.tls": "true"}
     response = one.api.post("/services/create", {"Name": "mq", "Labels": labels, "TaskTemplate": {"ContainerSpec": {"Image": "busybox"}}})
-    assert "the TCP router would get all connections" in response.json()["message"]
+    assert "only one of them would get its connections" in response.json()["message"]
     tidy(cluster)
 
 
