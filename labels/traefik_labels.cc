@@ -274,11 +274,12 @@ void warnOfUnreachableTcpRouters(Routes& routes) {
     if (!router.isTcp) continue;
     const std::string label = "traefik.tcp.routers." + router.name.substr(ofTcp("").size());
     const auto service = std::ranges::find(routes.services, router.service, &RoutedService::name);
-    if (router.isTls && service != routes.services.end() && service->port == postgresPort)
+    if (router.isPassedThrough && std::ranges::all_of(router.any, needsName) &&
+        service != routes.services.end() && service->port == postgresPort)
       routes.warnings.push_back(
           label +
-          ".tls: PostgreSQL's clients cannot connect, because STARTTLS is not supported; use "
-          "HostSNI(`*`) without tls, and enable TLS in PostgreSQL");
+          ".tls.passthrough: PostgreSQL's clients can connect only with sslnegotiation=direct; "
+          "remove this label and set tls, or use HostSNI(`*`)");
     if (!router.isTls && std::ranges::all_of(router.any, needsName))
       routes.warnings.push_back(
           label +

@@ -25,6 +25,7 @@
 #include "ingress/haproxy/guard_script.h"
 #include "ingress/haproxy/haproxy_socket.h"
 #include "ingress/haproxy/old_workers.h"
+#include "ingress/haproxy/postgres_script.h"
 #include "ingress/haproxy/runtime_updates.h"
 #include "ingress/ports/host_ports.h"
 
@@ -383,7 +384,9 @@ void apply(HaproxyOrder& order, HaproxyDone& before, HaproxyDone& done) {
   BalancePlan& plan = order.plan;
   done.taken = leaveTaken(plan, running ? portsIn(*running) : std::set<uint16_t>());
   writeCertificates(order, files, settings, done);
-  if (plan.hasGuards) keepFile(files.script, guardScript);
+  if (plan.hasGuards ||
+      std::ranges::any_of(plan.routes, [](const Route& each) { return each.router.isTcp; }))
+    keepFile(files.script, std::string(guardScript).append(postgresScript));
   if (plan.ports().empty()) {
     stop(files);
     if (running) awaitClosed(portsIn(*running), {});

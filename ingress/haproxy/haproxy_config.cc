@@ -15,7 +15,21 @@ using namespace haproxy;
 
 constexpr int spareDescriptors = 1'024;  // for listeners, checks and commands
 
-void writeGlobal(Writer& out, const HaproxySettings& settings, const Layout& layout) {
+// Returns whether HAProxy accepts PostgreSQL's request for TLS at an entry. It must leave that to
+// the server if a router forwards connections that have no server name as they are.
+bool answersPostgres(const EntryRoutes& routes, const HaproxySettings& settings) {
+  const auto endsTls = [](const Route* each) {
+    return each->router.isTls && !each->router.isPassedThrough;
+  };
+  const auto forwardsRequest = [&endsTls](const Route* each) {
+    return !endsTls(each) && (!each->router.isTls || takesAllConnections(each->router));
+  };
+  return !settings.script.empty() && std::ranges::any_of(routes.tcp, endsTls) &&
+         std::ranges::none_of(routes.tcp, forwardsRequest);
+}
+
+void writeGlobal(Writer& out, const HaproxySettings& settings, const Layout& layout,
+                 bool hasPostgres) {
   out.begin("# Made by droverd of the labels of containers. It does not read changes.");
   out.line("global");
   out.line("  # generation " + std::to_string(layout.generation));
@@ -38,7 +52,7 @@ void writeGlobal(Writer& out, const HaproxySettings& settings, const Layout& lay
   const bool asksGuards = std::ranges::any_of(layout.pools, [](const BackendPool& each) {
     return each.kind.lines.find("lua.ask-guard") != std::string::npos;
   });
-  if (asksGuards) out.line("  lua-load " + word(settings.script));
+  if (asksGuards || hasPostgres) out.line("  lua-load " + word(settings.script));
   out.line("defaults");
   out.line("  mode http");
   out.line("  timeout connect 2s");
@@ -173,8 +187,14 @@ void routeConnections(Writer& out, const EntryRoutes& routes, const BalancePlan&
   out.line("  unique-id-format " + format(settings.innerKey) + "/%[var(txn.route),field(2,/)]");
   const bool isHttps = routes.entry.kind == Entry::Kind::tls;
   auto takesAll = [](const Route* each) { return takesAllConnections(each->router); };
-  if (isHttps || !std::ranges::all_of(routes.tcp, takesAll)) {
+  const bool hasPostgres = answersPostgres(routes, settings);
+  if (isHttps || hasPostgres || !std::ranges::all_of(routes.tcp, takesAll)) {
     out.line("  tcp-request inspect-delay 5s");
+    if (hasPostgres) {
+      // These are the messages GSSENCRequest and SSLRequest.
+      out.line(rule + "lua.answer-postgres N if { req.payload(0,8) -m bin 0000000804d21630 }");
+      out.line(rule + "lua.answer-postgres S if { req.payload(0,8) -m bin 0000000804d2162f }");
+    }
     out.line(rule + "set-var(txn.host) req.ssl_sni,lower,field(1,:) if { req.ssl_hello_type 1 }");
   }
   findRoute(out, rule, layout.frontends.tcpAcls, routesOfProtocol(plan, true),
@@ -280,9 +300,12 @@ std::string haproxyWord(std::string_view text, bool isFormat) {
 HaproxyConfig haproxyConfig(const BalancePlan& plan, const Layout& layout, const AllSlots& slots,
                             const HaproxySettings& settings) {
   Writer out;
-  writeGlobal(out, settings, layout);
+  const std::map<std::string, EntryRoutes> entries = routesByEntry(plan);
+  writeGlobal(out, settings, layout, std::ranges::any_of(entries, [&settings](const auto& each) {
+                return answersPostgres(each.second, settings);
+              }));
   bool hasConnections = false;
-  for (const auto& [name, routes] : routesByEntry(plan)) {
+  for (const auto& [name, routes] : entries) {
     writeEntry(out, routes, plan, layout, settings);
     hasConnections = hasConnections || routesConnections(routes.entry, layout);
   }

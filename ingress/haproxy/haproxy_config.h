@@ -25,7 +25,7 @@ struct HaproxySettings {
   std::string webhooks;              // where droverd takes them, ADDRESS:PORT; empty: nowhere
   std::vector<std::string> trusted;  // subnets of proxies in front of it
   std::string cookieKey;             // the same on all nodes
-  std::string script;                // a file with guardScript, for routes that are guards
+  std::string script;                // a file with guardScript and postgresScript
   // By which it knows its own connections to itself from those of other processes of the host.
   std::string innerKey = "-";
   std::string challenge;  // a file with the certificate for TLS-ALPN-01 (acme.h)

@@ -2,12 +2,14 @@
 
 import pytest
 
+from harness import standins
 from harness.cluster import clustered
 from harness.engine import wait_until
 from harness.plugin import drover
 from harness.spanning import tidy
 from test_cluster_balance import serve
 from test_cluster_balance_protocols import by_tls
+from test_cluster_storage_postgres import IMAGE, SERVER
 
 
 @pytest.fixture(scope="module")
@@ -35,3 +37,21 @@ def test_an_https_route_keeps_its_host(cluster, host, server_name):
     site = serve(one, one, "site", labels | tls_router("closed", server_name, 81))
     wait_until(lambda: by_tls(one, "a.example") == f"{site}\n", 30)
     assert ("has the same host" in drover(one, "lb", "ls")) == (host == server_name)
+
+
+@pytest.mark.current_docker
+def test_psql_reaches_its_database_by_name(cluster):
+    one = cluster[0]
+    standins.postgres(one, IMAGE)
+    here = f"--label=io.drover.node={one.name}"
+    for name in ("shop", "blog"):
+        labels = [f"--label={key}={value}" for key, value in tls_router(name, f"{name}.example", 5432, "db,websecure").items()]
+        one.docker("run", "-d", here, *labels, "--tmpfs=/data", f"--env=SERVER={SERVER.strip()} -c cluster_name={name}", IMAGE,
+                   "sh", "-c", 'chown postgres /data; exec su postgres -c "export PATH=$PATH; $SERVER"')  # fmt: skip
+
+    def reached(name, port):
+        target = f"host={name}.example hostaddr=127.0.0.1 port={port} user=postgres sslmode=require connect_timeout=10"
+        return one.cli("run", "--rm", here, "--network=host", IMAGE, "psql", target, "-Atc", "SHOW cluster_name").stdout.strip()
+
+    wait_until(lambda: [reached(name, port) for port in (5432, 443) for name in ("shop", "blog")] == ["shop", "blog"] * 2, 90)
+    assert reached("other", 5432) == ""
