@@ -67,7 +67,7 @@ def test_labels_without_an_effect_draw_a_warning(site):
     site.docker("volume", "create", old.name)
     create = ("service", "create", "--detach", "--no-resolve-image", "--replicas=0")
     late = site.via.cli(*create, mount(old, f"volume-label={HOURLY}"), "busybox")
-    assert "its new storage labels have no effect" in late.stderr
+    assert "its new storage labels have no effect" in late.stderr.decode()
     device = mount(share, "volume-opt=type=tmpfs,volume-opt=device=tmpfs")
     skipped = site.via.cli(*create, device, f"--container-label={HOURLY}", "busybox")
-    assert f"do not apply to the device of volume {share.name}" in skipped.stderr
+    assert f"do not apply to the device of volume {share.name}" in skipped.stderr.decode()

@@ -51,7 +51,7 @@ def test_psql_reaches_its_database_by_name(cluster):
 
     def reached(name, port):
         target = f"host={name}.example hostaddr=127.0.0.1 port={port} user=postgres sslmode=require connect_timeout=10"
-        return one.cli("run", "--rm", here, "--network=host", IMAGE, "psql", target, "-Atc", "SHOW cluster_name").stdout.strip()
+        return one.cli("run", "--rm", here, "--network=host", IMAGE, "psql", target, "-Atc", "SHOW cluster_name").stdout.decode().strip()
 
     wait_until(lambda: [reached(name, port) for port in (5432, 443) for name in ("shop", "blog")] == ["shop", "blog"] * 2, 90)
     assert reached("other", 5432) == ""
