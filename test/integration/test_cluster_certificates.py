@@ -58,6 +58,15 @@ def test_an_expired_certificate_does_not_replace_a_stored_one(cluster, tmp_path)
     one.api.call("DELETE", "/drover/certificates/kept")
 
 
+def test_a_certificate_that_is_not_valid_yet_is_refused(cluster, tmp_path):
+    certificate, key = make_certificate(tmp_path, "early", "DNS:early.example")
+    clock = {"LD_PRELOAD": "/usr/$LIB/faketime/libfaketime.so.1", "FAKETIME": "+2d"}
+    early = subprocess.run(["/usr/bin/openssl", "x509", "-in", certificate, "-signkey", key],
+                           check=True, capture_output=True, text=True, env=clock).stdout
+    response = cluster[0].api.post("/drover/certificates", {"Name": "early", "Certificate": early, "Key": key.read_text()})
+    assert response.status == 400 and "not valid yet" in response.json()["message"]
+
+
 def test_a_tcp_router_cannot_take_the_host_of_an_https_route(cluster):
     one = cluster[0]
     serve(one, one, "site", {"io.drover.lb.site.host": "both.example", "io.drover.lb.site.tls": "true"})
