@@ -1,5 +1,7 @@
 #include "apps/git_sync.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 
 #include "apps/deployer.h"
@@ -7,6 +9,16 @@
 #include "base/fault.h"
 
 namespace apps {
+namespace {
+
+// Compose takes what follows a $ in a password for the name of a variable.
+std::string withoutVariableName(std::string warning) {
+  static const RE2 name(R"(The "[^"]*" variable)");
+  RE2::GlobalReplace(&warning, name, "A variable");
+  return warning;
+}
+
+}  // namespace
 
 GitSync::GitSync(Site site, Stacks& stacks, Git& git, Planner& planner, const StackAccess& access,
                  hooks::Module& hooks)
@@ -84,8 +96,9 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
       request.git->commit = head.commit;
       const std::string plan = co_await planner_.deploy(request);
       for (const std::string& each : base::texts(base::parseJson(plan), "Warnings"))
-        site_.context.log.warn("a commit was deployed with a warning",
-                               {{"stack", name}, {"commit", head.commit}, {"warning", each}});
+        site_.context.log.warn(
+            "a commit was deployed with a warning",
+            {{"stack", name}, {"commit", head.commit}, {"warning", withoutVariableName(each)}});
       co_return;
     }
     // An error that names the commit stays until the next one.

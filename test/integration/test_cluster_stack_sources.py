@@ -70,6 +70,16 @@ def test_a_commit_that_was_rolled_back_keeps_its_error(one, git):
     assert "non-zero exit" in stack(one, "site")["Git"]["Error"]
 
 
+def test_the_logged_warnings_of_a_commit_have_no_part_of_a_password(cluster, git):
+    one = cluster[0]
+    git.commit("warned", site(1))
+    deploy(one, "site", "--git", git.url("warned") + "#:site", "--ca", git.ca, "--poll=5s")
+    git.commit("warned", {"shared.env": "DB_PASSWORD=first$SecondHalf\n"})
+    await_revision(one, "site", 2)
+    logs = "".join(each.log() for each in cluster)
+    assert "variable is not set" in logs and "SecondHalf" not in logs
+
+
 def test_a_webhook_syncs_a_stack(one, two, git):
     git.commit("hooked", site(1))
     deploy(one, "site", "--git", git.url("hooked") + "#:site", "--ca", git.ca, "--poll=off")
