@@ -94,8 +94,8 @@ void surveyTasks(const Site& site, Facts& facts) {
 
 // A device or a plugin can keep its data on the host, so being external is not enough.
 bool outlivesHost(std::string_view volumeRecord) {
-  return catalog::volumeFacts(volumeRecord).value_or(catalog::VolumeFacts()).isShared ||
-         base::isTrue(base::child(base::parseJson(volumeRecord), "Options"), "offDisk");
+  const std::optional<catalog::VolumeFacts> facts = catalog::volumeFacts(volumeRecord);
+  return facts && (facts->isShared || facts->isOffDisk);
 }
 
 std::string dataOn(const Site& site, const cluster::NodeId& node) {
