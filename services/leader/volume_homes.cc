@@ -79,10 +79,13 @@ TaskVolumes VolumeHomes::localVolumesOf(const Service& service, const Task& task
            parts_.held.holders(docker::ObjectKind::volume, name).size() > 1;
   });
   volumes.hasPerNode = volumes.hasPerNode || copied > 0;
-  // Snapshots are taken on the volume's home, and can pause only a task on that node.
+  // A task that writes to a host directory stays where its snapshots are taken. This never takes a
+  // task from another node, where the same directory may be on shared storage.
+  if (!volumes.single.empty()) return volumes;
   for (const std::string& name : volumes.devices) {
     const scheduler::ManagedVolume* managed = parts_.scheduler.managedVolume(name);
-    if (managed && !managed->isShared) volumes.single.push_back(name);
+    if (managed && !managed->isShared && managed->home == bindHomeOf(service, task, volumes))
+      volumes.single.push_back(name);
   }
   return volumes;
 }
@@ -117,6 +120,10 @@ std::string VolumeHomes::whyItStays(const catalog::ContainerIndex::Entry& contai
   if (!task || !service) return {};
   const TaskVolumes volumes = localVolumesOf(*service, *task);
   if (volumes.single.empty() || volumes.mayStartEmpty) return {};
+  if (std::ranges::count(volumes.devices, volumes.single.front()) > 0)
+    return "its volume " + volumes.single.front() +
+           " is a directory of this node; set the label io.drover.volumes=empty to move the task "
+           "without it";
   return "its volume " + volumes.single.front() +
          " is on this node; set the label io.drover.volumes=move to move it with its data, or "
          "io.drover.volumes=empty to move it without";

@@ -65,7 +65,8 @@ TaskVolumes volumesOf(const Service& service, const Task& task) {
     volumes.hasPerNode = volumes.hasPerNode || scope == VolumeScope::perNode;
     if (scope == VolumeScope::perNode && !mountsDevice(mount))
       volumes.copied.push_back(expand(base::text(mount, "Source"), values).text);
-    if (scope == VolumeScope::perNode && mountsDevice(mount) && isOfOneSlot(mount, service.asked))
+    if (scope == VolumeScope::perNode && !hostPathOf(mount).empty() && mayHoldData(mount) &&
+        isOfOneSlot(mount, service.asked))
       volumes.devices.push_back(expand(base::text(mount, "Source"), values).text);
     if (scope == VolumeScope::single)
       volumes.single.push_back(expand(base::text(mount, "Source"), values).text);
@@ -126,8 +127,7 @@ std::string storageFault(const Service& service) {
     const VolumeScope scope = scopeOf(mount, service.asked);
     if (!isCovered || decoded.policy.isShared || scope == VolumeScope::none) continue;
     const std::string volume(base::text(mount, "Source"));
-    if (scope == VolumeScope::perNode &&
-        (isGlobal(service.asked.mode) || service.asked.replicas > 1))
+    if (scope == VolumeScope::perNode && !isOfOneSlot(mount, service.asked))
       return "volume " + volume + " cannot have a storage policy, because several tasks use its " +
              "name; use one replica, or put {{.Task.Slot}} into the name";
     if (service.asked.update.startsFirst || service.asked.rollback.startsFirst)

@@ -28,7 +28,7 @@ bool mayHoldData(const rapidjson::Value& mount);
 struct TaskVolumes {
   std::vector<std::string> single;   // their names
   std::vector<std::string> copied;   // those of which each node has its own, with its own data
-  std::vector<std::string> devices;  // those with a device that no other replica mounts
+  std::vector<std::string> devices;  // writable, with o=bind, and of this replica alone
   bool hasPerNode = false;
   bool hasBinds = false;
   std::vector<std::string> boundData;  // the sources of the bind mounts that may hold its data

@@ -73,6 +73,12 @@ std::string whyContainerStays(const Site& site, const catalog::ContainerIndex::E
   return orchestrator::tiedToHost(*spec, false);
 }
 
+// A task leaves its device behind when it follows another volume, so the two form no group.
+bool staysBehind(const Volume& device, const Volume& other) {
+  return device.isExternal && other.policy.moves &&
+         device.definition.find(catalog::perNodeVolumeLabel) != std::string::npos;
+}
+
 // Adds a container and its local volumes.
 void addToCargo(const Site& site, const catalog::ContainerIndex::Entry& entry, Cargo& cargo) {
   const auto& [id, facts] = entry;
@@ -88,7 +94,8 @@ void addToCargo(const Site& site, const catalog::ContainerIndex::Entry& entry, C
         catalog::volumeFactsOn(site.context.records, facts.owner, name);
     const Volume* managed = site.volumes.named(name);
     if (isAnonymous(name) || volume.isShared || (managed && managed->policy.isShared) ||
-        (orchestrator::isTask(facts.labels) && volume.isPerNode && !managed) ||
+        (orchestrator::isTask(facts.labels) && volume.isPerNode &&
+         (!managed || volume.isExternal)) ||
         hasName(cargo.volumes, name))
       continue;
     if (volume.isExternal)
@@ -148,6 +155,7 @@ std::vector<Volume> groupOf(const Site& site, const Volume& volume) {
       for (const std::string& name : user->second.volumes) {
         const Volume* other = site.volumes.named(name);
         if (other && site.isHome(*other) && !other->policy.isShared &&
+            !staysBehind(*other, group[next]) && !staysBehind(group[next], *other) &&
             !hasName(idsOf(group), other->id))
           group.push_back(*other);
       }
