@@ -5,6 +5,7 @@
 #include "docker/internal_objects.h"
 #include "labels/quantity.h"
 #include "storage/cluster_restore.h"
+#include "storage/jobs/per_node_volumes.h"
 #include "storage/jobs/volume_access.h"
 #include "storage/views.h"
 
@@ -161,6 +162,12 @@ base::Task<std::string> Requests::homeOf(std::string name) {
   if (holders.down) throw base::ApiError(503, holders.fault);
   if (holders.up.empty() || docker::isInternalName(name))
     throw base::ApiError(404, "no such volume: " + name);
+  // Tasks leave a volume for their device on every node on which they have run.
+  for (const cluster::Node& each : holders.up) {
+    const catalog::VolumeFacts facts = catalog::volumeFactsOn(site_.context.records, each.id, name);
+    if (facts.isPerNode && facts.isExternal && hasWriterOn(site_, each.id, name))
+      co_return std::string(each.id.text());
+  }
   if (holders.up.size() > 1)
     throw base::ApiError(409, "several nodes have a volume that is named " + name);
   if (isAnonymous(name))

@@ -4,6 +4,7 @@
 #include "base/wall_clock.h"
 #include "docker/merge_json.h"
 #include "storage/jobs/backups.h"
+#include "storage/jobs/per_node_volumes.h"
 #include "storage/model/pause_record.h"
 #include "storage/restarts.h"
 
@@ -43,6 +44,12 @@ std::vector<std::string> warningsOf(const Site& site, const Volume& volume,
     all.push_back("its home, node " + site.peers.nameOf(volume.home) + ", is down");
   if (std::string why = whyNoTarget(site, volume.policy.backupTarget); !why.empty())
     all.push_back(std::move(why));
+  if (const std::string nodes = otherWritingNodes(site, volume);
+      !nodes.empty() && !volume.policy.isShared)
+    all.push_back(
+        "containers on " + nodes + " write to it, but its snapshots are taken on node " +
+        site.peers.nameOf(volume.home) +
+        "; they are not paused, and their data is missing unless it is on shared storage");
   if (volume.policy.failsOver() && site.context.nodes.nodes().size() < 3)
     all.emplace_back("failover needs at least three nodes");
   for (const std::string& node : volume.nodesWith(Role::diverged))

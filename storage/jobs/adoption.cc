@@ -108,7 +108,7 @@ void Adoption::reconcileVolume(const std::string& name, const labels::Labels& ow
   const cluster::NodeId self = site_.context.nodes.self();
   if ((!source && !hasOwnPolicy) || isLeftHere) return;
   if (catalog::volumeFactsOn(site_.context.records, self, name).isPerNode &&
-      !perNodeVolumeTakesPolicy(site_, name, own, source ? source->labels : labels::Labels()))
+      !mayBecomeHome(site_, name, own))
     return;
   const base::Time now = site_.context.loop.now();
   const base::Time due = unusedSince_.try_emplace(name, now).first->second + adoptUnusedAfter;
@@ -145,6 +145,7 @@ std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::stri
     foundCreated = rank;
   }
   if (found) found->labels.merge(all);
+  if (found && !takesContainerLabels(site_, name, found->labels)) return std::nullopt;
   if (!found && volume && newest.contains(volume->labelSource)) return LabelSource();
   return found;
 }

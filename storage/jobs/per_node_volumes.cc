@@ -3,30 +3,55 @@
 #include <algorithm>
 
 #include "catalog/volume_record.h"
-#include "orchestrator/model/container_labels.h"
+#include "storage/jobs/users.h"
 #include "volumes/volume_conflicts.h"
 
 namespace storage {
 
-bool perNodeVolumeTakesPolicy(const Site& site, const std::string& name, const labels::Labels& own,
-                              const labels::Labels& ofContainer) {
+bool hasWriterOn(const Site& site, const cluster::NodeId& node, const std::string& name) {
+  return std::ranges::any_of(
+      volumes::usersOn(site.context.index, node, name), [&](const auto* entry) {
+        const std::optional<User> user =
+            entry->second.running ? recordedUser(site, *entry) : std::nullopt;
+        return user && user->writes(name);
+      });
+}
+
+bool mayBecomeHome(const Site& site, const std::string& name, const labels::Labels& own) {
   const catalog::Context& context = site.context;
-  const auto hasTask = [&](const cluster::NodeId& node) {
-    return std::ranges::any_of(volumes::usersOn(context.index, node, name), [](const auto* user) {
-      return user->second.running && orchestrator::isTask(user->second.labels);
-    });
+  // Each task creates a shared volume from its mount, so that label alone needs no home.
+  if (labels::decodeStorage(own).policy.isShared && own.size() == 1) return false;
+  if (hasWriterOn(site, context.nodes.self(), name)) return true;
+  const auto holders = context.objects.holders(docker::ObjectKind::volume, name);
+  // A container that never started may lack its directory on this node.
+  const auto hasUsedIt = [&](const auto* entry) {
+    const std::optional<User> user = recordedUser(site, *entry);
+    return user && (user->isActive() || (user->state == "exited" && holders.size() == 1));
   };
-  if (!hasTask(context.nodes.self())) return false;
-  const bool hasOwnPolicy =
-      own.size() > own.count(labels::restoreFromLabel) + own.count(labels::sharedVolumeLabel);
-  if (labels::decodeStorage(own).policy.isShared) return hasOwnPolicy;
-  if (std::ranges::count_if(context.objects.holders(docker::ObjectKind::volume, name), hasTask) > 1)
-    return false;
+  return std::ranges::any_of(volumes::usersOn(context.index, context.nodes.self(), name),
+                             hasUsedIt) &&
+         std::ranges::none_of(holders,
+                              [&](const auto& node) { return hasWriterOn(site, node, name); });
+}
+
+// They would copy a whole network share, or ask a device to move.
+bool takesContainerLabels(const Site& site, const std::string& name, const labels::Labels& given) {
   const catalog::VolumeFacts facts =
-      catalog::volumeFactsOn(context.records, context.nodes.self(), name);
-  // A policy would copy a whole network share, or tie a task that is meant to move to this node.
-  return hasOwnPolicy || !facts.isExternal ||
-         (!facts.isOffDisk && !labels::decodeStorage(ofContainer).policy.moves);
+      catalog::volumeFactsOn(site.context.records, site.context.nodes.self(), name);
+  return !facts.isPerNode || !facts.isExternal ||
+         (!facts.isOffDisk && !labels::decodeStorage(given).policy.moves);
+}
+
+std::string otherWritingNodes(const Site& site, const Volume& volume) {
+  std::vector<std::string> names;
+  for (const cluster::NodeId& node :
+       site.context.objects.holders(docker::ObjectKind::volume, volume.name)) {
+    const std::string id(node.text());
+    if (id != volume.home && !volume.isLeftOn(id) && site.peers.isUp(id) &&
+        hasWriterOn(site, node, volume.name))
+      names.push_back(site.peers.nameOf(id));
+  }
+  return volumes::inWords(std::move(names));
 }
 
 }  // namespace storage

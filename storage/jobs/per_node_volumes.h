@@ -10,9 +10,17 @@
 
 namespace storage {
 
-// Returns whether this node's per-node volume gets the policy in its own storage labels and those
-// of its container.
-bool perNodeVolumeTakesPolicy(const Site& site, const std::string& name, const labels::Labels& own,
-                              const labels::Labels& ofContainer);
+// Returns whether this node may become the home of a per-node volume with these storage labels.
+bool mayBecomeHome(const Site& site, const std::string& name, const labels::Labels& own);
+
+// Returns whether a container's storage labels apply to this node's volume.
+bool takesContainerLabels(const Site& site, const std::string& name, const labels::Labels& given);
+
+// Returns the names of the nodes beside its home on which tasks write to the volume, or an empty
+// string.
+std::string otherWritingNodes(const Site& site, const Volume& volume);
+
+// Returns whether a running container writes to the volume on that node.
+bool hasWriterOn(const Site& site, const cluster::NodeId& node, const std::string& name);
 
 }  // namespace storage

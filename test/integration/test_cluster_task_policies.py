@@ -71,3 +71,28 @@ def test_labels_without_an_effect_draw_a_warning(site):
     device = mount(share, "volume-opt=type=tmpfs,volume-opt=device=tmpfs")
     skipped = site.via.cli(*create, device, f"--container-label={HOURLY}", "busybox")
     assert f"do not apply to the device of volume {share.name}" in skipped.stderr.decode()
+
+
+def test_services_on_other_nodes_keep_running_and_do_not_prevent_snapshots(site, tmp_path):
+    volume, (one, two, three) = Volume(site, site.name("bound")), site.nodes
+    service(one, "reader", mount(volume, bound_to(tmp_path), "readonly"), f"--constraint=node.id=={one.id()}")
+    service(one, "worker", mount(volume, bound_to(tmp_path)), f"--constraint=node.id=={two.id()}")
+    before = [await_running(one, name, 1)[1]["ID"] for name in ("reader", "worker")]
+    service(one, "db", mount(volume, bound_to(tmp_path)), f"--constraint=node.id=={three.id()}", f"--container-label={HOURLY}")
+    await_snapshot(volume)
+    assert volume.home is three
+    assert [running(one, name)[1]["ID"] for name in ("reader", "worker")] == before
+    assert f"containers on {two.name} write to it" in str(volume.status()["Warnings"])
+
+
+def test_a_protected_share_does_not_keep_its_task_from_moving(site):
+    """A tmpfs stands in for an NFS export."""
+    data, share = Volume(site, site.name("data")), Volume(site, site.name("share"))
+    device = f"--mount=source={share.name},target=/share,volume-opt=type=tmpfs,volume-opt=device=tmpfs"
+    service(site.via, "db", mount(data), device, "--container-label=io.drover.volumes=move")
+    await_running(site.via, "db", 1)
+    share.update({"snapshot.schedule": "1h"})
+    await_snapshot(share)
+    other = site.others(data.home)[0]
+    data.do("move", other.name)
+    assert await_running(site.via, "db", 1)[1]["NodeID"] == other.id()
