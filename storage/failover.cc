@@ -1,6 +1,7 @@
 #include "storage/failover.h"
 
 #include "catalog/offline_lists.h"
+#include "catalog/volume_record.h"
 
 namespace storage {
 namespace {
@@ -19,6 +20,14 @@ bool haveDifferentCommits(const Site& site, const std::vector<Volume>& volumes,
     }
   }
   return false;
+}
+
+// On another node, the mount would hide the replica's files behind that host's own.
+bool mountsDeviceOfHome(const Volume& volume) {
+  const rapidjson::Document definition = base::parseJson(volume.definition);
+  const rapidjson::Value& options = base::child(definition, "DriverOpts");
+  return !volume.policy.isShared && !base::text(options, "device").empty() &&
+         !catalog::isOffDiskType(base::text(options, "type"));
 }
 
 }  // namespace
@@ -137,6 +146,11 @@ base::Task<std::string> Failover::promote(std::string id, std::string node, Prog
     throw base::ApiError(409,
                          "the volume's home, node " + home->name +
                              ", is up; use \"docker drover volume move\", which loses nothing");
+  if (mountsDeviceOfHome(volume))
+    throw base::ApiError(409, "volume " + volume.name +
+                                  " mounts a directory or device of its home, so it cannot be "
+                                  "promoted; restore it with \"docker drover volume restore " +
+                                  volume.name + " --to NEW\", and mount that volume instead");
   // Only the containers of a volume with failover are stopped by a node that is cut off.
   if (home && volume.policy.failsOver()) {
     progress("Waiting until node " + home->name + " must have stopped the containers");

@@ -39,7 +39,8 @@ std::vector<std::string> warningsOf(const Site& site, const Volume& volume,
   if (volume.removed) return all;
   for (const auto& [activity, warning] : status.warnings) all.push_back(warning);
   if (!site.peers.find(volume.home))
-    all.emplace_back("its home has left the cluster; use \"docker drover volume promote\"");
+    all.push_back(std::string("its home has left the cluster; use \"docker drover volume ") +
+                  (volume.isExternal ? "restore --to\"" : "promote\""));
   if (site.peers.find(volume.home) && !site.peers.isUp(volume.home))
     all.push_back("its home, node " + site.peers.nameOf(volume.home) + ", is down");
   if (std::string why = whyNoTarget(site, volume.policy.backupTarget); !why.empty())
@@ -192,7 +193,7 @@ scheduler::ManagedVolumes managedVolumes(const Site& site) {
         all[volume.name] = {volume.home, volume.policy.isShared, site.volumes.isHeld(volume),
                             volume.policy.failsOver(), volume.policy.moves};
     for (const std::string& node : volume.nodesWith(Role::replica)) {
-      if (node != volume.home) managed.standby = site.peers.nameOf(node);
+      if (node != volume.home && !volume.isExternal) managed.standby = site.peers.nameOf(node);
     }
     if (!volume.policy.moves) continue;
     const VolumeStatus status = site.reports.of(volume);

@@ -96,3 +96,14 @@ def test_a_protected_share_does_not_keep_its_task_from_moving(site):
     other = site.others(data.home)[0]
     data.do("move", other.name)
     assert await_running(site.via, "db", 1)[1]["NodeID"] == other.id()
+
+
+def test_the_directory_of_a_lost_host_is_restored_and_not_promoted(site, tmp_path):
+    volume, home = Volume(site, site.name("bound")), site.nodes[2]
+    (tmp_path / "file").write_text("rows")
+    service(site.via, "db", mount(volume, bound_to(tmp_path)), f"--constraint=node.id=={home.id()}", f"--container-label={HOURLY}")
+    await_snapshot(volume)
+    site.crash(home)
+    site.await_down(home)
+    assert "--to NEW" in volume.refuses("promote", "--accept-loss")
+    assert volume.restored().read() == "rows"
