@@ -232,6 +232,17 @@ Cargo cargoOf(const Site& site, const Volume& volume) {
 }
 
 std::string whyCargoDoesNotFit(Site& site, const Cargo& cargo, const std::string& node) {
+  const auto hasOtherCopy = [&](const std::string& name) {
+    const std::optional<cluster::NodeId> id = cluster::NodeId::parse(node);
+    const Volume* volume = site.volumes.named(name);
+    return id && volume && volume->home != node && !volume->isLeftOn(node) &&
+           catalog::volumeFactsOn(site.context.records, *id, name).isPerNode && !volume->isExternal;
+  };
+  if (const auto name = std::ranges::find_if(cargo.volumes, hasOtherCopy);
+      name != cargo.volumes.end())
+    return "node " + site.peers.nameOf(node) + " has another volume that is named " + *name +
+           "; if you do not need it, run \"docker volume rm " + site.peers.nameOf(node) + "/" +
+           *name + "\"";
   std::vector<std::string> ids = cargo.tasks;
   for (const Follower& each : cargo.containers) ids.push_back(each.id);
   labels::Resources reserved;

@@ -98,6 +98,17 @@ def test_a_protected_share_does_not_keep_its_task_from_moving(site):
     assert await_running(site.via, "db", 1)[1]["NodeID"] == other.id()
 
 
+def test_the_copies_of_former_replicas_are_reported_as_an_obstacle_to_failover(site):
+    volume = Volume(site, site.name("data"))
+    service(site.via, "db", mount(volume), replicas=3)
+    await_running(site.via, "db", 3)
+    site.docker("service", "update", "-d", "--replicas=1", "--container-label-add=io.drover.failover.max-loss=5m", "db")
+    volume.awaits(lambda status: "has another volume" in str(status["Warnings"]), "a warning")
+    for node in site.others(volume.home):
+        site.docker("volume", "rm", f"{node.name}/{volume.name}")
+    volume.awaits(lambda status: not status["Warnings"], "no warning", timeout=180)
+
+
 def test_the_directory_of_a_lost_host_is_restored_and_not_promoted(site, tmp_path):
     volume, home = Volume(site, site.name("bound")), site.nodes[2]
     (tmp_path / "file").write_text("rows")
