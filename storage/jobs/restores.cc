@@ -6,6 +6,24 @@
 namespace storage {
 namespace {
 
+// A service stops only the tasks that are bound to the volume's home.
+void refuseUnboundTasks(const Site& site, const Volume& volume) {
+  for (const cluster::Node& node : site.context.nodes.nodes()) {
+    if (!node.self && !(node.up && (volume.isExternal || volume.policy.isShared))) continue;
+    for (const auto* user : volumes::usersOn(site.context.index, node.id, volume.name)) {
+      const std::optional<services::Task> task = services::taskOf(user->first, user->second, {});
+      if (!task || !user->second.running) continue;
+      const services::Service* service = site.services.directory.service(task->service).object;
+      if (service &&
+          std::ranges::count(site.services.volumeHomes.localVolumesOf(*service, *task).single,
+                             volume.name) == 0)
+        throw base::ApiError(409, "service " + service->asked.name + " uses volume " + volume.name +
+                                      ", and a restore cannot stop it; stop its stack or scale it "
+                                      "to 0 first, or restore with --to");
+    }
+  }
+}
+
 // Returns "before-restore-20260131-120000".
 std::string safetySnapshotName() {
   std::string time = base::rfc3339Now().substr(0, 19);
@@ -124,6 +142,7 @@ base::Task<> Restores::rollBack(std::string id, RestoreSource source, Job& job) 
 base::Task<> Restores::prepareRollBack(Volume volume, Restore restore, Job& job) {
   if (!site_.isHome(volume) || site_.volumes.handoverOf(volume))
     throw base::ApiError(409, "volume " + volume.name + " is being moved");
+  refuseUnboundTasks(site_, volume);
   co_await homeWorker(site_, volume);
   const std::vector<Volume> alone{volume};
   const std::vector<User> users = co_await usersOf(site_, alone);

@@ -59,6 +59,7 @@ def test_a_shared_volume_of_several_replicas_gets_one_policy(site, tmp_path):
     await_snapshot(volume)
     assert len({each["NodeID"] for each in await_running(site.via, "web", 3).values()}) == 3
     assert [each["Name"] for each in site.volumes()].count(volume.name) == 1
+    assert "scale it to 0 first" in volume.refuses("restore", "-f")
 
 
 def test_labels_without_an_effect_draw_a_warning(site):
