@@ -310,7 +310,8 @@ HaproxyConfig haproxyConfig(const BalancePlan& plan, const Layout& layout, const
     hasConnections = hasConnections || routesConnections(routes.entry, layout);
   }
   if (hasConnections && !settings.defaultCertificate.empty()) {
-    listenWithin(out, tcpTlsStage, withCertificates(settings), settings);
+    // PostgreSQL's clients require this protocol if they begin with the handshake. Others get none.
+    listenWithin(out, tcpTlsStage, withCertificates(settings) + " alpn postgresql", settings);
     out.line("  mode tcp");
     out.line("  use_backend %[fc_pp_unique_id,field(2,/)]");
   }
