@@ -43,7 +43,8 @@ def test_a_volume_that_began_with_two_replicas_gets_snapshots_and_moves(site):
     service(site.via, "db", mount(volume), f"--constraint={pin}", "--update-monitor=100ms", replicas=2)
     await_running(site.via, "db", 2)
     volume.write("rows")
-    site.docker("service", "update", "-d", "--replicas=1", f"--constraint-rm={pin}", f"--container-label-add={HOURLY}", "db")
+    site.docker("service", "update", "-d", "--replicas=1", f"--constraint-rm={pin}",
+                f"--container-label-add={HOURLY}", "db")
     await_snapshot(volume)
     await_update(site.via, "db")
     volume.do("move", site.nodes[2].name)
@@ -55,7 +56,8 @@ def test_a_shared_volume_of_several_replicas_gets_one_policy(site, tmp_path):
     """A directory that all hosts see stands in for an NFS export."""
     volume = Volume(site, site.name("share"))
     labels = (HOURLY, "io.drover.shared=true", "io.drover.snapshot.consistency=none")
-    service(site.via, "web", mount(volume, bound_to(tmp_path), *(f"volume-label={each}" for each in labels)), replicas=3)
+    service(site.via, "web", mount(volume, bound_to(tmp_path), *(f"volume-label={each}" for each in labels)),
+            replicas=3)
     await_snapshot(volume)
     assert len({each["NodeID"] for each in await_running(site.via, "web", 3).values()}) == 3
     assert [each["Name"] for each in site.volumes()].count(volume.name) == 1
@@ -79,7 +81,8 @@ def test_services_on_other_nodes_keep_running_and_do_not_prevent_snapshots(site,
     service(one, "reader", mount(volume, bound_to(tmp_path), "readonly"), f"--constraint=node.id=={one.id()}")
     service(one, "worker", mount(volume, bound_to(tmp_path)), f"--constraint=node.id=={two.id()}")
     before = [await_running(one, name, 1)[1]["ID"] for name in ("reader", "worker")]
-    service(one, "db", mount(volume, bound_to(tmp_path)), f"--constraint=node.id=={three.id()}", f"--container-label={HOURLY}")
+    service(one, "db", mount(volume, bound_to(tmp_path)), f"--constraint=node.id=={three.id()}",
+            f"--container-label={HOURLY}")
     await_snapshot(volume)
     assert volume.home is three
     assert [running(one, name)[1]["ID"] for name in ("reader", "worker")] == before
@@ -113,7 +116,8 @@ def test_the_copies_of_former_replicas_are_reported_as_an_obstacle_to_failover(s
 def test_the_directory_of_a_lost_host_is_restored_and_not_promoted(site, tmp_path):
     volume, home = Volume(site, site.name("bound")), site.nodes[2]
     (tmp_path / "file").write_text("rows")
-    service(site.via, "db", mount(volume, bound_to(tmp_path)), f"--constraint=node.id=={home.id()}", f"--container-label={HOURLY}")
+    service(site.via, "db", mount(volume, bound_to(tmp_path)), f"--constraint=node.id=={home.id()}",
+            f"--container-label={HOURLY}")
     await_snapshot(volume)
     site.crash(home)
     site.await_down(home)

@@ -45,13 +45,16 @@ def test_psql_reaches_its_database_by_name(cluster):
     standins.postgres(one, IMAGE)
     here = f"--label=io.drover.node={one.name}"
     for name in ("shop", "blog"):
-        labels = [f"--label={key}={value}" for key, value in tls_router(name, f"{name}.example", 5432, "db,websecure").items()]
-        one.docker("run", "-d", here, *labels, "--tmpfs=/data", f"--env=SERVER={SERVER.strip()} -c cluster_name={name}", IMAGE,
+        router = tls_router(name, f"{name}.example", 5432, "db,websecure")
+        labels = [f"--label={key}={value}" for key, value in router.items()]
+        one.docker("run", "-d", here, *labels, "--tmpfs=/data",
+                   f"--env=SERVER={SERVER.strip()} -c cluster_name={name}", IMAGE,
                    "sh", "-c", 'chown postgres /data; exec su postgres -c "export PATH=$PATH; $SERVER"')  # fmt: skip
 
     def reached(name, port):
         target = f"host={name}.example hostaddr=127.0.0.1 port={port} user=postgres sslmode=require connect_timeout=10"
-        return one.cli("run", "--rm", here, "--network=host", IMAGE, "psql", target, "-Atc", "SHOW cluster_name").stdout.decode().strip()
+        done = one.cli("run", "--rm", here, "--network=host", IMAGE, "psql", target, "-Atc", "SHOW cluster_name")
+        return done.stdout.decode().strip()
 
-    wait_until(lambda: [reached(name, port) for port in (5432, 443) for name in ("shop", "blog")] == ["shop", "blog"] * 2, 90)
+    wait_until(lambda: all(reached(name, port) == name for port in (5432, 443) for name in ("shop", "blog")), 90)
     assert reached("other", 5432) == ""
