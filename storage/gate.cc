@@ -1,6 +1,7 @@
 #include "storage/gate.h"
 
 #include "base/url.h"
+#include "storage/jobs/bound_directory.h"
 
 namespace storage {
 
@@ -20,6 +21,11 @@ base::Task<> Gate::admit(std::string object, Request request) {
   if (request == Request::createExec && entry) site_.pauses.noteExec(id);
   if (request != Request::start) co_return;
   const std::vector<std::string> names = co_await volumesOf(id);
+  for (const std::string& name : names) {
+    const Volume* volume = site_.volumes.named(name);
+    if (volume && volume->isExternal && !volume->restore)
+      co_await releaseReplacedDirectory(site_, *volume);
+  }
   for (const std::string& name : names) co_await awaitVolume(name);
 }
 

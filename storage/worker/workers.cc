@@ -252,6 +252,7 @@ base::Task<> Workers::removeOn(cluster::Node node, std::string container) {
 
 base::Task<Locks::Guard> Workers::unmountVolume(std::string volumeId) {
   Locks::Guard lock = co_await locks_.acquire("worker", volumeId);
+  checked_.erase(volumeId);
   co_await remove(workerName(volumeId));
   co_return std::move(lock);
 }

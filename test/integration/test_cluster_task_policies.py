@@ -38,6 +38,31 @@ def test_a_host_directory_gets_snapshots_and_keeps_its_task(site, tmp_path, labe
     assert running(site.via, "db")[1]["ID"] == task["ID"]
 
 
+def test_a_task_and_its_snapshots_get_a_directory_that_was_replaced(site, tmp_path):
+    volume, directory = Volume(site, site.name("bound")), tmp_path / "data"
+    directory.mkdir()
+    (directory / "file").write_text("old")
+    service(site.via, "db", mount(volume, bound_to(directory)), f"--container-label={HOURLY}")
+    await_snapshot(volume)
+
+    def restart():
+        site.docker("service", "scale", "--detach", "db=0")
+        eventually(lambda: not site.docker("ps", "--quiet"), "the task stops")
+        site.docker("service", "scale", "--detach", "db=1")
+        return await_running(site.via, "db", 1)[1]["Status"]["ContainerStatus"]["ContainerID"]
+
+    worker = f"/containers/{volume.worker}/json"
+    before = volume.home.direct.get(worker).json()["Id"]
+    restart()
+    assert volume.home.direct.get(worker).json()["Id"] == before
+    directory.rename(tmp_path / "earlier")
+    directory.mkdir()
+    (directory / "file").write_text("new")
+    assert site.docker("exec", restart(), "cat", "/data/file") == "new"
+    volume.snapshot()
+    assert volume.do("export", "file") == "new"
+
+
 def test_a_volume_that_began_with_two_replicas_gets_snapshots_and_moves(site):
     volume, pin = Volume(site, site.name("data")), f"node.id=={site.via.id()}"
     service(site.via, "db", mount(volume), f"--constraint={pin}", "--update-monitor=100ms", replicas=2)
