@@ -124,8 +124,18 @@ void Adoption::reconcileVolume(const std::string& name, const labels::Labels& ow
 std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::string& name,
                                                                  const Volume* volume) const {
   std::map<std::string, User> newest;  // by source
-  for (const auto* entry :
-       volumes::usersOn(site_.context.index, site_.context.nodes.self(), name)) {
+  const cluster::NodeId self = site_.context.nodes.self();
+  auto users = volumes::usersOn(site_.context.index, self, name);
+  // A task can reach a device from another node than its home.
+  if (volume && volume->isExternal && !volume->policy.isShared) {
+    for (const cluster::NodeId& node :
+         site_.context.objects.holders(docker::ObjectKind::volume, name)) {
+      if (node != self)
+        std::ranges::copy(volumes::usersOn(site_.context.index, node, name),
+                          std::back_inserter(users));
+    }
+  }
+  for (const auto* entry : users) {
     std::optional<User> user = recordedUser(site_, *entry);
     if (!user || !user->writes(name)) continue;
     const auto [known, isNew] = newest.emplace(sourceNameOf(user->labels, user->name), *user);

@@ -112,6 +112,9 @@ def test_services_on_other_nodes_keep_running_and_do_not_prevent_snapshots(site,
     assert volume.home is three
     assert [running(one, name)[1]["ID"] for name in ("reader", "worker")] == before
     assert f"containers on {two.name} write to it" in str(volume.status()["Warnings"])
+    site.docker("service", "rm", "db")
+    site.docker("service", "update", "--detach", "--container-label-add=io.drover.snapshot.schedule=2h", "worker")
+    volume.awaits(lambda status: "2h" in str(status["Policy"]), "the labels of a task on another node", timeout=180)
 
 
 def test_a_protected_share_does_not_keep_its_task_from_moving(site):
