@@ -236,7 +236,7 @@ std::string whyCargoDoesNotFit(Site& site, const Cargo& cargo, const std::string
     const std::optional<cluster::NodeId> id = cluster::NodeId::parse(node);
     const Volume* volume = site.volumes.named(name);
     return id && volume && volume->home != node && !volume->isLeftOn(node) &&
-           catalog::volumeFactsOn(site.context.records, *id, name).isPerNode && !volume->isExternal;
+           catalog::volumeFactsOn(site.context.records, *id, name).isPerNode;
   };
   if (const auto name = std::ranges::find_if(cargo.volumes, hasOtherCopy);
       name != cargo.volumes.end())
