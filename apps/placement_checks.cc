@@ -108,8 +108,10 @@ services::VolumeHomes::Home Checks::checkVolumeNodes(const services::Service& se
   task.revision = service.revision;
   services::VolumeHomes::Home first;
   for (const std::string& volume : homes.localVolumesOf(service, task).single) {
-    // Of several volumes with one name, a task gets the one on the node where it ran.
-    if (site_.context.objects.holders(docker::ObjectKind::volume, volume).size() > 1) continue;
+    // Of several volumes with one name and no policy, a task gets the one on the node where it ran.
+    if (!scheduler_.managedVolume(volume) &&
+        site_.context.objects.holders(docker::ObjectKind::volume, volume).size() > 1)
+      continue;
     if (!fitsOneNode(service.asked) && std::ranges::count(service.asked.dataVolumes, volume) > 0)
       throw base::ApiError(400,
                            "its replicas need several nodes, but share the one volume " + volume +
