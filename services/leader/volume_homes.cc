@@ -138,6 +138,7 @@ VolumeHomes::Home VolumeHomes::find(const std::string& volume, const Task* previ
   }
   const scheduler::ManagedVolume* managed = parts_.scheduler.managedVolume(volume);
   const std::string node = managed ? managed->home : homeOf(evidence), name = nameOf(node);
+  const std::optional<cluster::NodeId> id = cluster::NodeId::parse(node);
   return {volume,
           node,
           name.empty() ? evidence.stored.nodeName : name,
@@ -145,7 +146,8 @@ VolumeHomes::Home VolumeHomes::find(const std::string& volume, const Task* previ
           managed && managed->isHeld,
           stateOf(node) == VolumeEvidence::Node::removed,
           managed != nullptr,
-          managed ? managed->standby : std::string()};
+          managed ? managed->standby : std::string(),
+          id && catalog::volumeFactsOn(parts_.records, *id, volume).isExternal};
 }
 
 std::string VolumeHomes::originalOf(const std::string& volume) const {
@@ -278,6 +280,10 @@ std::string whyPendingAt(const VolumeHomes::Home& home, const std::string& obsta
            " with \"docker drover volume promote " + home.volume + "\"";
   if (isGone && home.isManaged)
     return why + ", or restore a backup with \"docker drover volume restore\"";
+  if (home.isDevice && !isGone)
+    return why +
+           ", or stop the service, copy its files to another node, and run \"docker volume rm " +
+           home.nodeName + "/" + home.volume + "\", which leaves the files in place";
   const std::string move = ", or move the data with \"docker drover volume move\"";
   return why + (isGone ? "" : move) +
          "; to give up the data and start with an empty volume, set the label "
