@@ -81,7 +81,10 @@ TaskVolumes VolumeHomes::localVolumesOf(const Service& service, const Task& task
   volumes.hasPerNode = volumes.hasPerNode || copied > 0;
   // A task that writes to a host directory stays where its snapshots are taken. This never takes a
   // task from another node, where the same directory may be on shared storage.
-  if (!volumes.single.empty()) return volumes;
+  const auto hasHome = [this](const std::string& name) {
+    return !find(name, nullptr, {}).node.empty();
+  };
+  if (volumes.devices.empty() || std::ranges::any_of(volumes.single, hasHome)) return volumes;
   for (const std::string& name : volumes.devices) {
     const scheduler::ManagedVolume* managed = parts_.scheduler.managedVolume(name);
     if (managed && !managed->isShared && managed->home == bindHomeOf(service, task, volumes))

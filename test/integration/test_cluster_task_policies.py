@@ -36,6 +36,8 @@ def test_a_host_directory_gets_snapshots_and_keeps_its_task(site, tmp_path, labe
     site.docker("node", "update", "--availability=drain", home)
     eventually(lambda: volume.name in site.docker("node", "inspect", "--format={{.Status.Message}}", home), "a reason")
     assert running(site.via, "db")[1]["ID"] == task["ID"]
+    site.docker("service", "update", "--detach", f"--mount-add=source={site.name('new')},target=/new", "db")
+    eventually(lambda: "which is drained" in site.docker("service", "ps", "--no-trunc", "db"), "the new task waits")
 
 
 def test_a_task_and_its_snapshots_get_a_directory_that_was_replaced(site, tmp_path):
