@@ -23,15 +23,20 @@ bool mayBecomeHome(const Site& site, const std::string& name, const labels::Labe
   if (labels::decodeStorage(own).policy.isShared && own.size() == 1) return false;
   if (hasWriterOn(site, context.nodes.self(), name)) return true;
   const auto holders = context.objects.holders(docker::ObjectKind::volume, name);
-  // A container that never started may lack its directory on this node.
-  const auto hasUsedIt = [&](const auto* entry) {
-    const std::optional<User> user = recordedUser(site, *entry);
-    return user && (user->isActive() || (user->state == "exited" && holders.size() == 1));
+  const auto hasUser = [&](std::string_view state, const cluster::NodeId& node) {
+    return std::ranges::any_of(volumes::usersOn(context.index, node, name), [&](const auto* entry) {
+      const std::optional<User> user = recordedUser(site, *entry);
+      return user && user->state == state;
+    });
   };
-  return std::ranges::any_of(volumes::usersOn(context.index, context.nodes.self(), name),
-                             hasUsedIt) &&
-         std::ranges::none_of(holders,
-                              [&](const auto& node) { return hasWriterOn(site, node, name); });
+  if (hasUser("running", context.nodes.self()))
+    return std::ranges::none_of(holders,
+                                [&](const auto& node) { return hasWriterOn(site, node, name); });
+  // A step may have ended already. A container that never started may lack its directory.
+  const auto hasUsedIt = [&](const auto& node) {
+    return hasUser("running", node) || hasUser("exited", node);
+  };
+  return hasUsedIt(context.nodes.self()) && std::ranges::count_if(holders, hasUsedIt) == 1;
 }
 
 // They would copy a whole network share, or ask a device to move.
