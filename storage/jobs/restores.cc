@@ -115,6 +115,7 @@ base::Task<> Restores::write(Volume volume, Staged staged, Progress progress) {
 }
 
 base::Task<> Restores::rollBack(std::string id, RestoreSource source, Job& job) {
+  refuseUnboundTasks(site_, site_.volumes.get(id));
   const Locks::Guard repositories = co_await site_.locks.acquire(snapshotLock, id);
   const Staged staged = co_await stage(id, source, job.reporter());
   const Locks::Guard files = co_await site_.locks.acquire(captureLock, id);
