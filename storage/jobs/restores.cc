@@ -2,6 +2,7 @@
 
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
+#include "storage/jobs/bound_directory.h"
 
 namespace storage {
 namespace {
@@ -22,6 +23,13 @@ void refuseUnboundTasks(const Site& site, const Volume& volume) {
                                       "to 0 first, or restore with --to");
     }
   }
+}
+
+// Users set a damaged directory aside before they restore into a new one at its path.
+base::Task<> mountCurrentDirectory(Site& site, Volume volume) {
+  if (!volume.isExternal) co_return;
+  co_await releaseReplacedDirectory(site, volume);
+  co_await homeWorker(site, volume);
 }
 
 // Returns "before-restore-20260131-120000".
@@ -163,6 +171,7 @@ base::Task<> Restores::prepareRollBack(Volume volume, Restore restore, Job& job)
   if (!isBegun) throw base::ApiError(409, "volume " + volume.name + " has changed meanwhile");
   job.progress = "Stopping the containers";
   co_await stopUsers(site_, alone, restore.containers);
+  co_await mountCurrentDirectory(site_, volume);
   if (restore.phase == Restore::Phase::writing) co_return;
   const std::string name = safetySnapshotName();
   job.progress = "Saving the current data as snapshot " + name;
@@ -211,6 +220,7 @@ base::Task<> Restores::resumeLocked(std::string id, Progress progress) {
     const std::vector<Volume> alone{volume};
     // An engine that has restarted may have started them.
     co_await stopUsers(site_, alone, restore.containers);
+    co_await mountCurrentDirectory(site_, volume);
     const RestoreSource source =
         co_await findSource(site_, sourceVolumeOf(site_, restore), restore.snapshot);
     if (restore.isNew && source.snapshot.onNodes.empty()) {

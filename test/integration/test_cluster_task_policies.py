@@ -1,5 +1,7 @@
 """The storage labels of a service protect its volumes, or the client is told that they do not."""
 
+import shutil
+
 import pytest
 
 from harness.services import await_running, await_update, running, service
@@ -63,6 +65,25 @@ def test_a_task_and_its_snapshots_get_a_directory_that_was_replaced(site, tmp_pa
     assert site.docker("exec", restart(), "cat", "/data/file") == "new"
     volume.snapshot()
     assert volume.do("export", "file") == "new"
+
+
+@pytest.mark.parametrize("is_deleted", [False, True])
+def test_a_restore_writes_into_the_directory_that_is_at_the_path_now(site, tmp_path, is_deleted):
+    volume, directory, aside = Volume(site, site.name("bound")), tmp_path / "data", tmp_path / "aside"
+    directory.mkdir()
+    (directory / "file").write_text("good")
+    service(site.via, "db", mount(volume, bound_to(directory)), f"--container-label={HOURLY}")
+    await_snapshot(volume)
+    volume.snapshot("--name=good")
+    site.docker("service", "scale", "--detach", "db=0")
+    eventually(lambda: not site.docker("ps", "--quiet"), "the task stops")
+    (directory.rename(aside) / "file").write_text("damaged")
+    directory.mkdir()
+    if is_deleted:
+        shutil.rmtree(aside)
+    volume.do("restore", "-f", at="good")
+    assert (directory / "file").read_text() == "good"
+    assert is_deleted or (aside / "file").read_text() == "damaged"
 
 
 def test_a_volume_that_began_with_two_replicas_gets_snapshots_and_moves(site):
