@@ -171,6 +171,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       checkExternalVolumes(text, running, plan);
       const services::VolumeHomes::Home volumes = checkVolumeNodes(service, plan);
       checkSplitVolumes(service, running, wanted, plan);
+      checkNewVolumesBesideBind(service, wanted, plan);
       if (running) checkReplacedDatabase(context.objects, text, *running, plan);
       if (running) checkLastReplica(service, *running, plan);
       if (running) checkSuccessor(service, *running, volumes, plan);

@@ -46,6 +46,10 @@ class Checks {
   services::VolumeHomes::Home checkVolumeNodes(const services::Service& service, Plan& plan) const;
   void checkSplitVolumes(const services::Service& service, const services::Service* running,
                          const StackSpecs& wanted, Plan& plan);
+  void checkNewVolumesBesideBind(const services::Service& service, const StackSpecs& wanted,
+                                 Plan& plan);
+  bool createsVolumesOn(const services::Service& service, const std::string& node,
+                        const std::string& first);
   void checkLastReplica(const services::Service& service, const services::Service& running,
                         Plan& plan) const;
   std::map<std::string, labels::Resources> freedReservations(const Plan& plan) const;

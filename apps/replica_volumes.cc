@@ -1,4 +1,4 @@
-// Checks the named volumes of replicas. Each node has its own, which begins empty.
+// Checks the named volumes that several tasks mount. Each node has its own, which begins empty.
 
 #include "apps/checks.h"
 #include "apps/model/stopping.h"
@@ -77,6 +77,60 @@ void Checks::checkSplitVolumes(const services::Service& service, const services:
     }
   };
   std::ranges::for_each(volumes.copied, check);
+}
+
+// Returns whether the service's tasks go to that node, on which the service `first` runs.
+bool Checks::createsVolumesOn(const services::Service& service, const std::string& node,
+                              const std::string& first) {
+  if (!whyUnplaced(service, false, node).empty()) return false;
+  const services::VolumeHomes& homes = site_.services.volumeHomes;
+  const services::TaskVolumes volumes = volumesOfFirstSlot(homes, service);
+  for (const std::string& each : volumes.single) {
+    if (const std::string home = homes.find(each, nullptr, {}).node; !home.empty())
+      return home == node;
+  }
+  services::Task task;
+  task.slot = 1;
+  if (const std::string home = homes.bindHomeOf(service, task, volumes); !home.empty())
+    return home == node;
+  return std::ranges::count(service.asked.dependsOn, first) > 0 ||
+         std::ranges::none_of(site_.context.nodes.nodes(), [&](const cluster::Node& each) {
+           const std::string id(each.id.text());
+           return id != node && whyUnplaced(service, false, id).empty();
+         });
+}
+
+// The first task that mounts a new volume decides its node, and the other services follow it.
+void Checks::checkNewVolumesBesideBind(const services::Service& service, const StackSpecs& wanted,
+                                       Plan& plan) {
+  const services::VolumeHomes& homes = site_.services.volumeHomes;
+  const services::TaskVolumes volumes = volumesOfFirstSlot(homes, service);
+  services::Task task;
+  task.slot = 1;
+  const std::string home = homes.bindHomeOf(service, task, volumes), node = homes.nameOf(home);
+  const auto exists = [&homes](const std::string& each) {
+    return !homes.find(each, nullptr, {}).node.empty();
+  };
+  // An existing volume holds the task, and a constraint that excludes the node moves it on purpose.
+  if (node.empty() || volumes.mayStartEmpty ||
+      (!service.asked.constraints.empty() && !whyUnplaced(service, false, home).empty()) ||
+      std::ranges::any_of(volumes.single, exists))
+    return;
+  const auto check = [&](const std::string& volume) {
+    const auto rival = std::ranges::find_if(wanted.services, [&](const auto& each) {
+      if (each.first == service.asked.name || !wantsTasks(each.second)) return false;
+      const services::Service other = startedService(each.second);
+      return services::namedVolumesOf(other).contains(volume) &&
+             !createsVolumesOn(other, home, service.asked.name);
+    });
+    if (rival == wanted.services.end()) return;
+    plan.needsForce.push_back(
+        "service " + service.asked.name + " could leave " + volumes.boundData.front() +
+        " on node " + node + ", because service " + rival->first + " may create their new volume " +
+        volume + " elsewhere; give both the constraint node.hostname==" + node +
+        ", or deploy with --force");
+  };
+  std::ranges::for_each(volumes.single, check);
 }
 
 void Checks::checkLastReplica(const services::Service& service, const services::Service& running,

@@ -211,9 +211,11 @@ TaskPlacement::Choice TaskPlacement::chooseForGroup(const Service& service, cons
   for (const std::string& each : group.volumes) {
     if (node.empty()) node = homes_.find(each, nullptr, assignedNode(each)).node;
   }
-  if (node.empty() && group.constraints.empty()) return {};
+  if (node.empty() && group.constraints.empty() && group.bindHome.empty()) return {};
   for (const std::string& each : group.constraints)
     policy.constraints.push_back(readConstraint(each).rule);
+  if (node.empty() && !placeOn(service, task, policy, group.bindHome).candidates.empty())
+    node = group.bindHome;
   for (const scheduler::Candidate& each : placeOn(service, task, policy, node).candidates) {
     if (!rejections_.contains(task, each.id)) return {each.id};
   }

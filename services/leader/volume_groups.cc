@@ -45,6 +45,11 @@ VolumeGroup volumeGroupOf(const Service& service, std::vector<std::string> volum
       const std::string node =
           homes.portHomeOf(base::parseJson(other->templateOf(other->revision)));
       if (!node.empty()) group.constraints.push_back("node.id==" + node);
+      Task first;
+      first.slot = 1;
+      first.revision = other->revision;
+      const std::string bindHome = homes.bindHomeOf(*other, first, volumesOf(*other, first));
+      if (!bindHome.empty()) group.bindHome = bindHome;
       for (std::string& each : std::exchange(mounted, {})) {
         if (std::ranges::count(group.volumes, each) == 0) group.volumes.push_back(std::move(each));
       }

@@ -13,6 +13,7 @@ namespace services {
 struct VolumeGroup {
   std::vector<std::string> volumes;
   std::vector<std::string> constraints;  // of the other services
+  std::string bindHome = {};             // the node on which one of them writes to a bind mount
 };
 // `volumes` are those of a task of the service, and are part of the result.
 VolumeGroup volumeGroupOf(const Service& service, std::vector<std::string> volumes,

@@ -270,3 +270,17 @@ def test_a_stack_and_its_volumes_are_removed_while_a_node_is_down(cluster, one, 
     finally:
         cluster[2].start()
         await_agreement(cluster, 30)
+
+
+def test_a_new_shared_volume_does_not_take_a_database_from_its_bind_mount(one, tmp_path):
+    deploy(one, "dumps", cwd=project(tmp_path, f"/run/habit:{DATABASE}"))
+    run_in(one, "dumps_db", f"echo rows >{DATABASE}/dumped")
+    content = json.loads((tmp_path / "compose.yaml").read_text())
+    services = content["services"]
+    services["db"]["volumes"].append("data:/dumps")
+    services["backup"] = {**services["db"], "volumes": ["data:/dumps:ro"]}
+    _, error = deploy(one, "dumps", cwd=write(tmp_path, {"compose.yaml": json.dumps(content)}), status=1)
+    assert "service dumps_db could leave /run/habit" in error
+    services["backup"]["depends_on"] = ["db"]
+    deploy(one, "dumps", cwd=write(tmp_path, {"compose.yaml": json.dumps(content)}))
+    assert run_in(one, "dumps_db", f"cat {DATABASE}/dumped") == "rows"
