@@ -142,6 +142,9 @@ VolumeHomes::Home VolumeHomes::find(const std::string& volume, const Task* previ
   const scheduler::ManagedVolume* managed = parts_.scheduler.managedVolume(volume);
   const std::string node = managed ? managed->home : homeOf(evidence), name = nameOf(node);
   const std::optional<cluster::NodeId> id = cluster::NodeId::parse(node);
+  // A plugin's volume is never marked as per-node, and its removal may delete its files.
+  const catalog::VolumeFacts facts =
+      id ? catalog::volumeFactsOn(parts_.records, *id, volume) : catalog::VolumeFacts();
   return {volume,
           node,
           name.empty() ? evidence.stored.nodeName : name,
@@ -150,7 +153,7 @@ VolumeHomes::Home VolumeHomes::find(const std::string& volume, const Task* previ
           stateOf(node) == VolumeEvidence::Node::removed,
           managed != nullptr,
           managed ? managed->standby : std::string(),
-          id && catalog::volumeFactsOn(parts_.records, *id, volume).isExternal};
+          facts.isExternal && facts.isPerNode};
 }
 
 std::string VolumeHomes::originalOf(const std::string& volume) const {
