@@ -179,7 +179,7 @@ base::Task<> Adoption::adoptUnlessStale(std::string name) {
     co_return;
   }
   // The replicas of a service create a shared volume on several nodes at once.
-  std::function<base::Task<>()> work = [this, &name]() -> base::Task<> { co_await adopt(name); };
+  std::function<base::Task<>()> work = [this, &name] { return discardResult(adopt(name)); };
   co_await site_.context.store.withLease("adopt/" + name, "protect volume " + name, work);
 }
 
