@@ -79,7 +79,8 @@ void Checks::checkSplitVolumes(const services::Service& service, const services:
   std::ranges::for_each(volumes.copied, check);
 }
 
-// Returns whether the service's tasks go to that node, on which the service `first` runs.
+// Returns whether the service's tasks go to that node, on which the service with the key `first` in
+// the Compose file runs.
 bool Checks::createsVolumesOn(const services::Service& service, const std::string& node,
                               const std::string& first) {
   if (!whyUnplaced(service, false, node).empty()) return false;
@@ -121,7 +122,7 @@ void Checks::checkNewVolumesBesideBind(const services::Service& service, const S
       if (each.first == service.asked.name || !wantsTasks(each.second)) return false;
       const services::Service other = startedService(each.second);
       return services::namedVolumesOf(other).contains(volume) &&
-             !createsVolumesOn(other, home, service.asked.name);
+             !createsVolumesOn(other, home, service.asked.name.substr(plan.stack.size() + 1));
     });
     if (rival == wanted.services.end()) return;
     plan.needsForce.push_back(
