@@ -1,4 +1,4 @@
-"""The storage labels of a service protect its volumes, or the client is told that they do not."""
+"""The storage labels of a service protect its volumes, or the client receives a warning."""
 
 import shutil
 
