@@ -5,6 +5,7 @@
 #include <sys/socket.h>
 
 #include <exception>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -29,51 +30,79 @@ void apply(const std::string& rules) {
   base::runOrThrow({"nft", "-f", "-"}, rules);
 }
 
-std::set<std::string> dumpTables() {
+// The names of the kernel's objects of one kind, by their table's family and name.
+using ObjectNames = std::map<std::string, std::set<std::string>>;
+struct ObjectKind {
+  int request, tableAttribute, nameAttribute;
+};
+constexpr ObjectKind tableKind{NFT_MSG_GETTABLE, NFTA_TABLE_NAME, NFTA_TABLE_NAME};
+constexpr ObjectKind chainKind{NFT_MSG_GETCHAIN, NFTA_CHAIN_TABLE, NFTA_CHAIN_NAME};
+
+ObjectNames dump(const ObjectKind& kind) {
   libnl::Socket socket = libnl::connected(NETLINK_NETFILTER);
   nfgenmsg question{};
   question.version = NFNETLINK_V0;
-  libnl::check(nl_send_simple(socket.get(), NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETTABLE,
-                              NLM_F_DUMP, &question, sizeof question),
+  libnl::check(nl_send_simple(socket.get(), NFNL_SUBSYS_NFTABLES << 8 | kind.request, NLM_F_DUMP,
+                              &question, sizeof question),
                "list of tables");
-  std::set<std::string> tables;
-  eachAnswer(socket.get(), "list of tables", [&tables](nl_msg* answer) {
+  ObjectNames names;
+  eachAnswer(socket.get(), "list of tables", [&](nl_msg* answer) {
     nlmsghdr* head = nlmsg_hdr(answer);
-    nlattr* name = nlmsg_find_attr(head, sizeof(nfgenmsg), NFTA_TABLE_NAME);
-    if (!name) return;
+    nlattr* table = nlmsg_find_attr(head, sizeof(nfgenmsg), kind.tableAttribute);
+    nlattr* name = nlmsg_find_attr(head, sizeof(nfgenmsg), kind.nameAttribute);
+    if (!table || !name) return;
     uint8_t family = static_cast<const nfgenmsg*>(nlmsg_data(head))->nfgen_family;
-    tables.insert(std::string(familyName(family)) + " " + nla_get_string(name));
+    names[std::string(familyName(family)) + " " + nla_get_string(table)].insert(
+        nla_get_string(name));
   });
-  return tables;
+  return names;
 }
 
-}  // namespace
-
 // The engine edits its own rules at any time, and each edit interrupts a dump.
-std::set<std::string> presentTables() {
+ObjectNames present(const ObjectKind& kind) {
   constexpr int maxAttempts = 20;
   for (int attempt = 1;; attempt++) {
     try {
-      return dumpTables();
+      return dump(kind);
     } catch (const DumpInterrupted&) {
       if (attempt == maxAttempts) throw;
     }
   }
 }
 
-void putTables(const std::vector<RuleTable>& wanted, RuleTables& done) {
-  std::string changes, anew;
+std::string changesTo(const std::vector<RuleTable>& wanted, const RuleTables& done) {
+  std::string changes;
+  std::optional<ObjectNames> chains;
   for (const RuleTable& each : wanted) {
-    auto before = done.find(each.name);
-    changes += before == done.end() ? replacementBy(each) : changesTo(each, before->second);
-    anew += replacementBy(each);
+    const auto before = done.find(each.name);
+    if (before != done.end() && before->second.rules == each.rules) {
+      changes += elementChanges(each, before->second);
+      continue;
+    }
+    if (!chains) chains = present(chainKind);
+    changes += rewriteOf(each, (*chains)[each.name]);
   }
-  if (changes.empty()) return;
+  return changes;
+}
+
+}  // namespace
+
+std::set<std::string> presentTables() {
+  std::set<std::string> tables;
+  for (const auto& [table, names] : present(tableKind)) tables.insert(table);
+  return tables;
+}
+
+void putTables(const std::vector<RuleTable>& wanted, RuleTables& done) {
   try {
+    const std::string changes = changesTo(wanted, done);
+    if (changes.empty()) return;
     apply(changes);
   } catch (const std::exception&) {
-    // Somebody has changed them in the meantime, so that an element is not there to be deleted.
-    apply(anew);
+    // Another program has changed a table, or another release has defined its objects differently.
+    std::string replacements;
+    for (const RuleTable& each : wanted) replacements += replacementBy(each);
+    apply(replacements);
   }
   for (const RuleTable& each : wanted) done.insert_or_assign(each.name, each);
 }

@@ -3,6 +3,10 @@
 // One of our tables of nftables as a value: its rules, and apart from them the elements of its
 // sets. With every network and container there are other elements, and the same rules: to change
 // those alone takes the kernel a fifth of the time of a whole table. Pure.
+//
+// Rules must not contain anonymous maps ("map { ... }"). The kernel empties such a map as soon as
+// its rule is replaced, while packets may still be passing that rule. Use a named map, or one rule
+// for each element.
 
 #include <map>
 #include <set>
@@ -20,9 +24,14 @@ struct RuleTable {
 // A named set of `type`, for the rules of a table.
 std::string declared(const std::string& set, const std::string& type);
 
-// Both are for `nft -f`. The whole table, in the place of the one that there is.
+// These return input for `nft -f`.
+
+// Deletes the table and creates it. A packet that passes meanwhile may miss the rules of both.
 std::string replacementBy(const RuleTable& table);
-// Makes `table` of the one that stands there as `before`; empty if they are the same.
-std::string changesTo(const RuleTable& table, const RuleTable& before);
+// Replaces all rules and elements, but keeps the chains that `table` still has, so that each packet
+// meets either the old rules or the new ones. `presentChains` are the chains that the kernel has.
+std::string rewriteOf(const RuleTable& table, const std::set<std::string>& presentChains);
+// Adds and deletes the elements that differ from `before`; empty if there are none.
+std::string elementChanges(const RuleTable& table, const RuleTable& before);
 
 }  // namespace overlay

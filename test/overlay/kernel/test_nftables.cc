@@ -49,6 +49,34 @@ Test(nftables, elements_are_changed_also_where_somebody_else_has_changed_them) {
   cr_expect(presentTables().empty());
 }
 
+Test(nftables, new_rules_keep_the_table_and_its_chains_also_after_a_restart) {
+  cr_assert_eq(::unshare(CLONE_NEWNET), 0, "this test needs root");
+  const auto withRules = [](const std::string& subnet, const std::string& rules) {
+    RuleTable table = tableWith({subnet});
+    table.rules += "chain input {\ntype filter hook input priority 0;\n" + rules + "}\n";
+    return table;
+  };
+  RuleTables done;
+  putTables({withRules("10.1.0.0/24", "jump old\n}\nchain old {\n")}, done);
+  const base::Fd notices = openNotices(NoticesAbout::ruleTables);
+  putTables({withRules("10.1.1.0/24", "tcp dport 1 drop\n")}, done);
+  RuleTables afterRestart;
+  const RuleTable last = withRules("10.1.2.0/24", "tcp dport 2 drop\n");
+  putTables({last}, afterRestart);
+  cr_expect_not(takeNotices(notices.get(), NoticesAbout::ruleTables), "no table was deleted");
+  const std::string rewritten = listed();
+  nft(replacementBy(last));
+  cr_expect_eq(rewritten, listed(), "%s", rewritten.c_str());
+}
+
+Test(nftables, a_table_is_replaced_if_a_chain_has_another_hook) {
+  cr_assert_eq(::unshare(CLONE_NEWNET), 0, "this test needs root");
+  nft("table inet ours {\nchain c {\ntype filter hook input priority 0;\n}\n}");
+  RuleTables done;
+  putTables({{"inet ours", "chain c {\ntype filter hook output priority 5;\n}\n", {}}}, done);
+  cr_expect(listed().find("hook output") != std::string::npos, "%s", listed().c_str());
+}
+
 Test(nftables, notices_tell_of_tables_and_not_of_rules) {
   cr_assert_eq(::unshare(CLONE_NEWNET), 0, "this test needs root");
   nft("table inet others { chain c {}\n }");

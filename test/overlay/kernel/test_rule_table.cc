@@ -4,8 +4,9 @@
 
 #include <criterion/criterion.h>
 
-using overlay::changesTo;
+using overlay::elementChanges;
 using overlay::replacementBy;
+using overlay::rewriteOf;
 using overlay::RuleTable;
 
 Test(rule_table, is_written_whole_in_the_place_of_the_one_before) {
@@ -18,11 +19,17 @@ Test(rule_table, is_written_whole_in_the_place_of_the_one_before) {
 
 Test(rule_table, with_the_same_rules_only_elements_change) {
   const RuleTable before{"inet t", "chain c {}\n", {{"one", {"a", "b"}}, {"gone", {"x"}}}};
-  RuleTable now{"inet t", "chain c {}\n", {{"one", {"b", "c"}}, {"new", {"y"}}}};
-  cr_expect_eq(changesTo(now, before),
+  const RuleTable now{"inet t", "chain c {}\n", {{"one", {"b", "c"}}, {"new", {"y"}}}};
+  cr_expect_eq(elementChanges(now, before),
                "delete element inet t gone { x }\ndelete element inet t one { a }\n"
                "add element inet t new { y }\nadd element inet t one { c }\n");
-  cr_expect(changesTo(now, now).empty());
-  now.rules += "chain d {}\n";
-  cr_expect_eq(changesTo(now, before), replacementBy(now));
+  cr_expect(elementChanges(now, now).empty());
+}
+
+Test(rule_table, a_rewrite_deletes_only_the_chains_that_are_gone) {
+  const RuleTable table{"inet t", "set s { type ifname; }\nchain c {\n}\n", {{"s", {"a"}}}};
+  cr_expect_eq(rewriteOf(table, {"c", "gone"}),
+               "flush table inet t\ntable inet t {\n" + table.rules +
+                   "}\ndelete chain inet t gone\nflush set inet t s\nadd element inet t s { a }\n");
+  cr_expect_eq(rewriteOf(table, {}), replacementBy(table));
 }
