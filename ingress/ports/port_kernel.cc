@@ -82,13 +82,15 @@ PortsDone carryOut(const PortPlan& plan, PortsDone before) {
   ClientSources sources = plan.sources;
   sources.forwardsIpv6 = std::ifstream("/proc/sys/net/ipv6/conf/all/forwarding").get() != '0';
   bool hasNone = ports.empty() && plan.own.empty() && plan.virtualIps.empty();
-  done.rules = hasNone ? noPortRules()
-                       : portRules(ports, plan.hosts, plan.own, rulesOf(plan.virtualIps),
-                                   rulesOf(plan.virtualIps, 128), sources);
-  bool isNew = done.rules != before.rules || (plan.isDoubtful && !hasNone && !hasTable());
+  const bool isLost = plan.isDoubtful && !hasNone && !hasTable();
+  if (!isLost) done.rules = before.rules;
   try {
-    if (isNew) base::runOrThrow({"nft", "-f", "-"}, done.rules);
-    bool isFirst = before.rules.empty() || before.rules == noPortRules();
+    overlay::putTables(portRules(ports, plan.hosts, plan.own, rulesOf(plan.virtualIps),
+                                 rulesOf(plan.virtualIps, 128), sources),
+                       done.rules);
+    const bool isNew = isLost || done.rules != before.rules;
+    const bool isFirst = std::ranges::all_of(
+        before.rules, [](const auto& each) { return each.second.rules.empty(); });
     if (!hasNone && (isFirst || plan.isDoubtful)) changeUserChain(missingAccepts);
     if (isNew || plan.isDoubtful) admitTasks(ports);
     if (!std::ranges::includes(before.cutOff, plan.cutOff, std::less<>())) {
@@ -119,7 +121,8 @@ PortsDone carryOut(const PortPlan& plan, PortsDone before) {
 PortsDone removeAll() {
   PortsDone done;
   try {
-    base::runOrThrow({"nft", "-f", "-"}, noPortRules());
+    overlay::RuleTables unknown;
+    overlay::putTables(portRules({}, {}, {}), unknown);
     changeUserChain(ownAccepts);
   } catch (const std::exception& failed) {
     done.faults.push_back(failed.what());

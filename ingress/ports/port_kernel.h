@@ -13,6 +13,7 @@
 #include "ingress/ports/published_ports.h"
 #include "ingress/ports/taken_ports.h"
 #include "ingress/ports/virtual_ips.h"
+#include "overlay/kernel/nftables.h"
 
 namespace ingress {
 
@@ -35,7 +36,7 @@ struct PortPlan {
 
 // What was done last, so that it is not done again, and what came of it.
 struct PortsDone {
-  std::string rules;  // that stand
+  overlay::RuleTables rules;  // that stand
   PortHolders holders;
   SharedPorts ports;
   VirtualNetworks virtualIps;

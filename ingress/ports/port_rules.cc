@@ -18,7 +18,7 @@ std::string familyOf(int bits) {
 }
 
 std::string tableOf(int bits) {
-  return "table " + familyOf(bits) + " " + overlay::firewallTable;
+  return familyOf(bits) + " " + overlay::firewallTable;
 }
 
 std::optional<overlay::Address> addressOf(const cluster::NodeId& host, const MeshHosts& hosts,
@@ -28,46 +28,31 @@ std::optional<overlay::Address> addressOf(const cluster::NodeId& host, const Mes
   return bits == 32 ? found->second.v4 : found->second.v6;
 }
 
-std::string chainOf(const overlay::Address& host) {
-  std::string name = "to_" + host.text();
-  std::replace_if(
-      name.begin(), name.end(), [](char each) { return each == '.' || each == ':'; }, '_');
-  return name;
-}
-
-// A number for each new connection: below `count`, any as often as any other, or by its client's
-// address.
-std::string choice(const Targets& targets, int bits, uint64_t count) {
-  return targets.isChosenBySource
-             ? "jhash " + familyOf(bits) + " saddr mod " + std::to_string(count) + " seed 0x1"
-             : "numgen random mod " + std::to_string(count);
-}
-
-// Where those who answer are our own engine's, the connection meets its rules.
-std::string spread(const Targets& targets, int bits, const std::vector<std::string>& chains) {
-  Spread all;
-  if (targets.here) all.add("return");
-  for (const std::string& each : chains) all.add("goto " + each);
-  return choice(targets, bits, all.sum) + " vmap { " + all.map + " }\n";
-}
-
-// The same for tasks of a service, each of which may have another port.
-std::string spreadTasks(const Targets& targets, const Port& port, const ClientSources& sources) {
-  Spread all;
-  for (const auto& [each, weight] : targets.tasks)
-    all.add(
-        destinationOf(sources, targets, each.address).text() + " . " + std::to_string(each.port),
-        weight);
-  return "ct mark set " + std::string(taskMark) + "\nmeta l4proto " + port.protocol + " dnat " +
-         familyOf(port.bits) + " to " + choice(targets, port.bits, all.sum) + " map { " + all.map +
-         " }\n";
-}
-
-std::string joinedRules(const MeshTarget& to) {
+std::string forwardTo(const MeshTarget& to, const std::string& protocol) {
   const std::string address =
       to.address.bits == 32 ? to.address.text() : "[" + to.address.text() + "]";
-  return "ct mark set " + std::string(taskMark) + "\nmeta l4proto { tcp, udp } dnat to " + address +
-         ":" + std::to_string(to.port);
+  return "meta l4proto " + protocol + " dnat to " + address + ":" + std::to_string(to.port);
+}
+
+// Returns who takes a port's connections; none if only this host's engine does.
+std::vector<Share> sharesOf(const Port& port, const Targets& targets, const MeshHosts& hosts,
+                            const ClientSources& sources) {
+  std::vector<Share> shares;
+  const auto addTask = [&](MeshTarget task, uint32_t weight) {
+    task.address = destinationOf(sources, targets, task.address);
+    shares.push_back(
+        {"ct mark set " + std::string(taskMark) + " " + forwardTo(task, port.protocol), weight});
+  };
+  for (const auto& [each, weight] : targets.tasks) addTask(each, weight);
+  if (!shares.empty()) return shares;
+  for (const cluster::NodeId& each : targets.others) {
+    if (const std::optional<overlay::Address> address = addressOf(each, hosts, port.bits))
+      shares.push_back({"dnat to " + destinationOf(sources, targets, *address).text()});
+  }
+  for (const MeshTarget& each : targets.joined) addTask(each, 1);
+  // A connection that returns meets the engine's rules.
+  if (targets.here && !shares.empty()) shares.insert(shares.begin(), {"return"});
+  return shares;
 }
 
 // Also for processes of this host. A container without a default route cannot reply to any other
@@ -76,21 +61,23 @@ struct MeshPortRules {
   std::string chain, jump, masquerade;
 };
 MeshPortRules rulesOf(const OwnMeshPorts& own, int bits) {
-  const auto ofFamily = [&own, bits](const overlay::Address& v4) -> std::string {
-    if (bits == 32) return v4.text();
+  const auto ofFamily = [&own, bits](const overlay::Address& v4) {
+    if (bits == 32) return std::optional(v4);
     const auto v6 = own.targetsV6.find(v4);
-    return v6 == own.targetsV6.end() ? "" : v6->second.text();
+    return v6 == own.targetsV6.end() ? std::nullopt : std::optional(v6->second);
   };
-  std::string elements, unrouted, masquerade;
+  std::string forwards, unrouted, masquerade;
   for (const auto& [number, target] : own.ports) {
-    if (const std::string address = ofFamily(target.address); !address.empty())
-      elements.append(elements.empty() ? "" : ", ")
-          .append(std::to_string(number) + " : " + address + " . " + std::to_string(target.port));
+    const std::optional<overlay::Address> address = ofFamily(target.address);
+    if (!address) continue;
+    for (const std::string protocol : {"tcp", "udp"})
+      forwards += protocol + " dport " + std::to_string(number) + " " +
+                  forwardTo({*address, target.port}, protocol) + "\n";
   }
-  if (!own.address || elements.empty()) return {};
+  if (!own.address || forwards.empty()) return {};
   for (const overlay::Address& each : own.unrouted) {
-    if (const std::string address = ofFamily(each); !address.empty())
-      unrouted.append(unrouted.empty() ? "" : ", ").append(address);
+    if (const std::optional<overlay::Address> address = ofFamily(each))
+      unrouted.append(unrouted.empty() ? "" : ", ").append(address->text());
   }
   const std::string ip = familyOf(bits);
   const overlay::Address mesh = bits == 32 ? *own.address : own.addressV6;
@@ -101,53 +88,35 @@ MeshPortRules rulesOf(const OwnMeshPorts& own, int bits) {
       masquerade +=
           "ct status dnat " + ours + " " + ip + " daddr { " + unrouted + " } masquerade\n";
   }
-  std::string chain = "chain mesh_ports {\n";
-  for (const char* protocol : {"tcp", "udp"})
-    chain += asked + " dnat " + ip + " to " + protocol + " dport map { " + elements + " }\n";
-  return {chain + "}\n", "jump mesh_ports\n", masquerade};
+  return {"chain mesh_ports {\n" + forwards + "}\n", asked + " jump mesh_ports\n", masquerade};
 }
 
 std::string rulesOf(int bits, const SharedPorts& ports, const MeshHosts& hosts,
                     const OwnMeshPorts& own, const VirtualRules& virtualIps,
                     const ClientSources& sources) {
-  std::string chains;
-  std::map<std::string, std::string> byProtocol;    // elements of a map from port to chain
-  std::map<std::string, std::string> targetChains;  // their rules, by name
+  // Ports with the same rules share a chain, so that a range of ports costs one lookup.
+  std::map<std::pair<std::string, std::string>, std::string> numbers;  // by protocol and rules
   bool hasTasks = false;
   for (const auto& [port, targets] : ports) {
     if (port.bits != bits) continue;
-    std::vector<std::string> others;  // chains
-    for (const cluster::NodeId& each : targets.others) {
-      const std::optional<overlay::Address> address = addressOf(each, hosts, bits);
-      if (!address || !targets.tasks.empty()) continue;
-      const overlay::Address host = destinationOf(sources, targets, *address);
-      targetChains[others.emplace_back(chainOf(host))] = "dnat to " + host.text();
-    }
-    for (MeshTarget each : targets.joined) {
-      each.address = destinationOf(sources, targets, each.address);
-      targetChains[others.emplace_back(chainOf(each.address) + "_at_" +
-                                       std::to_string(each.port))] = joinedRules(each);
-    }
-    if (others.empty() && targets.tasks.empty()) continue;
+    const std::vector<Share> shares = sharesOf(port, targets, hosts, sources);
+    if (shares.empty()) continue;
     hasTasks = hasTasks || !targets.tasks.empty() || !targets.joined.empty();
-    std::string number = std::to_string(port.number), name = port.protocol + "_" + number;
-    chains += "chain " + name + " {\n" +
-              (targets.tasks.empty() ? spread(targets, bits, others)
-                                     : spreadTasks(targets, port, sources)) +
-              "}\n";
-    std::string& elements = byProtocol[port.protocol];
-    elements.append(elements.empty() ? "" : ", ").append(number).append(" : goto ").append(name);
+    std::string& list =
+        numbers[{port.protocol, spreadRules(shares, targets.isChosenBySource, bits)}];
+    list.append(list.empty() ? "" : ", ").append(std::to_string(port.number));
   }
   const MeshPortRules mesh = rulesOf(own, bits);
-  if (targetChains.empty() && mesh.chain.empty() && !hasTasks && virtualIps.chains.empty())
-    return {};
-  std::string rules = tableOf(bits) + " {\n" + mesh.chain + virtualIps.chains;
-  for (const auto& [name, body] : targetChains)
-    rules.append("chain ").append(name).append(" {\n").append(body).append("\n}\n");
+  if (numbers.empty() && mesh.chain.empty() && virtualIps.chains.empty()) return {};
+  std::string rules = mesh.chain + virtualIps.chains, lookups;
+  for (const auto& [key, list] : numbers) {
+    const auto& [protocol, spread] = key;
+    const std::string name = protocol + "_" + list.substr(0, list.find(','));
+    rules += "chain " + name + " {\n" + spread + "}\n";
+    lookups += protocol + " dport { " + list + " } goto " + name + "\n";
+  }
   rules += "chain source_nat {\n" + sourceNatRules(sources, ports, bits) + "}\n";
-  rules += chains + "chain ports {\n";
-  for (const auto& [protocol, elements] : byProtocol)
-    rules += protocol + " dport vmap { " + elements + " }\n";
+  rules += "chain ports {\n" + lookups;
   // Before Docker's. What comes from another host is for a container of this one.
   const std::string device = std::string("\"") + overlay::meshDevice + "\"";
   const std::string tunnel = std::string("\"") + overlay::clientDevice + "\"";
@@ -168,7 +137,7 @@ std::string rulesOf(int bits, const SharedPorts& ports, const MeshHosts& hosts,
     rules +=
         "chain input {\ntype filter hook input priority -10;\n"
         "iifname != \"lo\" ip daddr 127.0.0.0/8 ct state new counter drop\n}\n";
-  return rules + "}\n";
+  return rules;
 }
 
 // What this host's processes ask of [::1] goes to loopback_relay.h, which asks 127.0.0.1.
@@ -184,9 +153,8 @@ std::string loopbackRules(const SharedPorts& ports, const MeshHosts& hosts) {
       numbers.append(numbers.empty() ? "" : ", ").append(std::to_string(port.number));
   }
   if (numbers.empty()) return numbers;
-  return tableOf(128) + " {\nchain loopback {\ntype nat hook output priority -111;\n" +
-         "ip6 daddr ::1 tcp dport { " + numbers +
-         " } redirect to :" + std::to_string(loopbackRelayPort) + "\n}\n}\n";
+  return "chain loopback {\ntype nat hook output priority -111;\nip6 daddr ::1 tcp dport { " +
+         numbers + " } redirect to :" + std::to_string(loopbackRelayPort) + "\n}\n";
 }
 
 using Rule = std::vector<std::string>;
@@ -242,25 +210,31 @@ std::vector<Rule> missing(std::string_view listed, const std::vector<Rule>& rule
 
 }  // namespace
 
-void Spread::add(const std::string& element, uint32_t weight) {
-  map.append(map.empty() ? "" : ", ").append(std::to_string(sum));
-  if (weight > 1) map.append("-").append(std::to_string(sum + weight - 1));
-  map.append(" : ").append(element);
-  sum += weight;
-}
-
-std::string noPortRules() {
+std::string spreadRules(const std::vector<Share>& shares, bool isChosenBySource, int bits) {
+  uint64_t total = 0, taken = 0;
+  for (const Share& each : shares) total += each.weight;
   std::string rules;
-  // Added first, so that each is there to be deleted.
-  for (int bits : {32, 128}) rules += "add " + tableOf(bits) + "\ndelete " + tableOf(bits) + "\n";
+  for (const Share& each : shares) {
+    // Each rule gets the same hash, but draws a new random number among the remaining shares.
+    const std::string condition =
+        isChosenBySource ? "jhash " + familyOf(bits) + " saddr mod " + std::to_string(total) +
+                               " seed 0x1 < " + std::to_string(taken + each.weight)
+                         : "numgen random mod " + std::to_string(total - taken) + " < " +
+                               std::to_string(each.weight);
+    taken += each.weight;
+    rules += (taken < total ? condition + " " : "") + each.statement + "\n";
+  }
   return rules;
 }
 
-std::string portRules(const SharedPorts& ports, const MeshHosts& hosts, const OwnMeshPorts& own,
-                      const VirtualRules& virtualIps, const VirtualRules& virtualV6,
-                      const ClientSources& sources) {
-  return noPortRules() + rulesOf(32, ports, hosts, own, virtualIps, sources) +
-         rulesOf(128, ports, hosts, own, virtualV6, sources) + loopbackRules(ports, hosts);
+std::vector<overlay::RuleTable> portRules(const SharedPorts& ports, const MeshHosts& hosts,
+                                          const OwnMeshPorts& own, const VirtualRules& virtualIps,
+                                          const VirtualRules& virtualV6,
+                                          const ClientSources& sources) {
+  return {{tableOf(32), rulesOf(32, ports, hosts, own, virtualIps, sources), {}},
+          {tableOf(128),
+           rulesOf(128, ports, hosts, own, virtualV6, sources) + loopbackRules(ports, hosts),
+           {}}};
 }
 
 std::vector<std::vector<std::string>> missingAccepts(std::string_view listed) {

@@ -13,6 +13,7 @@
 #include "ingress/ports/client_sources.h"
 #include "ingress/ports/mesh_ports.h"
 #include "ingress/ports/published_ports.h"
+#include "overlay/kernel/rule_table.h"
 #include "overlay/model/address.h"
 
 namespace ingress {
@@ -42,13 +43,14 @@ struct OwnMeshPorts {
 // Marks connections to tasks of services (conntrack's mark): "drvr".
 inline constexpr std::string_view taskMark = "0x64727672";
 
-// Who gets a new connection, by a number that is drawn for it: what stands between the braces of a
-// map of nftables, and the sum of the weights, below which the number is.
-struct Spread {
-  std::string map;
-  uint64_t sum = 0;
-  void add(const std::string& element, uint32_t weight = 1);
+// A statement that takes a share of the new connections.
+struct Share {
+  std::string statement;
+  uint32_t weight = 1;
 };
+// Returns one rule for each share. A connection's share is drawn at random, or follows from its
+// client's address.
+std::string spreadRules(const std::vector<Share>& shares, bool isChosenBySource, int bits);
 
 // What virtual addresses of services add to a table (virtual_ips.h): chains, what the
 // hooks of new connections begin with, and what the one for their source does.
@@ -56,13 +58,13 @@ struct VirtualRules {
   std::string chains, jump, source;
 };
 
-// For `nft -f`: both tables in the place of those that there are. Hosts that are not in `hosts` are
-// left out; where nobody is left there is no port.
-std::string portRules(const SharedPorts& ports, const MeshHosts& hosts, const OwnMeshPorts& own,
-                      const VirtualRules& virtualIps = {}, const VirtualRules& virtualV6 = {},
-                      const ClientSources& sources = {});
-// The same, to remove them.
-std::string noPortRules();
+// Returns both tables. Hosts that are not in `hosts` are left out; where nobody is left there is no
+// port.
+std::vector<overlay::RuleTable> portRules(const SharedPorts& ports, const MeshHosts& hosts,
+                                          const OwnMeshPorts& own,
+                                          const VirtualRules& virtualIps = {},
+                                          const VirtualRules& virtualV6 = {},
+                                          const ClientSources& sources = {});
 
 // Docker has everything dropped that is forwarded between others' devices. What goes to and comes
 // from the mesh has to be let through in the chain that Docker leaves to its users, where their own

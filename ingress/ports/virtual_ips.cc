@@ -41,12 +41,11 @@ VirtualService virtualService(const Answerers& answerers, const overlay::Network
   return service;
 }
 
-std::string spreadOver(const VirtualService& service, const std::string& ip) {
-  Spread all;
-  for (const auto& [address, weight] : service.tasks) all.add(address.text(), weight);
-  std::string choice = service.isChosenBySource ? "jhash " + ip + " saddr" : "numgen random";
-  return "dnat " + ip + " to " + choice + " mod " + std::to_string(all.sum) +
-         (service.isChosenBySource ? " seed 0x1" : "") + " map { " + all.map + " }\n";
+std::string spreadOver(const VirtualService& service, int bits) {
+  std::vector<Share> shares;
+  for (const auto& [address, weight] : service.tasks)
+    shares.push_back({"dnat to " + address.text(), weight});
+  return spreadRules(shares, service.isChosenBySource, bits);
 }
 
 }  // namespace
@@ -110,19 +109,17 @@ VirtualRules rulesOf(const VirtualNetworks& networks, int bits) {
   std::string jumps, waiting;
   for (const auto& [id, network] : networks) {
     if (network.host.bits != bits) continue;
-    std::string targets, services;
+    std::string services;
     for (const auto& [address, service] : network.services) {
       addTo(services, address.text());
       if (service.tasks.empty()) {
         addTo(waiting, address.text());
         continue;
       }
-      rules.chains += "chain " + chainFor(address) + " {\n" + spreadOver(service, ip) + "}\n";
-      addTo(targets, address.text() + " : goto " + chainFor(address));
+      rules.chains += "chain " + chainFor(address) + " {\n" + spreadOver(service, bits) + "}\n";
+      jumps += ip + " daddr " + address.text() + " " + ip + " saddr " + network.subnet.text() +
+               " goto " + chainFor(address) + "\n";
     }
-    if (!targets.empty())
-      jumps +=
-          ip + " saddr " + network.subnet.text() + " " + ip + " daddr vmap { " + targets + " }\n";
     rules.source += "ct status dnat ct original " + ip + " daddr { " + services + " } snat to " +
                     network.host.text() + "\n";
   }

@@ -9,6 +9,7 @@
 #include "base/command.h"
 #include "base/stream.h"
 #include "ingress/ports/port_rules.h"
+#include "overlay/kernel/nftables.h"
 #include "test/node_id.h"
 #include "test/overlay/network_stage.h"
 #include "test/stage.h"
@@ -48,8 +49,8 @@ Test(loopback_relay, has_127_0_0_1_answer_for_ports_of_others) {
   const MeshHosts hosts{{node('b'), {address("169.254.200.2"), address("fd00::2")}}};
   const SharedPorts ports{{{32, "tcp", 8080}, {true, {node('b')}, {}, true}}};
   // Without those for 127.0.0.1: here nobody is behind the mesh.
-  std::string rules = portRules(ports, hosts, {});
-  base::runOrThrow({"nft", "-f", "-"}, noPortRules() + rules.substr(rules.rfind("table ip6")));
+  overlay::RuleTables done;
+  overlay::putTables({portRules(ports, hosts, {}).back()}, done);
   Stage stage;
   base::Fd listener = base::listenTcp("127.0.0.1", 8080);
   base::Scope greetings([](std::exception_ptr) {});

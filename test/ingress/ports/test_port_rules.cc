@@ -3,16 +3,22 @@
 
 #include "ingress/ports/port_rules.h"
 
+#include <arpa/inet.h>
 #include <criterion/criterion.h>
 #include <netinet/in.h>
 #include <sched.h>
 #include <sys/socket.h>
 
+#include <array>
+#include <atomic>
+#include <thread>
 #include <tuple>
 
+#include "base/acceptor.h"
 #include "base/command.h"
 #include "base/fd.h"
 #include "ingress/ports/flows.h"
+#include "overlay/kernel/nftables.h"
 #include "test/node_id.h"
 #include "test/overlay/network_stage.h"
 
@@ -32,7 +38,76 @@ bool has(const std::string& text, const char* part) {
   return text.find(part) != text.npos;
 }
 
+// Returns listeners on 192.0.2.9, in a new network namespace that also has the address 192.0.2.1.
+std::vector<base::Fd> taskListeners(std::initializer_list<uint16_t> ports) {
+  cr_assert_eq(::unshare(CLONE_NEWNET), 0, "this test needs root");
+  base::runOrThrow({"ip", "link", "set", "lo", "up"});
+  base::runOrThrow({"ip", "address", "add", "192.0.2.1/24", "dev", "lo"});
+  std::vector<base::Fd> listeners;
+  for (const uint16_t each : ports) listeners.push_back(base::listenTcp("192.0.2.9", each));
+  return listeners;
+}
+
+// Connects to port 80 of 192.0.2.1. Returns the index of the listener that gets the connection.
+std::optional<size_t> connectOnce(const std::vector<base::Fd>& listeners) {
+  const base::Fd client(::socket(AF_INET, SOCK_STREAM, 0));
+  const linger reset{1, 0};
+  ::setsockopt(client.get(), SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
+  const sockaddr_in host{AF_INET, htons(80), {::inet_addr("192.0.2.1")}, {}};
+  if (::connect(client.get(), reinterpret_cast<const sockaddr*>(&host), sizeof host) != 0)
+    return std::nullopt;
+  for (size_t i = 0;; i = (i + 1) % listeners.size()) {
+    if (base::Fd(::accept(listeners[i].get(), nullptr, nullptr))) return i;
+  }
+}
+
+Targets tasksAt(const std::map<uint16_t, uint32_t>& weights) {
+  Targets targets;
+  for (const auto& [port, weight] : weights) targets.tasks[{address("192.0.2.9"), port}] = weight;
+  return targets;
+}
+
 }  // namespace
+
+Test(measured, tasks_get_connections_in_proportion_to_their_weights) {
+  const std::vector<base::Fd> listeners = taskListeners({9000, 9001, 9002});
+  overlay::RuleTables done;
+  overlay::putTables(
+      portRules({{{32, "tcp", 80}, tasksAt({{9000, 1}, {9001, 300}, {9002, 299}})}}, {}, {}), done);
+  std::array<int, 3> counts{};
+  for (int i = 0; i < 12'000; i++) counts.at(connectOnce(listeners).value_or(counts.size()))++;
+  cr_expect(counts[0] > 0 && counts[0] < 60 && std::abs(counts[1] - counts[2]) < 700, "%d %d %d",
+            counts[0], counts[1], counts[2]);
+}
+
+Test(measured, no_connection_is_refused_while_the_rules_of_ports_change) {
+  const std::vector<base::Fd> listeners = taskListeners({9000, 9001, 9002});
+  const auto put = [](uint16_t round) {
+    const SharedPorts ports{
+        {{32, "tcp", 80}, tasksAt({{9000, 1}, {9001 + round % 2, 2}})},
+        {{32, "tcp", static_cast<uint16_t>(100 + round)}, tasksAt({{9002, 1}})}};
+    overlay::RuleTables unknown;
+    overlay::putTables(portRules(ports, {}, {}), unknown);
+  };
+  put(0);
+  std::atomic<int> refused = 0, accepted = 0;
+  {
+    const std::jthread client([&](const std::stop_token& stop) {
+      while (!stop.stop_requested()) (connectOnce(listeners) ? accepted : refused)++;
+    });
+    for (uint16_t round = 1; round <= 500; round++) put(round);
+  }
+  cr_expect(refused == 0 && accepted > 0, "%d of %d", refused.load(), accepted + refused);
+}
+
+Test(port_rules, a_range_of_ports_shares_one_chain) {
+  SharedPorts ports;
+  for (uint16_t number = 10'000; number < 11'000; number++)
+    ports[{32, "udp", number}] = {false, {node('b')}};
+  const std::string rules = portRules(ports, hosts, {}).front().rules;
+  cr_expect(has(rules, ", 10999 } goto udp_10000\n"));
+  cr_expect_eq(rules.find("dnat to"), rules.rfind("dnat to"));
+}
 
 Test(port_rules, are_put_in_the_place_of_those_before) {
   cr_assert_eq(::unshare(CLONE_NEWNET), 0, "this test needs root");
@@ -44,15 +119,22 @@ Test(port_rules, are_put_in_the_place_of_those_before) {
                     {{128, "tcp", 90}, {true, {node('b')}, {}, true}},
                     // Nobody knows the way to this one.
                     {{32, "tcp", 81}, {true, {node('d')}}}};
-  for (int twice = 0; twice < 2; twice++)
-    base::runOrThrow({"nft", "-f", "-"}, portRules(ports, hosts, {}));
+  overlay::RuleTables done;
+  for (int twice = 0; twice < 2; twice++) {
+    done.clear();
+    overlay::putTables(portRules(ports, hosts, {}), done);
+  }
   std::string all = tables();
-  cr_expect(has(all, "numgen random mod 3 vmap { 0 : return, 1 : goto to_169_254_200_2"), "%s",
-            all.c_str());
+  cr_expect(
+      has(all,
+          "numgen random mod 3 < 1 return\n\t\tnumgen random mod 2 < 1 dnat to 169.254.200.2\n"
+          "\t\tdnat to 169.254.200.3\n"),
+      "%s", all.c_str());
+  cr_expect_not(has(all, "map {"), "a replaced anonymous map refuses connections");
   for (const char* each : {"jhash ip saddr mod 2", "jhash ip6 saddr mod 2"})
     cr_expect(has(all, each), "%s", all.c_str());
   cr_expect(has(all, "dnat to 169.254.200.3") && has(all, "dnat to fd00::2") && !has(all, "81"));
-  base::runOrThrow({"nft", "-f", "-"}, portRules({}, hosts, {}));
+  overlay::putTables(portRules({}, hosts, {}), done);
   cr_expect_eq(tables(), "table inet others {\n}\n");
 }
 

@@ -6,6 +6,7 @@
 #include <sched.h>
 
 #include "base/command.h"
+#include "overlay/kernel/nftables.h"
 #include "test/node_id.h"
 #include "test/overlay/network_stage.h"
 
@@ -125,9 +126,11 @@ Test(service_ports, the_kernel_takes_their_rules) {
         true,
         {node('b')},
         {{{address("10.0.0.2"), 80}, 1}, {{address("169.254.200.2"), 61'000}, 2}}};
-  base::runOrThrow({"nft", "-f", "-"}, portRules(ports, meshed, {}));
+  overlay::RuleTables done;
+  overlay::putTables(portRules(ports, meshed, {}), done);
   std::string rules = base::runCommand({"nft", "list", "ruleset"}).out;
-  for (const char* part : {"numgen random mod 3 map { 0 : 10.0.0.2 . 80, 1-2 : 169", "masquerade",
-                           "127.0.0.0/8 ct state new"})
+  for (const char* part :
+       {"numgen random mod 3 < 1 ct mark set", "dnat to 10.0.0.2:80\n",
+        "dnat to 169.254.200.2:61000\n", "masquerade", "127.0.0.0/8 ct state new"})
     cr_expect_neq(rules.find(part), rules.npos, "%s\n%s", part, rules.c_str());
 }

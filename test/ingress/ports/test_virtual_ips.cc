@@ -6,6 +6,7 @@
 #include <sched.h>
 
 #include "base/command.h"
+#include "overlay/kernel/nftables.h"
 #include "test/node_id.h"
 #include "test/overlay/network_stage.h"
 
@@ -74,19 +75,21 @@ Test(virtual_ips, lead_to_a_clone_that_answers_for_its_service) {
 Test(virtual_ips, the_kernel_takes_their_rules) {
   cr_assert_eq(::unshare(CLONE_NEWNET), 0, "this test needs root");
   VirtualNetworks all = shownTo('a');
-  base::runOrThrow({"nft", "-f", "-"}, portRules({}, {}, {}, rulesOf(all)));
+  overlay::RuleTables done;
+  overlay::putTables(portRules({}, {}, {}, rulesOf(all)), done);
   std::string rules = base::runCommand({"nft", "list", "ruleset"}).out;
   for (const char* part :
-       {"numgen random mod 2 map { 0 : 10.1.0.2, 1 : 10.1.0.18 }", "snat to 10.1.0.253",
+       {"numgen random mod 2 < 1 dnat to 10.1.0.2\n\t\tdnat to 10.1.0.18\n", "snat to 10.1.0.253",
         "ip daddr 10.1.0.250 meta l4proto { tcp, udp } ct state new",
-        "ip saddr 10.1.0.0/24 ip daddr vmap { 10.1.0.251 : goto vip_10_1_0_251 }"})
+        "ip daddr 10.1.0.251 ip saddr 10.1.0.0/24 goto vip_10_1_0_251"})
     cr_expect_neq(rules.find(part), rules.npos, "%s\n%s", part, rules.c_str());
   all.begin()->second.services.at(webIp).isChosenBySource = true;
   all.begin()->second.services.at(webIp).tasks[address("10.1.0.18")] = 3;
-  base::runOrThrow({"nft", "-f", "-"}, portRules({}, {}, {}, rulesOf(all)));
+  overlay::putTables(portRules({}, {}, {}, rulesOf(all)), done);
   rules = base::runCommand({"nft", "list", "ruleset"}).out;
   cr_expect_neq(rules.find("jhash ip saddr mod 4"), rules.npos, "%s", rules.c_str());
-  cr_expect_neq(rules.find("1-3 : 10.1.0.18"), rules.npos, "%s", rules.c_str());
+  cr_expect_neq(rules.find("< 1 dnat to 10.1.0.2\n\t\tdnat to 10.1.0.18\n"), rules.npos, "%s",
+                rules.c_str());
 }
 
 Test(virtual_ips, connections_end_with_their_task) {
