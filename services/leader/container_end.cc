@@ -1,5 +1,8 @@
 #include "services/leader/container_end.h"
 
+#include <algorithm>
+#include <csignal>
+
 #include "base/url.h"
 #include "docker/engine_event.h"
 #include "docker/status_text.h"
@@ -28,6 +31,15 @@ base::Task<bool> wasInterrupted(catalog::NodeClient client, cluster::Node node,
     hasSignal |= action == "kill";
   }
   co_return events.done && (hasSignal || (wasSeenRunning && !hasExited));
+}
+
+bool wasReplaced(const Task& task, std::span<const Task* const> slot) {
+  constexpr int signalBase = 128;  // in an exit status
+  const int signal = task.exitCode - signalBase;
+  if (task.ran.count() != 0 || (signal != SIGTERM && signal != SIGKILL)) return false;
+  return std::ranges::any_of(slot, [&task](const Task* each) {
+    return each->created > task.created && (task.slot != 0 || each->node == task.node);
+  });
 }
 
 std::chrono::nanoseconds runTimeOf(const rapidjson::Value& state) {

@@ -3,10 +3,12 @@
 // Tells a command that has finished from one that was stopped. Both can exit with status 0.
 
 #include <chrono>
+#include <span>
 #include <string>
 
 #include "base/json.h"
 #include "catalog/node_client.h"
+#include "services/spec/task.h"
 
 namespace services {
 
@@ -15,6 +17,10 @@ namespace services {
 // does not respond.
 base::Task<bool> wasInterrupted(catalog::NodeClient client, cluster::Node node,
                                 std::string container, bool wasSeenRunning);
+
+// Returns whether an earlier leader stopped the task, which is now known only from its container: a
+// stop signal ended it, and a later task in `slot` has taken its place.
+bool wasReplaced(const Task& task, std::span<const Task* const> slot);
 
 // `state` is the member State of an exited container's inspection.
 std::chrono::nanoseconds runTimeOf(const rapidjson::Value& state);

@@ -360,7 +360,7 @@ base::Task<> TaskRunner::end(std::string id) {
   std::string why(state ? base::text(*state, "Error") : "its container was removed");
   if (wasUnhealthy) why = "dockerexec: unhealthy container";
   if (state && base::isTrue(*state, "OOMKilled")) why = "out of memory";
-  if (isToldToStop(*now)) {
+  if (isToldToStop(*now) || (why.empty() && wasReplaced(*now, tasks_.inSlotOf(*now)))) {
     tasks_.enter(*now, State::shutdown);
   } else if (now->exitCode == 0 && why.empty()) {
     tasks_.enter(*now, State::complete, std::move(whyUnfinished));

@@ -813,6 +813,22 @@ def restart_all_nodes(cluster):
     await_agreement(cluster)
 
 
+def test_replaced_tasks_have_not_failed_after_a_restart_of_every_droverd(cluster, tmp_path):
+    one = cluster[0]
+    web = {"image": "busybox", "init": True, "command": "sleep 1d", "environment": {"VERSION": "$VERSION"},
+           "deploy": {"update_config": {"monitor": "1s"}}}
+    write(tmp_path, {"compose.yaml": json.dumps({"services": {"web": web}})})
+    for version in "123":
+        deploy(one, "site", cwd=tmp_path, env={"VERSION": version})
+    for node in cluster:
+        node.stop()
+    for node in cluster:
+        node.start()
+    await_agreement(cluster, 30)
+    wait_until(lambda: sorted(each["Status"]["State"] for each in tasks(one, "site_web"))
+               == ["running", "shutdown", "shutdown"], 60, what=lambda: one.docker("service", "ps", "site_web"))
+
+
 def test_the_earlier_version_returns_after_a_failed_update_and_a_restart_of_all_nodes(cluster, tmp_path):
     one = cluster[0]
     job = "  migrate: {image: busybox, restart: 'no', command: '${JOB:-true}'}\n"
