@@ -111,6 +111,20 @@ Test(layout, text_that_cannot_be_read_fits_nothing) {
     cr_expect_not(fitted({{"a", {}}}, decodeLayout(text)).has_value(), "%s", text);
 }
 
+Test(route_tables, a_path_with_a_space_is_an_acl_with_both_spellings) {
+  const BalancePlan plan = planWith({{"a", {{"path", "/x y"}, {"strip", "true"}}}});
+  const LayoutNeeds needs = needsOf(plan, "key", false);
+  const std::string rows = routeTables(plan, needs, newLayout(needs)).at("80-requests.map");
+  const std::vector<std::string> acls = aclsOf(plan.routes[0].router);
+  cr_assert_not(acls.empty());
+  for (const std::string& each : acls) {
+    cr_expect(each.find("'/x y") != each.npos && each.find("'/x%20y") != each.npos, "%s",
+              each.c_str());
+    cr_expect_neq(rows.find(aclId(each)), rows.npos, "%s", rows.c_str());
+  }
+  cr_expect_neq(rows.find("/%2fx%20y"), rows.npos, "%s", rows.c_str());
+}
+
 Test(route_tables, rows_follow_the_priority_and_escape_what_labels_say) {
   const BalancePlan plan =
       planWith({{"a", {}}, {"b", {{"host", "a.example"}, {"path", "/x+y"}, {"strip", "true"}}}});
