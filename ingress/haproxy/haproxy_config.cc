@@ -158,22 +158,19 @@ std::string withCertificates(const HaproxySettings& settings) {
   return " ssl crt-list " + word(settings.certificates);
 }
 
-// Writes the rules that set txn.acls; see route_tables.h. `rule` begins each line, and the ACL
-// `when` limits them to some requests. An ACL's line belongs to a route that uses it, which is
-// rejected if the ACL is invalid.
+// Writes the rules that set txn.acls; see route_tables.h. `rule` begins each line. An ACL's line
+// belongs to a route that uses it, which is rejected if the ACL is invalid.
 void testAcls(Writer& out, const std::string& rule, const std::vector<std::string>& acls,
-              const std::vector<const Route*>& routes, const std::string& when = {}) {
+              const std::vector<const Route*>& routes) {
   std::map<std::string, std::string> users;
   for (const Route* route : routes) {
     if (users.size() == acls.size()) break;
     for (const std::string& each : aclsOf(route->router)) users.try_emplace(each, route->id);
   }
-  const std::string condition = when.empty() ? " if " : " if " + when + " ";
-  out.line(rule + "set-var(txn.acls) str(-)" + (when.empty() ? "" : condition));
+  out.line(rule + "set-var(txn.acls) str(-)");
   for (const std::string& each : acls)
-    out.begin(
-        rule + "set-var(txn.acls) var(txn.acls),concat(" + aclId(each) + ")" + condition + each,
-        users[each]);
+    out.begin(rule + "set-var(txn.acls) var(txn.acls),concat(" + aclId(each) + ") if " + each,
+              users[each]);
 }
 
 // Returns the expression that finds the row for txn.host and txn.path.
@@ -182,23 +179,29 @@ std::string findRow(const std::string& table, const std::string& acls = "var(txn
               ")");
 }
 
-// Sets txn.route. A request keeps its path, unless the canonical one leads to another route.
+// Sets txn.route. A request keeps its path, unless the canonical one leads to another route. These
+// must be the frontend's last http-request rules.
 void findRequestRoute(Writer& out, const std::vector<std::string>& acls,
                       const std::vector<const Route*>& routes, const std::string& table) {
+  const auto findRoute = [&] {
+    testAcls(out, request, acls, routes);
+    out.begin(request + "set-var(txn.route) " + findRow(table));
+  };
+  findRoute();
+  // Most requests skip the remaining rules of the frontend. Those of their backend still apply.
+  out.line(request + "allow unless " + hasUnusualPath);
   readCanonicalPath(out);
+  findRoute();
+  out.line(request + "set-var(txn.sent_acls) var(txn.acls)");
+  out.line(request + "set-var(txn.path) var(txn.canonical)");
   testAcls(out, request, acls, routes);
-  out.begin(request + "set-var(txn.route) " + findRow(table));
-  const std::string ifUnusual = " if " + hasCanonicalPath;
-  out.line(request + "set-var(txn.sent_acls) var(txn.acls)" + ifUnusual);
-  out.line(request + "set-var(txn.path) var(txn.canonical)" + ifUnusual);
-  testAcls(out, request, acls, routes, hasCanonicalPath);
   // What held for the path as it was sent still counts, so that [^/]+ matches a%2Fb.
   out.begin(request + "set-var(txn.other) " +
-            findRow(table, "var(txn.acls),concat(,txn.sent_acls)") + ifUnusual);
-  const std::string differs = hasCanonicalPath + " !{ var(txn.route),strcmp(txn.other) eq 0 }";
+            findRow(table, "var(txn.acls),concat(,txn.sent_acls)"));
+  const std::string differs = "!{ var(txn.route),strcmp(txn.other) eq 0 }";
   normalizePath(out, differs);
   out.line(request + "set-var(txn.route) " + findRow(table) + " if " + differs);
-  out.line(request + "set-var(txn.path) path" + ifUnusual);
+  out.line(request + "set-var(txn.path) path");
 }
 
 const std::string useRoute = "  use_backend %[var(txn.route),field(1,/)]";

@@ -26,19 +26,16 @@ bool needsEncoding(unsigned char byte) {
 }  // namespace
 
 void readCanonicalPath(Writer& out) {
-  const std::string ifUnusual = " if { var(txn.unusual) -m found }";
-  out.line(request + R"(set-var(txn.unusual) bool(1) if { path -m reg '[%;\\]|/[/.]' })");
-  const std::string ifDots = ifUnusual + R"( { path -m reg '/\.\.(/|$)' })";
+  const std::string ifDots = R"( if { path -m reg '/\.\.(/|$)' })";
   for (const char* each : {"path-merge-slashes", "path-strip-dot", "path-strip-dotdot full"})
     out.line((request + "normalize-uri ").append(each).append(ifDots));
-  out.line(request + "set-var(txn.path) path" + ifUnusual);
+  out.line(request + "set-var(txn.path) path");
   // Control characters stay encoded, and a percent sign that encodes nothing stands for itself.
   out.line(request + "set-var(txn.canonical) " +
-           word(plainSegments() + replaceAll("%(?![2-9a-f][0-9a-f])", "%25") + ",url_dec") +
-           ifUnusual);
-  const std::string reject = request + "deny deny_status 400" + ifUnusual;
-  out.line(reject + " !" + hasCanonicalPath);
-  out.line(reject + " " + hasParentSegment);
+           word(plainSegments() + replaceAll("%(?![2-9a-f][0-9a-f])", "%25") + ",url_dec"));
+  const std::string reject = request + "deny deny_status 400 if ";
+  out.line(reject + "!{ var(txn.canonical) -m found }");
+  out.line(reject + hasParentSegment);
 }
 
 void normalizePath(Writer& out, const std::string& acl) {

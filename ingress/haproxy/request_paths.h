@@ -10,7 +10,7 @@
 namespace ingress::haproxy {
 
 // The ACL that holds for a request whose path may have another spelling.
-inline const std::string hasCanonicalPath = "{ var(txn.canonical) -m found }";
+inline const std::string hasUnusualPath = R"({ path -m reg '[%;\\]|/[/.]' })";
 
 // The ACL that holds for a path with a ".." segment in any spelling.
 inline const std::string hasParentSegment =
