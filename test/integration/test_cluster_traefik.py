@@ -124,6 +124,7 @@ REQUESTS = [
     ("old.example", "/a/b?c=d", (), 301, "", ("Location: http://new.example/a/b?c=d",)),
     ("old.example", "/a", ("--data", "x"), 308, "", ()),
     ("secure.example", "/x?y", (), 302, "", ("Location: https://secure.example/x?y",)),
+    ("secure.example:80", "/x?y", (), 302, "", ("Location: https://secure.example/x?y",)),
     ("prefix.example", "/x?y", (), 200, "prefix GET /inner/x?y", ()),
     ("replaced.example", "/v1/x", (), 200, "replaced GET /v2/x", ("X-Replaced-Path: /v1/x",)),
     ("replaced.example", "/v3/x", (), 200, "replaced GET /v3/x", ()),
