@@ -46,11 +46,6 @@ std::string replacement(const std::string& expression, std::string given) {
   return done;
 }
 
-// regsub(expression,replacement) as one argument of a converter, which has quotes of its own.
-std::string regsub(std::string_view expression, std::string_view by, const char* flags = "") {
-  return "regsub(" + converterArgument(expression) + "," + converterArgument(by) + flags + ")";
-}
-
 // ---- which requests
 
 std::string fetchOf(const Matcher& matcher) {
@@ -218,6 +213,10 @@ std::string aclOf(const Matcher& matcher) {
 
 std::string converterArgument(std::string_view text) {
   return "\"" + escaped(text, "\"\\", '\\') + "\"";
+}
+
+std::string regsub(std::string_view expression, std::string_view by, const char* flags) {
+  return "regsub(" + converterArgument(expression) + "," + converterArgument(by) + flags + ")";
 }
 
 void write(Writer& out, const Step& step, const std::string& users, Words& parameters) {

@@ -21,6 +21,9 @@ std::string aclOf(const labels::Matcher& matcher);
 // Returns `text` as one argument of a converter, which has quotes of its own.
 std::string converterArgument(std::string_view text);
 
+// Returns the converter that replaces matches of `expression`. `flags` begins with a comma.
+std::string regsub(std::string_view expression, std::string_view by, const char* flags = "");
+
 // The lines of a backend that do this. `users`: the name of the userlist, for basic auth.
 // Values that the lines read from the route's row are appended to `parameters`.
 void write(Writer& out, const labels::Step& step, const std::string& users, Words& parameters);

@@ -9,7 +9,7 @@ namespace ingress::haproxy {
 namespace {
 
 std::string replaceAll(std::string_view expression, std::string_view by) {
-  return ",regsub(" + converterArgument(expression) + "," + converterArgument(by) + ",gi)";
+  return "," + regsub(expression, by, ",gi");
 }
 
 // Servlet containers ignore a segment's parameters, and others take these characters for slashes.
