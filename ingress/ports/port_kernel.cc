@@ -20,6 +20,15 @@ bool hasTable() {
          tables.contains(std::string("ip6 ") + overlay::firewallTable);
 }
 
+// Returns those of `tables` that no other program has removed.
+overlay::RuleTables stillPresent(overlay::RuleTables tables) {
+  const std::set<std::string> present = overlay::presentTables();
+  std::erase_if(tables, [&present](const auto& each) {
+    return !each.second.rules.empty() && !present.contains(each.first);
+  });
+  return tables;
+}
+
 // Has each family's iptables do what `calls` makes of the chain as it lists it. An engine that does
 // without iptables has no such chain, and needs no rule there.
 void changeUserChain(std::vector<std::vector<std::string>> (*calls)(std::string_view listed)) {
@@ -82,13 +91,14 @@ PortsDone carryOut(const PortPlan& plan, PortsDone before) {
   ClientSources sources = plan.sources;
   sources.forwardsIpv6 = std::ifstream("/proc/sys/net/ipv6/conf/all/forwarding").get() != '0';
   bool hasNone = ports.empty() && plan.own.empty() && plan.virtualIps.empty();
-  const bool isLost = plan.isDoubtful && !hasNone && !hasTable();
-  if (!isLost) done.rules = before.rules;
   try {
+    const overlay::RuleTables standing =
+        plan.isDoubtful ? stillPresent(before.rules) : before.rules;
+    done.rules = standing;
     overlay::putTables(portRules(ports, plan.hosts, plan.own, rulesOf(plan.virtualIps),
                                  rulesOf(plan.virtualIps, 128), sources),
                        done.rules);
-    const bool isNew = isLost || done.rules != before.rules;
+    const bool isNew = done.rules != standing;
     const bool isFirst = std::ranges::all_of(
         before.rules, [](const auto& each) { return each.second.rules.empty(); });
     if (!hasNone && (isFirst || plan.isDoubtful)) changeUserChain(missingAccepts);

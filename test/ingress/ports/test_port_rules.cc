@@ -18,6 +18,7 @@
 #include "base/command.h"
 #include "base/fd.h"
 #include "ingress/ports/flows.h"
+#include "ingress/ports/port_kernel.h"
 #include "overlay/kernel/nftables.h"
 #include "test/node_id.h"
 #include "test/overlay/network_stage.h"
@@ -98,6 +99,19 @@ Test(measured, no_connection_is_refused_while_the_rules_of_ports_change) {
     for (uint16_t round = 1; round <= 500; round++) put(round);
   }
   cr_expect(refused == 0 && accepted > 0, "%d of %d", refused.load(), accepted + refused);
+}
+
+Test(port_rules, a_table_that_was_removed_returns_although_the_other_is_there) {
+  cr_assert_eq(::unshare(CLONE_NEWNET), 0, "this test needs root");
+  PortPlan plan;
+  plan.hosts = hosts;
+  for (const int bits : {32, 128}) plan.ports[{bits, "tcp", 80}] = {false, {node('b')}};
+  const PortsDone done = hostPortKernel().carryOut(plan, {});
+  const std::string before = tables();
+  base::runOrThrow({"nft", "delete table ip6 drover"});
+  plan.isDoubtful = true;
+  cr_expect(hostPortKernel().carryOut(plan, done).faults.empty());
+  cr_expect(has(before, "dnat to fd00::2") && has(tables(), "dnat to fd00::2"));
 }
 
 Test(port_rules, a_range_of_ports_shares_one_chain) {
