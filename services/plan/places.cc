@@ -12,11 +12,14 @@ constexpr Instant shortestBackoff = std::chrono::seconds(1),
                   longestBackoff = std::chrono::minutes(1);
 constexpr Instant takesTasksWithin = std::chrono::seconds(5);  // a node that has come up
 
+const UpdatePolicy& policyInForce(const Service& service) {
+  return service.status.isRollback() ? service.asked.rollback : service.asked.update;
+}
+
 // Returns whether a task of a start-first update has ended while the earlier version still served,
 // or by itself within the monitor period.
 bool failedToTakeOver(const Service& service, const Task& task, const Place& place) {
-  const UpdatePolicy& policy =
-      service.status.isRollback() ? service.asked.rollback : service.asked.update;
+  const UpdatePolicy& policy = policyInForce(service);
   if (!policy.startsFirst || task.revision != service.revision || !isOver(task.state)) return false;
   if (!isFinishedStep(service, task) && isWanted(task) && task.changed < task.ran + policy.monitor)
     return true;
@@ -30,9 +33,11 @@ bool failedToTakeOver(const Service& service, const Task& task, const Place& pla
 // Returns whether a later task of another version has served in the slot, as after a rollback.
 bool isSuperseded(const Service& service, const Task& task, const Place& place) {
   return isOver(task.state) && std::ranges::any_of(place.tasks, [&](const Task* each) {
+           const Instant monitor = each->revision == service.revision
+                                       ? policyInForce(service).monitor
+                                       : service.asked.update.monitor;
            const bool hasServed = each->state == State::running ||
-                                  (each->ran.count() != 0 &&
-                                   each->changed >= each->ran + service.asked.update.monitor);
+                                  (each->ran.count() != 0 && each->changed >= each->ran + monitor);
            return each->revision != task.revision && each->created > task.created && hasServed;
          });
 }

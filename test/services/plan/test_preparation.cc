@@ -252,6 +252,23 @@ Test(preparation, a_rollback_pauses_if_the_task_that_it_brings_back_fails) {
   cr_expect(world.service.status.state == UpdateStatus::State::rollbackPaused);
 }
 
+Test(preparation, the_later_version_returns_if_a_start_first_rollback_fails_within_its_monitor) {
+  const std::string policy =
+      R"(,"UpdateConfig":{"Monitor":5000000000},"RollbackConfig":{"Order":"start-first","Monitor":30000000000})";
+  ServiceWorld world = runningWorld(oneReplica, policy);
+  world.write(specJson(oneReplica, "second", policy));
+  world.run(seconds(20));
+  const std::string second = world.service.revision;
+  world.write(specJson(oneReplica, "first", policy));
+  world.service.status = {UpdateStatus::State::rollbackStarted, world.now, Instant(0), "", 1};
+  world.run(seconds(10));
+  world.enter(world.tasks.rbegin()->second, State::failed);
+  world.run(seconds(10));
+  cr_expect(world.service.status.state == UpdateStatus::State::rollbackPaused);
+  const Task& last = world.tasks.rbegin()->second;
+  cr_expect(last.revision == second && last.state == State::running);
+}
+
 Test(preparation, a_paused_update_to_a_version_that_ran_earlier_leaves_the_running_task) {
   ServiceWorld world = runningWorld(oneReplica);
   world.write(specJson(oneReplica, "second"));
