@@ -1,6 +1,5 @@
 #include "services/leader/container_end.h"
 
-#include <algorithm>
 #include <csignal>
 
 #include "base/url.h"
@@ -33,13 +32,23 @@ base::Task<bool> wasInterrupted(catalog::NodeClient client, cluster::Node node,
   co_return events.done && (hasSignal || (wasSeenRunning && !hasExited));
 }
 
-bool wasReplaced(const Task& task, std::span<const Task* const> slot) {
+const Task* successorOfUnseen(const Task& task, std::span<const Task* const> slot) {
+  if (task.ran.count() != 0) return nullptr;
+  const Task* next = nullptr;
+  for (const Task* each : slot) {
+    const bool isLater =
+        each->created > task.created && (task.slot != 0 || each->node == task.node);
+    if (isLater && (!next || each->created < next->created)) next = each;
+  }
+  return next;
+}
+
+// An update creates the new container before it stops the old one.
+bool wasReplaced(const Task& task, const Task& successor, Instant finished) {
   constexpr int signalBase = 128;  // in an exit status
   const int signal = task.exitCode - signalBase;
-  if (task.ran.count() != 0 || (signal != SIGTERM && signal != SIGKILL)) return false;
-  return std::ranges::any_of(slot, [&task](const Task* each) {
-    return each->created > task.created && (task.slot != 0 || each->node == task.node);
-  });
+  return signal == SIGTERM || signal == SIGKILL ||
+         (successor.revision != task.revision && successor.created <= finished);
 }
 
 std::chrono::nanoseconds runTimeOf(const rapidjson::Value& state) {

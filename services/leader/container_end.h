@@ -18,9 +18,11 @@ namespace services {
 base::Task<bool> wasInterrupted(catalog::NodeClient client, cluster::Node node,
                                 std::string container, bool wasSeenRunning);
 
-// Returns whether an earlier leader stopped the task, which is now known only from its container: a
-// stop signal ended it, and a later task in `slot` has taken its place.
-bool wasReplaced(const Task& task, std::span<const Task* const> slot);
+// Returns the task that followed one which this leader never saw running, or nullptr. Such a task
+// is history that the leader knows only from its container.
+const Task* successorOfUnseen(const Task& task, std::span<const Task* const> slot);
+// Returns whether an earlier leader stopped the task, whose container ended at `finished`.
+bool wasReplaced(const Task& task, const Task& successor, Instant finished);
 
 // `state` is the member State of an exited container's inspection.
 std::chrono::nanoseconds runTimeOf(const rapidjson::Value& state);

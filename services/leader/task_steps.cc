@@ -7,6 +7,7 @@
 
 #include "base/json.h"
 #include "docker/mount_source.h"
+#include "docker/status_text.h"
 #include "services/leader/container_end.h"
 #include "services/node/task_containers.h"
 #include "services/node/task_user.h"
@@ -333,6 +334,7 @@ base::Task<> TaskRunner::end(std::string id) {
   if (!node) co_return;
   const Service* service = parts_.directory.service(task->service).object;
   const bool mayFinish = service && service->asked.isStep && !isToldToStop(*task);
+  const bool runsOnce = service && (service->asked.isStep || isJob(service->asked.mode));
   const Instant stepDeadline = mayFinish ? service->asked.progressDeadline : Instant(0);
   const bool hasRunTime = task->ran.count() != 0;
   const bool wasSeenRunning = hasRunTime || (mayFinish && service->hasUnfinishedStep);
@@ -360,14 +362,25 @@ base::Task<> TaskRunner::end(std::string id) {
   std::string why(state ? base::text(*state, "Error") : "its container was removed");
   if (wasUnhealthy) why = "dockerexec: unhealthy container";
   if (state && base::isTrue(*state, "OOMKilled")) why = "out of memory";
-  if (isToldToStop(*now) || (why.empty() && wasReplaced(*now, tasks_.inSlotOf(*now)))) {
-    tasks_.enter(*now, State::shutdown);
+  const Task* successor = state ? successorOfUnseen(*now, tasks_.inSlotOf(*now)) : nullptr;
+  const Instant finished(successor ? docker::parseTime(base::text(*state, "FinishedAt")) : 0);
+  const bool isReplaced =
+      successor && why.empty() && !runsOnce && wasReplaced(*now, *successor, finished);
+  now->changed = base::wallTime();
+  // An old failure keeps its time, or it would count again for alerts and deploys.
+  if (finished.count() > 0) now->changed = std::min(finished, now->changed);
+  if (isToldToStop(*now) || isReplaced) {
+    now->state = State::shutdown;
+    now->error.clear();
   } else if (now->exitCode == 0 && why.empty()) {
-    tasks_.enter(*now, State::complete, std::move(whyUnfinished));
+    now->state = State::complete;
+    now->error = std::move(whyUnfinished);
   } else {
-    std::string error = "task: non-zero exit (" + std::to_string(now->exitCode) + ")";
-    tasks_.enter(*now, State::failed, why.empty() ? error : error + ": " + why);
+    now->state = State::failed;
+    now->error = "task: non-zero exit (" + std::to_string(now->exitCode) + ")" +
+                 (why.empty() ? "" : ": " + why);
   }
+  tasks_.put(*now);
 }
 
 base::Task<> TaskRunner::removeUnstarted(cluster::NodeId owner, std::string container) {

@@ -813,10 +813,12 @@ def restart_all_nodes(cluster):
     await_agreement(cluster)
 
 
-def test_replaced_tasks_have_not_failed_after_a_restart_of_every_droverd(cluster, tmp_path):
+@pytest.mark.parametrize("status", [0, 1, 143])
+def test_replaced_tasks_have_not_failed_after_a_restart_of_every_droverd(cluster, tmp_path, status):
     one = cluster[0]
-    web = {"image": "busybox", "init": True, "command": "sleep 1d", "environment": {"VERSION": "$VERSION"},
-           "deploy": {"update_config": {"monitor": "1s"}}}
+    web = {"image": "busybox", "command": ["sh", "-c", f"trap 'exit {status}' TERM; sleep 1d & wait"],
+           "environment": {"VERSION": "$VERSION"},
+           "deploy": {"update_config": {"monitor": "1s"}, "placement": {"constraints": [f"node.id=={one.id()}"]}}}
     write(tmp_path, {"compose.yaml": json.dumps({"services": {"web": web}})})
     for version in "123":
         deploy(one, "site", cwd=tmp_path, env={"VERSION": version})
