@@ -21,6 +21,7 @@
 #include "overlay/kernel/netlink.h"
 #include "overlay/kernel/routed_path.h"
 #include "overlay/kernel/sources.h"
+#include "overlay/model/engine_part.h"
 #include "overlay/model/service_address.h"
 
 namespace overlay {
@@ -128,6 +129,26 @@ ClientFacts clientFacts(Netlink& netlink, bool hasTunnel) {
   return facts;
 }
 
+// An engine that fails to create a network can leave its bridge behind, whose route would take the
+// traffic of the next network with that subnet. The engine has no two networks that overlap.
+void removeLeftoverBridges(Netlink& netlink, const Tunnels& tunnels) {
+  std::set<std::string> known;
+  for (const auto& [name, tunnel] : tunnels) known.insert(tunnel.bridge);
+  const auto isUnknown = [&known](const std::string& device) {
+    return isBridgeName(device) && !known.contains(device);
+  };
+  if (std::ranges::none_of(netlink.devices(), isUnknown)) return;
+  const std::multimap<std::string, Subnet> addresses = netlink.addressesByDevice();
+  for (const auto& leftover : addresses) {
+    const auto overlaps = [&](const auto& each) {
+      return known.contains(each.first) &&
+             Subnet::parse(each.second.text())->overlaps(*Subnet::parse(leftover.second.text()));
+    };
+    if (isUnknown(leftover.first) && std::ranges::any_of(addresses, overlaps))
+      netlink.removeDevice(leftover.first);
+  }
+}
+
 // Returns whether this host can route replies to the other nodes.
 bool setUpClientTunnel(Netlink& netlink, const KernelPlan& plan, RuleTables& tables) {
   const auto tunnel = plan.tunnels.find(clientDevice);
@@ -170,6 +191,7 @@ KernelReport carryOut(const KernelPlan& plan, KernelDone before) {
   if (!isSafe) return report;  // nothing goes out before that stands
   attempt([&] { trustMesh(tableNames); });
   Netlink netlink;
+  if (!plan.isPartial) attempt([&] { removeLeftoverBridges(netlink, plan.tunnels); });
   const std::set<std::string> devices = netlink.devices();
   std::set<Address> own{plan.serviceAddress};
   // Neighbor discovery, unlike ARP, answers only for addresses of the device that is asked.

@@ -60,6 +60,10 @@ bool isTunnelName(std::string_view device) {
   return device.size() == maxDeviceName && device.starts_with(tunnelPrefix);
 }
 
+bool isBridgeName(std::string_view device) {
+  return device.size() == maxDeviceName && device.starts_with(bridgePrefix);
+}
+
 std::string gatewayMode(const Network& network, int bits) {
   auto mode = network.options.find(gatewayModeOption(bits));
   return mode == network.options.end() ? std::string() : mode->second;

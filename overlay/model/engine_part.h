@@ -18,6 +18,8 @@ std::string bridgeName(const Network& network);
 std::string tunnelName(const Network& network);
 // Whether a device of this name was made for a tunnel of ours.
 bool isTunnelName(std::string_view device);
+// Returns whether the name is one that bridgeName() generates.
+bool isBridgeName(std::string_view device);
 
 // Returns the gateway mode that the client requested for IPv4 (32) or IPv6 (128), or an empty
 // string.

@@ -90,6 +90,19 @@ def test_networks_stay_apart_though_somebody_flushes_all_rules(cluster):
         one.host.up()
 
 
+def test_a_bridge_that_the_engine_left_behind_does_not_take_the_subnet_of_a_new_network(cluster):
+    one, two, _ = cluster
+    leftover = "drv-b0123456789"
+    inside(one, "ip", "link", "add", leftover, "up", "type", "bridge")
+    inside(one, "ip", "address", "add", "10.77.0.1/24", "dev", leftover)
+    one.docker("network", "create", "--subnet", "10.77.0.0/24", "app")
+    networked(one, one, "first")
+    networked(one, two, "second")
+    wait_until(lambda: leftover not in inside(one, "ip", "link"), what="the bridge is removed")
+    assert "dev drv-b" in inside(one, "ip", "route", "get", address(one, "first"))
+    wait_until(lambda: reaches(two, "second", address(one, "first")))
+
+
 def test_networks_of_one_name_from_both_sides_of_a_split(cluster):
     one, two, three = cluster
     three.host.cut()
