@@ -235,6 +235,17 @@ void combine(Asked& asked) {
   if (router.priority == 0) router.priority = static_cast<int64_t>(longest);
 }
 
+// Returns the port that a redirect to HTTPS must name. That of a named entry point may be forwarded
+// from port 443, so only one that the route gives as a number counts.
+std::string httpsPortOf(const Router& router) {
+  std::string port;
+  for (const std::string& each : router.entries) {
+    if (!each.ends_with("/tls") || each == "443/tls") return {};
+    if (port.empty()) port = each.substr(0, each.find('/'));
+  }
+  return port;
+}
+
 void add(Asked asked, Routes& routes) {
   if (asked.rule.empty()) combine(asked);
   Router& router = asked.router;
@@ -250,7 +261,7 @@ void add(Asked asked, Routes& routes) {
     // A request from a trusted proxy that has ended TLS is not redirected, and needs the guards.
     plain.middlewares.insert(plain.middlewares.begin(), plain.name);
     routes.middlewares.push_back(
-        {plain.name, {{Step::Kind::redirectScheme, {"https", "", "permanent"}}}});
+        {plain.name, {{Step::Kind::redirectScheme, {"https", httpsPortOf(router), "permanent"}}}});
     routes.routers.push_back(std::move(plain));
   }
   if (!asked.middleware.steps.empty()) routes.middlewares.push_back(std::move(asked.middleware));

@@ -235,3 +235,16 @@ Test(routes, a_health_check_for_another_port_is_not_sent) {
     cr_expect_eq(routes.warnings.size(), port == "9090" ? 1 : 0);
   }
 }
+
+Test(routes, a_redirect_to_https_names_the_port_that_the_route_gives) {
+  for (const auto& [entry, port] :
+       {std::pair("8443/tls", "8443"), {"8443/tls,443/tls", ""}, {"websecure", ""}}) {
+    const Routes routes = routesOf({{{"io.drover.lb.web.entry", entry},
+                                     {"io.drover.lb.web.host", "a"},
+                                     {"io.drover.lb.web.tls", "redirect"}},
+                                    {},
+                                    {},
+                                    "web"});
+    cr_expect_eq(routes.middlewares.at(0).steps.at(0).words.at(1), port, "%s", entry);
+  }
+}
