@@ -83,14 +83,14 @@ void redirectScheme(Writer& out, const Words& words) {
   bool isTls = words[0] == "https";
   // As the client has asked, also where a trusted proxy has ended its TLS.
   std::string there =
-      std::string(isTls ? " !" : " ") + "{ req.hdr(X-Forwarded-Proto) -m str https }";
+      std::string(isTls ? " !" : " ") + "{ req.hdr(X-Forwarded-Proto) -m str -i https wss }";
   // As in Traefik, the port of the request is dropped, because it does not serve the other scheme.
   const unsigned long port = std::strtoul(words[1].c_str(), nullptr, 10);
   const bool isDefaultPort = port == 0 || port == (isTls ? 443 : 80);
   const std::string where =
       "location " +
-      word(std::string(isTls ? "https" : "http") + "://%[req.hdr(host)," + regsub(R"(:\d+$)", "") +
-           "]" + (isDefaultPort ? "" : ":" + std::to_string(port)) + "%[pathq]");
+      word(escaped(words[0], "%", '%') + "://%[req.hdr(host)," + regsub(R"(:\d+$)", "") + "]" +
+           (isDefaultPort ? "" : ":" + std::to_string(port)) + "%[pathq]");
   redirect(out, where, !words[2].empty(), there);
 }
 
