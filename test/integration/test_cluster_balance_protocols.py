@@ -16,11 +16,13 @@ from test_cluster_ports import ask_udp
 from test_cluster_traefik import ECHO
 
 PROTOCOLS = ["/usr/bin/python3", str(Path(__file__).parent / "harness/protocols.py")]
+TRUSTED_PROXY = "127.0.0.9"
 
 
 @pytest.fixture(scope="module")
 def cluster(lab, workdir, config_dir):
-    with clustered(lab, workdir, config_dir, "--balance-entries=web=80,websecure=443/tls,dns=5353/udp") as nodes:
+    with clustered(lab, workdir, config_dir, "--balance-entries=web=80,websecure=443/tls,dns=5353/udp",
+                   f"--lb-trusted-proxies={TRUSTED_PROXY}/32") as nodes:
         yield nodes
 
 
@@ -153,3 +155,17 @@ def test_hostile_requests_reach_no_container(cluster):
     assert ask(one, "small.example", "/", "--data", "too long", "-HTransfer-Encoding: chunked")[0] == 411
     slow.communicate()
     assert 9 < time.monotonic() - began < 20, "a head has ten seconds"
+
+
+def test_a_request_that_a_trusted_proxy_got_over_tls_is_not_redirected(cluster):
+    one = cluster[0]
+    echo(one, "chat", {"io.drover.lb.chat.host": "chat.example", "io.drover.lb.chat.tls": "redirect",
+                       "io.drover.lb.chat.entry": "8443/tls"})
+
+    def status(scheme, source):
+        return ask(one, "chat.example", "/", f"-HX-Forwarded-Proto: {scheme}", "--interface", source)[0]
+
+    wait_until(lambda: status("https", TRUSTED_PROXY) == 200, 20, what="the route")
+    assert [status(each, TRUSTED_PROXY) for each in ("wss", "ws", "http")] == [200, 301, 301]
+    assert status("wss", "127.0.0.1") == 301
+    assert "location: https://chat.example:8443/x?y" in ask(one, "chat.example:80", "/x?y", "--include")[1].lower()
