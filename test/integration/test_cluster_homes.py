@@ -181,7 +181,7 @@ def test_a_project_does_not_start_on_the_volume_of_its_running_stack(one, projec
     await_running(one, "app_db", 1)
     for version, command in (("1", ("up", "-d")), ("2", ("up", "-d")), ("1", ("run", "--rm", "-T", "db", "true"))):
         refused = project(one.api, text, version).compose(*command)
-        assert refused.returncode != 0 and "docker drover stack rm app" in refused.stderr, refused.stderr
+        assert refused.returncode != 0 and "docker drover stack stop app" in refused.stderr, refused.stderr
     assert len(one.direct.get("/containers/json").json()) == 1
     project(one.api, text.replace("/data'", "/data:ro'")).run("up", "--detach")
 
