@@ -141,7 +141,9 @@ def test_a_task_answers_other_hosts_before_it_stops(cluster):
 
 def test_a_bad_update_goes_back_by_itself(cluster):
     one, two, three = cluster
-    service(one, "web", "--update-failure-action", "rollback", "--update-monitor", "2s", replicas=3)
+    # The CLI waits for the update's monitor period, so the rollback's must be shorter.
+    service(one, "web", "--update-failure-action", "rollback", "--update-monitor", "2s", "--rollback-monitor", "1s",
+            replicas=3)
     before = await_running(two, "web", 3)
     done = three.cli("service", "update", "--args", "no-such-command", "web")
     assert done.returncode == 0 and b"rollback" in done.stdout, done
