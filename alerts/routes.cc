@@ -85,6 +85,7 @@ void addAlertRoutes(catalog::ApiRoutes& routes, catalog::ObjectStore& store,
               "or `disk`), `Above` (percent), `For`, `Filter`.",
               maxAlertRequest},
              [&store](const auto& request) { return postRule(store, request); });
+  routes.declareMembers("Enabled Metric Above For Filter Name Description BuiltIn");
   routes.add({"DELETE", "/drover/alerts/rules/{name}", "alert.update",
               "Removes a custom alert rule, or resets a built-in one.", 0, 204},
              [&store](const auto& request) { return deleteRule(store, request.object); });
@@ -94,6 +95,7 @@ void addAlertRoutes(catalog::ApiRoutes& routes, catalog::ObjectStore& store,
               "Holds back the notifications of alerts. Body: `Rule` (or `all`), `Object`, `For`.",
               maxAlertRequest, 201},
              [&store](const auto& request) { return postSilence(store, request.body); });
+  routes.declareMembers("Rule Object For");
   routes.add({"DELETE", "/drover/alerts/silences/{id}", "alert.silence", "Ends a silence.", 0, 204},
              [&store](const auto& request) { return deleteSilence(store, request.object); });
 }

@@ -73,6 +73,7 @@ void Catalogs::addRoutes(catalog::ApiRoutes& routes) {
               "Adds a catalog from Git. Body: `Name`, `URL`, `Ref`, `Dir`, `Secret`, `CA`.",
               maxCatalogRequest, 201},
              [this](Request request) { return add(request); });
+  routes.declareMembers("Name:text URL:text Ref:text Dir:text Secret:text CA:text HostKey:text");
   routes.add({"POST", "/drover/catalogs/lint", "catalog.lint",
               "Checks every version in a catalog. Body: `Files`, and `BinaryFiles` in base64.",
               maxLintRequest},

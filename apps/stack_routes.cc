@@ -8,6 +8,9 @@
 namespace apps {
 namespace {
 
+constexpr std::string_view deployMembers =
+    "Files BinaryFiles ComposeFiles EnvFiles OuterEnvFile Mounts KeepLive UseLocal Git Template "
+    "Variables Environment Profiles Message OnFailure RegistryAuth ...";
 // Files of 512 KiB can be several times as long in JSON.
 constexpr size_t maxDeployBody = size_t{4} << 20, maxRollbackBody = 65'536;
 
@@ -204,6 +207,7 @@ void addStackRoutes(Module& m) {
               "`Message`, `OnFailure`, `RegistryAuth`, `KeepLive`, `UseLocal`.",
               maxDeployBody},
              [&m](const Request& request) { return m.planner.deploy(readDeployRequest(request)); });
+  routes.declareMembers(deployMembers);
   routes.add({"POST", "/drover/stacks/{name}/rollback", "stack.deploy",
               "Stores an earlier revision as a new one, and returns its plan. Query: `to`, "
               "`dry-run`, `force`, `version`. Body: `Message`, `KeepLive`, `UseLocal`.",
@@ -212,11 +216,13 @@ void addStackRoutes(Module& m) {
                return m.planner.rollBack(readDeployRequest(request),
                                          revisionParameter(request.query, "to"));
              });
+  routes.declareMembers(deployMembers);
   routes.add({"POST", "/drover/stacks/{name}/sync", "stack.deploy",
               "Deploys the latest commit of a stack from Git. Query as for a deploy. Body: "
               "`Message`, `OnFailure`, `RegistryAuth`, `KeepLive`, `UseLocal`.",
               maxDeployBody},
              [&m](const Request& request) { return m.gitSync.sync(readDeployRequest(request)); });
+  routes.declareMembers(deployMembers);
   routes.add({"POST", "/drover/stacks/{name}/stop", "stack.update",
               "Removes all tasks of a stack, and keeps the replica counts.", 0, 204},
              [&m](const Request& request) {

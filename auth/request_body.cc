@@ -1,8 +1,7 @@
 #include "auth/request_body.h"
 
-#include <algorithm>
-
 #include "base/api_error.h"
+#include "base/request_members.h"
 
 namespace auth {
 
@@ -11,17 +10,11 @@ std::string quoted(std::string_view text) {
   return "\"" + std::string(text.substr(0, most)) + (text.size() > most ? "...\"" : "\"");
 }
 
-RequestBody::RequestBody(std::string_view body, std::initializer_list<std::string_view> members)
-    : json_(base::parseJson(body.empty() ? "{}" : body)) {
+RequestBody::RequestBody(std::string_view body, std::initializer_list<std::string_view> members) {
+  std::string names;
+  for (const std::string_view each : members) names.append(each).append(" ");
+  json_ = base::parseJson(base::canonicalRequest(std::string(body.empty() ? "{}" : body), names));
   if (!json_.IsObject()) throw base::ApiError(400, "the body must be a JSON object");
-  const rapidjson::Value& object = json_;
-  for (const auto& each : object.GetObject()) {
-    if (std::ranges::count(members, base::asText(each.name)) > 0) continue;
-    std::string why = "the body has the unknown member " + auth::quoted(base::asText(each.name)) +
-                      "; valid members:";
-    for (const std::string_view name : members) why.append(" ").append(name);
-    throw base::ApiError(400, why);
-  }
 }
 
 std::string RequestBody::text(const char* name) const {

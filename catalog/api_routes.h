@@ -49,6 +49,7 @@ struct ApiRoute {
   bool isForNodes = false;
   bool isClusterWide = false;  // see ApiRoutes::addClusterWide()
   std::function<base::Task<std::string>(const ApiRequest&)> handler = {};
+  std::string_view members = {};  // see ApiRoutes::declareMembers()
 };
 
 // A handler takes `const ApiRequest&`, which outlives its task, and throws base::ApiError. It
@@ -81,6 +82,10 @@ class ApiRoutes {
     addForNodes(method, pattern, std::move(handler));
     routes_.back().isClusterWide = true;
   }
+
+  // Names the members of the body of the route that was added last, as base/request_members.h
+  // describes. Its handler then gets them in that spelling.
+  void declareMembers(std::string_view members) { routes_.back().members = members; }
 
   const std::vector<ApiRoute>& all() const { return routes_; }
 

@@ -78,6 +78,7 @@ void addCertificateRoutes(catalog::Context& c, const Balancer& balancer,
        "Stores a certificate for all nodes. Body: `Name`, and `Certificate` and `Key` in PEM.",
        maxPem, 201},
       [&](const auto& request) { return createCertificate(c.store, request.body); });
+  c.routes.declareMembers("Name Certificate Key");
   c.routes.add({"DELETE", "/drover/certificates/{name}", "certificate.remove",
                 "Removes a stored certificate."},
                [&](const auto& request) { return removeCertificate(c.store, request.object); });

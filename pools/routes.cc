@@ -204,6 +204,9 @@ void addRoutes(Site& site) {
        "`Max`, `CPU`, `Cooldown`, `NodeNanoCPUs`, `NodeMemory`, `Paused`, `Install`.",
        maxRequestBytes, 201},
       [&site](const auto& request) { return createPool(site, request.body); });
+  routes.declareMembers(
+      "Name Provider Options Secret Labels Min Max CPU Cooldown NodeNanoCPUs NodeMemory Paused "
+      "Install ...");
   routes.add({"GET", "/drover/pools/{name}", "pool.read",
               "Returns a node pool with its instances and its last decisions."},
              [&site](const auto& request) { return showPool(site, request.object); });
@@ -213,9 +216,13 @@ void addRoutes(Site& site) {
        "merged, and null removes one.",
        maxRequestBytes},
       [&site](const auto& request) { return updatePool(site, request.object, request.body); });
+  routes.declareMembers(
+      "Name Provider Options Secret Labels Min Max CPU Cooldown NodeNanoCPUs NodeMemory Paused "
+      "Install ...");
   routes.add({"POST", "/drover/pools/{name}/scale", "pool.scale",
               "Sets the number of a pool's instances. Body: `Size`.", 1024},
              [&site](const auto& request) { return scaleAsRequested(site, request); });
+  routes.declareMembers("Size ...");
   routes.add({"DELETE", "/drover/pools/{name}", "pool.remove",
               "Drains and deletes a pool's instances, and then removes the pool. Query: `force` "
               "also deletes hosts with data, and `abandon` keeps all hosts."},

@@ -22,6 +22,7 @@ ZoneRoutes::ZoneRoutes(catalog::Context& c, providers::Programs& programs,
        "Adds a DNS zone, if its provider can list it. With `dry-run=1`, returns its names instead.",
        maxSpecBytes, 201},
       [this](const auto& request) { return create(request); });
+  c.routes.declareMembers("Name Provider Options Secret TTL Private Target ...");
   c.routes.add({"GET", "/drover/zones/{name}", "zone.read", "Returns a DNS zone."},
                [this](const auto& request) { return shown(find(request.object)); });
   c.routes.add(
@@ -31,6 +32,7 @@ ZoneRoutes::ZoneRoutes(catalog::Context& c, providers::Programs& programs,
   c.routes.add({"POST", "/drover/zones/{name}/update", "zone.update",
                 "Changes the given members of a DNS zone.", maxSpecBytes},
                [this](const auto& request) { return update(request); });
+  c.routes.declareMembers("Name Provider Options Secret TTL Private Target ...");
   c.routes.add({"POST", "/drover/zones/{name}/sync", "zone.sync",
                 "Lists a DNS zone now, and corrects its records."},
                [this](const auto& request) { return sync(request.object); });

@@ -97,6 +97,7 @@ void addJoinTokenRoutes(catalog::Context& c) {
        "`1h`), `Uses` (default 1), `Labels`.",
        maxTokenRequest, 201},
       [&c](const auto& request) { return createToken(c, request.body); });
+  c.routes.declareMembers("ValidFor Uses Labels");
   c.routes.addClusterWide(
       {"DELETE", "/drover/join-tokens/{id}", "join-token.remove", "Revokes a limited join token."},
       [&c](const auto& request) { return removeToken(c.whole.store, request.object); });

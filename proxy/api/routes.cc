@@ -1,5 +1,6 @@
 #include "proxy/api/routes.h"
 
+#include "base/request_members.h"
 #include "base/url.h"
 #include "docker/heads.h"
 #include "proxy/api/protection_guard.h"
@@ -66,6 +67,8 @@ base::Task<> toModule(const Handlers& handlers, Exchange& exchange, RouteMatch m
   request.client = exchange.caller.address;
   request.credentialExpires = exchange.caller.credential.expires;
   if (route.maxBody > 0) request.body = co_await readBody(exchange, route.maxBody);
+  if (!route.members.empty())
+    request.body = base::canonicalRequest(std::move(request.body), route.members);
   std::string body;
   std::exception_ptr failure;
   try {

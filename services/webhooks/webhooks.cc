@@ -82,6 +82,7 @@ void Webhooks::addRoutes(catalog::ApiRoutes& routes) {
        "`update` or `sync`), `Service`, `Pool`, `Stack`, `By`, `Min`, `Max`.",
        maxWebhook, 201, "/drover/hooks"},
       [this](const auto& request) { return create(request.body, rightsOf(request.principal)); });
+  routes.declareMembers("Action Service Pool Stack By Min Max");
   routes.add({"POST", "/drover/webhooks/{id}", "webhook.run",
               "Runs a webhook. Body: `Replicas` for a scale webhook without `By`, or `Size` for a "
               "scale-pool webhook without `By`.",
@@ -89,6 +90,7 @@ void Webhooks::addRoutes(catalog::ApiRoutes& routes) {
              [this](const auto& request) {
                return run(request.object, request.body, rightsOf(request.principal));
              });
+  routes.declareMembers("Replicas Size ...");
   routes.add(
       {"DELETE", "/drover/webhooks/{id}", "webhook.remove", "Removes a webhook.", 0, 204,
        "/drover/hooks/{id}"},
