@@ -30,6 +30,8 @@ base::Task<> LocalEngine::passGate(std::string_view target, Effect effect,
   const bool changes = effect == Effect::container || effect == Effect::stop;
   std::optional<Request> request;
   if (changes || path.ends_with("/attach")) request = Request::change;
+  if (changes && path.ends_with("/stop")) request = Request::stop;
+  if (changes && (path.ends_with("/pause") || path.ends_with("/unpause"))) request = Request::pause;
   if (path.ends_with("/exec")) request = Request::createExec;
   if (path.ends_with("/start") || path.ends_with("/restart"))
     request = changes ? Request::start : Request::startExec;

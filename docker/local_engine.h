@@ -22,7 +22,7 @@ namespace docker {
 class ContainerGate {
  public:
   virtual ~ContainerGate() = default;
-  enum class Request { change, start, createExec, startExec };
+  enum class Request { change, start, stop, pause, createExec, startExec };
   // Returns false if there is nothing to wait for.
   virtual bool isActive() const = 0;
   // `object` is a container's name or ID, or an exec's ID. Throws base::ApiError.

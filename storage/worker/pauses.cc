@@ -10,6 +10,7 @@
 #include "base/private_file.h"
 #include "base/wall_clock.h"
 #include "storage/model/pause_record.h"
+#include "storage/worker/markers.h"
 #include "storage/worker/pause_guard.h"
 #include "storage/worker/waiting.h"
 
@@ -21,6 +22,8 @@ using base::milliseconds;
 constexpr milliseconds execStartsWithin(500);
 // By then the engine's events of a pause have arrived.
 constexpr milliseconds eventsArriveWithin(50);
+// An engine that hears of a short pause from containerd only after its end reports it once more.
+constexpr milliseconds repeatedWithin(2'000);
 constexpr milliseconds checkHealthEvery(2'000);
 
 }  // namespace
@@ -78,9 +81,9 @@ base::Task<> Pauses::supervise(std::shared_ptr<Pause> pause) {
     masks[id].isPaused = true;
     if (entry && entry->second.health != catalog::stoppingHealth)
       masks[id].health = entry->second.health;
-    editRecord(id, withPauseStart);
+    editRecord(id, withPauseStart, milliseconds(0));
   }
-  pause->marker = directory_ + "/paused-" + catalog::randomId();
+  pause->marker = newMarker(directory_, "paused-");
   markers_.insert(pause->marker);
   pause->error = co_await errorOf(runGuard(*pause));
   const bool isResumed =
@@ -94,7 +97,10 @@ base::Task<> Pauses::supervise(std::shared_ptr<Pause> pause) {
     controller_.wake();
   }
   markers_.erase(pause->marker);
-  for (const std::string& id : pause->containers) editRecord(id, withPauseEnd);
+  for (const std::string& id : pause->containers) {
+    editRecord(id, withPauseEnd, repeatedWithin);
+    hiddenUntil_[id] = context_.loop.now() + repeatedWithin;
+  }
   pause->hasEnded = true;
   changed_.fire();
 
@@ -173,7 +179,9 @@ base::Task<> Pauses::reconcile() {
   std::erase_if(lastExec_, [this](const auto& each) {
     return context_.loop.now() > each.second + execStartsWithin;
   });
-  std::vector<std::string> recorded, markers;
+  std::erase_if(hiddenUntil_,
+                [this](const auto& each) { return context_.loop.now() > each.second; });
+  std::vector<std::string> recorded;
   if (context_.nodes.clustered())
     context_.records.eachOfOurs(pauseRecords, [&](const std::string& key, const auto&) {
       recorded.push_back(key.substr(pauseRecords.size()));
@@ -181,13 +189,7 @@ base::Task<> Pauses::reconcile() {
   for (const std::string& id : recorded) {
     if (!context_.index.find(id).entry) context_.records.erase(std::string(pauseRecords) + id);
   }
-  std::error_code missing;
-  for (const auto& file : std::filesystem::directory_iterator(directory_, missing)) {
-    const std::string name = file.path().filename();
-    if (name.starts_with("paused-") && !file.path().has_extension() &&
-        !markers_.contains(file.path()))
-      markers.push_back(file.path());
-  }
+  const std::vector<std::string> markers = leftMarkers(directory_, "paused-", markers_);
   for (const std::string& marker : markers) {
     std::ifstream file(marker);
     std::vector<std::string> ids{std::istream_iterator<std::string>(file), {}};
@@ -196,16 +198,22 @@ base::Task<> Pauses::reconcile() {
 }
 
 void Pauses::editRecord(const std::string& container,
-                        std::string (*edit)(std::string_view, int64_t)) {
+                        std::string (*edit)(std::string_view, int64_t), milliseconds ahead) {
   if (!context_.nodes.clustered()) return;
   const std::string key = std::string(pauseRecords) + container;
   const cluster::Record* record = context_.records.find(context_.nodes.self(), key);
-  context_.records.put(key, edit(record ? record->value : "", base::wallTime().count()));
+  context_.records.put(key, edit(record ? record->value : "", (base::wallTime() + ahead).count()));
 }
 
 base::Task<> Pauses::resumed(std::string container) {
   while (container.empty() ? isActive() : paused_.contains(container))
     co_await nextSignal(context_.loop, changed_);
+}
+
+base::Task<> Pauses::eventsShown(std::string container) {
+  while (paused_.contains(container) ||
+         (hiddenUntil_.contains(container) && context_.loop.now() <= hiddenUntil_[container]))
+    co_await base::sleepFor(context_.loop, eventsArriveWithin);
 }
 
 void Pauses::noteExec(const std::string& container) {

@@ -27,6 +27,8 @@ class Pauses {
   bool isActive() const { return !paused_.empty(); }
   // Waits until the container is not paused, or with an empty ID, until none is.
   base::Task<> resumed(std::string container);
+  // Waits until clients would see the event of a pause that a user requests.
+  base::Task<> eventsShown(std::string container);
   // The container's next pause waits a moment, so that the exec can start.
   void noteExec(const std::string& container);
 
@@ -38,12 +40,13 @@ class Pauses {
   base::Task<> resume(std::vector<std::string> containers, std::string marker);
   base::Task<> maskHealth(std::string container);
   base::Task<> reconcile();
-  void editRecord(const std::string& container, std::string (*edit)(std::string_view, int64_t));
+  void editRecord(const std::string& container, std::string (*edit)(std::string_view, int64_t),
+                  base::milliseconds ahead);
 
   catalog::Context& context_;
   const std::string directory_;
   std::set<std::string> paused_, watched_, markers_;
-  std::map<std::string, base::Time> lastExec_;
+  std::map<std::string, base::Time> lastExec_, hiddenUntil_;
   base::Event changed_;
   catalog::Controller controller_;
 };
