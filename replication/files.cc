@@ -152,9 +152,10 @@ void requireFreeSpace(int fd, uint64_t percent, uint64_t bytes) {
   const uint64_t available = disk.f_bavail * disk.f_frsize;
   const uint64_t total = available + (disk.f_blocks - disk.f_bfree) * disk.f_frsize;
   if (total > 0 && available < bytes + total / 100 * percent)
-    throw std::runtime_error("the disk is nearly full: " + std::to_string(available >> 20) +
-                             " MiB are free, and " + std::to_string(percent) +
-                             "% must stay free (setting storage_min_free)");
+    throw std::runtime_error(
+        "the disk is nearly full: " + std::to_string(available >> 20) + " MiB are free, and " +
+        (percent == 0 ? std::to_string((bytes >> 20) + 1) + " MiB are needed"
+                      : std::to_string(percent) + "% must stay free (setting storage_min_free)"));
 }
 
 }  // namespace replication

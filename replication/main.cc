@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <map>
 
+#include "replication/home.h"
 #include "replication/receiver.h"
 #include "replication/sender.h"
 #include "replication/supervisor.h"
@@ -64,21 +65,6 @@ void idle(uint64_t limit) {
   }
 }
 
-// The identity changes if the directory is removed and created again.
-void describe(const Channel& channel, const std::string& path) {
-  struct statx status {};
-  if (::statx(AT_FDCWD, path.c_str(), 0, STATX_INO | STATX_BTIME, &status) != 0) {
-    if (errno != ENOENT) throwErrno("examine", path);
-    return channel.report("described", {{"exists", 0}, {"empty", 1}});
-  }
-  const std::string identity = std::to_string(status.stx_ino) + " " +
-                               std::to_string(status.stx_btime.tv_sec) + " " +
-                               std::to_string(status.stx_btime.tv_nsec);
-  channel.report("described", {{"exists", 1},
-                               {"empty", std::filesystem::is_empty(path)},
-                               {"identity", digestOf(identity, 0)}});
-}
-
 // A replica that was changed from outside has no usable commit.
 void inspect(const Channel& channel, const Arguments& arguments) {
   const base::Fd store = openDirectory(arguments.text("store"));
@@ -114,10 +100,16 @@ void clear(const std::string& path) {
 int run(const Channel& channel, const std::string& command, const Arguments& arguments) {
   const uint64_t epoch = arguments.number("epoch");
   if (command == "idle") {
+    rememberMount(arguments.tree());
     idle(arguments.number("limit"));
   } else if (command == "send") {
-    send(channel, {arguments.tree(), arguments.text("work"), arguments.text("index"),
-                   arguments.number("verify") != 0, arguments.number("minFree")});
+    send(channel, {arguments.tree(),
+                   arguments.text("work"),
+                   arguments.text("index"),
+                   arguments.number("verify") != 0,
+                   arguments.number("minFree"),
+                   {},
+                   arguments.number("estimate") != 0});
   } else if (command == "receive") {
     Replica replica = arguments.replica();
     receive(channel, replica, epoch);
@@ -137,6 +129,13 @@ int run(const Channel& channel, const std::string& command, const Arguments& arg
     arguments.replica().discard();
   } else if (command == "describe") {
     describe(channel, arguments.text("path"));
+  } else if (command == "examine") {
+    examineHome(channel, arguments.tree(), arguments.text("store"));
+  } else if (command == "mark") {
+    markHome(arguments.tree(), arguments.text("store"));
+  } else if (command == "room") {
+    requireFreeSpace(openDirectory(arguments.text("path")).get(), arguments.number("minFree"),
+                     arguments.number("bytes"));
   } else if (command == "clear") {
     clear(arguments.text("path"));
   } else if (command == "rename") {

@@ -4,9 +4,11 @@
 #include <sys/random.h>
 
 #include <cstdio>
+#include <fstream>
 #include <optional>
 #include <stdexcept>
 
+#include "replication/home.h"
 #include "replication/replica_state.h"
 
 namespace replication {
@@ -103,7 +105,9 @@ class Sender {
   }
 
   void output(std::string_view batch) {
-    if (spool_) {
+    if (options_.estimates) {
+      sentBytes_ += batch.size();
+    } else if (spool_) {
       requireFreeSpace(spool_.get(), options_.minFree, batch.size());
       writeFrame(spool_.get(), FrameType::operations, batch);
     } else {
@@ -134,6 +138,8 @@ class Sender {
     writeFrame(channel_.out, FrameType::commit, payload);
     if (!options_.indexName.empty() && (needsToken_ || isIndexChanged_ || out_.count() > 0))
       saveIndex();
+    if (!options_.indexName.empty())
+      std::ofstream(options_.workDirectory + "/" + sequenceFileName) << sequence << "\n";
     channel_.report("committed", {{"sent", sentBytes_}});
   }
 

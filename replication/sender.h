@@ -20,6 +20,7 @@ struct SendOptions {
   bool verifies = false;      // hashes all files on both sides
   uint64_t minFree = 0;       // percent
   ScanOptions scan = {};
+  bool estimates = false;  // counts the changed bytes as "sent", and sends none
 };
 
 void send(const Channel& channel, const SendOptions& options);

@@ -6,6 +6,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <array>
 #include <csignal>
 #include <cstdlib>
@@ -20,6 +21,7 @@ namespace {
 
 constexpr int checkDiskEveryMs = 200;
 constexpr int exitWithinMs = 5'000;
+constexpr int incompleteStatus = 3;  // of restic
 
 void receiveEnvironment(const Channel& channel) {
   for (std::string text; (text = expectFrame(channel.in, FrameType::command)) != "start";) {
@@ -45,6 +47,21 @@ void lockRepository(FileLock& lock, int store, bool isExclusive) {
     }
   }
   if (!isExclusive) lock.lockShared();
+}
+
+std::vector<std::string> snapshotFiles(int store) {
+  const base::Fd snapshots = openBeneath(store, "repository/snapshots", O_RDONLY | O_DIRECTORY);
+  if (!snapshots) throwErrno("list the snapshots");
+  return listDirectory(snapshots.get());
+}
+
+// restic keeps a snapshot that lacks the files that it could not read, and nothing in it says so.
+// The tree lock allows one backup at a time, so a new file is this one's.
+void removeSnapshotsExcept(int store, const std::vector<std::string>& earlier) {
+  const base::Fd snapshots = openBeneath(store, "repository/snapshots", O_RDONLY | O_DIRECTORY);
+  for (const std::string& each : snapshotFiles(store)) {
+    if (!std::ranges::binary_search(earlier, each)) removeEntry(snapshots.get(), each);
+  }
 }
 
 pid_t startCommand(const SuperviseOptions& options) {
@@ -81,6 +98,9 @@ int supervise(const Channel& channel, const SuperviseOptions& options) {
       throw std::runtime_error("the replica is partly updated; the next sync completes it");
     if (options.minFree > 0) requireFreeSpace(store.get(), options.minFree);
   }
+  const bool takesSnapshot = store && options.readsTree;
+  const std::vector<std::string> earlier =
+      takesSnapshot ? snapshotFiles(store.get()) : std::vector<std::string>();
   channel.report("started");
 
   const pid_t child = startCommand(options);
@@ -100,7 +120,10 @@ int supervise(const Channel& channel, const SuperviseOptions& options) {
   }
   int status = 0;
   require(::waitpid(child, &status, 0), "wait for", options.command.front());
-  return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+  if (!WIFEXITED(status)) return 128 + WTERMSIG(status);
+  if (takesSnapshot && WEXITSTATUS(status) == incompleteStatus)
+    removeSnapshotsExcept(store.get(), earlier);
+  return WEXITSTATUS(status);
 }
 
 }  // namespace replication
