@@ -199,7 +199,8 @@ constexpr Key keyTable[] = {
      readElsewhere},
     {drover, containerLabel, "io.drover.snapshot.keep", retentionForms,
      "How many snapshots to keep, as in `restic forget`. The newest, named and diverged snapshots "
-     "never expire. Default: `hourly=24,daily=7,weekly=4`.",
+     "never expire, and one that was taken by hand stays for at least a day. Default: "
+     "`last=12,hourly=24,daily=7,weekly=4`.",
      readElsewhere},
     {drover, containerLabel, "io.drover.snapshot.consistency", "`pause`, `stop`, `none`",
      "With `pause`, a snapshot is like a power cut at one instant. With `stop`, the containers "
@@ -208,6 +209,11 @@ constexpr Key keyTable[] = {
      readElsewhere},
     {drover, containerLabel, "io.drover.snapshot.max-pause", "duration, 100ms to 5m",
      "After this time the containers resume and the attempt fails. Default: 5s.", readElsewhere},
+    {drover, containerLabel, "io.drover.snapshot.group", "name, `off`",
+     "Volumes with the same group in one Compose project or stack, on any nodes, are snapshotted, "
+     "backed up and rolled back together. The volumes that one container writes to are a group "
+     "without this label; `off` takes a volume out of it.",
+     readElsewhere},
     {drover, containerLabel, "io.drover.snapshot.pre", hookForms,
      "Runs in the container before each snapshot. If it fails, the snapshot fails.", readElsewhere},
     {drover, containerLabel, "io.drover.snapshot.post", hookForms,
@@ -222,6 +228,21 @@ constexpr Key keyTable[] = {
      "When to take a snapshot and copy it to the target. Default: `24h`.", readElsewhere},
     {drover, containerLabel, "io.drover.backup.keep", retentionForms,
      "How many backups to keep. Default: `daily=7,weekly=4,monthly=12`.", readElsewhere},
+    {drover, containerLabel, "io.drover.backup.verify", scheduleForms,
+     "When to read a thirtieth of the data on the target, a different part each time, and to "
+     "repair damaged backups. Default: `24h`.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.backup.drill", scheduleForms,
+     "When to restore the newest backup to scratch volumes, and to test a copy of the container on "
+     "them without a network. Default: `off`.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.backup.drill-command", hookForms,
+     "Runs in that copy, repeatedly, until it succeeds. Default: the container's health check.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.backup.drill-timeout", "duration, 1s to 24h",
+     "The drill fails if the command has not succeeded this long after the copy's start. Default: "
+     "5m.",
+     readElsewhere},
     {drover, containerLabel, "io.drover.replica.count", "number, 0 to 3",
      "Number of replicas of each volume, in different zones if possible. With `0`, snapshots read "
      "the volume directly, which rules out `pause` and failover. Default: 1 once any snapshot, "

@@ -91,7 +91,8 @@ constexpr struct {
     {"io.drover.snapshot.*", "volume",
      "As on a container, except `pre`, `post` and `hook-timeout`. A container's label overrides "
      "the volume's."},
-    {"io.drover.backup.*", "volume", "As on a container."},
+    {"io.drover.backup.*", "volume",
+     "As on a container, except `drill-command` and `drill-timeout`."},
     {"io.drover.replica.*", "volume", "As on a container."},
     {"io.drover.failover.max-loss", "volume", "As on a container."},
     {"io.drover.volumes", "volume",

@@ -59,6 +59,11 @@ void readSnapshotConsistency(std::string_view value, StorageValues& values) {
       {{"pause", Consistency::pause}, {"stop", Consistency::stop}, {"none", Consistency::none}});
 }
 
+void readSnapshotGroup(std::string_view value, StorageValues& values) {
+  values.policy.isAlone = meansOff(value);
+  if (!values.policy.isAlone) values.policy.group = storageName({trimmed(value), 0}, "group");
+}
+
 void readReplicaCount(std::string_view value, StorageValues& values) {
   const std::optional<uint64_t> count = parseCount(value);
   if (!count || *count > maxVolumeReplicas)
@@ -103,6 +108,7 @@ constexpr StorageKey storageKeyTable[] = {
        to.policy.maxPause = boundedDuration(
            value, "from 100ms to 5m", std::chrono::milliseconds(100), std::chrono::minutes(5));
      }},
+    {"io.drover.snapshot.group", StorageKey::Kind::protection, readSnapshotGroup},
     {"io.drover.snapshot.pre", StorageKey::Kind::hook,
      [](std::string_view value, StorageValues& to) { to.hooks.pre = hookCommand(value); }},
     {"io.drover.snapshot.post", StorageKey::Kind::hook,
@@ -120,6 +126,19 @@ constexpr StorageKey storageKeyTable[] = {
     {backupKeepLabel, StorageKey::Kind::protection,
      [](std::string_view value, StorageValues& to) {
        to.policy.backupsKept = Retention::parse(value);
+     }},
+    {backupVerifyLabel, StorageKey::Kind::protection,
+     [](std::string_view value, StorageValues& to) {
+       to.policy.targetChecks = Schedule::parse(value);
+     }},
+    {backupDrillLabel, StorageKey::Kind::protection,
+     [](std::string_view value, StorageValues& to) { to.policy.drills = Schedule::parse(value); }},
+    {"io.drover.backup.drill-command", StorageKey::Kind::hook,
+     [](std::string_view value, StorageValues& to) { to.probe.command = hookCommand(value); }},
+    {"io.drover.backup.drill-timeout", StorageKey::Kind::hook,
+     [](std::string_view value, StorageValues& to) {
+       to.probe.timeout = boundedDuration(value, "from 1s to 24h", std::chrono::seconds(1),
+                                          std::chrono::hours(24));
      }},
     {replicaCountLabel, StorageKey::Kind::protection, readReplicaCount},
     {replicaConstraintLabel, StorageKey::Kind::protection, readReplicaConstraint},

@@ -17,6 +17,8 @@ inline constexpr const char* consistencyLabel = "io.drover.snapshot.consistency"
 inline constexpr const char* backupTargetLabel = "io.drover.backup.target";
 inline constexpr const char* backupScheduleLabel = "io.drover.backup.schedule";
 inline constexpr const char* backupKeepLabel = "io.drover.backup.keep";
+inline constexpr const char* backupVerifyLabel = "io.drover.backup.verify";
+inline constexpr const char* backupDrillLabel = "io.drover.backup.drill";
 inline constexpr const char* replicaConstraintLabel = "io.drover.replica.constraint";
 inline constexpr const char* replicaIntervalLabel = "io.drover.replica.interval";
 inline constexpr const char* maxLossLabel = "io.drover.failover.max-loss";
@@ -24,6 +26,7 @@ inline constexpr const char* maxLossLabel = "io.drover.failover.max-loss";
 struct StorageValues {
   StoragePolicy policy;
   SnapshotHooks hooks;
+  DrillProbe probe;
 };
 
 struct StorageKey {

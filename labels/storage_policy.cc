@@ -39,9 +39,10 @@ void addStorageDefaults(const Labels& labels, StoragePolicy& policy) {
   const bool isReadDirectly = policy.isShared || (isProtected && policy.replicas == 0);
   if (!labels.contains(consistencyLabel) && isReadDirectly) policy.consistency = Consistency::none;
   if (policy.backupTarget.empty()) {
-    policy.backups = {};
-  } else if (!labels.contains(backupScheduleLabel)) {
-    policy.backups = Schedule::parse("24h");
+    policy.backups = policy.targetChecks = policy.drills = {};
+  } else {
+    if (!labels.contains(backupScheduleLabel)) policy.backups = Schedule::parse("24h");
+    if (!labels.contains(backupVerifyLabel)) policy.targetChecks = Schedule::parse("24h");
   }
   if (policy.failsOver()) {
     policy.moves = true;
@@ -122,7 +123,8 @@ void warnOfUnusedStorageLabels(const Labels& labels, DecodedStorage& result) {
     }
   };
   if (result.policy.backupTarget.empty())
-    warn({backupScheduleLabel, backupKeepLabel}, backupTargetLabel);
+    warn({backupScheduleLabel, backupKeepLabel, backupVerifyLabel, backupDrillLabel},
+         backupTargetLabel);
   if (result.policy.replicas == 0)
     warn({replicaConstraintLabel, replicaIntervalLabel}, "a replica");
 }
@@ -169,6 +171,14 @@ std::optional<Problem> conflictOfContainer(const Policy& container, const Storag
     return storageConflict(maxLossLabel, std::string(volumesLabel) + "=empty",
                            "a failover takes the data along");
   return std::nullopt;
+}
+
+StorageValues hookValuesOf(const Labels& labels) {
+  StorageValues values;
+  for (const StorageKey& key : storageKeys()) {
+    if (key.kind == StorageKey::Kind::hook) readStorageLabel(key, labels, values);
+  }
+  return values;
 }
 
 }  // namespace
@@ -227,11 +237,11 @@ DecodedStorage decodeContainerStorage(const Policy& container) {
 }
 
 SnapshotHooks snapshotHooksOf(const Labels& labels) {
-  StorageValues values;
-  for (const StorageKey& key : storageKeys()) {
-    if (key.kind == StorageKey::Kind::hook) readStorageLabel(key, labels, values);
-  }
-  return std::move(values.hooks);
+  return hookValuesOf(labels).hooks;
+}
+
+DrillProbe drillProbeOf(const Labels& labels) {
+  return hookValuesOf(labels).probe;
 }
 
 }  // namespace labels

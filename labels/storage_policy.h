@@ -23,13 +23,16 @@ inline constexpr const char* volumesLabel = "io.drover.volumes";
 
 struct StoragePolicy {
   Schedule snapshots;
-  Retention snapshotsKept{.hourly = 24, .daily = 7, .weekly = 4};
+  Retention snapshotsKept{.last = 12, .hourly = 24, .daily = 7, .weekly = 4};
   Consistency consistency = Consistency::pause;
   std::chrono::milliseconds maxPause{5'000};
+  std::string group;     // joins the volumes of several containers
+  bool isAlone = false;  // it joins no group, not even that of its own container
 
   std::string backupTarget;
   Schedule backups;  // on only with a target
   Retention backupsKept{.daily = 7, .weekly = 4, .monthly = 12};
+  Schedule targetChecks, drills;  // also on only with a target
 
   size_t replicas = 0;
   std::vector<Rule> replicaConstraints;
@@ -70,5 +73,12 @@ struct SnapshotHooks {
 };
 // Invalid values count as missing; decode() rejects them when the container is created.
 SnapshotHooks snapshotHooksOf(const Labels& labels);
+
+// What proves that a container works on a restored backup.
+struct DrillProbe {
+  std::vector<std::string> command;  // empty for the container's health check
+  std::chrono::milliseconds timeout{300'000};
+};
+DrillProbe drillProbeOf(const Labels& labels);
 
 }  // namespace labels
