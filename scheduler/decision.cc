@@ -154,6 +154,7 @@ void Decision::addVolumes() {
       const NodeInfo* home = world.node(managed->home);
       if (home && !managed->isHeld) atHome[home->slot] = 1;
       const char* state = managed->isHeld ? ", which is being moved or restored," : "";
+      if (managed->isLost) state = R"(, which is lost (see "docker drover volume ls"),)";
       volumes.push_back({"volume " + labels::shown(volume) + state, std::move(atHome)});
       continue;
     }

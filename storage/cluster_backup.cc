@@ -3,6 +3,7 @@
 #include "base/digest.h"
 #include "catalog/container_spec.h"
 #include "cluster/agent/environments.h"
+#include "docker/status_text.h"
 #include "hooks/target.h"
 #include "ingress/routing/proxy_guards.h"
 #include "ingress/routing/weights.h"
@@ -57,6 +58,19 @@ void writeContainer(base::JsonWriter& json, const Site& site,
 
 }  // namespace
 
+base::Task<std::vector<SavedState>> listSavedStates(Repository repository) {
+  const std::string text = co_await repository.list();
+  const rapidjson::Document json = base::parseJson(text);
+  std::vector<SavedState> states;
+  for (const rapidjson::Value& each : base::elements(json)) {
+    if (isPlainName(base::text(each, "id")))
+      states.push_back({std::string(base::text(each, "id")),
+                        docker::parseTime(base::text(each, "time")) / 1'000'000});
+  }
+  std::ranges::stable_sort(states, {}, &SavedState::timeMs);
+  co_return states;
+}
+
 ClusterBackup::ClusterBackup(Site& site)
     : site_(site),
       controller_(site.context,
@@ -96,26 +110,48 @@ base::Task<> ClusterBackup::saveAll() {
   if (!firstError.empty()) throw std::runtime_error(firstError);
 }
 
+bool ClusterBackup::isUpkeepDue(const Target& target) {
+  const base::Time now = site_.context.loop.now();
+  return site_.context.leadership.isLeader() &&
+         now >= nextUpkeepAt_.try_emplace(target.id, now + std::chrono::hours(1)).first->second;
+}
+
 base::Task<> ClusterBackup::save(Target target) {
-  std::string state = describe(target);
-  const std::string digest = base::sha256(state);
-  if (saved_[target.id] == digest) co_return;
+  const std::string state = describe(target), digest = base::sha256(state);
+  const bool needsUpkeep = isUpkeepDue(target);
+  if (saved_[target.id] == digest && !needsUpkeep) co_return;
   Repository repository =
       co_await Repository::onTarget(site_.workers, site_.peers.self(), target, clusterRepository);
   const bool exists = co_await repository.exists();
   if (!exists)
     throw std::runtime_error("backup target " + target.name +
                              " has no repository; check that it is mounted");
-  co_await repository.saveFile(clusterFile, std::move(state));
+  co_await repository.saveFile(clusterFile, state);
   saved_[target.id] = digest;
-  if (!site_.context.leadership.isLeader() || site_.context.loop.now() < nextPruneAt_[target.id])
-    co_return;
-  const bool isFirst = nextPruneAt_[target.id] == base::Time();
-  nextPruneAt_[target.id] = site_.context.loop.now() + std::chrono::hours(isFirst ? 1 : 24);
-  if (isFirst) co_return;
-  co_await repository.unlock();
-  co_await repository.forget(
-      words("--keep-last=20", "--keep-daily=30", "--keep-monthly=12", "--prune"));
+  if (!needsUpkeep) co_return;
+  const std::optional<Repository::Damage> damage = co_await repository.check("100%");
+  if (damage) co_await repair(repository, *damage, state);
+  co_await repository.forget(words("--keep-last=20", "--keep-within=2d", "--keep-daily=30",
+                                   "--keep-monthly=12", "--prune"));
+  nextUpkeepAt_[target.id] = site_.context.loop.now() + std::chrono::hours(24);
+}
+
+// Earlier states cannot be saved again, so the damaged ones go once the current one is whole.
+base::Task<> ClusterBackup::repair(Repository repository, Repository::Damage damage,
+                                   std::string state) {
+  co_await repository.dropUnreadable(damage, "100%");
+  co_await repository.saveFile(clusterFile, std::move(state));
+  const std::vector<SavedState> states = co_await listSavedStates(repository);
+  Arguments damaged;
+  for (const SavedState& each : states) {
+    const bool isWhole = co_await repository.isWhole(each.resticId);
+    if (!isWhole && &each == &states.back()) throw std::runtime_error(damage.message);
+    if (!isWhole) damaged.push_back(each.resticId);
+  }
+  if (!damaged.empty()) co_await repository.forget(damaged);
+  site_.reports.notify("backup-failed", "the cluster's state was damaged and is saved again; " +
+                                            std::to_string(damaged.size()) +
+                                            " earlier states are lost: " + damage.message);
 }
 
 std::string ClusterBackup::describe(const Target& target) const {

@@ -7,12 +7,19 @@
 #include <set>
 #include <string>
 
-#include "storage/jobs/backups.h"
+#include "storage/jobs/targets.h"
 
 namespace storage {
 
 inline constexpr const char* clusterFile = "cluster.json";
 inline constexpr uint64_t clusterFileVersion = 1;
+
+struct SavedState {
+  std::string resticId;
+  int64_t timeMs = 0;  // since 1970
+};
+// Returns those in TARGET/cluster, oldest first.
+base::Task<std::vector<SavedState>> listSavedStates(Repository repository);
 
 class ClusterBackup {
  public:
@@ -25,12 +32,14 @@ class ClusterBackup {
   void reconcile();
   std::string describe(const Target& target) const;
   base::Task<> save(Target target);
+  bool isUpkeepDue(const Target& target);
+  base::Task<> repair(Repository repository, Repository::Damage damage, std::string state);
 
   Site& site_;
   std::map<std::string, std::string> saved_;  // digests, by target
   std::set<std::string> failing_;
   base::Time nextAt_;
-  std::map<std::string, base::Time> nextPruneAt_;
+  std::map<std::string, base::Time> nextUpkeepAt_;
   catalog::Controller controller_;
 };
 

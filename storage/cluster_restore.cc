@@ -1,5 +1,6 @@
 #include "storage/cluster_restore.h"
 
+#include "base/rfc3339.h"
 #include "base/url.h"
 #include "cluster/agent/environments.h"
 #include "services/spec/spec_json.h"
@@ -8,10 +9,27 @@
 namespace storage {
 namespace {
 
+std::string stateTime(int64_t timeMs) {
+  return base::rfc3339(milliseconds(timeMs)).substr(0, 19) + "Z";
+}
+
+base::Task<Repository> openSavedCluster(Site& site, Target target) {
+  target.isReadOnly = true;
+  Repository repository =
+      co_await Repository::onTarget(site.workers, site.peers.self(), target, clusterRepository);
+  const bool exists = co_await repository.exists();
+  if (!exists) throw base::ApiError(404, target.url + " has no backup of a cluster");
+  co_return repository;
+}
+
 class ClusterRestore {
  public:
-  ClusterRestore(Site& site, Target target, bool takesOver, Job& job)
-      : site_(site), target_(std::move(target)), takesOver_(takesOver), job_(job) {}
+  ClusterRestore(Site& site, ClusterRestoreRequest request, Job& job)
+      : site_(site),
+        target_(std::move(request.target)),
+        takesOver_(request.takesOver),
+        notAfterMs_(request.notAfterMs),
+        job_(job) {}
 
   base::Task<> run() {
     co_await load();
@@ -21,6 +39,7 @@ class ClusterRestore {
     const std::map<std::string, std::string> objects = base::textMap(state_, "objects");
     for (const auto& each : objects)
       co_await attempt(each.first, restoreObject(each.first, each.second));
+    co_await listBackups(objects);
     for (const auto& each : objects) {
       if (each.first.starts_with(storedVolumeKind.prefix))
         co_await attempt(each.first, restoreVolume(idIn(each.first), each.second));
@@ -40,6 +59,10 @@ class ClusterRestore {
     for (const std::string& each : base::texts(state_, "zones"))
       job_.warnings.push_back(
           "zone " + each + " was not restored; delete the old cluster's records, and add it again");
+    if (takesOver_ && isAnyWaiting_)
+      job_.warnings.push_back(
+          "the new cluster now saves its own state; to restore the rest later, pass --at " +
+          stateTime(savedAtMs_));
     if (takesOver_) co_await takeOver();
     job_.result = "Restored " + counted(volumes_.size(), "volume") + ", " +
                   counted(services_, "service") + " and " +
@@ -72,11 +95,14 @@ class ClusterRestore {
   base::Task<> load() {
     job_.progress = "Reading the cluster's state";
     target_.isReadOnly = true;
-    Repository repository = co_await Repository::onTarget(site_.workers, site_.peers.self(),
-                                                          target_, clusterRepository);
-    const bool exists = co_await repository.exists();
-    if (!exists) throw base::ApiError(404, target_.url + " has no backup of a cluster");
-    const std::string text = co_await repository.loadFile(clusterFile);
+    Repository repository = co_await openSavedCluster(site_, target_);
+    std::vector<SavedState> states = co_await listSavedStates(repository);
+    if (states.empty()) throw base::ApiError(404, target_.url + " has no backup of a cluster");
+    const std::string earliest = stateTime(states.front().timeMs);
+    std::erase_if(states, [this](const SavedState& each) { return each.timeMs > notAfterMs_; });
+    if (states.empty()) throw base::ApiError(404, "the earliest saved state is from " + earliest);
+    savedAtMs_ = states.back().timeMs;
+    const std::string text = co_await repository.loadFile(states.back().resticId, clusterFile);
     state_ = base::parseJson(text);
     if (base::number(state_, "version") != clusterFileVersion)
       throw base::ApiError(409,
@@ -109,11 +135,14 @@ class ClusterRestore {
 
   // It stays read-only until the end, so that a half-restored cluster never replaces the backup.
   base::Task<> storeTarget() {
-    const std::string ownKey = recoveryKeyOf(site_);
-    if (takesOver_ && !ownKey.empty() && ownKey != target_.key)
-      throw base::ApiError(
-          409, "this cluster has a recovery key of its own, so it cannot take the target over");
-    for (const auto& [id, each] : site_.context.store.list(targetKind)) {
+    const std::map<std::string, Target> targets = site_.context.store.list(targetKind);
+    for (const auto& [id, each] : targets) {
+      if (takesOver_ && !each.isReadOnly && each.key != target_.key)
+        throw base::ApiError(409, "backup target " + each.name +
+                                      " has another recovery key, and a cluster has only one; "
+                                      "remove that target first, or leave out --take-over");
+    }
+    for (const auto& [id, each] : targets) {
       if (each.name != target_.name) continue;
       if (each.url != target_.url)
         throw base::ApiError(409,
@@ -130,8 +159,17 @@ class ClusterRestore {
       throw base::ApiError(409,
                            "a volume was not restored, so the target stays read-only; see the "
                            "warnings, and run the command again");
-    if (recoveryKeyOf(site_).empty())
+    const std::map<std::string, std::string> keys = site_.context.store.list(recoveryKeyKind);
+    if (keys.empty()) {
       co_await site_.context.store.create(recoveryKeyKind, catalog::randomId(), target_.key);
+    } else if (keys.begin()->second != target_.key) {
+      auto replace = [this](std::optional<std::string>& key) {
+        return (key = target_.key).has_value();
+      };
+      co_await site_.context.store.update(recoveryKeyKind, keys.begin()->first, replace);
+      job_.warnings.emplace_back(
+          "the restored recovery key replaces this cluster's own, which no target used");
+    }
     target_.isReadOnly = false;
     auto change = [this](std::optional<Target>& stored) { return stored && (stored = target_); };
     co_await site_.context.store.update(targetKind, target_.id, change);
@@ -188,16 +226,60 @@ class ClusterRestore {
     return homes_[oldHome] = node;
   }
 
+  base::Task<> listBackups(std::map<std::string, std::string> objects) {
+    job_.progress = "Listing the backups of the volumes";
+    const Repository cluster = co_await openSavedCluster(site_, target_);
+    for (const auto& each : objects) {
+      const std::optional<Volume> old = each.first.starts_with(storedVolumeKind.prefix)
+                                            ? decodeVolume(idIn(each.first), each.second)
+                                            : std::nullopt;
+      if (!old || old->removed || old->policy.backupTarget != target_.name) continue;
+      Backed& backed = backups_[old->backupId] = {old->name};
+      try {
+        Repository repository = cluster.sibling(backupPathOf(*old));
+        const std::string json = co_await repository.list();
+        addSnapshots(backed.all, json, &Snapshot::onTargets, target_.name);
+        std::erase_if(backed.all, [](const Snapshot& backup) { return !backup.isReadable(); });
+      } catch (const std::exception& error) {
+        backed.error = error.what();
+      }
+    }
+  }
+
+  // Returns the ID of the newest backup that the other volumes of its group have too.
+  std::string chooseBackup(const Volume& old) {
+    const Backed& own = backups_.at(old.backupId);
+    if (!own.error.empty()) throw std::runtime_error(own.error);
+    SnapshotList all = own.all;
+    std::string lacking;
+    for (Snapshot& each : all) {
+      for (const std::string& member : each.with) {
+        const auto other = backups_.find(member);
+        if (other != backups_.end() &&
+            std::ranges::count(other->second.all, each.id, &Snapshot::id) == 0)
+          lacking = each.lackedBy = other->second.name;
+      }
+    }
+    if (const Snapshot* found = findSnapshot(all, "latest", notAfterMs_)) return found->id;
+    if (!lacking.empty())
+      throw std::runtime_error("it has no backup in common with volume " + lacking +
+                               " of its group");
+    throw std::runtime_error(std::string("the target has no intact backup of it") +
+                             (all.empty() ? "" : " from that time or earlier"));
+  }
+
   base::Task<> restoreVolume(std::string id, std::string value) {
     const std::optional<Volume> old = decodeVolume(id, value);
     if (!old || old->removed) co_return;
     subject_ = "volume " + old->name;
     const Volume* existing = site_.volumes.named(old->name);
+    const bool isBack = existing && existing->backupId == old->backupId;
     const std::string& target = old->policy.backupTarget;
-    if (!old->policy.isShared && (target.empty() || old->initializedTargets.empty()))
+    const bool isListed = backups_.contains(old->backupId) && !backups_[old->backupId].all.empty();
+    if (!old->policy.isShared && (target.empty() || (old->initializedTargets.empty() && !isListed)))
       throw std::runtime_error("it has no backup");
     if (!old->policy.isShared && target != target_.name) {
-      if (existing && existing->backupId == old->backupId) {
+      if (isBack) {
         restoredEarlier_.insert(old->name);
         co_return;
       }
@@ -205,27 +287,51 @@ class ClusterRestore {
       throw std::runtime_error("its backup is on target " + target +
                                "; run this command for that target too");
     }
-    if (old->isExternal && !old->policy.isShared)
-      throw std::runtime_error("it has a driver or driver options; restore its backup with restic");
     job_.progress = "Restoring volume " + old->name;
-    Volume volume;
-    volume.name = old->name;
-    volume.definition = old->definition;
-    volume.containerLabels = old->containerLabels;
-    volume.labelSource = old->labelSource;
-    volume.overrides = old->overrides;
-    volume.backupId = old->backupId;
+    const bool hadLost = std::exchange(hasLostVolume_, true);
+    failed_.insert(old->name);
+    Volume volume = successorOf(*old);
     // A shared volume's data is not on the nodes, and must not be overwritten.
-    if (!old->policy.isShared) {
-      volume.restore = restoreIntoNew(old->backupId, "", target_.name);
+    if (!old->policy.isShared && !isBack) {
+      volume.restore =
+          restoreIntoNew(old->backupId, snapshots_[old->name] = chooseBackup(*old), target_.name);
       volume.initializedTargets.insert(target_.id);
     }
     const std::string node = existing ? existing->home : nodeFor(old->home);
-    const bool hadLost = std::exchange(hasLostVolume_, true);
-    co_await site_.peers.call(node, "restore-new", newVolumeRequest(volume),
-                              std::chrono::hours(72));
+    const std::string response =
+        co_await site_.peers.call(node, "restore-new", newVolumeRequest(volume), longestJob);
     hasLostVolume_ = hadLost;
-    volumes_.insert(old->name);
+    failed_.erase(old->name);
+    if (std::string warning = keptFilesWarning(old->name, response); !warning.empty()) {
+      job_.warnings.push_back(std::move(warning));
+    } else {
+      volumes_.insert(old->name);
+    }
+  }
+
+  // The engine would create the container's volume without its data.
+  void requireVolume(const std::string& name, bool mayStartEmpty) {
+    requireNotAwaited(name);
+    const bool exists = site_.volumes.named(name) ||
+                        !site_.context.objects.holders(docker::ObjectKind::volume, name).empty();
+    if (!failed_.contains(name) &&
+        (exists || isRestored(name) || isAnonymous(name) || mayStartEmpty))
+      return;
+    isAnyWaiting_ = true;
+    throw std::runtime_error(
+        "its volume " + name + " was not restored" +
+        (failed_.contains(name) ? "" : "; create that volume, and run the command again"));
+  }
+
+  // Earlier releases backed the volumes of one container up at different times.
+  void warnOfDifferentBackups(const std::vector<std::string>& names) {
+    std::set<std::string> ids;
+    for (const std::string& each : names) {
+      if (snapshots_.contains(each)) ids.insert(snapshots_[each]);
+    }
+    if (ids.size() > 1)
+      job_.warnings.push_back("the volumes of " + subject_ +
+                              " are from different backups, and may not fit together");
   }
 
   base::Task<> restoreService(std::string id, std::string value) {
@@ -281,7 +387,6 @@ class ClusterRestore {
     if (!site_.context.index.named(name).empty()) co_return;
     docker::CreateRequest spec(base::text(saved, "spec"));
     if (spec.removesItself()) co_return;
-    for (const std::string& each : spec.volumes()) requireNotAwaited(each);
     spec.replaceContainers(containers_);
     const rapidjson::Document policy = base::parseJson(base::text(saved, "restartPolicy"));
     if (policy.IsObject()) spec.setRestartPolicy(std::string(base::text(policy, "Name")));
@@ -290,6 +395,9 @@ class ClusterRestore {
     order.target = "/containers/create?name=" + base::encodeQueryValue(name);
     order.headers = "Content-Type: application/json\r\n";
     order = orchestrator::withBody(std::move(order), spec.body());
+    for (const std::string& each : spec.volumes())
+      requireVolume(each, order.asked.policy.losesVolumes || order.asked.policy.global);
+    warnOfDifferentBackups(spec.volumes());
     const std::string id = co_await create(order);
     containers_[std::string(base::text(saved, "id"))] = id;
     if (!base::isTrue(saved, "running")) co_return;
@@ -325,54 +433,44 @@ class ClusterRestore {
     co_return std::string(base::text(base::parseJson(created.reply.body), "Id"));
   }
 
+  struct Backed {
+    std::string name;  // of the volume
+    SnapshotList all = {};
+    std::string error = {};
+  };
+
   Site& site_;
   Target target_;
   const bool takesOver_;
+  const int64_t notAfterMs_;
   Job& job_;
   rapidjson::Document state_;
   std::string subject_;                            // of the current step, for warnings
   std::map<std::string, std::string> homes_;       // new nodes, by old node
   std::map<std::string, std::string> containers_;  // new IDs, by old ID
-  std::set<std::string> volumes_;
+  int64_t savedAtMs_ = 0;
+  std::map<std::string, Backed> backups_;         // by backup ID
+  std::map<std::string, std::string> snapshots_;  // the chosen backups, by volume
+  std::set<std::string> volumes_, failed_;
   std::set<std::string> restoredEarlier_;       // volumes that came from another target
   std::map<std::string, std::string> awaited_;  // the other target, by volume
   size_t services_ = 0;
-  bool hasLostVolume_ = false;
+  bool hasLostVolume_ = false, isAnyWaiting_ = false;
 };
 
 }  // namespace
 
-base::Task<> restoreCluster(Site& site, Target target, bool takesOver, Job& job) {
+base::Task<> restoreCluster(Site& site, ClusterRestoreRequest request, Job& job) {
   const Locks::Guard lock = co_await site.locks.acquire("restore", "cluster");
-  ClusterRestore restore(site, std::move(target), takesOver, job);
+  ClusterRestore restore(site, std::move(request), job);
   co_await restore.run();
 }
 
-std::string newVolumeRequest(const Volume& volume) {
-  Volume request = volume;
-  if (request.backupId.empty()) request.backupId = catalog::randomId();
-  return encodeVolume(request);
-}
-
-base::Task<std::string> restoreNewVolume(Site& site, Operations& operations, std::string request,
-                                         Progress progress) {
-  std::optional<Volume> from = decodeVolume("new", request);
-  if (!from) throw base::ApiError(400, "invalid volume");
-  const std::string name = from->name;
-  const Volume* known = site.volumes.named(name);
-  if (!known || known->backupId != from->backupId) {
-    volumes::VolumeClaims::Found found = co_await site.claims.find(name);
-    found.refusal.throwIfFailed();
-    if (known || !found.homes.empty())
-      throw base::ApiError(409, "volume " + name + " already exists");
-    co_await createEngineVolume(site, from->definition);
-    std::vector<volumes::VolumeClaims::Claim> claims;
-    claims.push_back(std::move(found.claim));
-    site.claims.made(std::move(claims), site.context.nodes.self(), true);
-  }
-  const std::string id = co_await operations.adoption.adopt(name, std::move(from));
-  co_await operations.restores.resume(id, std::move(progress));
-  co_return "{}";
+base::Task<> listClusterStates(Site& site, Target target, Job& job) {
+  const Repository repository = co_await openSavedCluster(site, std::move(target));
+  const std::vector<SavedState> states = co_await listSavedStates(repository);
+  for (const SavedState& each : states)
+    job.result += (job.result.empty() ? "" : "\n") + stateTime(each.timeMs);
 }
 
 }  // namespace storage

@@ -1,22 +1,22 @@
 #pragma once
 
 // Restores what ClusterBackup has saved into this cluster: objects, then volumes, then services and
-// containers. Whatever exists already is left alone, so it can be repeated. No container starts on
-// an empty volume in place of one that had data.
+// containers. Whatever exists already is left alone, so it can be repeated. It never creates an
+// empty volume in place of one that had data.
 
-#include <string>
+#include <cstdint>
 
-#include "storage/home_duties.h"
+#include "storage/new_volumes.h"
 
 namespace storage {
 
-// `target` has the old cluster's key. With `takesOver`, this cluster continues the backups there.
-base::Task<> restoreCluster(Site& site, Target target, bool takesOver, Job& job);
-
-// The peer operation "restore-new": creates a volume on this node, and waits until a snapshot is
-// restored into it. `volume` has the name, the definition, the restore and any labels.
-std::string newVolumeRequest(const Volume& volume);
-base::Task<std::string> restoreNewVolume(Site& site, Operations& operations, std::string request,
-                                         Progress progress);
+struct ClusterRestoreRequest {
+  Target target;                   // with the old cluster's key
+  bool takesOver = false;          // this cluster continues the backups there
+  int64_t notAfterMs = INT64_MAX;  // for the saved state and for the volumes' backups
+};
+base::Task<> restoreCluster(Site& site, ClusterRestoreRequest request, Job& job);
+// The result has the time of each saved state on a line.
+base::Task<> listClusterStates(Site& site, Target target, Job& job);
 
 }  // namespace storage

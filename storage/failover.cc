@@ -1,7 +1,10 @@
 #include "storage/failover.h"
 
+#include "base/wall_clock.h"
 #include "catalog/offline_lists.h"
 #include "catalog/volume_record.h"
+#include "storage/freezer.h"
+#include "storage/jobs/lost_volumes.h"
 
 namespace storage {
 namespace {
@@ -32,8 +35,9 @@ bool mountsDeviceOfHome(const Volume& volume) {
 
 }  // namespace
 
-Failover::Failover(Site& site)
+Failover::Failover(Site& site, const Restarts& restarts)
     : site_(site),
+      restarts_(restarts),
       chores_(site.context, controller_),
       controller_(
           site.context, {.name = "storage-failover", .resync = std::chrono::minutes(5)},
@@ -52,12 +56,19 @@ void Failover::reconcile() {
   for (const auto& [id, volume] : site_.volumes.all()) {
     if (volume.removed || (!volume.policy.failsOver() && !volume.policy.isShared)) continue;
     const std::optional<cluster::Node> home = site_.peers.find(volume.home);
+    if (home && home->self && volume.loss && !volume.restore && !site_.volumes.handoverOf(volume) &&
+        leadership.hasQuorum()) {
+      auto report = [this, id = id](const std::string& why) {
+        site_.reports.setError(id, "failover", why);
+      };
+      chores_.run("failover of " + volume.name, failOverLost(id), report);
+    }
     if (!home || home->self) continue;
     if (leadership.isDegraded()) controller_.wakeAfter(checkLostEvery);
     if (!hosts.isLost(*home) || !leadership.hasQuorum()) continue;
     const base::Time since = lostAt[volume.home] =
         lostAt_.try_emplace(volume.home, now).first->second;
-    if (!leads || hosts.downFor(home->id) < orchestrator::fencedWithin(site_.healing)) continue;
+    if (!leads || !isFenced(volume, *home)) continue;
     const Handover* handover = site_.volumes.handoverOf(volume);
     if (handover && handover->phase == Handover::Phase::committed && handover->to != volume.home)
       continue;
@@ -69,6 +80,12 @@ void Failover::reconcile() {
     }
   }
   lostAt_ = std::move(lostAt);
+}
+
+bool Failover::isFenced(const Volume& volume, const cluster::Node& home) const {
+  return site_.orchestrator.lostHosts.downFor(home.id) >=
+         (site_.reports.of(volume).freezes ? frozenWithin(site_.healing)
+                                           : orchestrator::fencedWithin(site_.healing));
 }
 
 // `docker ps` shows the reason.
@@ -90,6 +107,11 @@ void Failover::explain(const std::string& id, const std::string& why) {
 Failover::Plan Failover::planFor(const Volume& volume) const {
   Plan plan{{}, cargoOf(site_, volume)};
   if (!plan.cargo.obstacle.empty()) throw base::ApiError(409, plan.cargo.obstacle);
+  // The containers that joined the volumes may be gone with the disk.
+  for (const Volume* each : companionsOf(site_, volume)) {
+    if (plan.cargo.containers.empty() && plan.cargo.tasks.empty())
+      plan.cargo.volumes.push_back(each->name);
+  }
   for (const std::string& name : plan.cargo.volumes) {
     const Volume* each = site_.volumes.named(name);
     if (!each || each->home != volume.home || each->nodesWith(Role::replica).empty())
@@ -102,6 +124,12 @@ Failover::Plan Failover::planFor(const Volume& volume) const {
     std::vector<Follower> stopped =
         each.handover ? each.handover->containers : std::vector<Follower>();
     if (each.restore) stopped = each.restore->containers;
+    if (each.loss) std::ranges::copy(each.loss->containers, std::back_inserter(stopped));
+    // After a reboot, the loss has kept them from starting.
+    for (const Follower& follower : plan.cargo.containers) {
+      if (site_.isHome(each) && restarts_.wantsRunning(each, follower.id))
+        stopped.push_back({follower.id, true});
+    }
     for (const Follower& follower : stopped) {
       const auto known = std::ranges::find(plan.cargo.containers, follower.id, &Follower::id);
       if (known == plan.cargo.containers.end()) {
@@ -121,7 +149,36 @@ base::Task<> Failover::failOver(std::string id, base::Time lostAt) {
   if (site_.peers.isUp(volume.home) ||
       (handover && handover->phase == Handover::Phase::committed && handover->to != volume.home))
     co_return;
-  const Plan plan = planFor(volume);
+  co_await commitWithinMaxLoss(planFor(volume), lostAt);
+}
+
+// Nothing has written to the volume since the loss, but its companions may still be in use.
+base::Task<> Failover::stopContainers(Volume volume) {
+  const std::vector<Volume> group = groupOf(site_, volume);
+  for (const Volume& each : group) {
+    if (each.loss) co_await stopUsersOfLost(site_, each.id);
+  }
+  co_await site_.context.publisher.published();
+  const std::vector<User> users = co_await usersOf(site_, group);
+  const auto active = std::ranges::find_if(users, &User::isActive);
+  if (active != users.end())
+    throw base::ApiError(
+        409, "container " + active->name +
+                 " uses a volume that would also return to the last sync; stop it first");
+}
+
+base::Task<> Failover::failOverLost(std::string id) {
+  const Locks::Guard lock = co_await site_.locks.acquire("failover", site_.peers.self());
+  const Volume volume = site_.volumes.get(id);
+  if (!volume.loss || !site_.isHome(volume) || site_.volumes.handoverOf(volume)) co_return;
+  co_await stopContainers(volume);
+  const base::Time lostAt =
+      site_.context.loop.now() -
+      std::chrono::seconds(std::max<int64_t>(base::unixTime() - volume.loss->since, 0));
+  co_await commitWithinMaxLoss(planFor(site_.volumes.get(id)), lostAt);
+}
+
+base::Task<> Failover::commitWithinMaxLoss(Plan plan, base::Time lostAt) {
   milliseconds maxLoss = milliseconds::max();
   for (const Volume& each : plan.volumes) {
     if (!each.policy.failsOver())
@@ -142,7 +199,8 @@ base::Task<> Failover::failOver(std::string id, base::Time lostAt) {
 base::Task<std::string> Failover::promote(std::string id, std::string node, Progress progress) {
   const Volume volume = site_.volumes.get(id);
   const std::optional<cluster::Node> home = site_.peers.find(volume.home);
-  if (home && home->up)
+  const bool isLostHere = site_.isHome(volume) && lostInGroup(site_, volume);
+  if (home && home->up && !isLostHere)
     throw base::ApiError(409,
                          "the volume's home, node " + home->name +
                              ", is up; use \"docker drover volume move\", which loses nothing");
@@ -152,16 +210,15 @@ base::Task<std::string> Failover::promote(std::string id, std::string node, Prog
                                   "promoted; restore it with \"docker drover volume restore " +
                                   volume.name + " --to NEW\", and mount that volume instead");
   // Only the containers of a volume with failover are stopped by a node that is cut off.
-  if (home && volume.policy.failsOver()) {
+  if (home && !isLostHere && volume.policy.failsOver()) {
     progress("Waiting until node " + home->name + " must have stopped the containers");
-    orchestrator::LostHosts& hosts = site_.orchestrator.lostHosts;
     for (const base::Time until =
              site_.context.loop.now() + orchestrator::fencedWithin(site_.healing);
-         site_.context.loop.now() < until &&
-         hosts.downFor(home->id) < orchestrator::fencedWithin(site_.healing);)
+         site_.context.loop.now() < until && !isFenced(volume, *home);)
       co_await base::sleepFor(site_.context.loop, checkLostEvery);
   }
-  const Plan plan = planFor(volume);
+  if (isLostHere) co_await stopContainers(volume);
+  const Plan plan = planFor(site_.volumes.get(id));
   const Standby standby = co_await chooseStandby(plan, node);
   co_await commit(plan, standby.node);
   const std::string name = site_.peers.nameOf(standby.node);
@@ -224,7 +281,12 @@ base::Task<> Failover::commit(Plan plan, std::string node) {
                           .volumes = idsOf(plan.volumes),
                           .containers = plan.cargo.containers};
   Directory::Change change = [&](Volume& lead) {
-    return !site_.peers.isUp(seen.home) && commitFailover(lead, seen, handover);
+    const bool isLostHere =
+        site_.isHome(seen) && std::ranges::any_of(plan.volumes, [&](const Volume& each) {
+          const Volume* now = each.id == lead.id ? &lead : site_.volumes.find(each.id);
+          return now && now->loss && !now->restore;
+        });
+    return (isLostHere || !site_.peers.isUp(seen.home)) && commitFailover(lead, seen, handover);
   };
   const bool isCommitted = co_await site_.volumes.update(seen.id, std::move(change));
   if (!isCommitted) throw base::ApiError(409, "the volume's home has returned, or has changed");

@@ -1,20 +1,23 @@
 #pragma once
 
 // The leader makes a replica the home of a volume whose node is lost, after that node must have
-// stopped its containers, and only within the volume's maximum loss.
+// stopped its containers, and only within the volume's maximum loss. A home that is up, but has
+// lost the volume, does the same itself.
 
 #include <map>
 #include <string>
 
 #include "storage/jobs/moves.h"
+#include "storage/restarts.h"
 
 namespace storage {
 
 class Failover {
  public:
-  explicit Failover(Site& site);
+  Failover(Site& site, const Restarts& restarts);
 
-  // For a user who accepts any loss; it runs on any node. `node` may be empty. Returns a sentence.
+  // For a user who accepts any loss; it runs on any node, but on the home for a lost volume. `node`
+  // may be empty. Returns a sentence.
   base::Task<std::string> promote(std::string id, std::string node, Progress progress);
 
  private:
@@ -30,6 +33,10 @@ class Failover {
     Cargo cargo;
   };
   void reconcile();
+  bool isFenced(const Volume& volume, const cluster::Node& home) const;
+  base::Task<> failOverLost(std::string id);
+  base::Task<> commitWithinMaxLoss(Plan plan, base::Time lostAt);
+  base::Task<> stopContainers(Volume volume);
   Plan planFor(const Volume& volume) const;
   base::Task<> failOver(std::string id, base::Time lostAt);
   base::Task<Standby> chooseStandby(Plan plan, std::string onlyNode);
@@ -39,6 +46,7 @@ class Failover {
   void explain(const std::string& id, const std::string& why);
 
   Site& site_;
+  const Restarts& restarts_;
   std::map<std::string, base::Time> lostAt_;  // by node
   Chores chores_;
   catalog::Controller controller_;

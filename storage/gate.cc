@@ -1,11 +1,14 @@
 #include "storage/gate.h"
 
 #include "base/url.h"
-#include "storage/jobs/bound_directory.h"
+#include "storage/jobs/groups.h"
+#include "storage/jobs/home_check.h"
+#include "storage/model/loss.h"
 
 namespace storage {
 
-Gate::Gate(Site& site, const Writers& writers) : site_(site), writers_(writers) {
+Gate::Gate(Site& site, const Writers& writers, Freezer& freezer)
+    : site_(site), writers_(writers), freezer_(freezer) {
   site.context.leadership.onChange([this] {
     if (!site_.context.nodes.clustered() || !site_.context.leadership.hasQuorum())
       confirmed_.clear();
@@ -19,13 +22,15 @@ base::Task<> Gate::admit(std::string object, Request request) {
   const std::string id = entry ? entry->first : object;
   co_await site_.pauses.resumed(id);
   if (request == Request::createExec && entry) site_.pauses.noteExec(id);
+  if (freezer_.isFrozen(id) && (request == Request::pause || request == Request::start))
+    throw base::ApiError(409,
+                         "the container is frozen, because its volume may have failed over to "
+                         "another node; it continues when this node reaches a majority");
+  if (freezer_.isFrozen(id) && request == Request::stop) co_await freezer_.kill(id);
+  if (request == Request::pause) co_await site_.pauses.eventsShown(id);
   if (request != Request::start) co_return;
   const std::vector<std::string> names = co_await volumesOf(id);
-  for (const std::string& name : names) {
-    const Volume* volume = site_.volumes.named(name);
-    if (volume && volume->isExternal && !volume->restore)
-      co_await releaseReplacedDirectory(site_, *volume);
-  }
+  for (const std::string& name : names) co_await requireData(site_, name);
   for (const std::string& name : names) co_await awaitVolume(name);
 }
 
@@ -67,6 +72,7 @@ base::Task<> Gate::awaitVolume(std::string name) {
       co_await base::sleepFor(site_.context.loop, milliseconds(50));
       continue;
     }
+    if (volume->loss) throw base::ApiError(409, lossMessage(*volume, volume->loss->reason));
     if (!volume->policy.failsOver() || home != self || confirmed_.contains(volume->id)) co_return;
     const std::string doubt = "volume " + name + " may have failed over to another node: ";
     // The group's first volume is the one that a failover edits.

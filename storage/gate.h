@@ -7,13 +7,14 @@
 #include <string>
 
 #include "docker/local_engine.h"
+#include "storage/freezer.h"
 #include "storage/jobs/writers.h"
 
 namespace storage {
 
 class Gate : public docker::ContainerGate {
  public:
-  Gate(Site& site, const Writers& writers);
+  Gate(Site& site, const Writers& writers, Freezer& freezer);
 
   bool isActive() const override { return !site_.volumes.all().empty() || site_.pauses.isActive(); }
   base::Task<> admit(std::string object, Request request) override;
@@ -25,6 +26,7 @@ class Gate : public docker::ContainerGate {
 
   Site& site_;
   const Writers& writers_;
+  Freezer& freezer_;
   // Volumes that have not failed over, as proved since this node last lacked a quorum.
   std::set<std::string> confirmed_;
 };

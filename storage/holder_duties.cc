@@ -56,8 +56,8 @@ void HolderDuties::reconcile() {
       chores_.run(key, deleteStore(id));
     } else if (isExpired) {
       chores_.run(key, release(id));
-    } else if (role == Role::archive && now >= holder->second.keepsCopyUntil &&
-               !trimmed_.contains(id)) {
+    } else if (role == Role::archive && (volume.removed || !volume.loss) &&
+               now >= holder->second.keepsCopyUntil && !trimmed_.contains(id)) {
       chores_.run(key, trimArchive(volume));
     } else if (!workerCheckedAt_.contains(id) ||
                site_.context.loop.now() >= workerCheckedAt_[id] + checkWorkerEvery) {
@@ -84,20 +84,22 @@ base::Task<> HolderDuties::saveDiverged(Volume volume) {
   const bool isFree = co_await dismissUsers(volume);
   if (!isFree) co_return;
   const std::string self = site_.peers.self();
-  const std::optional<std::string> exists = co_await site_.workers.inspectVolume(volume.name);
   const Snapshot snapshot{newSnapshotId(), base::unixTime<milliseconds>(), "", true};
-  if (exists) {
-    Repository repository = co_await Repository::onNode(site_.workers, self, volume.id);
+  Repository repository = co_await Repository::onNode(site_.workers, self, volume.id);
+  const Report root = co_await runProgram(
+      repository.worker(), words("describe", std::string("path=") + livePath), "described");
+  const bool hasFiles = root["empty"] == 0;
+  if (hasFiles) {
     const bool hasRepository = co_await repository.exists();
     if (!hasRepository) co_await repository.init();
     std::unique_ptr<Exec> backup =
         co_await repository.startBackup("/data", volume.name, snapshot, nullptr);
     co_await repository.finishBackup(std::move(backup));
-    co_await repository.check("100%");
+    co_await repository.requireIntact("100%");
   }
   Directory::Change saved = [&](Volume& each) { return markDivergedSaved(each, self); };
   co_await site_.volumes.update(volume.id, std::move(saved));
-  if (!exists) co_return;
+  if (!hasFiles) co_return;
   site_.context.log.warn("saved this node's copy of a volume that has failed over",
                          {{"volume", volume.name}, {"snapshot", snapshot.id}});
   site_.reports.notify(
@@ -143,6 +145,9 @@ base::Task<> HolderDuties::trimArchive(Volume volume) {
   };
   const bool isArchive = co_await site_.volumes.update(volume.id, std::move(confirm));
   if (!isArchive) co_return;
+  // The user who has removed a lost volume may have meant only what had replaced it.
+  const Snapshot last{newSnapshotId()};
+  if (volume.removed && volume.loss) co_await saveReplica(site_, volume, self, last);
   Repository repository = co_await Repository::onNode(site_.workers, self, volume.id);
   co_await runProgram(repository.worker(), words("discard", std::string("store=") + storePath));
   trimmed_.insert(volume.id);

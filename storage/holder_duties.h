@@ -6,7 +6,8 @@
 #include <set>
 #include <string>
 
-#include "storage/jobs/snapshots.h"
+#include "storage/jobs/repositories.h"
+#include "storage/jobs/users.h"
 
 namespace storage {
 

@@ -2,6 +2,8 @@
 
 #include "base/hash.h"
 #include "base/wall_clock.h"
+#include "storage/jobs/drills.h"
+#include "storage/jobs/lost_volumes.h"
 
 namespace storage {
 namespace {
@@ -9,11 +11,30 @@ namespace {
 using std::chrono::seconds;
 
 constexpr seconds leastSyncGap(15);
-constexpr int64_t verifyEverySeconds = 7 * 24 * 3600, checkArchivesEverySeconds = 3600;
+constexpr int64_t verifyEverySeconds = 7 * 24 * 3600, expireEverySeconds = 3600,
+                  freeDiskEverySeconds = 300;
 
 bool isDrainedHere(const cluster::Nodes& nodes) {
   return std::ranges::any_of(nodes.nodeViews(), [](const cluster::NodeView& each) {
     return each.self && each.record.availability == "drain";
+  });
+}
+
+bool lacksReplica(const Volume& volume) {
+  return volume.policy.replicas > 0 && volume.nodesWith(Role::replica).empty();
+}
+
+// Returns the volume's target if this cluster may write to it.
+std::optional<Target> ownTargetOf(const Site& site, const Volume& volume) {
+  if (volume.policy.backupTarget.empty() || !whyNoTarget(site, volume.policy.backupTarget).empty())
+    return std::nullopt;
+  Target target = targetNamed(site, volume.policy.backupTarget);
+  return target.isReadOnly ? std::nullopt : std::optional(std::move(target));
+}
+
+bool isDiskFull(const VolumeStatus& status) {
+  return std::ranges::any_of(status.errors, [](const auto& each) {
+    return each.second.find("the disk is nearly full") != std::string::npos;
   });
 }
 
@@ -28,21 +49,22 @@ HomeDuties::HomeDuties(Site& site, Operations& operations)
           [this] { reconcile(); }, [this] { chores_.clear(); }) {
   site.volumes.onChange([this] { controller_.wake(); });
   site.reports.onChange([this] { controller_.wakeAfter(seconds(1)); });
+  site.context.feed.onObject(targetKind.prefix, [this](const std::string&) {
+    chores_.forgetFailures("");
+    controller_.wake();
+  });
 }
 
 void HomeDuties::reconcile() {
-  auto isGone = [this](const auto& each) { return !site_.volumes.find(each.first); };
-  std::erase_if(syncedAt_, isGone);
-  std::erase_if(expiries_, isGone);
-  std::erase_if(seeded_, isGone);
+  std::erase_if(memories_, [this](const auto& each) { return !site_.volumes.find(each.first); });
   if (site_.volumes.all().empty()) return;
   // Groups are found by the records of this node's containers.
   const std::optional<cluster::Node> self = site_.peers.find(site_.peers.self());
   if (!self || !self->complete) return;
   const bool isDrained = isDrainedHere(site_.context.nodes);
   for (const auto& [id, volume] : site_.volumes.all()) {
-    if (!site_.isHome(volume) || continueOperation(volume)) {
-      syncedAt_.erase(id);
+    if (!site_.isHome(volume) || continueOperation(volume) || lostInGroup(site_, volume)) {
+      memories_.erase(id);
       continue;
     }
     if (site_.locks.isHeld("move", volume.name)) {
@@ -60,9 +82,27 @@ void HomeDuties::reconcile() {
       run(volume, "move", operations_.moves.move(volume.name, "", nullptr), seconds(4));
     if (!isDrained && !chores_.isRunning("move " + volume.name))
       site_.reports.setError(id, "move", "");
-    schedule(volume, group);
+    if (labels::Labels now = volume.effectiveLabels(); now != memoryOf(volume).labels) {
+      memoryOf(volume).labels = std::move(now);
+      chores_.forgetFailures(" " + volume.name);
+    }
+    if (!operations_.replicas.isSettled(volume, group))
+      run(volume, "replica", operations_.replicas.settle(id), seconds(2));
+    reportObstacles(volume);
+    scheduleGroup(volume);
+    scheduleChecks(volume);
+    scheduleUpkeep(volume);
     if (id == group.front().id) scheduleSync(group);
   }
+}
+
+HomeDuties::Memory& HomeDuties::memoryOf(const Volume& volume) {
+  const auto [found, isNew] = memories_.try_emplace(volume.id);
+  if (isNew) {
+    found->second.expiredAt = base::unixTime();
+    found->second.expiredAfter = site_.reports.of(volume).lastSnapshot;
+  }
+  return found->second;
 }
 
 bool HomeDuties::continueOperation(const Volume& volume) {
@@ -80,47 +120,102 @@ bool HomeDuties::continueOperation(const Volume& volume) {
   return isUnderWay;
 }
 
-void HomeDuties::schedule(const Volume& volume, const std::vector<Volume>& group) {
-  const std::string& id = volume.id;
-  if (!site_.workers.isChecked(id))
-    run(volume, "worker", discardResult(homeWorker(site_, volume)), seconds(4));
-  if (!operations_.replicas.isSettled(volume, group))
-    run(volume, "replica", operations_.replicas.settle(id), seconds(2));
-  // Oversight reports a missing target. The first backup starts as soon as it is added.
-  const bool lacksTarget = !whyNoTarget(site_, volume.policy.backupTarget).empty();
-  if (lacksTarget) controller_.wakeAfter(seconds(5));
-  if (lacksTarget || volume.policy.backupTarget.empty()) site_.reports.setError(id, "backup", "");
-  if (volume.policy.replicas > 0 && volume.nodesWith(Role::replica).empty()) return;
-
-  const VolumeStatus status = site_.reports.of(volume);
-  const int64_t now = base::unixTime();
-  if (!lacksTarget && isDue(volume.policy.backups, status.lastBackup, id))
-    run(volume, "backup", backUpScheduled(id), seconds(60), "backup-failed");
-  if (isDue(volume.policy.snapshots, status.lastSnapshot, group.front().id))
-    run(volume, "snapshot", takeScheduled(id), seconds(60), "snapshot-failed");
-  if (status.lastSnapshot > 0 &&
-      now >= std::max(status.lastVerify, volume.created) + verifyEverySeconds)
-    run(volume, "verification", discardResult(operations_.snapshots.verify(id, "10%", nullptr)),
-        seconds(3600), "snapshot-failed");
-  if (status.lastSnapshot > 0 && seeded_[id] != volume.nodesWith(Role::replica))
-    run(volume, "copy of the snapshots", seedReplicas(volume), seconds(30));
-  // Contradictory labels must not make snapshots expire by the default retention.
-  const bool mayExpire = volume.policyError.empty() && !site_.locks.isHeld(backupLock, id) &&
-                         !chores_.isRunning("retention " + volume.name);
-  const bool hasArchives = !volume.nodesWith(Role::archive).empty();
-  Expiry& last = expiries_.try_emplace(id, Expiry{status.lastSnapshot, now}).first->second;
-  if (mayExpire && (last.snapshot != status.lastSnapshot ||
-                    (hasArchives && now >= last.time + checkArchivesEverySeconds))) {
-    last = {status.lastSnapshot, now};
-    run(volume, "retention", operations_.snapshots.expire(id), seconds(1));
+void HomeDuties::reportObstacles(const Volume& volume) {
+  // Oversight reports a missing target.
+  if (!ownTargetOf(site_, volume)) {
+    for (const char* each : {activity::backup, activity::targetCheck})
+      site_.reports.setError(volume.id, each, "");
   }
+  if (volume.policy.backupTarget.empty()) site_.reports.setError(volume.id, activity::drill, "");
+  const VolumeStatus status = site_.reports.of(volume);
+  const auto error = status.errors.find("replica");
+  if (!lacksReplica(volume) || error == status.errors.end()) return;
+  if (volume.policy.snapshots.isOn())
+    site_.reports.setError(volume.id, activity::snapshot, error->second, "snapshot-failed");
+  if (volume.policy.backups.isOn() && ownTargetOf(site_, volume))
+    site_.reports.setError(volume.id, activity::backup, error->second, "backup-failed");
+}
+
+// The first volume whose home is up acts for its group, whenever any of them is due.
+void HomeDuties::scheduleGroup(const Volume& volume) {
+  if (lacksReplica(volume)) return;
+  // The container's other volumes get their objects a moment later.
+  const int64_t complete = volume.created + (volume.containerLabels.empty() ? 3 : 30);
+  if (base::unixTime() < complete && !volumesLeftOut(site_, volume).empty())
+    return controller_.wakeAfter(seconds(1));
+  const std::vector<Volume> group = snapshotGroupOf(site_, volume);
+  const auto first = std::ranges::find_if(
+      group, [this](const Volume& each) { return site_.peers.isUp(each.home); });
+  if (first == group.end() || first->id != volume.id) return;
+  bool needsSnapshot = false;
+  std::vector<std::string> needBackups;
+  for (const Volume& each : group) {
+    if (site_.peers.isUp(each.home) &&
+        (site_.volumes.handoverOf(each) || each.restore || lacksReplica(each)))
+      return;
+    const VolumeStatus status = site_.reports.of(each);
+    needsSnapshot =
+        isDue(each.policy.snapshots, status.lastSnapshot, group.front().id) || needsSnapshot;
+    if (isDue(each.policy.backups, status.lastBackup, group.front().id) && ownTargetOf(site_, each))
+      needBackups.push_back(each.id);
+  }
+  if (!needBackups.empty())
+    run(volume, activity::backup, backUp(group, std::move(needBackups)), seconds(60),
+        "backup-failed");
+  if (needsSnapshot)
+    run(volume, activity::snapshot,
+        discardResult(operations_.snapshots.take(group, {}, nullptr, site_.context.loop.now())),
+        seconds(60), "snapshot-failed");
+}
+
+void HomeDuties::scheduleChecks(const Volume& volume) {
+  if (lacksReplica(volume)) return;
+  const std::string& id = volume.id;
+  const VolumeStatus status = site_.reports.of(volume);
+  if (status.lastSnapshot > 0 &&
+      base::unixTime() >= std::max(status.lastVerify, volume.created) + verifyEverySeconds)
+    run(volume, activity::verification,
+        discardResult(operations_.snapshots.verify(id, "10%", nullptr)), seconds(3600),
+        "snapshot-failed");
+  const std::optional<Target> target = ownTargetOf(site_, volume);
+  if (!target || !volume.initializedTargets.contains(target->id) ||
+      !site_.context.leadership.hasQuorum())
+    return;
+  if (isDue(volume.policy.targetChecks,
+            std::max({status.lastTargetCheck, status.targetSince, volume.created}), id))
+    run(volume, activity::targetCheck, discardResult(checkTarget(site_, id, false)), seconds(600),
+        "backup-failed");
+  if (status.lastBackup > 0 && !chores_.isRunning("backup " + volume.name) &&
+      isDue(volume.policy.drills, status.lastDrill, id))
+    run(volume, activity::drill, drill(id), seconds(3600), "backup-failed");
+}
+
+void HomeDuties::scheduleUpkeep(const Volume& volume) {
+  const VolumeStatus status = site_.reports.of(volume);
+  Memory& memory = memoryOf(volume);
+  if (lacksReplica(volume)) return;
+  if (status.lastSnapshot > 0 &&
+      memory.seeded != std::pair(volume.epoch, volume.nodesWith(Role::replica)))
+    run(volume, "copy of the snapshots", seed(volume), seconds(30));
+  // Contradictory labels may have been meant to keep more.
+  if (!volume.policyError.empty() || site_.locks.isHeld(backupLock, volume.id) ||
+      chores_.isRunning("retention " + volume.name))
+    return;
+  const int64_t now = base::unixTime();
+  const bool hasWork = status.lastSnapshot > 0 || !volume.nodesWith(Role::archive).empty();
+  const int64_t period = isDiskFull(status) ? freeDiskEverySeconds : expireEverySeconds;
+  if (memory.expiredAfter == status.lastSnapshot && (!hasWork || now < memory.expiredAt + period))
+    return;
+  memory.expiredAfter = status.lastSnapshot;
+  memory.expiredAt = now;
+  run(volume, "retention", expireSnapshots(site_, volume.id, isDiskFull(status)), seconds(1));
 }
 
 void HomeDuties::scheduleSync(const std::vector<Volume>& group) {
   milliseconds interval = milliseconds::max();
   bool hasNewReplica = false;
   for (const Volume& each : group) {
-    if (site_.volumes.handoverOf(each) || each.restore) return;
+    if (site_.volumes.handoverOf(each) || each.restore || each.loss) return;
     // The snapshot that is starting includes a sync.
     const bool isStarting =
         !site_.locks.isHeld(snapshotLock, each.id) && chores_.isRunning("snapshot " + each.name);
@@ -137,14 +232,21 @@ void HomeDuties::scheduleSync(const std::vector<Volume>& group) {
   if (hasNewReplica && strictestConsistency(group) != labels::Consistency::stop)
     interval = std::min<milliseconds>(interval, leastSyncGap);
   if (interval == milliseconds::max()) return;
-  const auto last = syncedAt_.find(group.front().id);
-  if (last != syncedAt_.end() && site_.context.loop.now() < last->second + interval)
-    return controller_.wakeAt(last->second + interval);
-  if (chores_.isRunning("sync " + group.front().name)) return;
-  syncedAt_[group.front().id] = site_.context.loop.now();
+  std::optional<base::Time>& last = memoryOf(group.front()).syncedAt;
+  if (last && site_.context.loop.now() < *last + interval)
+    return controller_.wakeAt(*last + interval);
+  const std::string key = "sync " + group.front().name;
+  if (chores_.isRunning(key)) return;
+  last = site_.context.loop.now();
   // Snapshots::sync reports its own errors.
-  chores_.run("sync " + group.front().name,
-              discardResult(errorOf(operations_.snapshots.sync(group))));
+  chores_.run(
+      key, sync(group), [](const std::string&) {}, 2 * interval);
+}
+
+// Only a pause that was too long has harmed the application, so only that delays the next sync.
+base::Task<> HomeDuties::sync(std::vector<Volume> group) {
+  const std::string error = co_await errorOf(operations_.snapshots.sync(std::move(group)));
+  if (error.starts_with(pauseExceeded)) throw std::runtime_error(error);
 }
 
 bool HomeDuties::isDue(const labels::Schedule& schedule, int64_t last,
@@ -158,28 +260,23 @@ bool HomeDuties::isDue(const labels::Schedule& schedule, int64_t last,
   return next <= now;
 }
 
-// Volumes that share containers, and are due together, get their snapshots at one instant.
-base::Task<> HomeDuties::takeScheduled(std::string id) {
-  co_await site_.locks.acquire(snapshotLock, id);
-  const std::vector<Volume> group = groupOf(site_, site_.volumes.get(id));
-  std::vector<std::string> due;
-  for (const Volume& each : group) {
-    const bool isReady = each.policy.replicas == 0 || !each.nodesWith(Role::replica).empty();
-    if (isReady && !site_.locks.isHeld(snapshotLock, each.id) &&
-        isDue(each.policy.snapshots, site_.reports.of(each).lastSnapshot, group.front().id))
-      due.push_back(each.id);
-  }
-  if (std::ranges::count(due, id) > 0) co_await operations_.snapshots.take(due, "", nullptr);
+base::Task<> HomeDuties::seed(Volume volume) {
+  co_await seedReplicas(site_, volume.id);
+  memoryOf(volume).seeded = {volume.epoch, volume.nodesWith(Role::replica)};
 }
 
-base::Task<> HomeDuties::seedReplicas(Volume volume) {
-  co_await operations_.snapshots.seedReplicas(volume.id);
-  seeded_[volume.id] = volume.nodesWith(Role::replica);
-}
-
-base::Task<> HomeDuties::backUpScheduled(std::string id) {
-  co_await backUp(site_, operations_.snapshots, id, "", nullptr);
+base::Task<> HomeDuties::backUp(std::vector<Volume> group, std::vector<std::string> due) {
+  const Snapshot scheduled;
+  co_await operations_.backups.backUp(std::move(group), std::move(due), scheduled, nullptr);
   co_await errorOf(operations_.clusterBackup.saveAll());
+}
+
+// One drill covers all volumes of a container.
+base::Task<> HomeDuties::drill(std::string id) {
+  const int64_t before = site_.reports.of(site_.volumes.get(id)).lastDrill;
+  const Locks::Guard lock = co_await site_.locks.acquire("drill", "scheduled");
+  if (site_.reports.of(site_.volumes.get(id)).lastDrill == before)
+    co_await runDrill(site_, id, nullptr);
 }
 
 // It was adopted only for a move or a restore, or has lost its labels.
@@ -195,7 +292,11 @@ base::Task<> HomeDuties::forget(std::string id) {
   const bool hasSnapshots = co_await repository.exists();
   if (hasSnapshots) site_.reports.edit(id, [](VolumeStatus& status) { status.lastSnapshot = 1; });
   if (!isObsolete(site_.volumes.get(id))) co_return;
+  // Without the object, "docker volume rm" would not make the worker let go of the volume.
+  Locks::Guard unmounted = co_await site_.workers.unmountVolume(id);
+  if (!isObsolete(site_.volumes.get(id))) co_return;
   co_await site_.context.store.erase(storedVolumeKind, id);
+  unmounted.release();
   co_await site_.workers.removeStore(id);
 }
 

@@ -1,69 +1,52 @@
 #pragma once
 
 // Starts what is due for the volumes whose home is this node: the choice of replicas, syncs,
-// snapshots, backups, verification, moves off a drained node, and whatever was interrupted.
+// snapshots, backups, checks, drills, moves off a drained node, and whatever was interrupted.
 
 #include <map>
 #include <set>
 #include <string>
 
-#include "storage/cluster_backup.h"
-#include "storage/jobs/arrivals.h"
-#include "storage/replica_placement.h"
+#include "storage/operations.h"
 
 namespace storage {
-
-// The operations on this node's volumes.
-struct Operations {
-  explicit Operations(Site& site)
-      : writers(site),
-        snapshots(site, writers),
-        restores(site, snapshots),
-        adoption(site),
-        moves(site, adoption, snapshots),
-        arrivals(site, moves),
-        replicas(site),
-        clusterBackup(site) {}
-
-  Writers writers;
-  Snapshots snapshots;
-  Restores restores;
-  Adoption adoption;
-  Moves moves;
-  Arrivals arrivals;
-  ReplicaPlacement replicas;
-  ClusterBackup clusterBackup;
-};
 
 class HomeDuties {
  public:
   HomeDuties(Site& site, Operations& operations);
 
  private:
+  // What this process remembers of a volume.
+  struct Memory {
+    labels::Labels labels;
+    std::optional<base::Time> syncedAt;  // when the last sync began
+    int64_t expiredAt = 0;               // when retention was last applied,
+    int64_t expiredAfter = 0;            // and the time of the newest snapshot then
+    std::pair<uint64_t, std::vector<std::string>> seeded;  // the epoch and its replicas
+  };
   void reconcile();
+  Memory& memoryOf(const Volume& volume);
   // Returns true if the volume is in the middle of a handover or a restore.
   bool continueOperation(const Volume& volume);
-  void schedule(const Volume& volume, const std::vector<Volume>& group);
+  void reportObstacles(const Volume& volume);
+  void scheduleGroup(const Volume& volume);
+  void scheduleChecks(const Volume& volume);
+  void scheduleUpkeep(const Volume& volume);
   void scheduleSync(const std::vector<Volume>& group);
   bool isDue(const labels::Schedule& schedule, int64_t last, const std::string& spreadBy);
   bool isObsolete(const Volume& volume) const;
   // Runs a chore whose error becomes the volume's.
   void run(const Volume& volume, const std::string& activity, base::Task<> task,
            milliseconds firstRetry, const char* hookEvent = nullptr);
-  base::Task<> seedReplicas(Volume volume);
-  base::Task<> takeScheduled(std::string id);
-  base::Task<> backUpScheduled(std::string id);
+  base::Task<> sync(std::vector<Volume> group);
+  base::Task<> seed(Volume volume);
+  base::Task<> backUp(std::vector<Volume> group, std::vector<std::string> due);
+  base::Task<> drill(std::string id);
   base::Task<> forget(std::string id);
 
   Site& site_;
   Operations& operations_;
-  std::map<std::string, base::Time> syncedAt_;  // when a sync began, by volume
-  // When retention was last applied, and the time of the newest snapshot then.
-  struct Expiry {
-    int64_t snapshot, time;
-  };
-  std::map<std::string, Expiry> expiries_;
-  std::map<std::string, std::vector<std::string>> seeded_;  // the replicas that have a repository
+  std::map<std::string, Memory> memories_;  // by volume
   Chores chores_;
   catalog::Controller controller_;
 };

@@ -7,6 +7,8 @@
 #include "hooks/module.h"
 #include "storage/gate.h"
 #include "storage/holder_duties.h"
+#include "storage/home_duties.h"
+#include "storage/loss_watch.h"
 #include "storage/oversight.h"
 #include "storage/requests.h"
 #include "storage/restarts.h"
@@ -32,11 +34,13 @@ struct Module {
 
   Site site;
   Operations operations{site};
-  Gate gate{site, operations.writers};
+  Freezer freezer{site};
+  Gate gate{site, operations.writers, freezer};
+  LossWatch losses{site};
   HomeDuties home{site, operations};
   HolderDuties holder{site};
   Restarts restarts{site};
-  Failover failover{site};
+  Failover failover{site, restarts};
   Oversight oversight{site};
   Requests requests{site, operations, failover};
 };

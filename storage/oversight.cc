@@ -1,9 +1,18 @@
 #include "storage/oversight.h"
 
 #include "base/wall_clock.h"
-#include "storage/jobs/backups.h"
+#include "storage/jobs/targets.h"
+#include "storage/model/loss.h"
 
 namespace storage {
+namespace {
+
+// The object of a removed volume is how its backups are found.
+bool hasNothingLeft(const Volume& volume) {
+  return volume.removed && volume.holders.empty() && volume.initializedTargets.empty();
+}
+
+}  // namespace
 
 Oversight::Oversight(Site& site)
     : site_(site),
@@ -32,15 +41,26 @@ void Oversight::reconcile() {
   for (const auto& [id, volume] : site_.volumes.all()) {
     const bool hasLeft = std::ranges::any_of(
         volume.holders, [this](const auto& each) { return !site_.peers.find(each.first); });
-    if (site_.context.leadership.hasQuorum() &&
-        (hasLeft || (volume.removed && volume.holders.empty())))
+    if (site_.context.leadership.hasQuorum() && (hasLeft || hasNothingLeft(volume)))
       chores_.run("clean up " + volume.name, dropHolders(id));
     if (volume.removed) continue;
     controller_.wakeAfter(std::chrono::seconds(15));
     const VolumeStatus status = site_.reports.of(volume);
-    raise("replica-behind", volume, whyBehind(volume, status));
+    if (volume.loss) {
+      const std::string message = lossMessage(volume, volume.loss->reason);
+      raise("volume-lost", volume, "it" + message.substr(message.find(" is lost: ")));
+    } else {
+      raise("replica-behind", volume, whyBehind(volume, status));
+    }
+    if (!volume.policyError.empty())
+      raise("volume-policy-invalid", volume,
+            volume.policyError + (volume.validLabels.empty()
+                                      ? "; it has no policy"
+                                      : "; its last valid policy stays in force"));
     const labels::Schedule& backups = volume.policy.backups;
-    const int64_t last = std::max(status.lastBackup, volume.created), now = base::unixTime();
+    const int64_t now = base::unixTime();
+    const int64_t last =
+        std::max(status.lastBackup > 0 ? status.lastBackup : status.targetSince, volume.created);
     if (!backups.isOn()) continue;
     raise("backup-failed", volume, whyNoTarget(site_, volume.policy.backupTarget));
     const int64_t first = backups.nextAfter(last, 0), second = backups.nextAfter(first, 0);
@@ -80,7 +100,7 @@ base::Task<> Oversight::dropHolders(std::string id) {
   };
   const bool isChanged = co_await site_.volumes.update(id, std::move(change));
   const Volume& volume = site_.volumes.get(id);
-  if (volume.removed && volume.holders.empty()) {
+  if (hasNothingLeft(volume)) {
     co_await site_.context.store.erase(storedVolumeKind, id, catalog::Wait::quorum);
   } else if (!isChanged) {
     co_await base::sleepFor(site_.context.loop, std::chrono::minutes(1));

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "storage/jobs/users.h"
+#include "storage/jobs/groups.h"
 
 namespace storage {
 

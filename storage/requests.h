@@ -6,7 +6,7 @@
 #include <string>
 
 #include "storage/failover.h"
-#include "storage/home_duties.h"
+#include "storage/home_requests.h"
 
 namespace storage {
 
@@ -24,15 +24,17 @@ class Requests {
 
   // ---- for routes with two parameters
 
-  // Refuses a non-admin if the volume is protected. `principal` must outlive the task.
+  // Refuses a non-admin if the volume is protected, or another one of its group. `principal` must
+  // outlive the task.
   base::Task<> admit(const catalog::Principal& principal, std::string name);
-  base::Task<> forget(std::string name, std::string reference);
+  base::Task<> forget(std::string name, std::string reference, bool withBackups);
   // Returns a function that writes the archive.
   using Export = std::function<base::Task<>(Exec::Sink sink)>;
   base::Task<Export> openExport(std::string name, std::string reference, std::string path);
 
  private:
-  void addRoutes();
+  void addVolumeRoutes();
+  void addBackupRoutes();
   // Runs `work` once the volumes that the request names are admitted.
   base::Task<std::string> admitted(const catalog::ApiRequest& request,
                                    base::Task<std::string> work);
@@ -40,32 +42,15 @@ class Requests {
   // Sends the request, with the volume's name, to its home.
   base::Task<std::string> forward(std::string operation, std::string name, std::string body);
   base::Task<std::string> snapshots(std::string name, bool withBackups);
-  base::Task<std::string> restore(std::string name, std::string body);
+  base::Task<std::string> restore(std::string name, std::string body, bool isAdmin);
   base::Task<std::string> promote(std::string name, std::string body);
   std::string restoreCluster(const std::string& body);
 
-  // ---- on the home
-  struct Forwarded {
-    std::string name;
-    rapidjson::Document body;
-    explicit Forwarded(std::string_view request);
-    std::string text(const char* member) const { return std::string(base::text(body, member)); }
-  };
-  base::Task<std::string> updateHere(std::string request);
-  base::Task<std::string> startHere(std::string kind, std::string request);
-  base::Task<std::string> adoptHere(std::string request);
-  base::Task<std::string> releaseHere(std::string request);
-  base::Task<> runSnapshot(std::string request, Job& job);
-  base::Task<> runRestore(std::string request, Job& job);
-  base::Task<> runMove(std::string request, Job& job);
-  base::Task<> runVerify(std::string request, Job& job);
-  base::Task<> runPromote(std::string id, std::string node, Job& job);
-  base::Task<> changeLabels(std::string id, labels::Labels added, std::vector<std::string> removed);
-
   Site& site_;
   Operations& operations_;
-  Failover& failover_;
   Jobs jobs_;
+  HomeRequests home_;
+  base::Scope prunes_;
 };
 
 }  // namespace storage

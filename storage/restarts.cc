@@ -3,11 +3,10 @@
 #include <filesystem>
 #include <fstream>
 
-#include "base/offload.h"
-#include "base/private_file.h"
 #include "catalog/container_spec.h"
 #include "docker/engine_event.h"
 #include "orchestrator/model/container_labels.h"
+#include "storage/worker/markers.h"
 
 namespace storage {
 namespace {
@@ -45,8 +44,17 @@ Restarts::Restarts(Site& site)
           {.name = "storage-restarts",
            .delay = milliseconds(100),
            .resync = std::chrono::minutes(5)},
-          [this] { reconcile(); }, [this] { chores_.clear(); }) {
-  site.volumes.onChange([this] { controller_.wake(); });
+          [this] { reconcile(); }, [this] { chores_.clear(); }),
+      afterLeaving_(site.context,
+                    {.name = "storage-leave",
+                     .runsOn = catalog::RunsOn::everyHost,
+                     .resync = std::chrono::hours(1),
+                     .wakesOnNodes = false},
+                    [this] { return giveAllBack(); }) {
+  site.volumes.onChange([this] {
+    rememberKept();
+    controller_.wake();
+  });
   auto wake = [this](const cluster::NodeId& owner, const auto&...) {
     if (owner == site_.context.nodes.self() && !site_.volumes.all().empty()) controller_.wake();
   };
@@ -70,8 +78,10 @@ void Restarts::reconcile() {
   std::erase_if(attempts_, [&](const auto& each) { return isGone(each.first); });
   std::erase_if(finished_, isGone);
   for (const auto& [id, volume] : site_.volumes.all()) {
-    if (!site_.isHome(volume) || site_.volumes.handoverOf(volume)) continue;
+    if (!site_.isHome(volume) || site_.volumes.handoverOf(volume) || volume.loss) continue;
     for (const auto& [container, policy] : volume.restarts) {
+      // A container that is gone with the engine's disk may come back with it.
+      if (isGone(container) && !site_.workers.isChecked(id)) continue;
       if (isGone(container) || !volume.policy.failsOver()) {
         chores_.run("restart policy of " + container, giveBack(id, container, policy));
       } else {
@@ -121,24 +131,55 @@ base::Task<> Restarts::giveBack(std::string volumeId, std::string container, std
   co_await site_.volumes.update(std::move(volumeId), std::move(drop));
 }
 
+void Restarts::rememberKept() {
+  kept_.clear();
+  for (const auto& [id, volume] : site_.volumes.all()) {
+    if (site_.isHome(volume)) kept_.insert(volume.restarts.begin(), volume.restarts.end());
+  }
+}
+
+// The file has a container's ID and its policy on each line.
+base::Task<> Restarts::giveAllBack() {
+  const std::string path = site_.directory + "/restart-policies";
+  if (!site_.context.nodes.clustered() && !kept_.empty()) {
+    std::string text;
+    for (const auto& [container, policy] : kept_)
+      text.append(container).append(" ").append(policy).append("\n");
+    co_await writeMarker(site_.context.loop, path, std::move(text));
+    kept_.clear();
+  }
+  std::ifstream file(path);
+  if (!file) co_return;
+  for (std::string container, policy; file >> container && std::getline(file, policy);)
+    co_await setEnginePolicy(container, policy);
+  std::filesystem::remove(path);
+}
+
 base::Task<> Restarts::setEnginePolicy(std::string container, std::string policy) {
   base::HttpCall call = catalog::changeCall("POST", "/containers/" + container + "/update",
                                             R"({"RestartPolicy":)" + policy + "}");
+  cluster::Node here = catalog::NodeClient::here();
+  if (site_.context.nodes.clustered()) here.name = site_.peers.nameOf(site_.peers.self());
   const catalog::NodeReply reply = co_await site_.context.nodeClient.change(
-      site_.peers.reachable(site_.peers.self()), std::move(call), docker::Effect::container,
-      container);
+      std::move(here), std::move(call), docker::Effect::container, container);
   if (reply.status != 404) requireDone(reply, "change a restart policy");
+}
+
+bool Restarts::wantsRunning(const Volume& volume, const std::string& container) const {
+  const auto policy = volume.restarts.find(container);
+  if (policy == volume.restarts.end() || stopping_.contains(container) ||
+      finished_.contains(container))
+    return false;
+  const auto stop = stopped_.find(container);
+  return stop == stopped_.end() ||
+         (stop->second && base::text(base::parseJson(policy->second), "Name") == "always");
 }
 
 void Restarts::supervise(const Volume& volume, const std::string& container) {
   const std::string& policy = volume.restarts.at(container);
-  const bool isAlways = base::text(base::parseJson(policy), "Name") == "always";
-  const auto stop = stopped_.find(container);
-  const bool staysStopped = stopping_.contains(container) || finished_.contains(container) ||
-                            (stop != stopped_.end() && !(isAlways && stop->second));
   Attempts& attempts = attempts_[container];
-  if (site_.context.index.find(container).entry->second.state != "exited" || staysStopped ||
-      volume.restore || !site_.context.leadership.hasQuorum() ||
+  if (site_.context.index.find(container).entry->second.state != "exited" ||
+      !wantsRunning(volume, container) || volume.restore || !site_.context.leadership.hasQuorum() ||
       chores_.isRunning("restart of " + container)) {
     attempts.isWaiting = false;
     return;
@@ -210,11 +251,7 @@ base::Task<> Restarts::save() {
   const Locks::Guard lock = co_await site_.locks.acquire("status", "user-stops");
   std::string text = currentBootId() + "\n";
   for (const auto& [id, hasRestarted] : stopped_) text += id + "\n";
-  std::function<void()> write = [directory = site_.directory, text] {
-    std::filesystem::create_directories(directory);
-    base::writePrivateFile(directory + "/user-stops", text);
-  };
-  co_await base::runOffLoop(site_.context.loop, std::move(write));
+  co_await writeMarker(site_.context.loop, site_.directory + "/user-stops", std::move(text));
 }
 
 }  // namespace storage

@@ -20,6 +20,9 @@ class Restarts {
  public:
   explicit Restarts(Site& site);
 
+  // Whether its kept policy asks for it to run, given what users have done to it.
+  bool wantsRunning(const Volume& volume, const std::string& container) const;
+
  private:
   struct Attempts {
     uint64_t count = 0;
@@ -35,6 +38,8 @@ class Restarts {
   base::Task<> restart(std::string container, std::string policy);
   base::Task<> confirmStop(std::string container);
   base::Task<> setEnginePolicy(std::string container, std::string policy);
+  void rememberKept();
+  base::Task<> giveAllBack();
   void load();
   base::Task<> save();
 
@@ -44,9 +49,10 @@ class Restarts {
   std::set<std::string> stopping_;  // by a user, or by an engine that is shutting down
   std::set<std::string> finished_;  // their policy does not restart them
   std::map<std::string, Attempts> attempts_;
+  std::map<std::string, std::string> kept_;  // by container; the objects go when the node leaves
   bool isLoaded_ = false;
   Chores chores_;
-  catalog::Controller controller_;
+  catalog::Controller controller_, afterLeaving_;
 };
 
 }  // namespace storage

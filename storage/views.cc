@@ -3,8 +3,10 @@
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
 #include "docker/merge_json.h"
-#include "storage/jobs/backups.h"
+#include "storage/jobs/groups.h"
 #include "storage/jobs/per_node_volumes.h"
+#include "storage/jobs/targets.h"
+#include "storage/model/loss.h"
 #include "storage/model/pause_record.h"
 #include "storage/restarts.h"
 
@@ -20,15 +22,22 @@ const char* stateOf(const Site& site, const Volume& volume) {
   if (const Handover* handover = site.volumes.handoverOf(volume))
     return handover->cause == Handover::Cause::failover ? "promoting" : "moving";
   if (volume.restore) return "restoring";
+  if (volume.loss) return "lost";
   return volume.policy.isShared ? "shared" : "ready";
 }
 
 std::string lastErrorOf(const Volume& volume, const VolumeStatus& status) {
   std::string all = volume.policyError;
+  if (!all.empty() && !volume.validLabels.empty() && volume.validLabels != volume.effectiveLabels())
+    all += "; the last valid policy stays in force";
   std::set<std::string> seen;
-  for (const auto& [activity, error] : status.errors) {
+  if (volume.loss) {
+    const std::string& message = *seen.insert(lossMessage(volume, volume.loss->reason)).first;
+    all.append(all.empty() ? "" : "; ").append(message);
+  }
+  for (const auto& [operation, error] : status.errors) {
     if (seen.insert(error).second)
-      all.append(all.empty() ? "" : "; ").append(activity).append(": ").append(error);
+      all.append(all.empty() ? "" : "; ").append(operation).append(": ").append(error);
   }
   return volume.removed ? "" : all;
 }
@@ -37,7 +46,7 @@ std::vector<std::string> warningsOf(const Site& site, const Volume& volume,
                                     const VolumeStatus& status) {
   std::vector<std::string> all;
   if (volume.removed) return all;
-  for (const auto& [activity, warning] : status.warnings) all.push_back(warning);
+  for (const auto& [subject, warning] : status.warnings) all.push_back(warning);
   if (!site.peers.find(volume.home))
     all.push_back(std::string("its home has left the cluster; use \"docker drover volume ") +
                   (volume.isExternal ? "restore --to\"" : "promote\""));
@@ -45,6 +54,9 @@ std::vector<std::string> warningsOf(const Site& site, const Volume& volume,
     all.push_back("its home, node " + site.peers.nameOf(volume.home) + ", is down");
   if (std::string why = whyNoTarget(site, volume.policy.backupTarget); !why.empty())
     all.push_back(std::move(why));
+  else if (volume.policy.backups.isOn() && targetNamed(site, volume.policy.backupTarget).isReadOnly)
+    all.push_back("it gets no backups, because target " + volume.policy.backupTarget +
+                  " is read-only");
   if (const std::string nodes = otherWritingNodes(site, volume);
       !nodes.empty() && !volume.policy.isShared)
     all.push_back(
@@ -74,8 +86,12 @@ std::string shownVolume(const Site& site, const Volume& volume) {
   json.object().member("Name", volume.name).member("ID", volume.id);
   json.member("Home", site.peers.nameOf(volume.home)).member("Epoch", volume.epoch);
   json.member("State", stateOf(site, volume))
-      .members("Policy", volume.effectiveLabels())
-      .list("Replicas");
+      .members("Policy",
+               volume.validLabels.empty() ? volume.effectiveLabels() : volume.validLabels);
+  std::vector<std::string> group;
+  for (const Volume& each : snapshotGroupOf(site, volume)) group.push_back(each.name);
+  std::ranges::sort(group);
+  json.members("Group", group).list("Replicas");
   for (const std::string& node : volume.nodesWith(Role::replica)) {
     const int64_t synced = status.syncedAt.contains(node) ? status.syncedAt.at(node) : 0;
     json.object()
@@ -88,6 +104,8 @@ std::string shownVolume(const Site& site, const Volume& volume) {
   json.endList().member("LastSnapshot", shownTime(status.lastSnapshot));
   json.member("LastBackup", shownTime(status.lastBackup))
       .member("LastVerify", shownTime(status.lastVerify));
+  json.member("LastBackupCheck", shownTime(status.lastTargetCheck))
+      .member("LastVerifiedRestore", shownTime(status.lastDrill));
   json.member("BackupPath", volume.policy.backupTarget.empty() ? "" : "volumes/" + volume.backupId);
   json.member("LastPauseMs", status.pauseMs).member("LastSentBytes", status.sentBytes);
   json.member("RemovedAt", shownTime(volume.removed & UINT32_MAX))
@@ -117,7 +135,8 @@ std::string shownSnapshots(const Site& site, const SnapshotList& snapshots,
     json.object().member("ID", each.id).member("Name", each.name);
     json.member("Time", base::rfc3339(milliseconds(each.timeMs))).member("Size", each.size);
     json.member("Diverged", each.isDiverged).members("Nodes", nodes);
-    json.members("Targets", keysOf(each.onTargets)).endObject();
+    json.members("Targets", keysOf(each.onTargets)).members("DamagedOn", keysOf(each.damagedOn));
+    json.member("Manual", each.isManual).member("LackedBy", each.lackedBy).endObject();
   }
   return json.endList().members("Warnings", warnings).endObject().text();
 }
@@ -185,13 +204,29 @@ std::string shownEngineVolumes(const Site& site, const std::string& node, std::s
   return whole->text();
 }
 
+std::string shownMissingVolume(const Volume& volume) {
+  const rapidjson::Document definition = base::parseJson(volume.definition);
+  base::JsonWriter json;
+  json.object()
+      .member("CreatedAt", shownTime(volume.created & UINT32_MAX))
+      .member("Driver", base::text(definition, "Driver"));
+  json.members("Labels", base::textMap(definition, "Labels"))
+      .member("Mountpoint", "")
+      .member("Name", volume.name);
+  return json.members("Options", base::textMap(definition, "DriverOpts"))
+      .member("Scope", "local")
+      .endObject()
+      .text();
+}
+
 scheduler::ManagedVolumes managedVolumes(const Site& site) {
   scheduler::ManagedVolumes all;
   for (const auto& [id, volume] : site.volumes.all()) {
     if (site.volumes.named(volume.name) != &volume) continue;
-    scheduler::ManagedVolume& managed =
-        all[volume.name] = {volume.home, volume.policy.isShared, site.volumes.isHeld(volume),
-                            volume.policy.failsOver(), volume.policy.moves};
+    scheduler::ManagedVolume& managed = all[volume.name] = {
+        volume.home, volume.policy.isShared, site.volumes.isHeld(volume) || volume.loss,
+        volume.policy.failsOver(), volume.policy.moves};
+    managed.isLost = volume.loss && !volume.restore && !site.volumes.handoverOf(volume);
     for (const std::string& node : volume.nodesWith(Role::replica)) {
       if (node != volume.home && !volume.isExternal) managed.standby = site.peers.nameOf(node);
     }
@@ -224,6 +259,9 @@ void addStorageMetrics(const Site& site) {
   add("drover_volume_last_backup_timestamp_seconds",
       "Time of the last backup of a volume whose home is this node, or 0.",
       figure(&VolumeStatus::lastBackup, 1));
+  add("drover_volume_last_verified_restore_timestamp_seconds",
+      "Time of the last successful restore drill of a volume whose home is this node, or 0.",
+      figure(&VolumeStatus::lastDrill, 1));
   add("drover_volume_pause_seconds",
       "How long the volume's containers were paused for its last sync.",
       figure(&VolumeStatus::pauseMs, 0.001));

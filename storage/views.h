@@ -25,6 +25,9 @@ std::string shownContainer(const Site& site, const catalog::ContainerIndex::Entr
                            std::string inspection);
 // Returns one node's response to GET /volumes without the volumes that have left it.
 std::string shownEngineVolumes(const Site& site, const std::string& node, std::string list);
+// Returns the inspection of a volume that its home's engine has lost, so that Compose does not
+// create it.
+std::string shownMissingVolume(const Volume& volume);
 
 scheduler::ManagedVolumes managedVolumes(const Site& site);
 void addStorageMetrics(const Site& site);

@@ -15,9 +15,8 @@ constexpr const char* stopWithin = "3";
 // By then a node that is back has heard what was made again elsewhere meanwhile.
 constexpr base::milliseconds heardWithin(5'000);
 
-// Returns whether the unreachable nodes could be a majority, which would reschedule containers.
-// This differs from !hasQuorum() on purpose: after an even split neither side does, so neither
-// stops.
+}  // namespace
+
 bool isCutOff(const cluster::Nodes& nodes) {
   size_t up = 0, all = 0;
   for (const cluster::Node& each : nodes.wholeCluster().nodes()) {
@@ -26,8 +25,6 @@ bool isCutOff(const cluster::Nodes& nodes) {
   }
   return (all - up) * 2 > all;
 }
-
-}  // namespace
 
 Fencing::Fencing(Parts parts)
     : parts_(parts),

@@ -25,6 +25,11 @@ inline base::milliseconds fencedWithin(const HealingSettings& settings) {
   return settings.fenceAfter + noticedAndStopped;
 }
 
+// Returns whether the unreachable nodes could be a majority, which would reschedule containers.
+// This differs from !hasQuorum() on purpose: after an even split neither side does, so neither
+// stops.
+bool isCutOff(const cluster::Nodes& nodes);
+
 class Fencing {
  public:
   // What it is made of; all must outlive it.

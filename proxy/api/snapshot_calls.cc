@@ -25,7 +25,8 @@ std::pair<std::string, std::string> snapshotNamed(const Exchange& exchange,
 base::Task<> SnapshotCalls::forget(Exchange& exchange, RouteMatch match) {
   const std::pair<std::string, std::string> names = snapshotNamed(exchange, match);
   co_await storage_.admit(exchange.principal, names.first);
-  co_await storage_.forget(names.first, names.second);
+  co_await storage_.forget(names.first, names.second,
+                           docker::parseQuery(match.query).flag("backups"));
   co_await sendBare(exchange, 204);
 }
 

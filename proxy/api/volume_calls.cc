@@ -14,6 +14,7 @@
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/merge_lists.h"
+#include "storage/model/loss.h"
 #include "volumes/volume_conflicts.h"
 #include "volumes/volume_move.h"
 
@@ -83,8 +84,11 @@ base::Task<> VolumeCalls::create(Exchange& exchange, RouteMatch) {
   // The labels of an existing volume do not change.
   std::string adoption;
   if (found.homes.empty()) adoption = co_await parts_.storageRequests.checkCreate(name, body);
-  if (const storage::Volume* managed = parts_.storage.volumes.named(name))
+  if (const storage::Volume* managed = parts_.storage.volumes.named(name)) {
+    if (managed->loss)
+      throw base::ApiError(409, storage::lossMessage(*managed, managed->loss->reason));
     found.homes = {parts_.storage.peers.reachable(managed->home)};
+  }
   // The engine says whether that one is what is asked for.
   auto here = std::find_if(found.homes.begin(), found.homes.end(),
                            [](const cluster::Node& each) { return each.self; });
@@ -133,7 +137,10 @@ base::Task<> VolumeCalls::inspect(Exchange& exchange, RouteMatch match) {
   if (!named.node && managed && parts_.storage.peers.isUp(managed->home))
     named.node = parts_.storage.peers.find(managed->home);
   if (named.node) {
-    co_await inspectOn(exchange, std::move(*named.node));
+    std::string ifMissing;
+    if (managed && managed->home == named.node->id.text())
+      ifMissing = storage::shownMissingVolume(*managed);
+    co_await inspectOn(exchange, std::move(*named.node), std::move(ifMissing));
     co_return;
   }
   catalog::Located located =
@@ -142,15 +149,20 @@ base::Task<> VolumeCalls::inspect(Exchange& exchange, RouteMatch match) {
     co_await sendJson(exchange, located.status, parts_.local.commonHeaders(), located.body);
     co_return;
   }
-  co_await inspectOn(exchange, std::move(*located.node));
+  co_await inspectOn(exchange, std::move(*located.node), "");
 }
 
-base::Task<> VolumeCalls::inspectOn(Exchange& exchange, cluster::Node node) {
+base::Task<> VolumeCalls::inspectOn(Exchange& exchange, cluster::Node node, std::string ifMissing) {
   exchange.upstream = parts_.nodeClient.clientFor(node).name();
   base::HttpCall call = base::httpGet(std::string(exchange.request().target()),
                                       catalog::lookupTimeout, parts_.maxBody);
   catalog::NodeReply reply = co_await parts_.nodeClient.call(std::move(node), std::move(call));
   reply.throwFault();
+  if (reply.status == 404 && !ifMissing.empty()) {
+    std::string shown =
+        withStorageStatus(parts_.storage, shownOn(reply.node, std::move(ifMissing)));
+    co_return co_await sendJson(exchange, 200, parts_.local.commonHeaders(), shown);
+  }
   if (reply.status == 200)
     reply.body = withStorageStatus(parts_.storage, shownOn(reply.node, std::move(reply.body)));
   co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
@@ -172,8 +184,11 @@ base::Task<> VolumeCalls::change(Exchange& exchange, RouteMatch match) {
   if (managed && exchange.request().method() == "DELETE" &&
       (!located.node || (home && home->id == located.node->id))) {
     if (home) guardVolume(exchange, name, *home, parts_.records);
+    const bool isMissing =
+        managed->loss && home &&
+        !parts_.records.find(home->id, std::string(catalog::volumeKind.prefix) + name);
     co_await parts_.storageRequests.beforeRemove(name);
-    if (!home) co_return co_await sendBare(exchange, 204);
+    if (!home || isMissing) co_return co_await sendBare(exchange, 204);
     located.node = std::move(home);
   }
   if (!located.node) located = co_await holder(std::string(match.object));

@@ -38,7 +38,7 @@ class VolumeCalls {
   base::Task<> change(Exchange& exchange, RouteMatch match);
 
  private:
-  base::Task<> inspectOn(Exchange& exchange, cluster::Node node);
+  base::Task<> inspectOn(Exchange& exchange, cluster::Node node, std::string ifMissing);
   base::Task<catalog::Located> holder(std::string object);
   base::Task<> makeOn(Exchange& exchange, cluster::Node node, std::string body,
                       volumes::VolumeClaims::Claim claim, std::string adoption);

@@ -150,6 +150,9 @@ TaskPlacement::Choice TaskPlacement::chooseHome(const Service& service, const Ta
   VolumeHomes::Home home;
   for (const std::string& volume : volumes) {
     const VolumeHomes::Home found = homes_.find(volume, previousOf(task), assignedNode(volume));
+    if (found.isLost)
+      return {"", "volume " + volume + " is lost on node " + found.nodeName +
+                      R"(; see "docker drover volume ls")"};
     if (found.isHeld) return {"", "volume " + volume + " is being moved or restored"};
     if (home.node.empty()) home = found;
     if (!found.node.empty() && found.node != home.node)

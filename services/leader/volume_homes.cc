@@ -153,7 +153,8 @@ VolumeHomes::Home VolumeHomes::find(const std::string& volume, const Task* previ
           stateOf(node) == VolumeEvidence::Node::removed,
           managed != nullptr,
           managed ? managed->standby : std::string(),
-          facts.isExternal && facts.isPerNode};
+          facts.isExternal && facts.isPerNode,
+          managed && managed->isLost};
 }
 
 std::string VolumeHomes::originalOf(const std::string& volume) const {

@@ -53,6 +53,7 @@ class VolumeHomes : public orchestrator::TaskPins {
     bool isManaged = false;              // it has a storage policy
     std::string replicaNode = {};        // the name of a node that has a replica
     bool isDevice = false;               // it has driver options, so it cannot move
+    bool isLost = false;                 // the node no longer has its data
   };
   // `previous` and `assigned` are as in VolumeEvidence.
   Home find(const std::string& volume, const Task* previous, std::string assigned) const;

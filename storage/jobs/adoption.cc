@@ -5,9 +5,11 @@
 #include "docker/internal_objects.h"
 #include "labels/identity.h"
 #include "orchestrator/model/container_labels.h"
-#include "storage/jobs/backups.h"
+#include "storage/jobs/groups.h"
+#include "storage/jobs/home_check.h"
 #include "storage/jobs/per_node_volumes.h"
 #include "storage/jobs/volume_access.h"
+
 namespace storage {
 namespace {
 
@@ -24,6 +26,19 @@ std::string sourceNameOf(const labels::Labels& given, const std::string& name) {
     return "service " + service->second;
   const std::string service = labels::identityOf(given).fullService();
   return service.empty() ? "container " + name : "service " + service;
+}
+
+std::string projectOf(const labels::Labels& given) {
+  for (const char* key : {"com.docker.stack.namespace", "com.docker.compose.project"}) {
+    if (const auto found = given.find(key); found != given.end()) return found->second;
+  }
+  return {};
+}
+
+labels::Labels policyLabelsOf(const labels::Labels& container) {
+  labels::Labels own = labels::storageLabelsOf(container);
+  own.erase(labels::volumesLabel);
+  return own;
 }
 
 bool mentionsDrover(const catalog::LabelList& all) {
@@ -81,7 +96,8 @@ void Adoption::reconcile() {
   });
   std::erase_if(unusedSince_, [&](const auto& each) { return !names.contains(each.first); });
   for (const auto& [id, volume] : site_.volumes.all()) {
-    if (site_.isHome(volume) && !names.contains(volume.name) && !site_.volumes.handoverOf(volume))
+    if (site_.isHome(volume) && !names.contains(volume.name) && !volume.loss &&
+        !site_.volumes.handoverOf(volume))
       chores_.run("check " + volume.name, checkExists(volume), nullptr, std::chrono::seconds(5));
   }
 }
@@ -96,9 +112,19 @@ void Adoption::reconcileVolume(const std::string& name, const labels::Labels& ow
   }
   std::optional<LabelSource> source = containerLabelsOf(name, volume);
   if (volume) {
+    site_.reports.setWarning(volume->id, "labels",
+                             !source || source->overruled.empty()
+                                 ? ""
+                                 : "the storage labels of " + source->overruled +
+                                       " do not apply, because the newer " + source->name +
+                                       " has others");
     if (source &&
-        (source->labels != volume->containerLabels || source->name != volume->labelSource))
+        (source->labels != volume->containerLabels || source->name != volume->labelSource ||
+         (!source->project.empty() && source->project != volume->project)))
       chores_.run("relabel " + name, relabel(volume->id, std::move(*source)));
+    std::optional<std::set<std::string>> companions = writtenTogether(site_, *volume);
+    if (companions && *companions != volume->companions && !site_.volumes.handoverOf(*volume))
+      chores_.run("group of " + name, recordCompanions(volume->id, std::move(*companions)));
     return;
   }
   const bool hasOwnPolicy = own.size() > own.count(labels::restoreFromLabel);
@@ -151,8 +177,12 @@ std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::stri
     if (own.contains(labels::volumesLabel)) all[labels::volumesLabel] = "move";
     const int64_t rank = own.size() > own.count(labels::volumesLabel) ? user.created : 0;
     if (own.empty() || (found && rank <= foundCreated)) continue;
-    found = {own, source};
+    found = {own, source, projectOf(user.labels)};
     foundCreated = rank;
+  }
+  for (const auto& [source, user] : newest) {
+    const labels::Labels own = policyLabelsOf(user.labels);
+    if (found && !own.empty() && own != policyLabelsOf(found->labels)) found->overruled = source;
   }
   if (found) found->labels.merge(all);
   if (found && !takesContainerLabels(site_, name, found->labels)) return std::nullopt;
@@ -164,6 +194,15 @@ base::Task<> Adoption::relabel(std::string id, LabelSource source) {
   Directory::Change change = [&](Volume& each) {
     each.containerLabels = source.labels;
     each.labelSource = source.name;
+    if (!source.project.empty()) each.project = source.project;
+    return site_.isHome(each);
+  };
+  co_await site_.volumes.update(std::move(id), std::move(change));
+}
+
+base::Task<> Adoption::recordCompanions(std::string id, std::set<std::string> companions) {
+  Directory::Change change = [&](Volume& each) {
+    each.companions = companions;
     return site_.isHome(each);
   };
   co_await site_.volumes.update(std::move(id), std::move(change));
@@ -203,7 +242,10 @@ base::Task<std::string> Adoption::adopt(std::string name, std::optional<Volume> 
   volume.isExternal =
       base::text(json, "Driver") != "local" || !base::textMap(json, "Options").empty();
   volume.volumeLabels = labelsIn(json);
+  const std::map<std::string, std::string> given = base::textMap(json, "Labels");
+  if (volume.project.empty()) volume.project = projectOf({given.begin(), given.end()});
   if (std::optional<LabelSource> source = containerLabelsOf(name, nullptr)) {
+    if (!source->project.empty()) volume.project = std::move(source->project);
     volume.containerLabels = std::move(source->labels);
     volume.labelSource = std::move(source->name);
   }
@@ -231,7 +273,7 @@ base::Task<> Adoption::reclaim(Volume volume) {
 base::Task<> Adoption::checkExists(Volume volume) {
   const std::optional<std::string> exists = co_await site_.workers.inspectVolume(volume.name);
   if (!exists && volume.policy.isShared) co_await createEngineVolume(site_, volume.definition);
-  if (!exists && !volume.policy.isShared) co_await homeWorker(site_, volume);
+  if (!exists && !volume.policy.isShared) co_await checkHome(site_, volume.id);
   co_await base::sleepFor(site_.context.loop, std::chrono::seconds(1));  // for its record
 }
 
@@ -280,11 +322,20 @@ base::Task<> Adoption::releaseShared(Volume volume) {
   }
 }
 
+// Returns nothing if the container replaces none that is known.
+std::optional<labels::Labels> Adoption::labelsOfReplaced(const labels::Policy& container) const {
+  const auto* replaced =
+      container.replaces.empty() ? nullptr : site_.context.index.find(container.replaces).entry;
+  if (!replaced) return std::nullopt;
+  return policyLabelsOf(orchestrator::mapped(replaced->second.labels));
+}
+
+// Compose recreates one container after the other, so the others may still have the old labels.
 std::string Adoption::disagreement(const orchestrator::CreateOrder& order) const {
   const labels::Policy& policy = order.asked.policy;
-  labels::Labels own = labels::storageLabelsOf(policy.labels);
-  own.erase(labels::volumesLabel);
+  const labels::Labels own = policyLabelsOf(policy.labels);
   if (own.empty()) return {};
+  const std::optional<labels::Labels> before = labelsOfReplaced(policy);
   const std::string source = sourceNameOf(policy.labels, order.name);
   for (const std::string& name : policy.volumes) {
     for (const auto* entry :
@@ -293,9 +344,12 @@ std::string Adoption::disagreement(const orchestrator::CreateOrder& order) const
       if (!user || !user->writes(name) || user->id == policy.replaces ||
           (user->isTask() && !user->isActive()) || sourceNameOf(user->labels, user->name) == source)
         continue;
-      labels::Labels other = labels::storageLabelsOf(user->labels);
-      other.erase(labels::volumesLabel);
-      if (other.empty() || other == own) continue;
+      const labels::Labels other = policyLabelsOf(user->labels);
+      const bool isSameStack = policy.isTask && user->isTask() &&
+                               !projectOf(policy.labels).empty() &&
+                               projectOf(policy.labels) == projectOf(user->labels);
+      if (other.empty() || other == own || other == before || own == before || isSameStack)
+        continue;
       const auto [ours, theirs] = std::ranges::mismatch(own, other);
       const std::string& label =
           ours == own.end() || (theirs != other.end() && theirs->first < ours->first)
@@ -367,14 +421,20 @@ base::Task<base::Status> Adoption::prepare(const orchestrator::CreateOrder& orde
     if (!checked.ok()) co_return checked;
   }
   const labels::Labels own = labels::storageLabelsOf(order.asked.policy.labels);
+  const labels::Policy& policy = order.asked.policy;
   // A container that follows its volume must be created whatever its labels are.
-  const bool isChecked =
-      own.size() > own.count(labels::volumesLabel) && order.asked.policy.replaces.empty();
-  for (const std::string& name : order.asked.policy.volumes) {
-    base::Status checked;
-    if (isChecked) checked = co_await base::statusOf(checkPolicy(name, own, mountLabels[name]));
-    if (!checked.ok()) co_return checked;
+  const std::optional<labels::Labels> before = labelsOfReplaced(policy);
+  const bool isChanged = policy.replaces.empty() || (before && *before != policyLabelsOf(own));
+  for (const std::string& name : policy.volumes) {
     const Volume* volume = site_.volumes.named(name);
+    // A task's predecessor has stopped already. Its volume keeps the last valid policy.
+    const bool isChecked = isChanged && !policyLabelsOf(own).empty() && !(policy.isTask && volume);
+    // The engine would create a volume that is missing, and fill an empty one from the image.
+    base::Status checked = co_await base::statusOf(requireData(site_, name));
+    if (checked.ok() && isChecked)
+      checked = co_await base::statusOf(checkPolicy(name, own, mountLabels[name]));
+    if (!checked.ok()) co_return checked;
+    volume = site_.volumes.named(name);
     if (!volume || !volume->policy.isShared) continue;
     base::Status created = co_await base::statusOf(createEngineVolume(site_, volume->definition));
     if (!created.ok()) co_return created;

@@ -8,7 +8,8 @@
 #include <optional>
 #include <string>
 
-#include "storage/jobs/restores.h"
+#include "storage/jobs/restore_sources.h"
+#include "storage/jobs/users.h"
 
 namespace storage {
 
@@ -32,15 +33,18 @@ class Adoption : public orchestrator::VolumeProvider {
  private:
   struct LabelSource {
     labels::Labels labels;
-    std::string name;
+    std::string name, project;
+    std::string overruled = {};  // another source, whose labels differ
   };
   void reconcile();
   void reconcileVolume(const std::string& name, const labels::Labels& own);
   std::optional<LabelSource> containerLabelsOf(const std::string& name, const Volume* volume) const;
+  std::optional<labels::Labels> labelsOfReplaced(const labels::Policy& container) const;
   std::string disagreement(const orchestrator::CreateOrder& order) const;
   base::Task<> adoptUnlessStale(std::string name);
   base::Task<> reclaim(Volume volume);
   base::Task<> relabel(std::string id, LabelSource source);
+  base::Task<> recordCompanions(std::string id, std::set<std::string> companions);
   base::Task<> checkExists(Volume volume);
   base::Task<> prepareMount(const rapidjson::Value& mount);
   base::Task<> checkPolicy(std::string name, labels::Labels container, labels::Labels mount);

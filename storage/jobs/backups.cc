@@ -1,188 +1,176 @@
 #include "storage/jobs/backups.h"
 
-#include <openssl/rand.h>
-
-#include <array>
-
-#include "base/digest.h"
-#include "base/wall_clock.h"
-
 namespace storage {
 namespace {
 
-std::string newRecoveryKey() {
-  std::array<unsigned char, 32> bytes{};
-  if (RAND_bytes(bytes.data(), bytes.size()) != 1) throw std::runtime_error("no random numbers");
-  return base::sha256({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
-}
+constexpr const char* snapshotIsGone = "the snapshot has disappeared";
 
-void requireFreeName(const Site& site, const std::string& name) {
-  for (const auto& [id, each] : site.context.store.list(targetKind)) {
-    if (each.name == name) throw base::ApiError(409, "backup target " + name + " already exists");
-  }
-}
-
-base::Task<> createRecoveryKey(Site& site) {
-  if (!recoveryKeyOf(site).empty()) co_return;
-  const std::string key = newRecoveryKey();
-  co_await site.context.store.create(recoveryKeyKind, catalog::randomId(), key);
-}
-
-base::Task<> storeTarget(Site& site, Target target) {
-  requireFreeName(site, target.name);
-  co_await site.context.store.create(targetKind, target.id, target);
-}
-
-base::Task<> proveTarget(Site& site, Target target) {
-  Repository repository =
-      co_await Repository::onTarget(site.workers, site.peers.self(), target, clusterRepository);
-  bool exists = co_await repository.exists();
-  if (exists) {
-    co_await repository.forget(words("--tag=none", "--keep-last=1"));  // writes a lock
-  } else {
-    co_await repository.init();
-    exists = co_await repository.exists();
-  }
-  if (!exists) throw std::runtime_error("it does not return what was written to it");
-}
-
-// An empty directory in place of an unmounted one must not become a new, empty backup.
-base::Task<> openBackups(Site& site, Repository& repository, Volume volume, Target target) {
-  bool exists = co_await repository.exists();
-  if (!exists && !volume.initializedTargets.contains(target.id)) {
-    Repository cluster = repository.sibling(clusterRepository);
-    exists = co_await cluster.exists();
-    if (exists) co_await repository.init(true);
-  }
-  if (!exists)
-    throw std::runtime_error("backup target " + target.name + " has no repository on node " +
-                             repository.worker().node.name +
-                             "; check that it is mounted. To start again from empty, remove the "
-                             "target and add it again");
-  Directory::Change remember = [&](Volume& each) {
-    return each.initializedTargets.insert(target.id).second;
-  };
-  co_await site.volumes.update(volume.id, std::move(remember));
-}
-
-base::Task<> expireBackups(Repository& repository, Volume volume) {
-  const std::string json = co_await repository.list();
-  SnapshotList all;
-  addSnapshots(all, json, &Snapshot::onTargets, "");
-  Arguments expired;
-  for (Snapshot& each : expiredSnapshots(all, volume.policy.backupsKept))
-    expired.push_back(each.onTargets[""]);
-  if (expired.empty()) co_return;
-  expired.emplace_back("--prune");
-  co_await repository.forget(std::move(expired));
+// Returns whether the repository exists. An empty directory in place of an unmounted one must not
+// become a new, empty backup, so it throws unless the repository is yet to be created.
+base::Task<bool> hasBackupRepository(Repository repository, Volume volume, Target target) {
+  const bool exists = co_await repository.exists();
+  if (exists) co_return true;
+  bool isMounted = false;
+  Repository cluster = repository.sibling(clusterRepository);
+  if (!volume.initializedTargets.contains(target.id)) isMounted = co_await cluster.exists();
+  if (!isMounted) throwNoRepository(target, repository);
+  co_return false;
 }
 
 }  // namespace
 
-Target targetNamed(const Site& site, const std::string& name) {
-  for (auto& [id, each] : site.context.store.list(targetKind)) {
-    if (each.name == name) return std::move(each);
+Backups::Backups(Site& site, Snapshots& snapshots) : site_(site), snapshots_(snapshots) {
+  site.peers.handle("copy-backup", std::bind_front(&Backups::copyHere, this));
+  site.peers.handle("expire-backups", std::bind_front(&Backups::expireHere, this));
+}
+
+base::Task<std::string> Backups::backUp(std::vector<Volume> group, std::vector<std::string> due,
+                                        Snapshot kind, Progress progress) {
+  const std::string first = group.front().id;
+  const base::Time since =
+      kind.isManual ? base::Time::max()
+                    : dueSince_.try_emplace(first, site_.context.loop.now()).first->second;
+  std::vector<Volume> copied;
+  std::string firstError;
+  auto note = [&](const Volume& volume, const std::string& error) {
+    if (firstError.empty() && !error.empty())
+      firstError = (group.size() > 1 ? "volume " + volume.name + ": " : "") + error;
+  };
+  for (const Volume& each : group) {
+    if (each.policy.backupTarget.empty()) continue;
+    const std::string error = co_await errorOf(probe(each));
+    if (error.empty()) copied.push_back(each);
+    note(each, error);
   }
-  throw base::ApiError(404, whyNoTarget(site, name));
+  if (std::ranges::none_of(
+          copied, [&](const Volume& each) { return std::ranges::count(due, each.id) > 0; }))
+    throw std::runtime_error(firstError.empty() ? "the volume has no label io.drover.backup.target"
+                                                : firstError);
+
+  const std::string snapshot = co_await snapshots_.take(group, std::move(kind), progress, since);
+  for (const Volume& each : copied) {
+    if (progress)
+      progress("Copying the snapshot of volume " + each.name + " to " + each.policy.backupTarget);
+    const std::string error =
+        co_await errorOf(callHome(each, "copy-backup", snapshot, group.size() == 1));
+    if (error == snapshotIsGone) dueSince_.erase(first);
+    note(each, error);
+  }
+  if (!firstError.empty()) throw std::runtime_error(firstError);
+  dueSince_.erase(first);
+  // Old backups go only after the whole group has a new one.
+  if (group.size() == 1) co_return snapshot;
+  for (const Volume& each : copied) co_await callHome(each, "expire-backups", snapshot, false);
+  co_return snapshot;
 }
 
-std::string whyNoTarget(const Site& site, const std::string& name) {
-  auto isNamed = [&](const auto& each) { return each.second.name == name; };
-  if (name.empty() || std::ranges::any_of(site.context.store.list(targetKind), isNamed)) return {};
-  return "there is no backup target " + name + "; add it with \"docker drover backup target add\"";
+base::Task<> Backups::probe(Volume volume) {
+  const Target target = writableTarget(site_, volume);
+  Repository repository = co_await Repository::onTarget(site_.workers, backupNodeOf(site_, volume),
+                                                        target, backupPathOf(volume));
+  co_await hasBackupRepository(std::move(repository), std::move(volume), target);
 }
 
-std::string recoveryKeyOf(const Site& site) {
-  const std::map<std::string, std::string> keys = site.context.store.list(recoveryKeyKind);
-  return keys.empty() ? "" : keys.begin()->second;
-}
-
-std::string backupPathOf(const Volume& volume) {
-  return "volumes/" + volume.backupId;
-}
-
-base::Task<std::string> addTarget(Site& site, std::string request) {
-  const rapidjson::Document json = base::parseJson(request);
-  Target target = requestedTarget(json);
-  target.id = catalog::randomId();
-  target.name = base::text(json, "Name");
-  if (!isPlainName(target.name))
-    throw base::ApiError(400, "a target's name consists of letters, digits, '_', '.' and '-'");
-  requireFreeName(site, target.name);
-  const bool isFirst = site.context.store.list(targetKind).empty();
-  std::function<base::Task<>()> work = std::bind_front(createRecoveryKey, std::ref(site));
-  co_await site.context.store.withLease("backup-target", "add a backup target", std::move(work));
-  target.key = recoveryKeyOf(site);
-  std::string error = co_await errorOf(proveTarget(site, target));
-  if (error.find("wrong key") != error.npos)
-    error =
-        "it holds the backups of another cluster; use another path, or \"docker drover backup "
-        "restore-cluster\"";
-  if (!error.empty()) throw base::ApiError(400, "cannot use " + target.url + ": " + error);
-  work = std::bind_front(storeTarget, std::ref(site), target);
-  co_await site.context.store.withLease("backup-target", "add a backup target", std::move(work));
-  base::JsonWriter response;
-  response.object().member("Name", target.name);
-  if (isFirst) response.member("RecoveryKey", target.key);
-  co_return response.endObject().text();
-}
-
-base::Task<std::string> removeTarget(Site& site, std::string name) {
-  const Target target = targetNamed(site, name);
-  co_await site.context.store.erase(targetKind, target.id, catalog::Wait::allNodes, name);
-  co_return std::string();
-}
-
-std::string listTargets(const Site& site) {
-  std::multimap<std::string, Target> byName;
-  for (auto& [id, each] : site.context.store.list(targetKind)) byName.emplace(each.name, each);
+base::Task<> Backups::callHome(Volume volume, std::string operation, std::string snapshot,
+                               bool isAlone) {
   base::JsonWriter json;
-  json.list();
-  for (const auto& [name, each] : byName) {
-    json.object().member("Name", name).member("URL", each.url);
-    json.member("ReadOnly", each.isReadOnly).endObject();
-  }
-  return json.endList().text();
+  json.object().member("ID", volume.id).member("Snapshot", snapshot).member("Alone", isAlone);
+  co_await site_.peers.call(volume.home, std::move(operation), json.endObject().text(), longestJob);
 }
 
-base::Task<> listBackups(Site& site, Volume volume, SnapshotList& all) {
-  if (volume.policy.backupTarget.empty()) co_return;
-  const Target target = targetNamed(site, volume.policy.backupTarget);
-  Repository repository =
-      co_await Repository::onTarget(site.workers, site.peers.self(), target, backupPathOf(volume));
-  const std::string json = co_await repository.list();
-  addSnapshots(all, json, &Snapshot::onTargets, target.name);
+base::Task<> Backups::open(Repository& repository, Volume volume, Target target) {
+  if (volume.initializedTargets.contains(target.id)) co_return;
+  const bool exists = co_await hasBackupRepository(repository, volume, target);
+  if (!exists) co_await repository.init(true);
+  Directory::Change remember = [&](Volume& each) {
+    return each.initializedTargets.insert(target.id).second;
+  };
+  co_await site_.volumes.update(volume.id, std::move(remember));
 }
 
-base::Task<std::string> backUp(Site& site, Snapshots& snapshots, std::string id, std::string name,
-                               Progress progress) {
-  const Locks::Guard lock = co_await site.locks.acquire(backupLock, id);
-  const Target target = targetNamed(site, site.volumes.get(id).policy.backupTarget);
-  if (target.isReadOnly)
-    throw base::ApiError(409, "backup target " + target.name + " is read-only");
-  // A node that is cut off may no longer be the home.
-  if (!site.context.leadership.hasQuorum())
-    throw base::ApiError(503, "backups wait for a quorum; see \"docker node ls\"");
-  const std::vector<std::string> ids{id};
-  const std::string snapshotId = co_await snapshots.take(ids, std::move(name), progress);
-
-  const Volume volume = site.volumes.get(id);
+base::Task<std::string> Backups::copyHere(std::string request) {
+  const rapidjson::Document json = base::parseJson(request);
+  const std::string id = requestedId(request), snapshotId(base::text(json, "Snapshot"));
+  const Locks::Guard lock = co_await site_.locks.acquire(backupLock, id);
+  const Volume volume = site_.volumes.get(id);
+  const Target target = writableTarget(site_, volume);
+  SnapshotList all;
   std::vector<std::string> warnings;
-  const SnapshotList all = co_await listSnapshots(site, volume, warnings);
+  co_await listSnapshots(site_, volume, Places::nodes, all, warnings);
   const auto snapshot = std::ranges::find(all, snapshotId, &Snapshot::id);
   if (snapshot == all.end())
-    throw std::runtime_error(warnings.empty() ? "the snapshot has disappeared" : warnings.front());
-  if (progress) progress("Copying the snapshot to " + target.name);
+    throw std::runtime_error(warnings.empty() ? snapshotIsGone : warnings.front());
   const JobNeeds needs{.store = id};
   Repository repository = co_await Repository::onTarget(
-      site.workers, snapshot->onNodes.begin()->first, target, backupPathOf(volume), needs);
-  co_await openBackups(site, repository, volume, target);
-  co_await repository.unlock();
-  co_await repository.copyFromLocal(snapshot->onNodes.begin()->second);
-  site.reports.edit(id, [](VolumeStatus& status) { status.lastBackup = base::unixTime(); });
-  site.reports.emit(volume, "backup", {{"snapshot", snapshotId}, {"target", target.name}});
-  co_await expireBackups(repository, volume);
-  co_return snapshotId;
+      site_.workers, snapshot->onNodes.begin()->first, target, backupPathOf(volume), needs);
+  co_await open(repository, volume, target);
+  co_await repository.copyFrom(words(snapshot->onNodes.begin()->second));
+  // restic copies only what the target's index lacks, whether or not the files are still there.
+  const CheckedBackups checked = co_await checkBackups(site_, volume, target, repository, "");
+  const auto copy = std::ranges::find(checked.backups, snapshotId, &Snapshot::id);
+  if (copy == checked.backups.end() || copy->onTargets.empty())
+    throw std::runtime_error("backup target " + target.name +
+                             " does not return what was written to it");
+  site_.reports.setError(id, activity::backup, "");
+  site_.reports.emit(volume, "backup", {{"snapshot", snapshotId}, {"target", target.name}});
+  if (base::isTrue(json, "Alone") && checked.damage.empty() && checked.repairs.empty())
+    co_await expire(repository, volume, checked.backups);
+  if (!base::isTrue(json, "Alone")) co_await errorOf(site_.context.store.awaitRecordPropagation());
+  co_return "{}";
+}
+
+base::Task<std::string> Backups::expireHere(std::string request) {
+  const Locks::Guard lock = co_await site_.locks.acquire(backupLock, requestedId(request));
+  const Volume volume = site_.volumes.get(requestedId(request));
+  if (site_.reports.of(volume).errors.contains(activity::targetCheck)) co_return "{}";
+  const Target target = writableTarget(site_, volume);
+  const JobNeeds needs{.store = volume.id};
+  Repository repository = co_await Repository::onTarget(site_.workers, backupNodeOf(site_, volume),
+                                                        target, backupPathOf(volume), needs);
+  const std::string json = co_await repository.list();
+  SnapshotList all;
+  addSnapshots(all, json, &Snapshot::onTargets, target.name);
+  co_await expire(std::move(repository), volume, std::move(all));
+  co_return "{}";
+}
+
+base::Task<> Backups::expire(Repository repository, Volume volume, SnapshotList all) {
+  const SnapshotList expired = co_await expiredIn(site_, volume, Places::targets, std::move(all));
+  if (expired.empty()) co_return;
+  Arguments ids = words("--prune");
+  for (const Snapshot& each : expired) ids.push_back(each.onTargets.begin()->second);
+  co_await repository.forget(std::move(ids));
+}
+
+base::Task<bool> Backups::forget(Volume volume, std::string reference) {
+  SnapshotList all;
+  std::vector<std::string> warnings;
+  co_await listSnapshots(site_, volume, Places::targets, all, warnings);
+  if (!warnings.empty()) throw base::ApiError(503, warnings.front());
+  const Snapshot* backup = findSnapshot(all, reference);
+  if (!backup) co_return false;
+  std::multimap<std::string, std::string> places(backup->onTargets.begin(),
+                                                 backup->onTargets.end());
+  places.insert(backup->damagedOn.begin(), backup->damagedOn.end());
+  for (const auto& each : places) {
+    const Target target = targetNamed(site_, each.first);
+    if (target.isReadOnly)
+      throw base::ApiError(409, "backup target " + target.name + " is read-only");
+    Repository repository = co_await Repository::onTarget(site_.workers, site_.peers.self(), target,
+                                                          backupPathOf(volume));
+    co_await repository.forget(words(each.second));
+    // restic refuses to prune while another backup is damaged.
+    auto isDamaged = [&](const Snapshot& other) {
+      return &other != backup && !other.damagedOn.empty();
+    };
+    if (std::ranges::none_of(all, isDamaged)) co_await repository.prune();
+  }
+  // A removed volume's object exists only so that its backups can be found.
+  Directory::Change drop = [](Volume& each) {
+    return each.removed && !std::exchange(each.initializedTargets, {}).empty();
+  };
+  if (all.size() == 1) co_await site_.volumes.update(volume.id, std::move(drop));
+  co_return true;
 }
 
 }  // namespace storage

@@ -1,34 +1,40 @@
 #pragma once
 
-// Backup targets, and copies of snapshots to them.
+// Copies the snapshots of a group of volumes to their backup targets.
 
+#include <map>
 #include <string>
+#include <vector>
 
 #include "storage/jobs/snapshots.h"
+#include "storage/jobs/target_checks.h"
 
 namespace storage {
 
-// Throws base::ApiError if there is none.
-Target targetNamed(const Site& site, const std::string& name);
-// Returns an empty string if the target exists, or if the name is empty.
-std::string whyNoTarget(const Site& site, const std::string& name);
-// Returns an empty string if the cluster has never had a target.
-std::string recoveryKeyOf(const Site& site);
-// Returns "volumes/ID".
-std::string backupPathOf(const Volume& volume);
+class Backups {
+ public:
+  Backups(Site& site, Snapshots& snapshots);
 
-// Proves the target by creating or opening its repository for the cluster's state, and stores it.
-// Returns the response to the request.
-base::Task<std::string> addTarget(Site& site, std::string request);
-base::Task<std::string> removeTarget(Site& site, std::string name);
-std::string listTargets(const Site& site);
+  // Takes a snapshot of the group, copies it for each volume that has a target, and removes expired
+  // backups. It takes none if no volume of `due` can reach its target. A scheduled backup that is
+  // repeated copies the snapshot of an earlier attempt. Returns the snapshot's ID.
+  base::Task<std::string> backUp(std::vector<Volume> group, std::vector<std::string> due,
+                                 Snapshot kind, Progress progress);
+  // Deletes a backup from the volume's targets. Returns false if they have none of that name.
+  base::Task<bool> forget(Volume volume, std::string reference);
 
-// Adds the volume's backups to the list.
-base::Task<> listBackups(Site& site, Volume volume, SnapshotList& all);
+ private:
+  base::Task<> probe(Volume volume);
+  base::Task<> callHome(Volume volume, std::string operation, std::string snapshot, bool isAlone);
+  base::Task<std::string> copyHere(std::string request);
+  base::Task<std::string> expireHere(std::string request);
+  base::Task<> open(Repository& repository, Volume volume, Target target);
+  base::Task<> expire(Repository repository, Volume volume, SnapshotList all);
 
-// Takes a snapshot on the home, copies it to the volume's target, and removes expired backups.
-// Returns the snapshot's ID.
-base::Task<std::string> backUp(Site& site, Snapshots& snapshots, std::string id, std::string name,
-                               Progress progress);
+  Site& site_;
+  Snapshots& snapshots_;
+  std::map<std::string, base::Time>
+      dueSince_;  // of a backup that has not succeeded, by first volume
+};
 
 }  // namespace storage

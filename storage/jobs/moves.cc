@@ -1,6 +1,7 @@
 #include "storage/jobs/moves.h"
 
 #include "base/wall_clock.h"
+#include "storage/model/loss.h"
 
 namespace storage {
 
@@ -32,6 +33,7 @@ base::Task<> Moves::move(std::string name, std::string to, Progress progress,
     throw base::ApiError(503, "a move needs a quorum; see \"docker node ls\"");
   co_await site_.context.publisher.published();
   Volume first = site_.volumes.named(name) ? *site_.volumes.named(name) : Volume();
+  if (first.loss) throw base::ApiError(409, lossMessage(first, first.loss->reason));
   first.name = name;
   if (first.home.empty()) first.home = site_.peers.self();
   const Cargo planned = cargoOf(site_, first);

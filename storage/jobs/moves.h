@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "storage/jobs/adoption.h"
+#include "storage/jobs/snapshots.h"
 
 namespace storage {
 

@@ -1,55 +1,53 @@
 #pragma once
 
-// Restores a snapshot into a volume whose home is this node. The volume's object records each
-// phase, so a restore that was interrupted is finished or undone.
+// Writes a snapshot into a volume whose home is this node. The volume's object records each phase,
+// so a restore that was interrupted is finished or undone.
 
 #include <string>
+#include <vector>
 
-#include "storage/jobs/backups.h"
+#include "storage/jobs/restore_sources.h"
 
 namespace storage {
 
-// A snapshot, and the volume that it is of.
-struct RestoreSource {
-  Volume volume;
-  Snapshot snapshot;
-};
-// Looks on the nodes, and then on the backup target. Throws base::ApiError.
-base::Task<RestoreSource> findSource(Site& site, Volume volume, std::string reference,
-                                     int64_t notAfterMs = INT64_MAX);
-// Returns the place to read it from, preferably on this node. `needs` applies to a target.
-struct OpenSource {
-  Repository repository;
-  std::string resticId;
-};
-base::Task<OpenSource> openSource(Site& site, RestoreSource source, JobNeeds needs);
-
 class Restores {
  public:
-  Restores(Site& site, Snapshots& snapshots) : site_(site), snapshots_(snapshots) {}
+  explicit Restores(Site& site) : site_(site) {}
 
-  // Stops the containers, takes a snapshot of the current data, and restores the given one.
-  base::Task<> rollBack(std::string id, RestoreSource source, Job& job);
   // Continues the restore that the object records, if there is one.
   base::Task<> resume(std::string id, Progress progress);
 
- private:
+  // ---- its steps, for a rollback
+
   // A snapshot's files in a directory of a worker.
   struct Staged {
     Repository repository;
     std::string directory;
   };
   base::Task<Staged> stage(std::string id, RestoreSource source, Progress progress);
-  base::Task<> prepareRollBack(Volume volume, Restore restore, Job& job);
-  base::Task<> resumeLocked(std::string id, Progress progress);
   base::Task<> discard(Staged staged);
+  // Throws unless the volume's disk can take the changes. `size` is that of the snapshot.
+  base::Task<> requireRoom(Volume volume, Staged staged, uint64_t size);
+  // Commits or aborts the restore of a whole group, unless that is decided. Returns whether it is
+  // committed, and then takes this volume to the phase `writing`.
+  base::Task<bool> decide(std::string id, bool commits);
+  // Records that the volume is lost, and that its copies are saved, so that write() may replace
+  // whatever the home has.
+  base::Task<> acceptHome(std::string id);
+  base::Task<> write(std::string id, Staged staged, Progress progress);
+  // Returns a volume of the same restore that is not written yet, or nullptr.
+  const Volume* unwritten(const Restore& restore) const;
+  // Starts the containers again, and ends the restore.
+  base::Task<> conclude(std::vector<std::string> ids);
+
+ private:
+  base::Task<> resumeLocked(std::string id, Progress progress);
+  base::Task<> writeAgain(Volume volume, Progress progress);
   base::Task<> restoreDirectly(Volume volume, RestoreSource source, Progress progress);
-  base::Task<> write(Volume volume, Staged staged, Progress progress);
-  base::Task<> setPhase(std::string id, Restore::Phase phase);
-  base::Task<> conclude(std::string id);
+  base::Task<> edit(std::string id, std::function<void(Volume&, Restore&)> change);
+  base::Task<> markWritten(std::string id);
 
   Site& site_;
-  Snapshots& snapshots_;
 };
 
 }  // namespace storage

@@ -1,13 +1,15 @@
 #pragma once
 
-// Syncs and snapshots of the volumes whose home is this node.
+// Syncs of the volumes whose home is this node, and snapshots of their groups.
 
 #include <map>
 #include <string>
 #include <vector>
 
+#include "storage/jobs/groups.h"
+#include "storage/jobs/repositories.h"
+#include "storage/jobs/snapshot_hooks.h"
 #include "storage/jobs/sync_round.h"
-#include "storage/worker/repository.h"
 
 namespace storage {
 
@@ -17,19 +19,17 @@ class Snapshots {
 
   // Updates the replicas of a group of volumes.
   base::Task<> sync(std::vector<Volume> group);
-  // Takes a snapshot of the volumes with these IDs at one instant. They are in one group. The
-  // snapshots have the same ID, which is returned.
-  base::Task<std::string> take(std::vector<std::string> ids, std::string name, Progress progress);
-  // The same without hooks, for a caller that has the snapshot and capture locks of the volume, and
-  // has stopped its containers.
-  base::Task<> takeStopped(Volume volume, std::string name, Progress progress);
+  // Takes a snapshot of the volumes, on any nodes, at one instant, and returns its ID. `kind` has
+  // the name, and whether it is manual. If this node has taken a scheduled one of the same volumes
+  // at `unlessSince` or later, it returns the ID of that one instead.
+  base::Task<std::string> take(std::vector<Volume> volumes, Snapshot kind, Progress progress,
+                               base::Time unlessSince = base::Time::max());
+  // Takes one without hooks, for a caller that has the snapshot and capture locks of these volumes
+  // of this node, and has stopped their containers.
+  base::Task<> takeStopped(std::vector<Volume> volumes, Snapshot snapshot);
   // Hashes the volume and its replicas, and reads a part of the repositories, such as "10%".
   // Returns a sentence.
   base::Task<std::string> verify(std::string id, std::string dataSubset, Progress progress);
-  // Copies the existing snapshots to the replicas that have no repository yet.
-  base::Task<> seedReplicas(std::string id);
-  // Removes expired snapshots, and lets go of archives that have nothing of their own.
-  base::Task<> expire(std::string id);
 
  private:
   struct Saving {
@@ -37,31 +37,38 @@ class Snapshots {
     Repository repository;
     std::unique_ptr<Exec> process = nullptr;
   };
-  using Savings = std::vector<Saving>;
+  // This node's part of one snapshot.
+  struct Capture {
+    std::vector<std::string> ids;
+    std::vector<Volume> group;  // with the volumes that are synced together with them
+    Snapshot snapshot;          // `with` has the whole group
+    Progress progress;
+    std::vector<Saving> savings = {};
+  };
+  struct Taken {
+    std::string id;
+    base::Time at;
+  };
 
-  std::vector<Volume> currentGroup(const std::string& id) const;
+  std::vector<Volume> groupsOf(const std::vector<std::string>& ids) const;
+  std::vector<Volume> capturableGroups(const std::vector<std::string>& ids) const;
   base::Task<> syncLocked(SyncRound& round, std::vector<Volume> group, bool verifies);
   base::Task<> syncOnce(SyncRound& round, std::vector<Volume> group, bool verifies);
-  base::Task<> capture(std::vector<Volume> group, std::vector<std::string> ids, Snapshot snapshot,
-                       Progress progress, Savings& savings);
-  base::Task<> saveDirectly(Volume volume, Snapshot snapshot, Progress progress);
-  base::Task<bool> saveLive(Repository repository, std::string name, Snapshot snapshot,
-                            Progress progress);
-  base::Task<> finish(Savings savings, std::vector<std::string> ids, Snapshot snapshot);
-  base::Task<Repository> prepareRepository(Volume volume, std::string node);
-  base::Task<bool> copyRepository(Volume volume, std::string from, Worker to);
+  base::Task<> takePart(Progress progress, Party& party, std::string request);
+  base::Task<> lock(std::vector<std::string> ids, Locks::Guard& repositories, Locks::Guard& files);
+  base::Task<> capture(Capture& capture, Party& party);
+  base::Task<> saveDirectly(Capture& capture, const SyncRound& round, std::vector<Volume> volumes);
+  base::Task<> startSavings(Capture& capture, SyncRound& round);
+  base::Task<> finish(Capture& capture);
 
   Site& site_;
   Writers& writers_;
+  SnapshotHooks hooks_;
+  std::map<std::vector<std::string>, Taken> lastTaken_;  // by the IDs of the volumes
   uint64_t sentBytes_ = 0;
 };
 
-// Lists the snapshots on all nodes. `warnings` gets a line for each node that cannot be asked.
-base::Task<SnapshotList> listSnapshots(Site& site, Volume volume,
-                                       std::vector<std::string>& warnings);
-// Removes them from every node that has them.
-base::Task<> forgetSnapshots(Site& site, std::string volumeId, SnapshotList snapshots);
-// Returns twelve hexadecimal digits.
-std::string newSnapshotId();
+// Returns the snapshot as one of its volumes stores it, given `with` for the whole group.
+Snapshot storedFor(const Volume& volume, Snapshot snapshot);
 
 }  // namespace storage

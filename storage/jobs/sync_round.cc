@@ -1,6 +1,7 @@
 #include "storage/jobs/sync_round.h"
 
 #include "base/wall_clock.h"
+#include "storage/jobs/home_check.h"
 
 namespace storage {
 namespace {
@@ -12,28 +13,6 @@ constexpr int maxLiveScans = 6;
 constexpr milliseconds suspectFor(2'050);
 
 }  // namespace
-
-base::Task<Worker> homeWorker(Site& site, Volume volume) {
-  Worker worker = co_await site.workers.ensure(site.peers.self(), volume.id);
-  if (site.workers.isChecked(volume.id)) co_return worker;
-  const Report root =
-      co_await runProgram(worker, words("describe", std::string("path=") + livePath), "described");
-  const uint64_t known = site.reports.of(volume).identity;
-  const uint64_t identity = volume.isExternal ? 1 : root["identity"];
-  if (!root["exists"] || (known != 0 && known != identity)) {
-    // Its snapshots are kept as those of a removed volume. A new one gets a new ID.
-    Directory::Change remove = [&](Volume& each) {
-      if (!site.isHome(each) || site.volumes.handoverOf(each)) return false;
-      markRemoved(each, base::unixTime());
-      return true;
-    };
-    co_await site.volumes.update(volume.id, std::move(remove));
-    throw base::ApiError(409, "volume " + volume.name + " was removed on its engine");
-  }
-  site.reports.edit(volume.id, [identity](VolumeStatus& status) { status.identity = identity; });
-  site.workers.markChecked(volume.id);
-  co_return worker;
-}
 
 void SyncRound::add(const Volume& volume, const std::string& node, bool verifies) {
   lanes.push_back({volume, node, verifies});
@@ -60,7 +39,7 @@ base::Task<> SyncRound::forEachLane(Step step) {
 base::Task<> SyncRound::openLane(Lane& lane) {
   const std::string store = storePath, minFree = site_.workers.minFree();
   Worker replica = co_await site_.workers.ensure(lane.node, lane.volume.id);
-  Worker home = co_await homeWorker(site_, lane.volume);
+  Worker home = co_await site_.workers.ensure(site_.peers.self(), lane.volume.id);
   lane.transfer = std::make_unique<Transfer>(
       Transfer::End{std::move(home),
                     words(std::string("tree=") + livePath, "work=" + store + "/index",
@@ -72,6 +51,10 @@ base::Task<> SyncRound::openLane(Lane& lane) {
 }
 
 base::Task<> SyncRound::open() {
+  std::set<std::string> checked;
+  for (const Lane& lane : lanes) {
+    if (checked.insert(lane.volume.id).second) co_await homeWorker(site_, lane.volume);
+  }
   co_await forEachLane(std::bind_front(&SyncRound::openLane, this));
   sequence = static_cast<uint64_t>(base::unixTime<milliseconds>());
   std::map<std::string, std::vector<Lane*>> byNode;
@@ -134,20 +117,27 @@ base::Task<> SyncRound::commit() {
   co_await forEachLane(std::bind_front(&SyncRound::applyLane, this));
 }
 
+base::Task<bool> SyncRound::readLive() {
+  co_await scan();
+  co_return true;
+}
+
 base::Task<> SyncRound::run(Writers& writers) {
-  std::vector<Volume> volumes;
-  volumes.reserve(lanes.size());
-  for (const Lane& lane : lanes) volumes.push_back(lane.volume);
+  Party nobody;
+  Party& parts = party ? *party : nobody;
+  Writers::Hold hold{alsoStopped, std::bind_front(&SyncRound::capture, this),
+                     std::bind_front(&SyncRound::scan, this), whileStopped};
+  for (const Lane& lane : lanes) hold.volumes.push_back(lane.volume);
   co_await open();
-  if (strictestConsistency(volumes) == labels::Consistency::none) {
-    co_await scan();
+  bool isNeeded = true;
+  if (strictestConsistency(hold.volumes) == labels::Consistency::none) {
+    hold.capture = std::bind_front(&SyncRound::readLive, this);
   } else {
     co_await catchUp();
     // A pass that finds no change proves that the files are as the pass before it has read them.
-    if (sumOf("changed") + sumOf("suspects") > 0)
-      pause = co_await writers.hold(std::move(volumes), std::bind_front(&SyncRound::capture, this),
-                                    std::bind_front(&SyncRound::scan, this));
+    isNeeded = sumOf("changed") + sumOf("suspects") > 0 || !parts.isAlone() || !alsoStopped.empty();
   }
+  if (isNeeded) pause = co_await writers.hold(std::move(hold), parts);
   co_await commit();
 }
 

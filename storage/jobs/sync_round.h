@@ -31,6 +31,11 @@ class SyncRound {
   // All steps, with the writers held as the policies say.
   base::Task<> run(Writers& writers);
 
+  // For a snapshot: the parts on other nodes, and volumes without a replica that run() also stops.
+  Party* party = nullptr;
+  std::vector<Volume> alsoStopped;
+  std::function<base::Task<>()> whileStopped;
+
   struct Lane {
     Volume volume;
     std::string node;
@@ -51,14 +56,11 @@ class SyncRound {
   base::Task<> openLane(Lane& lane);
   base::Task<> applyLane(Lane& lane);
   base::Task<> scan();
+  base::Task<bool> readLive();
   uint64_t sumOf(const char* figure) const;
 
   Site& site_;
   Progress progress_;
 };
-
-// Returns the home's worker. Throws if the engine's volume is not the one that was adopted, so that
-// an empty volume never overwrites a replica.
-base::Task<Worker> homeWorker(Site& site, Volume volume);
 
 }  // namespace storage

@@ -73,12 +73,6 @@ std::string whyContainerStays(const Site& site, const catalog::ContainerIndex::E
   return orchestrator::tiedToHost(*spec, false);
 }
 
-// A task leaves its device behind when it follows another volume, so the two form no group.
-bool staysBehind(const Volume& device, const Volume& other) {
-  return device.isExternal && other.policy.moves &&
-         device.definition.find(catalog::perNodeVolumeLabel) != std::string::npos;
-}
-
 // Adds a container and its local volumes.
 void addToCargo(const Site& site, const catalog::ContainerIndex::Entry& entry, Cargo& cargo) {
   const auto& [id, facts] = entry;
@@ -133,6 +127,16 @@ base::Task<std::vector<User>> usersOf(Site& site, std::vector<Volume> volumes) {
   co_return all;
 }
 
+base::Task<std::vector<User>> writersOf(Site& site, std::vector<Volume> volumes) {
+  std::vector<User> users = co_await usersOf(site, volumes);
+  std::erase_if(users, [&](const User& user) {
+    return !user.isActive() || std::ranges::none_of(volumes, [&](const Volume& each) {
+      return user.writes(each.name);
+    });
+  });
+  co_return users;
+}
+
 std::optional<User> recordedUser(const Site& site, const catalog::ContainerIndex::Entry& entry) {
   const cluster::Record* record = site.context.records.find(
       entry.second.owner, std::string(catalog::containerRecords) + entry.first);
@@ -145,24 +149,6 @@ std::vector<std::string> idsOf(const std::vector<Volume>& volumes) {
   ids.reserve(volumes.size());
   for (const Volume& each : volumes) ids.push_back(each.id);
   return ids;
-}
-
-std::vector<Volume> groupOf(const Site& site, const Volume& volume) {
-  std::vector<Volume> group{volume};
-  for (size_t next = 0; next < group.size() && !volume.policy.isShared; next++) {
-    for (const auto* user :
-         volumes::usersOn(site.context.index, site.context.nodes.self(), group[next].name)) {
-      for (const std::string& name : user->second.volumes) {
-        const Volume* other = site.volumes.named(name);
-        if (other && site.isHome(*other) && !other->policy.isShared &&
-            !staysBehind(*other, group[next]) && !staysBehind(group[next], *other) &&
-            !hasName(idsOf(group), other->id))
-          group.push_back(*other);
-      }
-    }
-  }
-  std::ranges::sort(group, {}, &Volume::id);
-  return group;
 }
 
 base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Follower> containers) {
@@ -184,6 +170,17 @@ base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Foll
     if (!isExpected || site.context.loop.now() > until)
       throw base::ApiError(409, "container " + active->name + " is still using the volume");
     co_await base::sleepFor(site.context.loop, checkStoppedEvery);
+  }
+}
+
+base::Task<> requireRestartable(Site& site, std::vector<User> users) {
+  for (const User& each : users) {
+    if (!each.isActive()) continue;
+    const catalog::NodeReply reply = co_await site.context.nodeClient.inspect(each.node, each.id);
+    if (base::isTrue(base::child(base::parseJson(reply.body), "HostConfig"), "AutoRemove"))
+      throw base::ApiError(409, "container " + each.name +
+                                    " would have to stop, and was started with --rm, so the engine "
+                                    "would remove it; stop it yourself, or run it without --rm");
   }
 }
 

@@ -25,16 +25,18 @@ struct User {
 base::Task<std::vector<User>> usersHere(Site& site, std::vector<std::string> names);
 // The same, but for a shared volume it asks every node.
 base::Task<std::vector<User>> usersOf(Site& site, std::vector<Volume> volumes);
+// Returns those that are active and mount one of the volumes writable.
+base::Task<std::vector<User>> writersOf(Site& site, std::vector<Volume> volumes);
 // Returns nothing if there is no record of it.
 std::optional<User> recordedUser(const Site& site, const catalog::ContainerIndex::Entry& entry);
 
 std::vector<std::string> idsOf(const std::vector<Volume>& volumes);
-// Returns the volumes of this home that share containers with it, and itself, by ID.
-std::vector<Volume> groupOf(const Site& site, const Volume& volume);
 
 // Stops the containers that use the volumes, the last one first. Tasks are stopped by their
 // service, because the volumes are held.
 base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Follower> containers);
+// Throws base::ApiError if stopping one of them would remove it, as with --rm.
+base::Task<> requireRestartable(Site& site, std::vector<User> users);
 // Starts those that ran and still exist.
 base::Task<> startFollowers(Site& site, std::vector<Follower> containers);
 

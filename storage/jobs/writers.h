@@ -1,6 +1,6 @@
 #pragma once
 
-// Keeps the containers of some volumes from writing for a moment, and runs their snapshot hooks.
+// Keeps the containers of some volumes from writing for a moment.
 
 #include <functional>
 #include <set>
@@ -11,36 +11,37 @@
 
 namespace storage {
 
+// The start of the error after a pause that took too long.
+inline constexpr const char* pauseExceeded = "the pause exceeded io.drover.snapshot.max-pause";
+
 class Writers {
  public:
   explicit Writers(Site& site);
 
-  // Runs `capture` while the writers are paused or stopped, as the strictest policy of the volumes
-  // says. Returns how long that took. With `pause`, it tries four times; `between` runs before each
-  // repetition. `capture` returns false if the files changed meanwhile.
-  base::Task<milliseconds> hold(std::vector<Volume> volumes,
-                                std::function<base::Task<bool>()> capture,
-                                std::function<base::Task<>()> between);
-  // Runs `work` between the hooks of the writers. The second hook also runs after a failure.
-  base::Task<> withHooks(std::vector<Volume> volumes, base::Task<> work);
+  struct Hold {
+    std::vector<Volume> volumes;
+    std::function<base::Task<bool>()> capture;  // returns false if the files changed meanwhile
+    std::function<base::Task<>()> between;      // runs before each repetition
+    std::function<base::Task<>()> beforeStart;  // with `stop`, after the capture; may be null
+  };
+  // Captures while the writers are paused or stopped, as the strictest policy of the volumes says,
+  // and returns how long that took. At one moment, the writers of all parts of `party` are held.
+  // It tries four times, but only twice if the pause is too long.
+  base::Task<milliseconds> hold(Hold hold, Party& party);
 
   // Whether no container may start, because it would write during a capture.
   bool isStopping(const std::string& volume) const { return stopping_.contains(volume); }
-  bool isActive() const { return !stopping_.empty(); }
 
  private:
-  base::Task<std::vector<User>> writersOf(std::vector<Volume> volumes);
-  base::Task<std::optional<milliseconds>> pauseOnce(std::vector<Volume> volumes, milliseconds limit,
+  base::Task<milliseconds> captureTogether(Hold hold, Party& party);
+  base::Task<std::optional<milliseconds>> pauseOnce(std::vector<Volume> volumes,
                                                     base::Task<bool> capture, std::string& why);
-  base::Task<> whileStopped(std::vector<Volume> volumes, base::Task<bool> capture);
-  base::Task<> runHooks(std::vector<User> users, bool isBefore);
-  base::Task<> runHook(User user, bool isBefore);
+  base::Task<> whileStopped(Hold hold, Party& party);
   base::Task<> reconcile();
 
   Site& site_;
   std::multiset<std::string> stopping_;  // names of volumes
   std::set<std::string> markers_;        // of stops that are under way
-  std::vector<User> owedHooks_;          // of cancelled snapshots
   catalog::Controller controller_;
 };
 

@@ -17,6 +17,7 @@ void changeHome(Volume& volume, const Handover& handover) {
   }
   volume.home = handover.to;
   volume.epoch++;
+  volume.loss.reset();
   volume.holders.erase(handover.to);
   volume.holders[handover.from] = {handover.cause == Handover::Cause::failover ? Role::diverged
                                                                                : Role::former};
@@ -100,7 +101,8 @@ std::vector<ReplicaReport::Commit> decideCommits(std::span<const ReplicaReport> 
 }
 
 bool beginMove(Volume& lead, Handover handover) {
-  if (lead.home != handover.from || lead.handover || lead.restore || lead.removed) return false;
+  if (lead.home != handover.from || lead.handover || lead.restore || lead.loss || lead.removed)
+    return false;
   handover.phase = Handover::Phase::stopping;
   lead.handover = std::move(handover);
   return true;

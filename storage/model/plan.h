@@ -70,6 +70,7 @@ bool confirmHome(Volume& volume, const std::string& node);
 bool markDivergedSaved(Volume& volume, const std::string& node);
 // The former home has put its copy aside.
 bool markRetired(Volume& volume, const std::string& node, int64_t now);
+// Only for a removal that a client has requested.
 void markRemoved(Volume& volume, int64_t now);
 
 // Returns for how long the volume can have taken writes that a replica of this age lacks.

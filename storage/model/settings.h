@@ -11,6 +11,7 @@ namespace storage {
 
 struct StorageSettings {
   std::chrono::milliseconds keepRemoved = std::chrono::hours(7 * 24);
+  std::chrono::milliseconds keepManual = std::chrono::hours(24);
   int minFree = 10;
   std::string restic;
 
@@ -23,6 +24,13 @@ struct StorageSettings {
                            .min = 0,
                            .max = 365LL * 24 * 3'600'000},
           &StorageSettings::keepRemoved);
+    visit(
+        base::SettingKey{
+            .name = "storage_keep_manual",
+            .help = "How long a snapshot or a backup that was taken by hand is kept at least.",
+            .min = 0,
+            .max = 365LL * 24 * 3'600'000},
+        &StorageSettings::keepManual);
     visit(base::SettingKey{.name = "storage_min_free",
                            .help = "Percentage of a disk that syncs, snapshots and restores leave "
                                    "free. They fail instead of using it.",

@@ -5,10 +5,12 @@
 
 #include <cstdint>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/json.h"
 #include "labels/schedule.h"
 
 namespace storage {
@@ -18,11 +20,22 @@ struct Snapshot {
   int64_t timeMs = 0;  // of the capture, since 1970
   std::string name = {};
   bool isDiverged = false;
-  uint64_t size = 0;  // bytes
+  bool isManual = false;
+  std::vector<std::string> with = {};  // the backup IDs of the other volumes of its group
+  uint64_t size = 0;                   // bytes
   // restic's IDs, by the ID of the node or the name of the backup target.
   std::map<std::string, std::string> onNodes = {}, onTargets = {};
+  std::map<std::string, std::string> damagedOn = {};  // by target; these are not in onTargets
+  // The name of a volume of its group that lacks it, as far as that was examined.
+  std::string lackedBy = {};
+
+  bool isReadable() const { return !onNodes.empty() || !onTargets.empty(); }
+  bool isGood() const { return isReadable() && lackedBy.empty(); }
 };
 using SnapshotList = std::vector<Snapshot>;  // oldest first
+
+// Marks a backup that cannot be read in full.
+inline constexpr const char* damagedTag = "damaged";
 
 // Returns the value of restic's --tag.
 std::string tagsOf(const Snapshot& snapshot, const std::string& volumeName);
@@ -32,13 +45,20 @@ void addSnapshots(SnapshotList& all, std::string_view json,
                   std::map<std::string, std::string> Snapshot::*where, const std::string& place);
 
 // `reference` is a name, an ID or a prefix of one, or else empty or "latest" for the newest
-// snapshot up to `notAfterMs` that has not diverged. Returns nullptr if there is none, and throws
-// base::ApiError for an ambiguous prefix.
+// good snapshot up to `notAfterMs` that has not diverged. Returns nullptr if there is none, and
+// throws base::ApiError for an ambiguous prefix.
 const Snapshot* findSnapshot(const SnapshotList& all, std::string_view reference,
                              int64_t notAfterMs = INT64_MAX);
 
-// Named and diverged snapshots never expire, and do not count for the retention.
-SnapshotList expiredSnapshots(const SnapshotList& all, const labels::Retention& retention);
+// Returns those that none of the retentions keeps. Named, diverged and damaged snapshots never
+// expire, and do not count. One that its group has only in part displaces no good one. Manual
+// ones from `manualSinceMs` on stay.
+SnapshotList expiredSnapshots(const SnapshotList& all,
+                              std::span<const labels::Retention> retentions, int64_t manualSinceMs);
+
+// Both are for a request to another node.
+void writeSnapshot(base::JsonWriter& json, const Snapshot& snapshot);
+Snapshot readSnapshot(const rapidjson::Value& json);
 
 // Returns whether it is a valid name for a snapshot, a volume or a backup target.
 bool isPlainName(std::string_view name);

@@ -4,12 +4,61 @@
 
 namespace storage {
 
+VolumeStatus durablePart(VolumeStatus status) {
+  status.syncedAt.clear();
+  status.pauseMs = 0;
+  status.sentBytes = 0;
+  // Only the next check or drill can tell whether these have ended.
+  std::erase_if(status.errors, [](const auto& each) {
+    return each.first != activity::targetCheck && each.first != activity::drill;
+  });
+  status.warnings.clear();
+  return status;
+}
+
+VolumeStatus inEpoch(const VolumeStatus& status, uint64_t epoch) {
+  VolumeStatus next = durablePart(status);
+  next.epoch = epoch;
+  next.identity = next.sequence = 0;
+  next.hasFiles = next.freezes = false;
+  next.usedUntil = 0;
+  return next;
+}
+
+void followTarget(VolumeStatus& status, const Volume& volume, const std::string& target,
+                  int64_t now) {
+  if (status.target == target) return;
+  // Earlier releases did not record the target.
+  const bool isSame = status.target.empty() && volume.initializedTargets.contains(target);
+  status.target = target;
+  if (isSame) return;
+  status.targetSince = now;
+  status.lastBackup = status.lastTargetCheck = status.lastDrill = 0;
+  status.errors.erase(activity::targetCheck);
+  status.errors.erase(activity::drill);
+}
+
+std::string whyUnprotected(const Volume& volume, const VolumeStatus& status) {
+  if (!volume.policyError.empty()) return volume.policyError;
+  for (const char* each :
+       {activity::targetCheck, activity::drill, activity::verification, activity::snapshot}) {
+    const auto error = status.errors.find(each);
+    if (error != status.errors.end()) return error->first + " failed: " + error->second;
+  }
+  return {};
+}
+
 std::string encodeStatus(const VolumeStatus& status) {
   base::JsonWriter json;
   json.object().member("epoch", status.epoch).member("identity", status.identity);
   json.member("lastSnapshot", status.lastSnapshot).member("lastBackup", status.lastBackup);
   json.member("lastVerify", status.lastVerify).member("lastPrune", status.lastPrune);
   json.member("pauseMs", status.pauseMs).member("sentBytes", status.sentBytes);
+  json.member("newestSnapshot", status.newestSnapshotMs).member("target", status.target);
+  json.member("targetSince", status.targetSince).member("lastTargetCheck", status.lastTargetCheck);
+  json.member("targetChecks", status.targetChecks).member("lastDrill", status.lastDrill);
+  json.member("sequence", status.sequence).member("hasFiles", status.hasFiles);
+  json.member("usedUntil", status.usedUntil).member("freezes", status.freezes);
   json.members("errors", status.errors).members("warnings", status.warnings).list("synced");
   for (const auto& [node, time] : status.syncedAt)
     json.object().member("node", node).member("at", time).endObject();
@@ -32,6 +81,16 @@ std::optional<VolumeStatus> decodeStatus(std::string_view text) {
   status.lastPrune = time(json, "lastPrune", 33);
   status.pauseMs = time(json, "pauseMs", 33);
   status.sentBytes = base::number(json, "sentBytes");
+  status.newestSnapshotMs = time(json, "newestSnapshot", 43);
+  status.target = base::text(json, "target");
+  status.targetSince = time(json, "targetSince", 33);
+  status.lastTargetCheck = time(json, "lastTargetCheck", 33);
+  status.targetChecks = base::number(json, "targetChecks");
+  status.lastDrill = time(json, "lastDrill", 33);
+  status.sequence = base::number(json, "sequence");
+  status.hasFiles = base::isTrue(json, "hasFiles");
+  status.usedUntil = time(json, "usedUntil", 33);
+  status.freezes = base::isTrue(json, "freezes");
   status.errors = base::textMap(json, "errors");
   status.warnings = base::textMap(json, "warnings");
   for (const rapidjson::Value& each : base::elements(json, "synced"))

@@ -6,7 +6,9 @@
 #include <set>
 
 #include "base/api_error.h"
+#include "labels/quantity.h"
 #include "labels/text.h"
+#include "storage/model/snapshot.h"
 
 namespace storage {
 namespace {
@@ -14,6 +16,11 @@ namespace {
 constexpr std::array credentialNames{"AWS_ACCESS_KEY_ID",    "AWS_SECRET_ACCESS_KEY",
                                      "AWS_SESSION_TOKEN",    "AWS_DEFAULT_REGION",
                                      "RESTIC_REST_USERNAME", "RESTIC_REST_PASSWORD"};
+
+constexpr std::array limitOptions{"limit-upload", "limit-download"};
+// Others, such as sftp.command, would run programs.
+constexpr std::array backendOptions{"s3.storage-class", "s3.region",        "s3.bucket-lookup",
+                                    "s3.connections",   "rest.connections", "sftp.connections"};
 
 [[noreturn]] void refuseTarget(const std::string& why) {
   throw base::ApiError(400, "invalid backup target: " + why);
@@ -112,11 +119,37 @@ std::string readHostKeys(const std::string& text) {
   return keys;
 }
 
+void checkOption(const std::string& name, const std::string& value) {
+  const bool isLimit = std::ranges::count(limitOptions, name) > 0;
+  if (!isLimit && std::ranges::count(backendOptions, name) == 0) {
+    std::vector<std::string_view> all(limitOptions.begin(), limitOptions.end());
+    all.insert(all.end(), backendOptions.begin(), backendOptions.end());
+    refuseTarget("an option must be " + labels::alternatives({all.begin(), all.end()}));
+  }
+  const bool isNumber = isLimit || name.ends_with(".connections");
+  const uint64_t number = labels::parseCount(value).value_or(0);
+  if (isNumber ? number == 0 || number > INT32_MAX : !isPlainName(value))
+    refuseTarget("the option " + name + " needs " + (isNumber ? "a positive number" : "one word") +
+                 (isLimit ? " of KiB per second" : ""));
+}
+
 }  // namespace
+
+std::vector<std::string> targetFlags(const Target& target) {
+  std::vector<std::string> flags;
+  for (const auto& [name, value] : target.options) {
+    const bool isLimit = std::ranges::count(limitOptions, name) > 0;
+    flags.push_back(
+        std::string(isLimit ? "--" : "--option=").append(name).append("=").append(value));
+  }
+  return flags;
+}
 
 Target requestedTarget(const rapidjson::Value& request) {
   Target target;
   target.url = checkedUrl(base::text(request, "URL"));
+  target.options = base::textMap(request, "Options");
+  for (const auto& [name, value] : target.options) checkOption(name, value);
   const std::string credentials = normalizedText(base::text(request, "Credentials"));
   target.caCertificate = normalizedText(base::text(request, "CACert"));
   if (!target.caCertificate.empty() && target.caCertificate.find("-----BEGIN") == std::string::npos)
@@ -164,6 +197,7 @@ std::string encodeTarget(const Target& target) {
   json.object().member("name", target.name).member("url", target.url).member("key", target.key);
   json.members("environment", target.environment).member("sshKey", target.sshKey);
   json.member("hostKey", target.hostKey).member("caCertificate", target.caCertificate);
+  if (!target.options.empty()) json.members("options", target.options);
   return json.member("readOnly", target.isReadOnly).endObject().text();
 }
 
@@ -178,7 +212,8 @@ std::optional<Target> decodeTarget(std::string_view id, std::string_view text) {
                 field("sshKey"),
                 field("hostKey"),
                 field("caCertificate"),
-                base::isTrue(json, "readOnly")};
+                base::isTrue(json, "readOnly"),
+                base::textMap(json, "options")};
   if (target.name.empty() || target.url.empty() || target.key.empty()) return std::nullopt;
   return target;
 }

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/json.h"
 #include "catalog/object_kind.h"
@@ -19,13 +20,17 @@ struct Target {
   std::map<std::string, std::string> environment;  // credentials for restic
   std::string sshKey, hostKey, caCertificate;
   bool isReadOnly = false;  // it belongs to the cluster that this one was restored from
+  std::map<std::string, std::string> options = {};  // see targetFlags()
 
   bool isDirectory() const { return url.starts_with('/'); }
   bool isSftp() const { return url.starts_with("sftp:"); }
 };
 
-// Reads URL, Credentials, HostKey and CACert of a request. Throws base::ApiError, whose message
-// holds no credentials.
+// Returns restic's flags for the target's options.
+std::vector<std::string> targetFlags(const Target& target);
+
+// Reads URL, Credentials, HostKey, CACert and Options of a request. Throws base::ApiError, whose
+// message holds no credentials.
 Target requestedTarget(const rapidjson::Value& request);
 
 // Finds the key in text that a user has saved or pasted. Throws base::ApiError.

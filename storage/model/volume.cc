@@ -55,7 +55,17 @@ bool readRestore(const rapidjson::Value& json, Restore& restore) {
   restore.target = base::text(json, "target");
   restore.isNew = base::isTrue(json, "new");
   restore.containers = readFollowers(json);
+  restore.id = base::text(json, "id");
+  restore.volumes = base::texts(json, "volumes");
+  restore.acceptsHome = base::isTrue(json, "acceptsHome");
+  restore.isWritten = base::isTrue(json, "written");
   return readWord(json, "phase", restorePhaseWords, restore.phase);
+}
+
+Loss readLoss(const rapidjson::Value& json) {
+  return {std::string(base::text(json, "reason")),
+          static_cast<int64_t>(base::number(json, "since") & UINT32_MAX),
+          base::isTrue(json, "final"), readFollowers(json)};
 }
 
 // An ID becomes part of paths and of container names.
@@ -104,8 +114,14 @@ std::vector<std::string> Volume::snapshotNodes() const {
 }
 
 void derivePolicy(Volume& volume) {
-  labels::DecodedStorage decoded = labels::decodeStorage(volume.effectiveLabels());
+  labels::Labels effective = volume.effectiveLabels();
+  labels::DecodedStorage decoded = labels::decodeStorage(effective);
   volume.policyError = decoded.problem ? decoded.problem->message() : "";
+  if (decoded.problem) {
+    decoded = labels::decodeStorage(volume.validLabels);
+  } else {
+    volume.validLabels = std::move(effective);
+  }
   volume.policy = decoded.problem ? labels::StoragePolicy() : std::move(decoded.policy);
   if (volume.isExternal && (volume.policy.moves || volume.policy.failsOver())) {
     volume.policyError =
@@ -125,6 +141,11 @@ std::string encodeVolume(const Volume& volume) {
   json.members("volumeLabels", volume.volumeLabels);
   json.members("containerLabels", volume.containerLabels).members("overrides", volume.overrides);
   json.member("labelSource", volume.labelSource).members("restarts", volume.restarts);
+  if (volume.validLabels != volume.effectiveLabels() && !volume.validLabels.empty())
+    json.members("validLabels", volume.validLabels);
+  if (!volume.project.empty()) json.member("project", volume.project);
+  if (!volume.companions.empty())
+    json.members("companions", std::vector(volume.companions.begin(), volume.companions.end()));
   json.member("backupId", volume.backupId).list("initializedTargets");
   for (const std::string& each : volume.initializedTargets) json.value(each);
   json.endList().list("holders");
@@ -145,6 +166,14 @@ std::string encodeVolume(const Volume& volume) {
     json.member("source", each->source).member("snapshot", each->snapshot);
     json.member("target", each->target).member("new", each->isNew);
     writeFollowers(json, each->containers);
+    if (!each->id.empty()) json.member("id", each->id).members("volumes", each->volumes);
+    if (each->acceptsHome) json.member("acceptsHome", true);
+    if (each->isWritten) json.member("written", true);
+    json.endObject();
+  }
+  if (const std::optional<Loss>& each = volume.loss) {
+    json.object("loss").member("reason", each->reason).member("since", each->since);
+    writeFollowers(json.member("final", each->isFinal), each->containers);
     json.endObject();
   }
   return json.endObject().text();
@@ -166,6 +195,11 @@ std::optional<Volume> decodeVolume(std::string_view id, std::string_view text) {
   volume.containerLabels = readLabels(json, "containerLabels");
   volume.overrides = readLabels(json, "overrides");
   volume.labelSource = base::text(json, "labelSource");
+  volume.validLabels = readLabels(json, "validLabels");
+  volume.project = base::text(json, "project");
+  for (std::string& each : base::texts(json, "companions"))
+    volume.companions.insert(std::move(each));
+  if (const rapidjson::Value* each = base::member(json, "loss")) volume.loss = readLoss(*each);
   volume.restarts = base::textMap(json, "restarts");
   volume.backupId = base::text(json, "backupId");
   for (std::string& each : base::texts(json, "initializedTargets"))

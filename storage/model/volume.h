@@ -60,7 +60,22 @@ struct Restore {
   std::string target = {};  // has the source's backups, if the source is not in this cluster
   bool isNew = false;       // the volume has no data of its own
   std::vector<Follower> containers = {};
+  // The volumes of a group are rolled back together. Each has this record with the same ID, and
+  // the edit that takes the first of them to `writing` decides for all.
+  std::string id = {};
+  std::vector<std::string> volumes = {};  // IDs
+  bool acceptsHome = false;               // the volume was lost, and its copies are saved
+  bool isWritten = false;                 // this one waits for the others
   bool operator==(const Restore&) const = default;
+};
+
+// The home no longer has the volume's data. Its copies stay as they are, and no container starts.
+struct Loss {
+  std::string reason;  // a clause, such as "it is missing on node web-1"
+  int64_t since = 0;
+  bool isFinal = false;  // it was emptied, so the directory itself cannot prove that it is back
+  std::vector<Follower> containers = {};  // those that were stopped because of it
+  bool operator==(const Loss&) const = default;
 };
 
 inline Restore restoreIntoNew(std::string source, std::string snapshot, std::string target = {}) {
@@ -78,17 +93,22 @@ struct Volume {
 
   // Later ones override earlier ones.
   labels::Labels volumeLabels, containerLabels, overrides;
-  std::string labelSource;  // the container or service that containerLabels come from
+  std::string labelSource;     // the container or service that containerLabels come from
+  labels::Labels validLabels;  // the last effective labels that did not contradict each other
+  std::string project;         // the Compose project or stack, in which a group's name applies
+  // The IDs of the volumes that its containers also write to. They outlive the containers.
+  std::set<std::string> companions;
 
   std::map<std::string, Holder> holders;
   std::optional<Handover> handover;
   std::optional<Restore> restore;
+  std::optional<Loss> loss;
   // The restart policies that droverd applies in place of the engine, by container ID, in JSON.
   std::map<std::string, std::string> restarts;
   std::string backupId;                      // names its repository on a target
   std::set<std::string> initializedTargets;  // IDs of the targets that have that repository
 
-  // Derived from the labels. If they contradict each other, the policy is empty.
+  // Derived from the labels. If they contradict each other, the policy is that of validLabels.
   labels::StoragePolicy policy;
   std::string policyError;
 
@@ -101,7 +121,7 @@ struct Volume {
   std::vector<std::string> snapshotNodes() const;
 };
 
-// Sets `policy` and `policyError`.
+// Sets `policy`, `policyError` and `validLabels`.
 void derivePolicy(Volume& volume);
 std::string encodeVolume(const Volume& volume);
 std::optional<Volume> decodeVolume(std::string_view id, std::string_view json);

@@ -52,6 +52,7 @@ class Exec {
     onFailure_ = std::move(listener);
   }
   const std::string& messages() const { return output_.messages; }
+  const std::set<std::string>& corruptPacks() const { return output_.corruptPacks; }
 
  private:
   base::Task<> read(Sink sink);

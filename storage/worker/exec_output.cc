@@ -9,6 +9,16 @@ namespace storage {
 namespace {
 
 constexpr size_t streamHeaderSize = 8, maxStatusLine = 600, maxKeptLines = 3, maxReports = 64;
+constexpr size_t packIdSize = 64, maxCorruptPacks = 200;
+
+// The line is "pack ID contains 2 errors: ...".
+std::string_view corruptPackIn(std::string_view line) {
+  if (!line.starts_with("pack ")) return {};
+  line.remove_prefix(5);
+  const bool isCorrupt = line.find_first_not_of("0123456789abcdef") == packIdSize &&
+                         line.substr(packIdSize).starts_with(" contains ");
+  return line.substr(0, isCorrupt ? packIdSize : 0);
+}
 
 }  // namespace
 
@@ -59,6 +69,9 @@ void ExecOutput::takeLine(std::string_view line) {
     hasExited = report.word == "exit";
   } else if (!line.empty()) {
     retries += line.find("retrying after") != line.npos;
+    if (const std::string_view pack = corruptPackIn(line);
+        !pack.empty() && corruptPacks.size() < maxCorruptPacks)
+      corruptPacks.emplace(pack);
     lastLines_.emplace_back(line);
     if (lastLines_.size() > maxKeptLines) lastLines_.pop_front();
     messages.clear();

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -26,10 +27,11 @@ class ExecOutput {
 
   bool ignoresStderr = false;
   std::deque<Report> reports;
-  std::string error;       // of an "@error" line
-  std::string messages;    // the last other lines, joined with "; "
-  bool hasExited = false;  // in an orderly way
-  size_t retries = 0;      // lines in which restic announces one
+  std::string error;                   // of an "@error" line
+  std::string messages;                // the last other lines, joined with "; "
+  bool hasExited = false;              // in an orderly way
+  size_t retries = 0;                  // lines in which restic announces one
+  std::set<std::string> corruptPacks;  // the files that `restic check` has found to be corrupt
 
  private:
   void takeLine(std::string_view line);

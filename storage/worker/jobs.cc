@@ -130,6 +130,10 @@ base::Task<> Chores::carryOut(std::string key, base::Task<> task, OnEnd onEnd,
   if (onEnd) onEnd(error);
 }
 
+void Chores::forgetFailures(const std::string& suffix) {
+  std::erase_if(failed_, [&](const auto& each) { return each.first.ends_with(suffix); });
+}
+
 void Chores::clear() {
   running_.clear();
   failed_.clear();

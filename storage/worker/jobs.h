@@ -73,6 +73,8 @@ class Chores {
   void run(const std::string& key, base::Task<> task, OnEnd onEnd = nullptr,
            base::milliseconds firstRetry = std::chrono::seconds(1));
   bool isRunning(const std::string& key) const { return running_.contains(key); }
+  // Lets the chores whose keys end with this run again at once.
+  void forgetFailures(const std::string& suffix);
   void clear();
 
  private:

@@ -11,6 +11,9 @@
 
 namespace storage {
 
+// The time limit of an operation that copies data.
+inline constexpr std::chrono::hours longestJob(72);
+
 class Peers {
  public:
   explicit Peers(catalog::Context& context);

@@ -8,6 +8,7 @@
 #include "base/offload.h"
 #include "base/private_file.h"
 #include "base/wall_clock.h"
+#include "storage/model/target.h"
 
 namespace storage {
 namespace {
@@ -19,12 +20,6 @@ constexpr catalog::RecordKind<std::string> storageEventKind{
     }};
 // An older event is one that this node only receives because it has started.
 constexpr std::chrono::seconds eventIsNewFor(10);
-
-// The fields that the next start of droverd needs.
-auto durableFields(const VolumeStatus& status) {
-  return std::tuple(status.epoch, status.identity, status.lastSnapshot, status.lastBackup,
-                    status.lastVerify, status.lastPrune);
-}
 
 }  // namespace
 
@@ -45,6 +40,7 @@ Reports::Reports(catalog::Context& context, const Directory& volumes, const Peer
           [this] {
             own_.clear();
             published_.clear();
+            targetNames_.clear();
           }) {
   context.feed.on(volumeStatusKind, {[this](const catalog::FedRecord<VolumeStatus>& record) {
                                        published_[record.name][record.owner] = record.value;
@@ -58,9 +54,26 @@ Reports::Reports(catalog::Context& context, const Directory& volumes, const Peer
   context.feed.on(storageEventKind, {[this](const auto& record) { showEvent(record.value); }});
   context.feed.onObject(storedVolumeKind.prefix,
                         [this](const std::string&) { controller_.wake(); });
+  context.store.watch(targetKind,
+                      [this](const std::string& id, const std::optional<Target>& target) {
+                        targetNames_.erase(id);
+                        if (target) targetNames_[id] = target->name;
+                        controller_.wake();
+                      });
 }
 
 VolumeStatus Reports::of(const Volume& volume) const {
+  VolumeStatus status = newestOf(volume);
+  if (status.epoch != volume.epoch) status = inEpoch(status, volume.epoch);
+  for (const auto& [id, name] : targetNames_) {
+    // A home that is down gets no further time for its first backup.
+    if (name == volume.policy.backupTarget && status.target != id)
+      followTarget(status, volume, id, peers_.isUp(volume.home) ? base::unixTime() : 0);
+  }
+  return status;
+}
+
+VolumeStatus Reports::newestOf(const Volume& volume) const {
   const VolumeStatus* newest = own_.contains(volume.id) ? &own_.at(volume.id) : nullptr;
   if (const auto all = published_.find(volume.id); all != published_.end()) {
     for (const auto& [node, status] : all->second) {
@@ -74,35 +87,23 @@ VolumeStatus Reports::of(const Volume& volume) const {
         decodeStatus(std::string(std::istreambuf_iterator<char>(file), {}));
     if (saved && saved->epoch >= status.epoch) {
       status = *saved;
-      status.errors.clear();
+      status.errors = durablePart(*saved).errors;
     }
   }
-  if (status.epoch == volume.epoch) return status;
-  // A new home keeps only the history.
-  return {volume.epoch,
-          0,
-          status.lastSnapshot,
-          status.lastBackup,
-          status.lastVerify,
-          status.lastPrune,
-          {},
-          0,
-          0,
-          {},
-          {}};
+  return status;
 }
 
 void Reports::edit(const std::string& id, const std::function<void(VolumeStatus&)>& change) {
   const Volume* volume = volumes_.find(id);
   if (!volume || volume->home != peers_.self()) return;
-  const VolumeStatus before = of(*volume);
-  VolumeStatus status = before;
+  const VolumeStatus before = newestOf(*volume);
+  VolumeStatus status = of(*volume);
   change(status);
   if (own_.contains(id) && own_[id] == status) return;
   own_[id] = status;
   // An error can name a file or a target's URL.
   context_.records.put(std::string(volumeStatusKind.prefix) + id, encodeStatus(status), true);
-  if (durableFields(before) != durableFields(status)) controller_.spawn(save(id));
+  if (durablePart(before) != durablePart(status)) controller_.spawn(save(id));
 }
 
 base::Task<> Reports::save(std::string id) {

@@ -39,6 +39,7 @@ class Reports {
   void onChange(std::function<void()> listener) { listeners_.push_back(std::move(listener)); }
 
  private:
+  VolumeStatus newestOf(const Volume& volume) const;
   void reconcile();
   base::Task<> save(std::string id);
   void showEvent(std::string_view json);
@@ -52,6 +53,7 @@ class Reports {
   const std::string directory_;
   std::map<std::string, std::map<cluster::NodeId, VolumeStatus>> published_;  // by volume
   std::map<std::string, VolumeStatus> own_;
+  std::map<std::string, std::string> targetNames_;  // by ID
   std::vector<std::function<void()>> listeners_;
   catalog::Controller controller_;
 };

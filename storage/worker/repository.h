@@ -5,6 +5,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "storage/model/snapshot.h"
@@ -15,10 +16,15 @@
 namespace storage {
 
 inline constexpr const char* clusterRepository = "cluster";
+inline constexpr const char* localRepository = "/data/store/repository";
+inline constexpr const char* incomingPath = "/data/store/incoming";
+inline constexpr const char* incomingRepository = "/data/store/incoming/volume";
 
 class Repository {
  public:
   static base::Task<Repository> onNode(Workers& workers, std::string node, std::string volumeId);
+  // The same in a worker of its own. `needs.store` is the volume's ID.
+  static base::Task<Repository> inJob(Workers& workers, std::string node, JobNeeds needs);
   // `path` is below the target's URL. restic runs on `node`, with what `needs` asks for.
   static base::Task<Repository> onTarget(Workers& workers, std::string node, Target target,
                                          std::string path, JobNeeds needs);
@@ -32,8 +38,11 @@ class Repository {
 
   // For a target, this also fails quickly if it cannot be reached.
   base::Task<bool> exists();
-  // `likeLocal` takes the chunk parameters of the store's repository, so that copies deduplicate.
+  // On a target, `likeLocal` takes the chunk parameters of the store's repository, so that copies
+  // deduplicate.
   base::Task<> init(bool likeLocal = false);
+  // Makes incomingRepository the store's repository.
+  base::Task<> adoptIncoming();
   // Returns the output of `restic snapshots --json`, which is empty without a repository.
   base::Task<std::string> list();
 
@@ -44,18 +53,36 @@ class Repository {
   base::Task<> finishBackup(std::unique_ptr<Exec> backup);
   // Saves one file.
   base::Task<> saveFile(std::string name, std::string content);
-  base::Task<std::string> loadFile(std::string name);
 
   // These take restic's IDs.
-  base::Task<> restore(std::string id, std::string parent, Progress progress);
+  base::Task<std::string> loadFile(std::string id, std::string name);
+  // With a `path` below the volume's root, it restores only that.
+  base::Task<> restore(std::string id, std::string parent, Progress progress,
+                       std::string path = {});
   base::Task<> dump(std::string id, std::string path, Exec::Sink sink);
-  base::Task<> copyFromLocal(std::string id);
+  base::Task<bool> hasDirectory(std::string id, std::string path);
+  // `from` is the directory of a repository in the store.
+  base::Task<> copyFrom(Arguments ids, std::string from = localRepository);
+  // `change` is "--add=TAG" or "--remove=TAG". It gives the snapshot a new ID.
+  base::Task<> tag(std::string id, std::string change);
+  // Returns whether the index has everything that the snapshot refers to.
+  base::Task<bool> isWhole(std::string id);
   // `which` are IDs or retention flags.
   base::Task<> forget(Arguments which);
+  // Also works on a full disk, as far as whole files are unused.
   base::Task<> prune();
-  base::Task<> check(std::string dataSubset);
-  // Removes the locks of processes that have ended.
-  base::Task<> unlock();
+
+  struct Damage {
+    std::string message;
+    std::set<std::string> corruptPacks;
+  };
+  // Checks the structure, and reads a part of the data, such as "10%" or "3/30", unless that is
+  // empty. Returns nothing if all is intact.
+  base::Task<std::optional<Damage>> check(std::string dataSubset);
+  // The same, but it throws for damage too.
+  base::Task<> requireIntact(std::string dataSubset);
+  // Makes the index describe what can be read, so that the next copy stores the rest again.
+  base::Task<> dropUnreadable(Damage damage, std::string dataSubset);
 
  private:
   struct Run {
@@ -65,13 +92,17 @@ class Repository {
     Exec::Sink sink = nullptr;
     bool mayBeMissing = false;
     bool isProbe = false;
+    bool mayFail = false;       // with status 1
+    Damage* failure = nullptr;  // gets what restic has said then
   };
   Repository(const Workers& workers, Workers::JobWorker worker, bool hasStore)
       : workers_(&workers), worker_(std::move(worker)), hasStore_(hasStore) {}
 
   base::Task<std::unique_ptr<Exec>> start(Run run);
-  // These return false if the repository does not exist, and that is allowed.
-  base::Task<bool> finish(Exec& exec, std::string command, bool mayBeMissing);
+  base::Task<uint64_t> exitStatusOf(Exec& exec);
+  base::Task<> initLocal();
+  // These return false after a failure that the run allows.
+  bool judge(const Exec& exec, uint64_t status, const Run& run) const;
   base::Task<bool> execute(Run run);
   void addTarget(Run& run) const;
   std::string place() const;

@@ -7,8 +7,10 @@
 #include "orchestrator/module.h"
 #include "services/module.h"
 #include "storage/worker/jobs.h"
+#include "storage/worker/meetings.h"
 #include "storage/worker/pauses.h"
 #include "storage/worker/reports.h"
+#include "storage/worker/scratch.h"
 #include "storage/worker/workers.h"
 
 namespace storage {
@@ -35,6 +37,8 @@ struct Site {
         peers(c),
         volumes(c.store, c.feed),
         workers(c, volumes, peers, locks, settings),
+        scratch(c, volumes, workers, locks),
+        meetings(c.loop, peers),
         pauses(c, directory),
         reports(c, volumes, peers, locks, hooks, swarm.events, directory + "/status") {}
 
@@ -53,6 +57,8 @@ struct Site {
   Peers peers;
   Directory volumes;
   Workers workers;
+  Scratch scratch;
+  Meetings meetings;
   Pauses pauses;
   Reports reports;
 };

@@ -81,4 +81,12 @@ base::Task<> Transfer::copy() {
   co_await apply();
 }
 
+base::Task<uint64_t> Transfer::estimate() {
+  from_.arguments.emplace_back("estimate=1");
+  co_await open();
+  co_await begin(0);
+  co_await scan();
+  co_return lastPass["sent"];
+}
+
 }  // namespace storage

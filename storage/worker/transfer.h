@@ -37,6 +37,8 @@ class Transfer {
   base::Task<> apply();
   // All steps, for files that nothing writes to.
   base::Task<> copy();
+  // Returns how many bytes copy() would write, and changes nothing.
+  base::Task<uint64_t> estimate();
 
   ReplicaReport replica;  // after open()
   Report ready, lastPass, committed, applied;

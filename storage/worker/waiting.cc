@@ -38,4 +38,8 @@ base::Task<Locks::Guard> Locks::acquire(std::string kind, std::vector<std::strin
   co_return Guard(*this, std::move(ids));
 }
 
+base::Task<> Locks::acquireInto(Guard& guard, std::string kind, std::vector<std::string> ids) {
+  guard = co_await acquire(std::move(kind), std::move(ids));
+}
+
 }  // namespace storage

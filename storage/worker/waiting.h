@@ -76,6 +76,8 @@ class Locks {
   base::Task<Guard> acquire(std::string kind, std::string id) {
     return acquire(std::move(kind), std::vector{std::move(id)});
   }
+  // The same, for a caller that needs a task without a result.
+  base::Task<> acquireInto(Guard& guard, std::string kind, std::vector<std::string> ids);
   bool isHeld(const std::string& kind, const std::string& id) const {
     return held_.contains(kind + "/" + id);
   }

@@ -100,6 +100,11 @@ ImageFiles findImageFiles(const std::string& restic) {
   addProgram(files, "/restic", findRestic(restic));
   if (const std::vector<std::string> ssh = programsInPath("ssh"); !ssh.empty())
     addProgram(files, "/usr/bin/ssh", ssh.front());
+  for (const std::string& each : programsInPath("tar")) {
+    if (!files.paths.contains(tarPath) &&
+        base::runCommand({each, "--version"}).out.find("GNU tar") != std::string::npos)
+      addProgram(files, tarPath, each);
+  }
   for (const char* each :
        {"/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/certs/ca-certificates.crt"}) {
     if (std::filesystem::exists(each)) files.paths["/etc/ssl/certs/ca-certificates.crt"] = each;

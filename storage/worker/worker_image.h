@@ -1,12 +1,15 @@
 #pragma once
 
 // The image of the workers, assembled from this host's programs: drover-volume, which droverd
-// embeds, restic, ssh, their libraries, and the CA certificates. Both functions block.
+// embeds, restic, ssh, tar, their libraries, and the CA certificates. Both functions block.
 
 #include <map>
 #include <string>
 
 namespace storage {
+
+// Only if the host has GNU tar.
+inline constexpr const char* tarPath = "/usr/bin/tar";
 
 struct ImageFiles {
   std::string name;                          // of the image; it changes with any of the files

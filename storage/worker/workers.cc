@@ -55,7 +55,11 @@ bool isImportOf(const rapidjson::Value& image, const std::string& archiveDigest)
 std::string createBody(const WorkerSpec& spec) {
   base::JsonWriter json;
   json.object().member("Image", spec.image);
-  json.members("Cmd", words("/drover-volume", "idle", spec.isJob ? "limit=60" : "limit=0"));
+  // restic removes a lock with its own host name if it does not see the process, and a container
+  // on the host's network would get the host's name.
+  if (spec.network == "host") json.member("Hostname", catalog::randomId());
+  json.members("Cmd", words("/drover-volume", "idle", spec.isJob ? "limit=60" : "limit=0",
+                            std::string("tree=") + livePath));
   json.members("Env", words("PATH=/usr/bin", "HOME=/tmp", "GOMEMLIMIT=1GiB"));
   json.member("NetworkDisabled", spec.network == "none");
   json.object("Labels").member(mountsLabel, mountsKey(spec)).endObject();
@@ -124,12 +128,16 @@ base::Task<std::string> Workers::ensureHere(std::string request) {
       co_await context_.nodeClient.inspect(catalog::NodeClient::here(), name);
   const rapidjson::Document json = base::parseJson(found.body);
   const rapidjson::Value& state = base::child(json, "State");
+  const std::string startedAt(base::text(state, "StartedAt"));
+  const std::string seen = std::exchange(startedAt_[id], startedAt);
+  if (!seen.empty() && seen != startedAt) checked_.erase(id);
   if (base::text(state, "Status") == "running" &&
       base::text(base::child(base::child(json, "Config"), "Labels"), mountsLabel) ==
           mountsKey(spec))
     co_return "{}";
   if (found.status != 404) co_await remove(name);
   checked_.erase(id);
+  startedAt_.erase(id);
   co_await createAndStart(name, createBody(spec));
   co_return "{}";
 }
@@ -157,6 +165,7 @@ base::Task<std::string> Workers::startJobHere(std::string request) {
   spec.isJob = true;
   if (!store.empty()) spec.mounts.push_back({workerName(store), storePath});
   if (!volume.empty()) spec.mounts.push_back({volume, livePath});
+  for (const WorkerMount& each : spec.mounts) onJobVolume_(each.source);
   if (!directory.empty())
     spec.mounts.push_back({directory, targetPath, base::isTrue(needs, "ReadOnly")});
   if (base::isTrue(needs, "EngineVolumes")) {
@@ -253,6 +262,7 @@ base::Task<> Workers::removeOn(cluster::Node node, std::string container) {
 base::Task<Locks::Guard> Workers::unmountVolume(std::string volumeId) {
   Locks::Guard lock = co_await locks_.acquire("worker", volumeId);
   checked_.erase(volumeId);
+  startedAt_.erase(volumeId);
   co_await remove(workerName(volumeId));
   co_return std::move(lock);
 }
@@ -287,7 +297,7 @@ base::Task<std::string> Workers::pathOfVolume(std::string name) {
 
 base::Task<catalog::NodeReply> Workers::callEngine(base::HttpCall call) {
   cluster::Node here = catalog::NodeClient::here();
-  here.name = peers_.nameOf(peers_.self());
+  if (context_.nodes.clustered()) here.name = peers_.nameOf(peers_.self());
   return context_.nodeClient.call(std::move(here), std::move(call));
 }
 

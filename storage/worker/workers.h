@@ -6,6 +6,8 @@
 // hidden volume of the same name at /data/store, and on the home the volume itself, read-only, at
 // /data/volume. A job that needs more gets a worker of its own.
 
+#include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -56,9 +58,15 @@ class Workers {
   base::Task<Locks::Guard> unmountVolume(std::string volumeId);
   // Returns the engine's description, or nothing if it has no such volume.
   base::Task<std::optional<std::string>> inspectVolume(std::string name);
-  // The mark is lost when the worker is created again, or droverd restarts.
+  // The mark is lost when the worker starts again, or droverd does.
   void markChecked(const std::string& volumeId) { checked_.insert(volumeId); }
   bool isChecked(const std::string& volumeId) const { return checked_.contains(volumeId); }
+  void clearCheck(const std::string& volumeId) { checked_.erase(volumeId); }
+  // Calls `listener` with the name of each volume that a job's worker mounts.
+  void onJobVolume(std::function<void(const std::string&)> listener) {
+    onJobVolume_ = std::move(listener);
+  }
+  base::Task<catalog::NodeReply> callEngine(base::HttpCall call);
   // Returns a path below engineVolumesPath.
   base::Task<std::string> pathOfVolume(std::string name);
 
@@ -73,7 +81,6 @@ class Workers {
   base::Task<> createAndStart(std::string name, std::string body);
   base::Task<std::string> mountpointOf(std::string name);
   base::Task<> removeOn(cluster::Node node, std::string container);
-  base::Task<catalog::NodeReply> callEngine(base::HttpCall call);
 
   catalog::Context& context_;
   const Directory& volumes_;
@@ -82,6 +89,8 @@ class Workers {
   const StorageSettings& settings_;
   std::string image_;
   std::set<std::string> checked_;
+  std::map<std::string, std::string> startedAt_;  // of each volume's worker, as last seen
+  std::function<void(const std::string&)> onJobVolume_;
   base::Scope removals_;
 };
 

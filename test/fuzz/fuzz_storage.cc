@@ -3,7 +3,9 @@
 #include <string>
 
 #include "base/api_error.h"
+#include "base/request_members.h"
 #include "docker/pause_masks.h"
+#include "storage/model/drill.h"
 #include "storage/model/pause_record.h"
 #include "storage/model/snapshot.h"
 #include "storage/model/status.h"
@@ -33,9 +35,20 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
 
   storage::SnapshotList snapshots;
   storage::addSnapshots(snapshots, text, &storage::Snapshot::onNodes, "n1");
-  fuzz::require(snapshots.empty() ||
-                storage::expiredSnapshots(snapshots, {.daily = 1}).size() < snapshots.size());
+  fuzz::require(
+      snapshots.empty() ||
+      storage::expiredSnapshots(snapshots, std::array{labels::Retention{.daily = 1}}, INT64_MAX)
+              .size() < snapshots.size());
   fuzz::require(storage::ExecOutput().push(text).size() <= size);
+  storage::drillContainerBody(base::parseJson(text), {{"data", "scratch"}});
+  storage::healthCommandOf(base::parseJson(text));
+  try {
+    const std::string canonical =
+        base::canonicalRequest(text, "Name:text Add:map Remove:list Only:flag At");
+    fuzz::require(base::parseJson(canonical).IsObject() == base::parseJson(text).IsObject());
+  } catch (const base::ApiError& refused) {
+    fuzz::require(refused.status() == 400);
+  }
   storage::coversTime(storage::withPauseStart(text, 1), 2);
   docker::maskedList(text, {{"a", {true, "healthy"}}});
   docker::maskedInspection(text, true);

@@ -120,7 +120,8 @@ Test(storage_formats, snapshots_are_merged_found_and_expired) {
   cr_expect(findSnapshot(all, "", 2999)->id == "ab1" && findSnapshot(all, "first")->id == "ab1");
   cr_expect_null(findSnapshot(all, "", 999));
   cr_expect_throw(findSnapshot(all, "ab"), base::ApiError);
-  const SnapshotList expired = expiredSnapshots(all, {.last = 1});
+  const SnapshotList expired =
+      expiredSnapshots(all, std::array{labels::Retention{.last = 1}}, INT64_MAX);
   cr_expect(expired.size() == 1 && expired[0].id == "ab2");
 }
 
@@ -136,6 +137,15 @@ Test(storage_formats, an_execs_output_may_be_cut_anywhere) {
     cr_assert(output.reports.size() == 1 && output.reports[0].word == "scanned" &&
               output.reports[0]["sent"] == 12);
   }
+}
+
+// restic 0.18 prints these lines. A file that is only missing must not be taken for a corrupt one.
+Test(storage_formats, corrupt_packs_are_found_in_the_output_of_a_check) {
+  const std::string corrupt(64, 'a'), missing(64, 'b');
+  ExecOutput output;
+  output.push(streamFrame(2, "pack " + corrupt + " contains 2 errors: [blob\n"));
+  output.push(streamFrame(2, "pack " + missing + ": does not exist\n"));
+  cr_expect(output.corruptPacks == std::set{corrupt});
 }
 
 Test(storage_formats, a_pause_record_covers_only_its_pauses) {

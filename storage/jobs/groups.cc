@@ -1,0 +1,156 @@
+#include "storage/jobs/groups.h"
+
+#include <algorithm>
+
+#include "catalog/volume_record.h"
+#include "volumes/volume_conflicts.h"
+
+namespace storage {
+namespace {
+
+// A task leaves its device behind when it follows another volume, so the two form no group.
+bool staysBehind(const Volume& device, const Volume& other) {
+  return device.isExternal && other.policy.moves &&
+         device.definition.find(catalog::perNodeVolumeLabel) != std::string::npos;
+}
+
+bool mayShareContainers(const Volume& one, const Volume& other) {
+  return !other.removed && one.home == other.home && !one.policy.isShared &&
+         !other.policy.isShared && !staysBehind(one, other) && !staysBehind(other, one);
+}
+
+bool hasSnapshots(const Volume& volume) {
+  return volume.policy.replicas > 0 || volume.policy.consistency != labels::Consistency::pause;
+}
+
+// Files that are read while they change gain nothing from the schedule of a database.
+bool joinsByContainer(const Volume& one, const Volume& other) {
+  auto isReadLive = [](const Volume& each) {
+    return each.policy.consistency == labels::Consistency::none;
+  };
+  return hasSnapshots(other) && !other.policy.isAlone && isReadLive(one) == isReadLive(other);
+}
+
+// `neighbors` returns the volumes that one joins directly.
+template <class Neighbors>
+std::vector<Volume> closureOf(const Volume& volume, Neighbors neighbors) {
+  std::vector<const Volume*> found{&volume};
+  for (size_t next = 0; next < found.size(); next++) {
+    for (const Volume* other : neighbors(*found[next])) {
+      if (std::ranges::count(found, other->id, &Volume::id) == 0) found.push_back(other);
+    }
+  }
+  std::vector<Volume> group;
+  group.reserve(found.size());
+  for (const Volume* each : found) group.push_back(*each);
+  std::ranges::sort(group, {}, &Volume::id);
+  return group;
+}
+
+// Returns the names of the volumes that each of its writers on this node writes to.
+std::optional<std::set<std::string>> writtenNames(const Site& site, const Volume& volume) {
+  std::optional<std::set<std::string>> names;
+  for (const auto* entry :
+       volumes::usersOn(site.context.index, site.context.nodes.self(), volume.name)) {
+    const std::optional<User> user = recordedUser(site, *entry);
+    if (!user || !user->writes(volume.name)) continue;
+    if (!names) names.emplace();
+    names->insert(user->written.begin(), user->written.end());
+  }
+  if (names) names->erase(volume.name);
+  return names;
+}
+
+}  // namespace
+
+std::vector<Volume> groupOf(const Site& site, const Volume& volume) {
+  return closureOf(volume, [&site](const Volume& each) {
+    const auto users = volumes::usersOn(site.context.index, site.context.nodes.self(), each.name);
+    std::vector<const Volume*> others =
+        users.empty() ? companionsOf(site, each) : std::vector<const Volume*>();
+    for (const auto* user : users) {
+      for (const std::string& name : user->second.volumes) {
+        const Volume* other = site.volumes.named(name);
+        if (other && site.isHome(*other) && mayShareContainers(each, *other))
+          others.push_back(other);
+      }
+    }
+    return others;
+  });
+}
+
+std::optional<std::set<std::string>> writtenTogether(const Site& site, const Volume& volume) {
+  const std::optional<std::set<std::string>> names = writtenNames(site, volume);
+  if (!names) return std::nullopt;
+  std::set<std::string> ids;
+  for (const std::string& name : *names) {
+    const Volume* other = site.volumes.named(name);
+    if (other && mayShareContainers(volume, *other)) ids.insert(other->id);
+  }
+  return ids;
+}
+
+std::vector<const Volume*> companionsOf(const Site& site, const Volume& volume) {
+  std::vector<const Volume*> all;
+  for (const std::string& id : volume.companions) {
+    const Volume* other = site.volumes.find(id);
+    if (other && other->companions.contains(volume.id) && mayShareContainers(volume, *other))
+      all.push_back(other);
+  }
+  return all;
+}
+
+std::vector<Volume> snapshotGroupOf(const Site& site, const Volume& volume) {
+  if (volume.policy.isAlone || volume.removed || !hasSnapshots(volume)) return {volume};
+  return closureOf(volume, [&site](const Volume& each) {
+    std::vector<const Volume*> others = companionsOf(site, each);
+    if (const auto ids = site.isHome(each) ? writtenTogether(site, each) : std::nullopt) {
+      others.clear();
+      for (const std::string& id : *ids) others.push_back(site.volumes.find(id));
+    }
+    std::erase_if(others, [&](const Volume* other) { return !joinsByContainer(each, *other); });
+    if (each.policy.group.empty()) return others;
+    for (const auto& [id, other] : site.volumes.all()) {
+      if (!other.removed && other.policy.group == each.policy.group &&
+          other.project == each.project && hasSnapshots(other))
+        others.push_back(&other);
+    }
+    return others;
+  });
+}
+
+std::vector<std::string> volumesLeftOut(const Site& site, const Volume& volume) {
+  std::vector<std::string> sentences;
+  for (const std::string& name : writtenNames(site, volume).value_or(std::set<std::string>())) {
+    const Volume* other = site.volumes.named(name);
+    if (!isAnonymous(name) && !(other && (hasSnapshots(*other) || other->policy.isShared)))
+      sentences.push_back("a container of volume " + volume.name + " also writes to volume " +
+                          name + ", which has no storage policy and is not in the snapshot");
+  }
+  return sentences;
+}
+
+const Volume* withBackupId(const Site& site, const std::string& backupId) {
+  const Volume* found = nullptr;
+  for (const auto& [id, each] : site.volumes.all()) {
+    if (each.backupId != backupId) continue;
+    if (!each.removed) return &each;
+    if (!found || each.removed > found->removed) found = &each;
+  }
+  return found;
+}
+
+std::map<std::string, std::vector<std::string>> idsByHome(const std::vector<Volume>& volumes) {
+  std::map<std::string, std::vector<std::string>> ids;
+  for (const Volume& each : volumes) ids[each.home].push_back(each.id);
+  return ids;
+}
+
+std::string namesOf(const std::vector<Volume>& volumes) {
+  std::vector<std::string> names;
+  names.reserve(volumes.size());
+  for (const Volume& each : volumes) names.push_back(each.name);
+  return volumes::inWords(std::move(names));
+}
+
+}  // namespace storage

@@ -1,0 +1,144 @@
+#include "storage/jobs/home_check.h"
+
+#include "base/wall_clock.h"
+#include "docker/status_text.h"
+#include "storage/jobs/bound_directory.h"
+#include "storage/jobs/per_node_volumes.h"
+#include "storage/jobs/users.h"
+#include "storage/model/loss.h"
+
+namespace storage {
+namespace {
+
+HomeFacts homeFactsOf(const Report& report) {
+  return {.exists = report["exists"] != 0,
+          .isEmpty = report["empty"] != 0,
+          .identity = report["identity"],
+          .isStable = report["stable"] != 0,
+          .isInMemory = report["memory"] != 0,
+          .changedAt = static_cast<int64_t>(report["changed"] & INT64_MAX),
+          .copyOf = report["copyOf"],
+          .sequence = report["sequence"]};
+}
+
+base::Task<> addWriters(Site& site, std::string name, HomeFacts& facts) {
+  const std::vector<std::string> names{name};
+  const std::vector<User> users = co_await usersHere(site, names);
+  for (const User& each : users) {
+    if (!each.writes(name)) continue;
+    facts.hasWriter = facts.hasWriter || each.isActive();
+    const catalog::NodeReply reply = co_await site.context.nodeClient.inspect(each.node, each.id);
+    const std::string ended(
+        base::text(base::child(base::parseJson(reply.body), "State"), "FinishedAt"));
+    facts.usedUntil = std::max(facts.usedUntil, docker::parseTime(ended) / 1'000'000'000);
+  }
+  site.context.state.catchUp();
+}
+
+base::Task<> recordLoss(Site& site, Volume volume, Loss loss) {
+  Directory::Change change = [&](Volume& each) {
+    if (each.epoch != volume.epoch || each.loss || !site.isHome(each) ||
+        site.volumes.handoverOf(each))
+      return false;
+    each.loss = loss;
+    return true;
+  };
+  co_await site.volumes.update(volume.id, std::move(change));
+}
+
+// The mark follows the status with a later check, so that a crash in between leaves the evidence
+// of a copy in place.
+base::Task<> recordDirectory(Site& site, Volume volume, Worker worker, Report report) {
+  const HomeFacts facts = homeFactsOf(report);
+  const uint64_t before = site.reports.of(volume).identity, identity = identityOf(volume, facts);
+  site.reports.edit(volume.id, [&](VolumeStatus& status) {
+    status.identity = identity;
+    status.hasFiles = !facts.isEmpty;
+  });
+  if (before != 0 && before != identity) {
+    site.context.log.info("volume continues in another directory", {{"volume", volume.name}});
+    co_return;
+  }
+  if (!report["marked"] && facts.exists)
+    co_await errorOf(discardResult(runProgram(worker, words("mark", std::string("tree=") + livePath,
+                                                            std::string("store=") + storePath))));
+  site.workers.markChecked(volume.id);
+}
+
+}  // namespace
+
+base::Task<std::string> checkHome(Site& site, std::string id) {
+  const Locks::Guard lock = co_await site.locks.acquire("check", id);
+  const uint64_t epoch = site.volumes.get(id).epoch;
+  const Arguments examine =
+      words("examine", std::string("tree=") + livePath, std::string("store=") + storePath);
+  Worker worker = co_await site.workers.ensure(site.peers.self(), id);
+  Report report = co_await runProgram(worker, examine, "examined");
+  if (report["moved"] && !site.volumes.get(id).isExternal) {
+    co_await site.workers.unmountVolume(id);
+    worker = co_await site.workers.ensure(site.peers.self(), id);
+    report = co_await runProgram(worker, examine, "examined");
+  }
+  const Volume volume = site.volumes.get(id);
+  if (volume.epoch != epoch || !site.isHome(volume) ||
+      (site.volumes.handoverOf(volume) && site.volumes.isHeld(volume)))
+    throw base::ApiError(409, "volume " + volume.name + " is being moved, restored or removed");
+  HomeFacts facts = homeFactsOf(report);
+  const VolumeStatus status = site.reports.of(volume);
+  if ((facts.isEmpty && status.hasFiles) ||
+      (volume.isExternal && identityOf(volume, facts) != status.identity))
+    co_await addWriters(site, volume.name, facts);
+
+  if (const std::optional<LossCause> cause = causeOfLoss(volume, site.reports.of(volume), facts)) {
+    if (volume.loss) co_return volume.loss->reason;
+    const Loss loss{lossReason(*cause, worker.node.name), base::unixTime(),
+                    cause == LossCause::emptied};
+    site.workers.clearCheck(id);
+    // Without a quorum, the next check finds the same.
+    co_await errorOf(recordLoss(site, volume, loss));
+    co_return loss.reason;
+  }
+  if (!facts.exists)
+    throw base::ApiError(409, "volume " + volume.name + " is not defined on its home");
+  if (volume.loss) {
+    Directory::Change end = [&](Volume& each) { return each.epoch == epoch && endLoss(each); };
+    const bool isEnded = co_await site.volumes.update(id, std::move(end));
+    if (!isEnded) throw base::ApiError(409, "volume " + volume.name + " has changed meanwhile");
+    site.context.log.info("lost volume is back", {{"volume", volume.name}});
+  }
+  co_await recordDirectory(site, volume, worker, report);
+  co_return std::string();
+}
+
+// A worker that cannot run, as without restic, does not keep the application from starting.
+base::Task<> requireData(Site& site, std::string name) {
+  const Volume* found = site.volumes.named(name);
+  if (!found || !site.isHome(*found) || found->restore || site.volumes.handoverOf(*found))
+    co_return;
+  const Volume volume = *found;
+  if (volume.isExternal) co_await releaseReplacedDirectory(site, volume);
+  if (volume.policy.isShared) co_return;
+  std::string reason = volume.loss ? volume.loss->reason : "";
+  const std::optional<std::string> exists = co_await site.workers.inspectVolume(name);
+  if (!exists) reason = lossReason(LossCause::missing, site.peers.nameOf(volume.home));
+  try {
+    if (!reason.empty() || site.reports.of(volume).identity != 0)
+      reason = co_await checkHome(site, volume.id);
+  } catch (const std::exception& error) {
+    site.context.log.debug("cannot examine a volume", {{"volume", name}, {"reason", error.what()}});
+  }
+  if (!reason.empty()) throw base::ApiError(409, lossMessage(volume, reason));
+}
+
+base::Task<Worker> homeWorker(Site& site, Volume volume) {
+  Worker worker = co_await site.workers.ensure(site.peers.self(), volume.id);
+  // Whatever happens to the files under a running writer is the application's doing.
+  if (site.workers.isChecked(volume.id) && site.reports.of(volume).hasFiles && !volume.loss &&
+      hasWriterOn(site, site.context.nodes.self(), volume.name))
+    co_return worker;
+  const std::string reason = co_await checkHome(site, volume.id);
+  if (!reason.empty()) throw base::ApiError(409, lossMessage(volume, reason));
+  co_return worker;
+}
+
+}  // namespace storage

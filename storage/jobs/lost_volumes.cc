@@ -1,0 +1,106 @@
+#include "storage/jobs/lost_volumes.h"
+
+#include "base/wall_clock.h"
+#include "storage/jobs/adoption.h"
+#include "storage/model/loss.h"
+
+namespace storage {
+
+const Volume* lostInGroup(const Site& site, const Volume& volume) {
+  if (volume.loss) return site.volumes.find(volume.id);
+  for (const Volume* each : companionsOf(site, volume)) {
+    if (each->loss) return each;
+  }
+  return nullptr;
+}
+
+base::Task<> stopUsersOfLost(Site& site, std::string id) {
+  const std::vector<Volume> alone{site.volumes.get(id)};
+  const std::vector<User> users = co_await usersOf(site, alone);
+  if (std::ranges::none_of(users, &User::isActive)) co_return;
+  std::vector<Follower> active;
+  for (const User& each : users) {
+    if (each.isActive() && !each.isTask()) active.push_back({each.id, true});
+  }
+  Directory::Change note = [&](Volume& each) {
+    if (!each.loss) return false;
+    for (const Follower& follower : active) {
+      if (std::ranges::count(each.loss->containers, follower) == 0)
+        each.loss->containers.push_back(follower);
+    }
+    return true;
+  };
+  const bool isLost = co_await site.volumes.update(id, std::move(note));
+  if (isLost) co_await stopUsers(site, alone, active);
+}
+
+void requireReachableReplicas(const Site& site, const std::vector<Volume>& volumes) {
+  for (const Volume& each : volumes) {
+    const std::vector<std::string> nodes = each.nodesWith(Role::replica);
+    if (!nodes.empty() &&
+        std::ranges::none_of(nodes, [&](const std::string& node) { return site.peers.isUp(node); }))
+      throw base::ApiError(
+          503, "the replica of volume " + each.name + " may be its only copy, and node " +
+                   site.peers.nameOf(nodes.front()) +
+                   " is down; start that node, remove it from the cluster, or restore with --to");
+  }
+}
+
+base::Task<bool> saveReplicas(Site& site, std::vector<Volume> volumes, Snapshot snapshot) {
+  requireReachableReplicas(site, volumes);
+  bool isSaved = false;
+  for (const Volume& each : volumes) {
+    for (const std::string& node : each.nodesWith(Role::replica)) {
+      if (!site.peers.isUp(node)) continue;
+      const bool hasCopy = co_await saveReplica(site, each, node, storedFor(each, snapshot));
+      isSaved = isSaved || hasCopy;
+    }
+  }
+  co_return isSaved;
+}
+
+base::Task<bool> saveSuccessor(Site& site, Volume volume, Snapshot snapshot) {
+  const Worker home = co_await site.workers.ensure(site.peers.self(), volume.id);
+  const Report root =
+      co_await runProgram(home, words("describe", std::string("path=") + livePath), "described");
+  if (root["empty"]) co_return false;
+  snapshot.isDiverged = true;
+  snapshot.timeMs = base::unixTime<milliseconds>();
+  co_await saveSnapshot(site, std::move(volume), site.peers.self(), "/data", std::move(snapshot),
+                        nullptr);
+  co_return true;
+}
+
+base::Task<std::string> acceptLost(Site& site, std::string id, Progress progress) {
+  const std::vector<std::string> ids = idsOf(groupOf(site, site.volumes.get(id)));
+  const Locks::Guard repositories = co_await site.locks.acquire(snapshotLock, ids);
+  const Locks::Guard files = co_await site.locks.acquire(captureLock, ids);
+  std::vector<Volume> group, lost;
+  Snapshot snapshot{newSnapshotId(), 0, datedName("before-accept")};
+  for (const std::string& each : ids) {
+    const Volume& volume = group.emplace_back(site.volumes.get(each));
+    if (!site.isHome(volume) || site.volumes.handoverOf(volume) || volume.restore)
+      throw base::ApiError(409, "volume " + volume.name + " is being moved, restored or removed");
+    if (volume.loss) lost.push_back(volume);
+    snapshot.with.push_back(volume.backupId);
+  }
+  if (!site.volumes.get(id).loss)
+    throw base::ApiError(409, "volume " + site.volumes.get(id).name + " is not lost");
+  progress("Saving the replica as snapshot " + snapshot.name);
+  const bool isSaved = co_await saveReplicas(site, group, snapshot);
+  for (const Volume& each : lost) {
+    const Locks::Guard check = co_await site.locks.acquire("check", each.id);
+    co_await createEngineVolume(site, each.definition);
+    co_await site.workers.unmountVolume(each.id);
+    Directory::Change accept = [&](Volume& current) {
+      return current.epoch == each.epoch && acceptHome(current);
+    };
+    co_await site.volumes.update(each.id, std::move(accept), catalog::Wait::allNodes);
+  }
+  co_return (lost.size() == 1 ? "Volume " + namesOf(lost) + " continues"
+                              : "Volumes " + namesOf(lost) + " continue") +
+      " with the files on node " + site.peers.nameOf(site.peers.self()) + "." +
+      (isSaved ? " The data of the last sync is in snapshot " + snapshot.name + "." : "");
+}
+
+}  // namespace storage

@@ -1,0 +1,121 @@
+#include "storage/jobs/snapshot_hooks.h"
+
+#include <filesystem>
+#include <fstream>
+
+#include "storage/worker/markers.h"
+
+namespace storage {
+namespace {
+
+constexpr const char* hookMarkers = "hooks-";
+constexpr milliseconds checkPreEvery(250);
+
+Arguments commandOfExec(const rapidjson::Value& exec) {
+  const rapidjson::Value& process = base::child(exec, "ProcessConfig");
+  Arguments command = base::texts(process, "arguments");
+  command.emplace(command.begin(), base::text(process, "entrypoint"));
+  return command;
+}
+
+}  // namespace
+
+SnapshotHooks::SnapshotHooks(Site& site)
+    : site_(site),
+      controller_(
+          site.context,
+          {.name = "storage-hooks", .resync = std::chrono::minutes(10), .wakesOnNodes = false},
+          [this] { return reconcile(); }) {}
+
+base::Task<> SnapshotHooks::around(std::vector<Volume> volumes, base::Task<> work) {
+  std::vector<User> users = co_await writersOf(site_, std::move(volumes));
+  std::erase_if(users, [](const User& each) { return each.state != "running"; });
+  std::string owed;
+  for (const User& each : users) {
+    if (!labels::snapshotHooksOf(each.labels).post.empty())
+      owed.append(each.node.id.text()).append(" ").append(each.id).append("\n");
+  }
+  const std::string marker = newMarker(site_.directory, hookMarkers);
+  markers_.insert(marker);
+  const Finally finishLater([&] {
+    markers_.erase(marker);
+    if (!owed.empty()) controller_.wake();
+  });
+  if (!owed.empty()) co_await writeMarker(site_.context.loop, marker, owed);
+  std::string error = co_await errorOf(runAllHooks(users, true));
+  if (error.empty()) error = co_await errorOf(std::move(work));
+  const std::string afterwards = co_await errorOf(runAllHooks(users, false));
+  if (!owed.empty()) std::filesystem::remove(marker);
+  if (error.empty()) error = afterwards;
+  if (!error.empty()) throw std::runtime_error(error);
+}
+
+base::Task<> SnapshotHooks::runAllHooks(std::vector<User> users, bool isBefore) {
+  std::vector<base::Task<>> hooks;
+  hooks.reserve(users.size());
+  for (User& each : users) hooks.push_back(runHook(std::move(each), isBefore));
+  return runAll(std::move(hooks));
+}
+
+// The output is not reported, because it can hold secrets.
+base::Task<> SnapshotHooks::runHook(User user, bool isBefore) {
+  const labels::SnapshotHooks hooks = labels::snapshotHooksOf(user.labels);
+  Arguments command = isBefore ? hooks.pre : hooks.post;
+  if (command.empty()) co_return;
+  const std::string hook = std::string("io.drover.snapshot.") + (isBefore ? "pre" : "post") +
+                           " of container " + user.name;
+  Worker container{site_.context.nodeClient, user.node, user.id};
+  const std::unique_ptr<Exec> exec = co_await Exec::start(std::move(container), std::move(command));
+  exec->ignoreOutput();
+  exec->failAfter(hooks.timeout, hook + " did not finish within " + shortDuration(hooks.timeout));
+  const uint64_t status = co_await exec->exitStatus();
+  if (status != 0) throw std::runtime_error(hook + " exited with status " + std::to_string(status));
+}
+
+// An exec outlives its caller, and could take its lock after `post` has released it.
+base::Task<> SnapshotHooks::awaitPre(User user, std::vector<std::string> execs) {
+  const labels::SnapshotHooks hooks = labels::snapshotHooksOf(user.labels);
+  const base::Time until = site_.context.loop.now() + hooks.timeout;
+  for (const std::string& id : execs) {
+    while (site_.context.loop.now() < until) {
+      const catalog::NodeReply reply =
+          co_await site_.context.nodeClient.get(user.node, "/exec/" + id + "/json");
+      const rapidjson::Document exec = base::parseJson(reply.body);
+      if (!base::isTrue(exec, "Running") || commandOfExec(exec) != hooks.pre) break;
+      co_await base::sleepFor(site_.context.loop, checkPreEvery);
+    }
+  }
+}
+
+base::Task<> SnapshotHooks::runOwed(std::string node, std::string container) {
+  if (!site_.peers.find(node)) co_return;
+  User user{site_.peers.reachable(node), container, "", "running", {}, 0, {}};
+  const catalog::NodeReply reply = co_await site_.context.nodeClient.inspect(user.node, container);
+  if (reply.status == 404) co_return;
+  requireDone(reply, "inspect a container");
+  const rapidjson::Document json = base::parseJson(reply.body);
+  const rapidjson::Value& state = base::child(json, "State");
+  if (!base::isTrue(state, "Running")) co_return;
+  user.name = base::text(json, "Name").substr(1);
+  if (base::isTrue(state, "Paused"))
+    throw std::runtime_error("container " + user.name + " is paused");
+  const std::map<std::string, std::string> given =
+      base::textMap(base::child(json, "Config"), "Labels");
+  user.labels = {given.begin(), given.end()};
+  co_await awaitPre(user, base::texts(json, "ExecIDs"));
+  const std::string error = co_await errorOf(runHook(user, false));
+  if (error.empty()) co_return;
+  site_.context.log.warn("cannot finish an interrupted snapshot", {{"reason", error}});
+  site_.reports.notify("snapshot-failed", "after an interrupted snapshot, " + error);
+}
+
+base::Task<> SnapshotHooks::reconcile() {
+  const std::vector<std::string> markers = leftMarkers(site_.directory, hookMarkers, markers_);
+  for (const std::string& marker : markers) {
+    std::ifstream file(marker);
+    for (std::string node, container; file >> node >> container;) co_await runOwed(node, container);
+    std::filesystem::remove(marker);
+  }
+}
+
+}  // namespace storage

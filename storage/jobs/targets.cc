@@ -1,0 +1,123 @@
+#include "storage/jobs/targets.h"
+
+#include <openssl/rand.h>
+
+#include <array>
+
+#include "base/digest.h"
+
+namespace storage {
+namespace {
+
+std::string newRecoveryKey() {
+  std::array<unsigned char, 32> bytes{};
+  if (RAND_bytes(bytes.data(), bytes.size()) != 1) throw std::runtime_error("no random numbers");
+  return base::sha256({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
+}
+
+void requireFreeName(const Site& site, const std::string& name) {
+  for (const auto& [id, each] : site.context.store.list(targetKind)) {
+    if (each.name == name) throw base::ApiError(409, "backup target " + name + " already exists");
+  }
+}
+
+base::Task<> createRecoveryKey(Site& site) {
+  if (!recoveryKeyOf(site).empty()) co_return;
+  const std::string key = newRecoveryKey();
+  co_await site.context.store.create(recoveryKeyKind, catalog::randomId(), key);
+}
+
+base::Task<> storeTarget(Site& site, Target target) {
+  requireFreeName(site, target.name);
+  co_await site.context.store.create(targetKind, target.id, target);
+}
+
+// A refusal leaves the cluster without a key, so that it can still take that target over.
+base::Task<> proveTarget(Site& site, Target& target) {
+  if (recoveryKeyOf(site).empty()) {
+    target.key = newRecoveryKey();
+    Repository probe =
+        co_await Repository::onTarget(site.workers, site.peers.self(), target, clusterRepository);
+    co_await probe.exists();
+    std::function<base::Task<>()> work = std::bind_front(createRecoveryKey, std::ref(site));
+    co_await site.context.store.withLease("backup-target", "add a backup target", std::move(work));
+  }
+  target.key = recoveryKeyOf(site);
+  Repository repository =
+      co_await Repository::onTarget(site.workers, site.peers.self(), target, clusterRepository);
+  bool exists = co_await repository.exists();
+  if (exists) {
+    co_await repository.forget(words("--tag=none", "--keep-last=1"));  // writes a lock
+  } else {
+    co_await repository.init();
+    exists = co_await repository.exists();
+  }
+  if (!exists) throw std::runtime_error("it does not return what was written to it");
+}
+
+}  // namespace
+
+Target targetNamed(const Site& site, const std::string& name) {
+  for (auto& [id, each] : site.context.store.list(targetKind)) {
+    if (each.name == name) return std::move(each);
+  }
+  throw base::ApiError(404, whyNoTarget(site, name));
+}
+
+std::string whyNoTarget(const Site& site, const std::string& name) {
+  auto isNamed = [&](const auto& each) { return each.second.name == name; };
+  if (name.empty() || std::ranges::any_of(site.context.store.list(targetKind), isNamed)) return {};
+  return "there is no backup target " + name + "; add it with \"docker drover backup target add\"";
+}
+
+std::string recoveryKeyOf(const Site& site) {
+  const std::map<std::string, std::string> keys = site.context.store.list(recoveryKeyKind);
+  return keys.empty() ? "" : keys.begin()->second;
+}
+
+std::string backupPathOf(const Volume& volume) {
+  return "volumes/" + volume.backupId;
+}
+
+base::Task<std::string> addTarget(Site& site, std::string request) {
+  const rapidjson::Document json = base::parseJson(request);
+  Target target = requestedTarget(json);
+  target.id = catalog::randomId();
+  target.name = base::text(json, "Name");
+  if (!isPlainName(target.name))
+    throw base::ApiError(400, "a target's name consists of letters, digits, '_', '.' and '-'");
+  requireFreeName(site, target.name);
+  const bool isFirst = site.context.store.list(targetKind).empty();
+  std::string error = co_await errorOf(proveTarget(site, target));
+  if (error.find("wrong key") != error.npos)
+    error =
+        "it holds the backups of another cluster; use another path, or \"docker drover backup "
+        "restore-cluster\"";
+  if (!error.empty()) throw base::ApiError(400, "cannot use " + target.url + ": " + error);
+  std::function<base::Task<>()> work = std::bind_front(storeTarget, std::ref(site), target);
+  co_await site.context.store.withLease("backup-target", "add a backup target", std::move(work));
+  base::JsonWriter response;
+  response.object().member("Name", target.name);
+  if (isFirst) response.member("RecoveryKey", target.key);
+  co_return response.endObject().text();
+}
+
+base::Task<std::string> removeTarget(Site& site, std::string name) {
+  const Target target = targetNamed(site, name);
+  co_await site.context.store.erase(targetKind, target.id, catalog::Wait::allNodes, name);
+  co_return std::string();
+}
+
+std::string listTargets(const Site& site) {
+  std::multimap<std::string, Target> byName;
+  for (auto& [id, each] : site.context.store.list(targetKind)) byName.emplace(each.name, each);
+  base::JsonWriter json;
+  json.list();
+  for (const auto& [name, each] : byName) {
+    json.object().member("Name", name).member("URL", each.url);
+    json.member("ReadOnly", each.isReadOnly).members("Options", each.options).endObject();
+  }
+  return json.endList().text();
+}
+
+}  // namespace storage

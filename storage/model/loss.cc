@@ -1,0 +1,102 @@
+#include "storage/model/loss.h"
+
+#include <algorithm>
+
+namespace storage {
+namespace {
+
+// Earlier releases recorded the first for every volume with a device.
+constexpr uint64_t unrecordedIdentity = 1, unstableIdentity = 2;
+
+std::optional<LossCause> causeOfOtherDirectory(const Volume& volume, const VolumeStatus& status,
+                                               const HomeFacts& facts) {
+  if (volume.isExternal) {
+    // Users replace a host directory with a copy while its containers are stopped. A container
+    // that is already running may have filled the mount point of a disk that is missing.
+    const bool isDeliberate = !facts.isEmpty && !facts.hasWriter && !volume.loss;
+    if (isDeliberate || (!status.hasFiles && !volume.loss)) return std::nullopt;
+    return LossCause::replaced;
+  }
+  if (facts.copyOf != status.identity) return LossCause::replaced;
+  if (facts.sequence < status.sequence) return LossCause::outdated;
+  if (facts.isEmpty && status.hasFiles) return LossCause::emptied;
+  return std::nullopt;
+}
+
+// An application may remove all of its files, and so may a restore.
+bool wasEmptied(const Volume& volume, const VolumeStatus& status, const HomeFacts& facts) {
+  if (!facts.isEmpty || !status.hasFiles || facts.hasWriter) return false;
+  if (volume.isExternal && facts.isInMemory) return false;
+  if (volume.restore && volume.restore->phase != Restore::Phase::stopping) return false;
+  return facts.changedAt > std::max(facts.usedUntil, status.usedUntil);
+}
+
+}  // namespace
+
+uint64_t identityOf(const Volume& volume, const HomeFacts& facts) {
+  return volume.isExternal && !facts.isStable ? unstableIdentity : facts.identity;
+}
+
+std::optional<LossCause> causeOfLoss(const Volume& volume, const VolumeStatus& status,
+                                     const HomeFacts& facts) {
+  if (volume.policy.isShared) return std::nullopt;
+  if (!facts.exists) return LossCause::missing;
+  if (volume.loss && volume.loss->isFinal) return LossCause::emptied;
+  const bool isRecorded = status.identity != 0 && status.identity != unrecordedIdentity;
+  if (!isRecorded) return volume.loss ? std::optional(LossCause::replaced) : std::nullopt;
+  if (identityOf(volume, facts) != status.identity)
+    return causeOfOtherDirectory(volume, status, facts);
+  return wasEmptied(volume, status, facts) ? std::optional(LossCause::emptied) : std::nullopt;
+}
+
+std::string lossReason(LossCause cause, const std::string& node) {
+  switch (cause) {
+    case LossCause::missing:
+      return "it is missing on node " + node;
+    case LossCause::replaced:
+      return "its directory on node " + node + " was replaced";
+    case LossCause::outdated:
+      return "node " + node + " has a copy of it that is older than the last sync";
+    case LossCause::emptied:
+      break;
+  }
+  return "its files on node " + node + " were removed while no container used it";
+}
+
+std::string lossMessage(const Volume& volume, const std::string& reason) {
+  auto command = [&volume](const std::string& verb, const char* flag = "") {
+    return "\"docker drover volume " + verb + " " + volume.name + flag + "\"";
+  };
+  const bool hasStandby = !volume.isExternal && std::ranges::any_of(volume.nodesWith(Role::replica),
+                                                                    [&](const auto& node) {
+                                                                      return node != volume.home;
+                                                                    });
+  std::string text = "volume " + volume.name + " is lost: " + reason +
+                     "; if a disk is not mounted, mount it and restart Docker; otherwise ";
+  if (hasStandby)
+    text += "continue from the replica with " + command("promote", " --accept-loss") + ", ";
+  return text + "roll back with " + command("restore") + ", or keep the current files with " +
+         command("accept");
+}
+
+bool endLoss(Volume& volume) {
+  if (!volume.loss) return false;
+  std::vector<Follower> stopped = std::move(volume.loss->containers);
+  volume.loss.reset();
+  if (stopped.empty()) return true;
+  // A restore that is done has only its containers left to start.
+  if (!volume.restore) volume.restore = Restore{Restore::Phase::done, "", ""};
+  for (Follower& each : stopped) {
+    if (std::ranges::count(volume.restore->containers, each.id, &Follower::id) == 0)
+      volume.restore->containers.push_back(std::move(each));
+  }
+  return true;
+}
+
+bool acceptHome(Volume& volume) {
+  if (!endLoss(volume)) return false;
+  volume.epoch++;
+  return true;
+}
+
+}  // namespace storage

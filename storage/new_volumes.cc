@@ -1,0 +1,112 @@
+#include "storage/new_volumes.h"
+
+#include "base/url.h"
+
+namespace storage {
+namespace {
+
+// Removes the volume again if the engine cannot mount it.
+base::Task<bool> deviceHasFiles(Site& site, std::string name) {
+  std::string error;
+  try {
+    const JobNeeds needs{.volume = name};
+    const Workers::JobWorker worker = co_await site.workers.startJob(site.peers.self(), needs);
+    const Report root = co_await runProgram(
+        *worker, words("describe", std::string("path=") + livePath), "described");
+    co_return root["empty"] == 0;
+  } catch (const std::exception& failure) {
+    error = failure.what();
+  }
+  co_await site.workers.callEngine(
+      catalog::changeCall("DELETE", "/volumes/" + base::encodeQueryValue(name)));
+  throw base::ApiError(409, error + "; provide its directory or device on node " +
+                                site.peers.nameOf(site.peers.self()) +
+                                ", and run the command again");
+}
+
+}  // namespace
+
+std::string newVolumeRequest(const Volume& volume) {
+  Volume request = volume;
+  if (request.backupId.empty()) request.backupId = catalog::randomId();
+  return encodeVolume(request);
+}
+
+Volume successorOf(const Volume& old) {
+  Volume volume;
+  volume.name = old.name;
+  volume.definition = old.definition;
+  volume.isExternal = old.isExternal;
+  volume.containerLabels = old.containerLabels;
+  volume.labelSource = old.labelSource;
+  volume.overrides = old.overrides;
+  volume.validLabels = old.validLabels;
+  volume.project = old.project;
+  volume.backupId = old.backupId;
+  return volume;
+}
+
+base::Task<std::string> restoreNewVolume(Site& site, Operations& operations, std::string request,
+                                         Progress progress) {
+  std::optional<Volume> from = decodeVolume("new", request);
+  if (!from) throw base::ApiError(400, "invalid volume");
+  const std::string name = from->name;
+  const Volume* known = site.volumes.named(name);
+  bool keepsFiles = false;
+  if (!known || known->backupId != from->backupId) {
+    volumes::VolumeClaims::Found found = co_await site.claims.find(name);
+    found.refusal.throwIfFailed();
+    if (known || !found.homes.empty())
+      throw base::ApiError(409, "volume " + name + " already exists");
+    co_await createEngineVolume(site, from->definition);
+    if (from->isExternal && from->restore) keepsFiles = co_await deviceHasFiles(site, name);
+    if (keepsFiles) from->restore.reset();
+    std::vector<volumes::VolumeClaims::Claim> claims;
+    claims.push_back(std::move(found.claim));
+    site.claims.made(std::move(claims), site.context.nodes.self(), true);
+  }
+  const std::string id = co_await operations.adoption.adopt(name, std::move(from));
+  co_await operations.restores.resume(id, std::move(progress));
+  co_return keepsFiles ? R"({"Kept":true})" : "{}";
+}
+
+std::string keptFilesWarning(const std::string& name, std::string_view response) {
+  if (!base::isTrue(base::parseJson(response), "Kept")) return {};
+  return "volume " + name +
+         " keeps the files that its directory or device has; to replace them, run \"docker drover "
+         "volume restore " +
+         name + "\"";
+}
+
+base::Task<> restoreUnderName(Site& site, Operations& operations,
+                              std::vector<RestoreSource> sources, std::string name, Job& job) {
+  const bool returns = sources.front().volume.removed && sources.front().volume.name == name;
+  std::vector<Volume> created;
+  for (const RestoreSource& each : sources) {
+    Volume& volume = created.emplace_back(returns ? successorOf(each.volume) : Volume());
+    if (returns) volume.initializedTargets = each.volume.initializedTargets;
+    if (!returns) {
+      volume.name = name;
+      volume.definition = base::JsonWriter().object().member("Name", name).endObject().text();
+    }
+    volume.restore = restoreIntoNew(each.volume.id, each.snapshot.id);
+    if (site.volumes.named(volume.name))
+      throw base::ApiError(
+          409, "volume " + volume.name + " already exists" +
+                   (created.size() > 1
+                        ? "; remove it, or pass --only to restore volume " + name + " alone"
+                        : ""));
+  }
+  job.isCommitted = [&site, name] { return site.volumes.named(name) != nullptr; };
+  for (const Volume& each : created) {
+    const std::string response =
+        co_await restoreNewVolume(site, operations, newVolumeRequest(each), job.reporter());
+    if (std::string warning = keptFilesWarning(each.name, response); !warning.empty())
+      throw base::ApiError(409, warning);
+  }
+  job.result = "Restored snapshot " + sources.front().snapshot.id +
+               (created.size() == 1 ? " into the new volume " : " into the new volumes ") +
+               namesOf(created) + " on node " + site.peers.nameOf(site.peers.self()) + ".";
+}
+
+}  // namespace storage

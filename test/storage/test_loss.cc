@@ -1,0 +1,85 @@
+// Whether the directory on a home is still the volume.
+
+#include <criterion/criterion.h>
+
+#include "storage/model/loss.h"
+#include "storage/model/plan.h"
+
+namespace {
+
+using namespace storage;
+
+struct SyncedHome {
+  Volume volume;
+  VolumeStatus status{.identity = 7, .sequence = 100, .hasFiles = true};
+  HomeFacts facts{.exists = true, .identity = 7, .changedAt = 50, .sequence = 100};
+
+  std::optional<LossCause> cause() const { return causeOfLoss(volume, status, facts); }
+};
+
+}  // namespace
+
+Test(storage_loss, a_missing_or_replaced_directory_is_lost_until_it_returns) {
+  SyncedHome home;
+  cr_expect(!home.cause());
+  home.facts.exists = false;
+  cr_expect(home.cause() == LossCause::missing);
+  home.volume.loss.emplace();
+  home.facts = {.exists = true, .identity = 8};
+  cr_expect(home.cause() == LossCause::replaced);
+  home.facts.identity = 7;
+  cr_expect(!home.cause());
+}
+
+Test(storage_loss, a_copy_counts_if_it_is_of_this_directory_and_not_older_than_the_replica) {
+  SyncedHome home;
+  home.facts.identity = 8;
+  home.facts.copyOf = 7;
+  cr_expect(!home.cause());
+  home.facts.sequence = 99;
+  cr_expect(home.cause() == LossCause::outdated);
+  home.facts.copyOf = 6;
+  cr_expect(home.cause() == LossCause::replaced);
+}
+
+Test(storage_loss, only_a_writer_may_empty_a_volume) {
+  SyncedHome home;
+  home.facts.isEmpty = true;
+  home.status.usedUntil = home.facts.usedUntil = 49;
+  cr_expect(home.cause() == LossCause::emptied);
+  for (int64_t* stopped : {&home.status.usedUntil, &home.facts.usedUntil}) {
+    *stopped = 50;
+    cr_expect(!home.cause());
+    *stopped = 49;
+  }
+  home.facts.hasWriter = true;
+  cr_expect(!home.cause());
+  // Files that appear afterwards may be half of a copy.
+  home.volume.loss = Loss{.reason = "", .isFinal = true};
+  home.facts.isEmpty = false;
+  cr_expect(home.cause() == LossCause::emptied);
+}
+
+Test(storage_loss, a_host_directory_may_be_replaced_with_a_copy_while_nothing_runs) {
+  SyncedHome home;
+  home.volume.isExternal = true;
+  home.facts.identity = 8;
+  cr_expect(!home.cause());
+  home.facts.hasWriter = true;
+  cr_expect(home.cause() == LossCause::replaced);
+  home.facts = {.exists = true, .isEmpty = true, .identity = 8};
+  cr_expect(home.cause() == LossCause::replaced);
+  home.status.identity = 1;  // as earlier releases recorded it
+  cr_expect(!home.cause());
+}
+
+Test(storage_loss, the_stopped_containers_start_again_when_the_loss_ends) {
+  Volume volume;
+  cr_expect(!acceptHome(volume) && volume.epoch == 1);
+  volume.loss = Loss{.reason = "", .containers = {{"db", true}}};
+  cr_expect(!beginMove(volume, {}));
+  cr_assert(acceptHome(volume) && volume.restore);
+  cr_expect(!volume.loss && volume.epoch == 2);
+  cr_expect(volume.restore->phase == Restore::Phase::done &&
+            volume.restore->containers.size() == 1);
+}
