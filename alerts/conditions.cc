@@ -41,6 +41,8 @@ class RuleCheck {
     if (name_ == "crash-loop") checkCrashes();
     if (name_ == "route-down") checkFailingRoutes();
     if (name_ == "sync-failed") checkSyncs();
+    if (name_ == "volume-lost") checkVolumes(facts_.lostVolumes, " is lost: ");
+    if (name_ == "volume-unprotected") checkVolumes(facts_.unprotectedVolumes, " is at risk: ");
   }
 
  private:
@@ -182,6 +184,11 @@ class RuleCheck {
   void checkFailingRoutes() {
     for (const auto& [name, reason] : facts_.failingRoutes)
       add(true, name, "", std::string("Route ").append(name).append(" cannot serve: ") + reason);
+  }
+
+  void checkVolumes(const std::map<std::string, std::string>& reasons, const char* verdict) {
+    for (const auto& [name, reason] : reasons)
+      add(true, name, "", std::string("Volume ").append(name).append(verdict) + reason);
   }
 
   // A restart clears the error, so a backup that is still due keeps the alert firing.

@@ -70,6 +70,7 @@ struct Facts {
   std::vector<CrashFacts> crashes;
   bool isCrashWindowFull = true;
   std::vector<BackupFacts> backups;
+  std::map<std::string, std::string> lostVolumes, unprotectedVolumes;  // the reason, by name
   std::map<std::string, std::string> failingRoutes;   // the reason, by the route's name
   std::map<std::string, std::string> providerErrors;  // by "pool NAME" or "zone NAME"
 };

@@ -7,7 +7,7 @@
 #include "base/wall_clock.h"
 #include "orchestrator/model/container_labels.h"
 #include "services/plan/plan.h"
-#include "storage/jobs/backups.h"
+#include "storage/jobs/targets.h"
 
 namespace alerts {
 namespace {
@@ -89,7 +89,7 @@ Facts Observer::observe(const Rules& rules) {
   if (!facts.isLeader) return facts;
   addServices(facts);
   addCrashes(facts);
-  addBackups(facts);
+  addVolumes(facts);
   facts.failingRoutes = sources_.ingress.failingRoutes();
   for (const providers::Failure& each : sources_.providers.failures())
     facts.providerErrors.emplace(each.kind + " " + each.name, each.error);
@@ -177,12 +177,16 @@ void Observer::addCrashes(Facts& facts) const {
   }
 }
 
-void Observer::addBackups(Facts& facts) const {
+void Observer::addVolumes(Facts& facts) const {
   for (const auto& [id, volume] : sources_.storage.volumes.all()) {
-    if (volume.removed || !volume.policy.backups.isOn()) continue;
+    if (volume.removed) continue;
     storage::VolumeStatus status = sources_.storage.reports.of(volume);
+    if (volume.loss) facts.lostVolumes[volume.name] = volume.loss->reason;
+    if (std::string why = storage::whyUnprotected(volume, status); !why.empty())
+      facts.unprotectedVolumes[volume.name] = std::move(why);
+    if (!volume.policy.backups.isOn()) continue;
     std::string error = storage::whyNoTarget(sources_.storage, volume.policy.backupTarget);
-    if (error.empty()) error = std::move(status.errors["backup"]);
+    if (error.empty()) error = std::move(status.errors[storage::activity::backup]);
     const bool isDue =
         volume.policy.backups.nextAfter(status.lastBackup, base::hashOf(id)) <= facts.now;
     facts.backups.push_back({volume.name, std::move(error), isDue});

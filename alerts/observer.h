@@ -41,7 +41,7 @@ class Observer {
   void addUnhealthy(Facts& facts) const;
   void addServices(Facts& facts) const;
   void addCrashes(Facts& facts) const;
-  void addBackups(Facts& facts) const;
+  void addVolumes(Facts& facts) const;
 
   Sources sources_;
   // Every node counts failures, so that a new leader knows them.

@@ -41,7 +41,11 @@ constexpr BuiltIn builtIns[] = {
     {"route-errors", 0s, "Over 5% of at least 100 requests to a route failed in 5 minutes."},
     {"certificate", 0s, "An HTTPS certificate expires within 14 days.", true},
     {"sync-failed", 10min, "The backups of a volume, a node pool or a DNS zone keep failing.",
-     true}};
+     true},
+    {"volume-lost", 0s, "A volume is missing, empty or replaced on its home.", true, true},
+    {"volume-unprotected", 1min,
+     "A volume's labels are invalid, its snapshots fail, or its backups fail a check or a drill.",
+     true, true}};
 
 const BuiltIn* findBuiltIn(std::string_view name) {
   const auto* found = std::ranges::find(builtIns, name, &BuiltIn::name);

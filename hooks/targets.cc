@@ -25,6 +25,7 @@ Targets::Targets(catalog::Context& c, Listener changed)
                 "`slack`, `alertmanager` or `mail`), `Events`, and for mail `From` and `To`.",
                 maxTargetRequest, 201},
                [this](const auto& request) { return add(request.body); });
+  c.routes.declareMembers("Name URL Format Events From To");
   c.routes.add({"DELETE", "/drover/notifications/{name}", "notification.remove",
                 "Removes a notification target.", 0, 204},
                [this](const auto& request) { return remove(request.object); });

@@ -138,7 +138,8 @@ void Watch::healed(const std::string& key) {
                                       key.substr(orchestrator::healedKind.prefix.size()));
   if (!known) healed_.erase(key);
   bool isNew = known && !known->isMove && healed_.insert(key).second;
-  if (!isNew || !parts_.leadership.isLeader()) return;
+  // The lost node can be the leader again by the time it learns what another has already reported.
+  if (!isNew || !parts_.leadership.isLeader() || known->from == parts_.nodes.self()) return;
   std::string from(known->from.text()), to(known->to.text());
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     if (each.id == known->from) from = each.name;

@@ -106,7 +106,11 @@ Test(conditions, built_in_rules) {
       {[](Facts& f) {
          f.backups = {{"data", "", true}};
        },
-       "sync-failed data?"}};
+       "sync-failed data?"},
+      {[](Facts& f) { f.lostVolumes["data"] = "it is missing on node a"; },
+       "volume-lost data: Volume data is lost: it is missing on node a."},
+      {[](Facts& f) { f.unprotectedVolumes["data"] = "restore drill failed"; },
+       "volume-unprotected data: Volume data is at risk: restore drill failed."}};
   for (const auto& [change, expected] : rows) {
     Facts facts = healthyLeader();
     change(facts);
