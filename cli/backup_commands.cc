@@ -18,6 +18,11 @@ constexpr Option credentialsOption{
 constexpr Option hostKeyOption{"--host-key", "KEY",
                                "The server's public key, as from ssh-keyscan (required for SFTP)"};
 
+constexpr Option targetOption{
+    "--option", "KEY=VALUE",
+    "limit-upload or limit-download in KiB/s, or an option of restic such as s3.storage-class",
+    true};
+
 std::string readBackupInput(const std::string& path, const std::string& content) {
   std::string text = readTextInput(path, maxBackupInput);
   if (text.find_first_not_of(" \t\r\n") == text.npos)
@@ -44,6 +49,9 @@ void writeTargetAccess(const Context& context, const std::string& url, base::Jso
                            (context.value("key-file") == "-");
   if (stdinReaders > 1) throw UsageError("only one option can read from stdin");
   json.member("URL", url).member("HostKey", context.value("host-key"));
+  std::map<std::string, std::string> options;
+  for (const std::string& each : context.values("option")) options.insert(splitPair(each));
+  if (!options.empty()) json.members("Options", options);
   if (context.has("ca-cert"))
     json.member("CACert", readBackupInput(context.value("ca-cert"), "a certificate"));
   if (context.has("credentials-stdin"))
@@ -99,8 +107,10 @@ int restoreCluster(Context& context) {
   base::JsonWriter json;
   writeTargetAccess(context, context.operands[0], json.object());
   const std::string key = readBackupInput(context.value("key-file"), "the recovery key");
-  json.member("Key", key).member("TakeOver", context.has("take-over")).endObject();
-  return runJob(context, "/drover/backup/restore", json.text());
+  json.member("Key", key).member("TakeOver", context.has("take-over"));
+  if (context.has("at")) json.member("At", context.value("at"));
+  if (context.has("list")) json.member("List", true);
+  return runJob(context, "/drover/backup/restore", json.endObject().text());
 }
 
 }  // namespace
@@ -109,7 +119,7 @@ Commands backupCommands() {
   return {{"backup target add",
            "NAME URL",
            "Add a backup target: s3:..., sftp:..., rest:... or a directory on every node",
-           {caCertOption, credentialsOption, formatOption, hostKeyOption},
+           {caCertOption, credentialsOption, formatOption, hostKeyOption, targetOption},
            addBackupTarget},
           {"backup target ls", "", "List backup targets", listOptions(), listBackupTargets},
           {"backup target rm",
@@ -120,10 +130,15 @@ Commands backupCommands() {
           {"backup key", "", "Print the recovery key of all backups", {}, printRecoveryKey},
           {"backup restore-cluster", "URL", "Restore a lost cluster from its backup target",
            jobOptions(
-               {caCertOption,
+               {{"--at", "TIME",
+                 "Use the state and the backups at or before a time, such as 2026-01-31T12:00:00Z "
+                 "or 2h"},
+                caCertOption,
                 credentialsOption,
                 hostKeyOption,
                 {"--key-file", "FILE", "File with the recovery key, or - for stdin (required)"},
+                {"--list", "", "Only print the times of the saved states"},
+                targetOption,
                 {"--take-over", "", "Continue backups to the target; by default it is only read"}}),
            restoreCluster}};
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ostream>
+#include <sstream>
 #include <utility>
 
 namespace cli {
@@ -97,8 +98,8 @@ int runJob(Context& context, std::string target, std::string body) {
   const std::string state = textOf(job, "State"), error = textOf(job, "Error");
   if (state != "done")
     throw std::runtime_error(printable(error.empty() ? "job " + id + ": " + state : error));
-  const std::string result = printable(textOf(job, "Result"));
-  if (!isPrinted && !result.empty()) context.out << result << "\n";
+  std::istringstream result(isPrinted ? "" : textOf(job, "Result"));
+  for (std::string line; std::getline(result, line);) context.out << printable(line) << "\n";
   return exitSuccess;
 }
 

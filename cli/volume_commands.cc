@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <iostream>
 
 #include "base/wall_clock.h"
@@ -65,6 +66,7 @@ int listVolumes(Context& context) {
                               {"REPLICAS", replicasWithAges},
                               {"LAST SNAPSHOT", timeAgoField("LastSnapshot")},
                               {"LAST BACKUP", timeAgoField("LastBackup")},
+                              {"VERIFIED RESTORE", timeAgoField("LastVerifiedRestore")},
                               {"ERROR", field("LastError")}};
   if (context.has("removed")) {
     // A new volume can have the same name.
@@ -104,12 +106,20 @@ int updateVolume(Context& context) {
 int snapshotVolume(Context& context) {
   base::JsonWriter json;
   json.object().member("Name", context.value("name")).member("Backup", context.has("backup"));
+  if (context.has("only")) json.member("Only", true);
   return runJob(context, volumePath(context.operands[0], "snapshots"), json.endObject().text());
 }
 
 std::string snapshotTime(const Json& snapshot) {
   const std::optional<int64_t> time = parseTimestamp(textOf(snapshot, "Time"));
   return time ? dateOf(static_cast<uint64_t>(*time)) : "";
+}
+
+std::string snapshotProblem(const Json& snapshot) {
+  const Words targets = base::texts(snapshot, "DamagedOn");
+  if (!targets.empty()) return "damaged on " + joined(targets);
+  const std::string lacking = textOf(snapshot, "LackedBy");
+  return lacking.empty() ? "" : "incomplete: " + lacking + " lacks it";
 }
 
 int listSnapshots(Context& context) {
@@ -124,7 +134,11 @@ int listSnapshots(Context& context) {
   if (context.has("backups")) columns.push_back({"TARGETS", field("Targets")});
   columns.push_back(
       {"DIVERGED", [](const Json& each) { return base::isTrue(each, "Diverged") ? "yes" : ""; }});
-  printList(context, base::elements(list, "Snapshots"), columns);
+  const auto snapshots = base::elements(list, "Snapshots");
+  if (std::ranges::any_of(snapshots,
+                          [](const Json& each) { return !snapshotProblem(each).empty(); }))
+    columns.push_back({"PROBLEM", snapshotProblem});
+  printList(context, snapshots, columns);
   printWarnings(context, base::texts(list, "Warnings"));
   return exitSuccess;
 }
@@ -133,10 +147,24 @@ int forgetSnapshot(Context& context) {
   const SnapshotReference reference = parseSnapshotReference(context.operands[0]);
   if (reference.snapshot.empty()) throw UsageError("name the snapshot: VOLUME@SNAPSHOT");
   confirm(context, "Delete snapshot " + reference.snapshot + " of volume " + reference.volume +
-                       " from every node? Its backups are kept.");
-  context.client.call({"DELETE", snapshotPath(reference)});
+                       (context.has("backups") ? " from every node and backup target?"
+                                               : " from every node? Its backups are kept."));
+  context.client.call(
+      {"DELETE", snapshotPath(reference) + (context.has("backups") ? "?backups=1" : "")});
   context.out << context.operands[0] << "\n";
   return exitSuccess;
+}
+
+// Returns "volume NAME", or "volumes A, B" for a group.
+std::string rolledBackVolumes(Context& context, const std::string& volume) {
+  if (context.has("only") || context.has("force")) return "volume " + volume;
+  const rapidjson::Document all = context.client.get("/drover/volumes");
+  for (const Json& each : base::elements(all)) {
+    const Words group = base::texts(each, "Group");
+    if (textOf(each, "Name") == volume && group.size() > 1)
+      return "volumes " + printable(joined(group));
+  }
+  return "volume " + volume;
 }
 
 int restoreVolume(Context& context) {
@@ -151,11 +179,12 @@ int restoreVolume(Context& context) {
     if (context.value(option).empty()) throw UsageError(std::string("--") + option + " is empty");
     json.member(member, context.value(option));
   }
+  if (context.has("only")) json.member("Only", true);
   if (!context.has("to")) {
     std::string source = snapshot.empty() ? "its latest snapshot" : "snapshot " + snapshot;
     if (context.has("at")) source += " as of " + context.value("at");
-    confirm(context, "Replace the content of volume " + volume + " with " + source +
-                         "? The current content is saved in a snapshot first.");
+    confirm(context, "Replace the content of " + rolledBackVolumes(context, volume) + " with " +
+                         source + "? The current content is saved in a snapshot first.");
   }
   return runJob(context, volumePath(volume, "restore"), json.endObject().text());
 }
@@ -182,7 +211,16 @@ int exportVolume(Context& context) {
 }
 
 int verifyVolume(Context& context) {
-  return runJob(context, volumePath(context.operands[0], "verify"));
+  const std::string path = volumePath(context.operands[0], "verify");
+  return context.has("drill") ? runJob(context, path, R"({"Drill":true})") : runJob(context, path);
+}
+
+int acceptVolume(Context& context) {
+  const std::string path = volumePath(context.operands[0], "accept");
+  confirm(context, "Continue volume " + context.operands[0] +
+                       " with the files that its node has now, even if there are none? Its replica "
+                       "is saved in a snapshot first.");
+  return runJob(context, path);
 }
 
 int moveVolume(Context& context) {
@@ -206,7 +244,8 @@ int promoteReplica(Context& context) {
 Commands volumeCommands() {
   return {
       {"volume ls", "", "List the volumes that have a storage policy or snapshots",
-       listOptions({{"--removed", "", "List removed volumes whose snapshots are still kept"}}),
+       listOptions(
+           {{"--removed", "", "List removed volumes that still have snapshots or backups"}}),
        listVolumes},
       {"volume update",
        "VOLUME",
@@ -215,24 +254,26 @@ Commands volumeCommands() {
         {"--label-add", "KEY=VALUE", "Set a label; the prefix io.drover. is optional", true},
         {"--label-rm", "KEY", "Remove a label; the prefix io.drover. is optional", true}},
        updateVolume},
-      {"volume snapshot", "VOLUME", "Take a snapshot of a volume, and print its ID",
+      {"volume snapshot", "VOLUME", "Take a snapshot of a volume and its group, and print its ID",
        jobOptions({{"--backup", "", "Also copy the snapshot to the volume's backup target"},
-                   {"--name", "NAME", "Name the snapshot; named snapshots never expire"}}),
+                   {"--name", "NAME", "Name the snapshot; named snapshots never expire"},
+                   {"--only", "", "Leave out the other volumes of its group"}}),
        snapshotVolume},
       {"volume snapshots", "VOLUME", "List the snapshots of a volume, oldest first",
        listOptions({{"--backups", "", "Include the snapshots on backup targets"}}), listSnapshots},
       {"volume forget",
        "VOLUME@SNAPSHOT",
-       "Delete a snapshot from every node, but not from backups",
-       {forceOption},
+       "Delete a snapshot from every node",
+       {{"--backups", "", "Also delete it from the backup targets"}, forceOption},
        forgetSnapshot},
       {"volume restore", "VOLUME[@SNAPSHOT]",
-       "Roll a volume back to a snapshot, or restore the snapshot to a new volume",
+       "Roll a volume and its group back to a snapshot, or restore the snapshot to a new volume",
        jobOptions(
            {{"--at", "TIME",
              "Use the newest snapshot at or before a time, such as 2026-01-31T12:00:00Z or 2h"},
             forceOption,
             {"--node", "NODE", "Node on which to restore"},
+            {"--only", "", "Leave the other volumes of its group unchanged"},
             {"--to", "NAME", "Create this volume, and leave the original unchanged"}}),
        restoreVolume},
       {"volume export",
@@ -240,15 +281,21 @@ Commands volumeCommands() {
        "Write a snapshot, or a path relative to the volume's root, to stdout as a tar archive",
        {},
        exportVolume},
-      {"volume verify", "VOLUME", "Check the integrity of a volume's replicas and snapshots",
-       jobOptions(), verifyVolume},
+      {"volume verify", "VOLUME",
+       "Check the integrity of a volume's replicas, snapshots and backups",
+       jobOptions({{"--drill", "",
+                    "Also restore the newest backup, and test a copy of the container on it"}}),
+       verifyVolume},
       {"volume move", "VOLUME NODE", "Move a volume and its containers to another node",
        jobOptions(), moveVolume},
-      {"volume promote", "VOLUME", "Continue from a replica while the volume's node is down",
+      {"volume promote", "VOLUME",
+       "Continue from a replica if the volume is lost or its node is down",
        jobOptions(
            {{"--accept-loss", "", "Accept the loss of writes since the last sync (required)"},
             {"--node", "NODE", "Node whose replica to use"}}),
-       promoteReplica}};
+       promoteReplica},
+      {"volume accept", "VOLUME", "Continue a lost volume with the files that its node has now",
+       jobOptions({forceOption}), acceptVolume}};
 }
 
 }  // namespace cli
