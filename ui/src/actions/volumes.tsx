@@ -76,15 +76,19 @@ export function takeSnapshot(volume: string, status: VolumeStatus | undefined): 
   });
 }
 
-export function snapshotActions(volume: string, { ID, Nodes }: Snapshot): (Action | false)[] {
+export function snapshotActions(
+  volume: string,
+  { ID, Nodes }: Snapshot,
+  group: string[] = [],
+): (Action | false)[] {
   const reference = `${volume}@${ID}`;
+  const together = group.length > 1 ? ` This applies to its whole group: ${group.join(", ")}.` : "";
   return [
     action({
       label: "Restore",
       permission: "deploy",
       title: `Restore ${reference}`,
-      description:
-        "The volume's containers stop, its current data is saved as a snapshot, the files are replaced, and the containers start again.",
+      description: `The volume's containers stop, its current data is saved as a snapshot, the files are replaced, and the containers start again.${together}`,
       confirmation: volume,
       needsQuorum: true,
       command: () => docker("drover volume restore", reference),
@@ -186,12 +190,13 @@ export function verifyVolume(volume: string): Action {
   });
 }
 
-export function promoteReplica({ Name, Home }: VolumeStatus): Action {
+export function promoteReplica({ Name, Home, State }: VolumeStatus): Action {
+  const cause = State === "lost" ? "has lost it" : "is down";
   return action({
     label: "Promote a replica",
     permission: "manage",
     title: `Promote a replica of ${Name}`,
-    description: `Its home, ${Home}, is down. Writes since the replica's last sync will be missing.`,
+    description: `Its home, ${Home}, ${cause}. Writes since the replica's last sync will be missing.`,
     confirmation: Name,
     isDangerous: true,
     needsQuorum: true,

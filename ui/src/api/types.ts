@@ -228,6 +228,8 @@ export interface VolumeStatus {
   Replicas: { Node: string; SyncedAt: string }[];
   LastSnapshot: string;
   LastBackup: string;
+  LastVerifiedRestore?: string;
+  Group?: string[];
   LastError: string;
   Warnings: string[];
 }
@@ -240,6 +242,8 @@ export interface Snapshot {
   Diverged: boolean;
   Nodes: string[];
   Targets: string[];
+  DamagedOn?: string[];
+  LackedBy?: string;
 }
 
 export interface Job {

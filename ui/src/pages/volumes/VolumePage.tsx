@@ -18,6 +18,12 @@ import { rowState, type VolumeRow } from "../../model/volumes";
 import { ContainerTable } from "../containers/columns";
 import { useVolumeRows } from "./Volumes";
 
+function remarkOn({ Diverged, DamagedOn, LackedBy }: Snapshot): string {
+  if (DamagedOn?.length) return ` (damaged on ${DamagedOn.join(", ")})`;
+  if (LackedBy) return ` (${LackedBy} lacks it)`;
+  return Diverged ? " (diverged)" : "";
+}
+
 function Snapshots({
   row: { name, status },
   ofTarget,
@@ -62,7 +68,7 @@ function Snapshots({
                 title: "Name",
                 width: 140,
                 grow: 2,
-                value: (row) => row.Name + (row.Diverged ? " (diverged)" : ""),
+                value: (row) => row.Name + remarkOn(row),
               },
               {
                 title: "Size",
@@ -84,7 +90,7 @@ function Snapshots({
                 render: (row) => (
                   <ActionMenu
                     label={`Actions for ${row.Name || row.ID}`}
-                    actions={actions.snapshotActions(name, row)}
+                    actions={actions.snapshotActions(name, row, status?.Group)}
                   />
                 ),
               },
@@ -116,6 +122,7 @@ function Summary({ row: { volume, node, status, users } }: { row: VolumeRow }): 
           ["Replicas", status && (replicas?.[0] ? replicas : <None>None</None>)],
           ["Last snapshot", status && <Time value={status.LastSnapshot} never="Never" />],
           ["Last backup", status && <Time value={status.LastBackup} never="Never" />],
+          ["Verified restore", status && <Time value={status.LastVerifiedRestore ?? ""} never="Never" />],
           [
             "Policy",
             <Lines
@@ -137,13 +144,13 @@ function Details({ row }: { row: VolumeRow }): ReactElement {
   const nodes = (useNodes().data ?? []).filter(isUp).map((node) => node.Description.Hostname);
   const others = nodes.filter((node) => node !== row.node).sort();
   const canHavePolicy = useIsClustered() === true && id === name;
-  const isHomeDown = status && nodes.length > 0 && !nodes.includes(status.Home);
+  const needsHome = status && (status.State === "lost" || (nodes.length > 0 && !nodes.includes(status.Home)));
   return (
     <Page
       title={name}
       state={rowState(row)}
       primary={
-        isHomeDown ? actions.promoteReplica(status) : canHavePolicy && actions.takeSnapshot(name, status)
+        needsHome ? actions.promoteReplica(status) : canHavePolicy && actions.takeSnapshot(name, status)
       }
       actions={[
         canHavePolicy && actions.editPolicy(name, status),
