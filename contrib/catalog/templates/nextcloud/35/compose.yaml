@@ -65,6 +65,7 @@ services:
       io.drover.lb.nextcloud.port: "80"
       io.drover.lb.nextcloud.tls: redirect
       io.drover.snapshot.schedule: ${SNAPSHOTS:-daily}
+      io.drover.snapshot.group: nextcloud
 
   cron:
     image: *image
@@ -95,6 +96,7 @@ services:
       start_period: 2m
     labels:
       io.drover.snapshot.schedule: ${SNAPSHOTS:-daily}
+      io.drover.snapshot.group: nextcloud
 
 volumes:
   files:

@@ -65,6 +65,7 @@ services:
       io.drover.lb.wordpress.port: "80"
       io.drover.lb.wordpress.tls: ${TLS:-redirect}
       io.drover.snapshot.schedule: ${SNAPSHOTS:-daily}
+      io.drover.snapshot.group: wordpress
 
   db:
     image: mariadb:12.3
@@ -85,6 +86,7 @@ services:
       start_period: 2m
     labels:
       io.drover.snapshot.schedule: ${SNAPSHOTS:-daily}
+      io.drover.snapshot.group: wordpress
 
 configs:
   uploads:
