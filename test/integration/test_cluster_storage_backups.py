@@ -215,7 +215,8 @@ def test_a_new_cluster_restores_everything(site, tmp_path, take_over):
                         "/settings")  # fmt: skip
     assert files == "the secret's textthe config's text"
     assert "ops" in site.drover("notify", "ls") and "busy" in site.drover("alert", "rule", "ls")
-    assert unprotected.name in warnings and unprotected.listed() == "Created"
+    assert f"its volume {unprotected.name} was not restored" in warnings and unprotected.listed() == ""
+    assert unprotected.name not in site.docker("volume", "ls")
 
     (listed,) = site.via.api.get("/drover/backup/targets").json()
     assert (listed["Name"], listed["ReadOnly"]) == ("offsite", not take_over)

@@ -1,24 +1,27 @@
-"""PostgreSQL under pgbench survives a drain, the loss of its host, and the loss of all hosts."""
+"""PostgreSQL under pgbench, with its WAL on a second volume, survives a drain, a rollback and each kind of loss."""
 
 import re
+import shutil
 import time
 
 import pytest
 
 from harness import standins
-from harness.backup_targets import S3
-from harness.storage import FAILS_OVER, eventually
+from harness.backup_targets import S3, Rest, Sftp
+from harness.storage import FAILS_OVER, REPLICATED, eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.current_docker]
 
 IMAGE = "standin/postgres"
 SERVER = """
 if [ ! -e /data/PG_VERSION ]; then
-  initdb --auth=trust --no-locale --data-checksums --wal-segsize=1 /data
+  initdb --auth=trust --no-locale --data-checksums --wal-segsize=1 --waldir=/log /data
   echo "host all all all trust" >>/data/pg_hba.conf
 fi
-exec postgres -D /data -h '*' -k /tmp -c shared_buffers=16MB
+exec postgres -D /data -h '*' -k /tmp -c shared_buffers=16MB -c min_wal_size=2MB -c max_wal_size=2MB
 """
+SCRIPT = 'chown postgres /data /log; exec su postgres -c "export PATH=$PATH; $SERVER"'
+OPTIONS = ("--network=shop", "--network-alias=db", "--stop-signal=SIGINT", f"--env=SERVER={SERVER}")
 # Each transaction of pgbench adds the same amount to all four tables.
 TOTALS = """SELECT sum(abalance) FROM pgbench_accounts UNION ALL SELECT sum(tbalance) FROM pgbench_tellers
 UNION ALL SELECT sum(bbalance) FROM pgbench_branches UNION ALL SELECT sum(delta) FROM pgbench_history"""
@@ -33,9 +36,7 @@ class Database:
         if not site.nodes[-1].has_image(IMAGE):
             standins.postgres(site.nodes[-1], IMAGE)
         site.docker("network", "create", "shop")
-        script = 'chown postgres /data; exec su postgres -c "export PATH=$PATH; $SERVER"'
-        self.app = site.app(policy, "--network=shop", "--network-alias=db", "--stop-signal=SIGINT",
-                            f"--env=SERVER={SERVER}", script=script, image=IMAGE)  # fmt: skip
+        self.app, self.log = site.pair(policy, *OPTIONS, script=SCRIPT, image=IMAGE)
         self.await_ready()
         self.app.exec("pgbench", *CLIENT, "--initialize", "--quiet", "postgres")
         site.docker("run", "-d", "--name=load", "--network=shop", f"--label=io.drover.node={site.nodes[0].name}", IMAGE,
@@ -100,8 +101,43 @@ def test_it_recovers_from_a_lost_host_within_the_maximum_loss(site, note):
     assert loss < 60
 
 
-def test_a_new_cluster_restores_it_from_s3(site, tmp_path):
-    with S3(site.lab, tmp_path) as target:
+def test_it_recovers_from_a_lost_disk(site):
+    database = Database(site, REPLICATED)
+    app, committed = database.app, database.await_progress()
+    app.snapshot()
+    standins.postgres(app.replica, IMAGE)
+    site.reboot(app.home, shutil.rmtree)
+    app.awaits(lambda status: status["State"] == "lost", "the loss")
+    app.do("promote", "--accept-loss")
+    site.docker("run", "-d", "--init", f"--name={app.container}", f"-v={app.name}:/data", f"-v={database.log.name}:/log",
+                *OPTIONS, IMAGE, "sh", "-c", SCRIPT)  # fmt: skip
+    site.docker("rm", "--force", "load")
+    database.check(committed)
+
+
+def test_it_recovers_from_a_rollback(site):
+    database = Database(site, REPLICATED)
+    committed = database.await_progress()
+    database.app.snapshot()
+    database.await_progress()
+    database.query("DROP TABLE pgbench_tellers; CHECKPOINT")
+    database.log.do("restore", "-f")
+    database.check(committed)
+
+
+def test_a_drill_runs_pg_amcheck_on_its_backup(site, tmp_path):
+    command = f"pg_amcheck {' '.join(CLIENT)} --install-missing --heapallindexed postgres"
+    with Rest(site.lab, tmp_path) as target:
+        database = Database(site, {"backup.target": target.add(site), "backup.drill-command": command})
+        id = database.app.snapshot("--backup")
+        site.docker("rm", "--force", "load")
+        assert f"works on backup {id}" in database.app.do("verify", "--drill")
+        assert database.log.status()["LastVerifiedRestore"]
+
+
+@pytest.mark.parametrize("kind", [S3, Sftp, Rest])
+def test_a_new_cluster_restores_it(site, kind, tmp_path):
+    with kind(site.lab, tmp_path) as target:
         database = Database(site, {"backup.target": target.add(site)})
         key = site.drover("backup", "key")
         committed = database.await_progress()

@@ -24,6 +24,8 @@ HIDDEN = "drover.storage."
 REPLICATED = {"replica.count": "1"}
 FAILS_OVER = {"failover.max-loss": "5m", "replica.interval": "15s"}
 METRICS = "127.0.0.1:9323"
+# Like a database, it writes each row to its log before its data.
+COMMITTER = "while true; do echo row >>/log/rows; echo row >>/data/rows; usleep 10000; done"
 
 
 def eventually(condition, what, timeout=60):
@@ -54,6 +56,13 @@ def events(endpoint, since, *filters):
     span = ("--since", str(since), "--until", str(time.time()))
     lines = endpoint.docker("events", *span, *(f"--filter={each}" for each in filters), "--format", "{{json .}}")
     return [json.loads(line) for line in lines.splitlines()]
+
+
+def assert_one_instant(data, log):
+    """Asserts that two volumes hold what COMMITTER had written at one moment, and returns the number of rows."""
+    rows = data.read("rows").count("\n")
+    assert rows > 0 and log.read("rows").count("\n") in (rows, rows + 1)
+    return rows
 
 
 def fill(root):
@@ -249,16 +258,16 @@ class Site:
         self._off = []
         self._numbers = itertools.count(1)
 
-    def form(self, min_free=1):
-        """Replaces the cluster with a new one, on empty engines."""
+    def form(self, min_free=1, keep_manual="0s", fence_after="2s"):
+        """Replaces the cluster with a new one, on empty engines. By default, manual snapshots expire like others."""
         self.close()
         folder = Path(tempfile.mkdtemp(prefix="s", dir=self._workdir))
         self._heard, hook = folder / "heard", folder / "hook"
         self._heard.touch()
         hook.write_text(f'#!/bin/sh\necho "$1 $2" >>{self._heard}\n')
         hook.chmod(0o755)
-        args = (f"--storage-min-free={min_free}", "--fence-after=2s", f"--hooks=exec={hook}",
-                f"--metrics-listen={METRICS}")  # fmt: skip
+        args = (f"--storage-min-free={min_free}", f"--storage-keep-manual={keep_manual}",
+                f"--fence-after={fence_after}", f"--hooks=exec={hook}", f"--metrics-listen={METRICS}")  # fmt: skip
         self.nodes = [Node(host, folder / str(host.number), self._config_dir, args) for host in self.lab.hosts]
         self.broken = True
         form([each.start() for each in self.nodes])
@@ -347,6 +356,13 @@ class Site:
             app.awaits(lambda status: status["State"] == "ready", "the policy is adopted")
         return app
 
+    def pair(self, policy=REPLICATED, *options, script=COMMITTER, **arguments):
+        """The same with a second volume at /log. Returns the application, and that volume."""
+        log = Volume(self, self.name("log"))
+        app = self.app(policy, "-v", f"{log.name}:/log", *options, script=script, **arguments)
+        app.awaits(lambda status: log.name in status["Group"], "the group")
+        return app, log
+
     def job(self, id):
         """Waits for the end of a job, and returns the job."""
         def ended():
@@ -362,6 +378,11 @@ class Site:
             return next((line for line in lines if line.startswith(f"{event} ") and volume.name in line), None)
 
         return eventually(heard, lambda: f"{event} of {volume.name} in {self._heard.read_text()!r}", timeout)
+
+    def alerts(self):
+        """Returns the rule and the object of each alert that is firing."""
+        listed = self.via.api.get("/drover/alerts").json()["Alerts"]
+        return {(each["Rule"], each["Object"]) for each in listed if each["State"] == "firing"}
 
     def metrics(self, node):
         lines = node.host.run("curl", "--silent", f"http://{METRICS}/metrics").splitlines()
@@ -406,6 +427,20 @@ class Site:
             node.front = node.host.inside("net", "uts", "mount")
             node.command[:len(node.front)] = node.front
         self._off = []
+
+    def reboot(self, node, meanwhile):
+        """Cuts the host's power, passes its engine's directory to `meanwhile`, and starts it again.
+
+        The other nodes are stopped for that long, so that they do not fail its volumes over."""
+        others = self.others(node)
+        self.kill(*others)
+        self.crash(node)
+        meanwhile(Path(f"/var/lib/drover-lab/{self.lab.name}/{node.host.number}/docker"))
+        self.boot()
+        for each in (node, *others):
+            each.start()
+        for each in self.nodes:
+            self.await_ready(each)
 
     def destroy(self):
         """Loses all hosts with their disks, and forms a new cluster on new ones."""

@@ -1,0 +1,127 @@
+"""Volumes that have their snapshots, backups and rollbacks together."""
+
+import json
+
+import pytest
+
+from harness import plugin
+from harness.backup_targets import Directory
+from harness.compose import Project
+from harness.storage import REPLICATED, Volume, assert_one_instant, eventually, state
+
+pytestmark = pytest.mark.slow
+
+# The client counts a row only after the server has stored it.
+SERVER = "nc -ll -p 7000 -e sh -c 'echo row >>/data/rows; echo stored'"
+CLIENT = "while true; do [ \"$(nc server 7000 </dev/null)\" = stored ] && echo row >>/data/rows; done"
+
+
+def across_nodes(site, policy):
+    """Returns a client and its server on two nodes, whose volumes are a group."""
+    policy = {"snapshot.group": site.name("shop"), **policy}
+    site.docker("network", "create", "shop")
+    server = site.app(policy, "--network=shop", "--network-alias=server", script=SERVER, on=site.nodes[1])
+    client = site.app(policy, "--network=shop", script=CLIENT, on=site.nodes[2])
+    client.awaits(lambda status: server.name in status["Group"], "the group")
+    eventually((client.path / "rows").exists, "the first row")
+    return client, server
+
+
+def test_the_volumes_of_a_container_are_backed_up_and_rolled_back_together(site, tmp_path):
+    app, log = site.pair({"backup.target": Directory(site.lab, tmp_path).add(site), "backup.schedule": "off"})
+    id = log.snapshot("--backup", "--name=early")
+    for each in (app, log):
+        assert [bool(one["Targets"]) for one in each.snapshots(backups=True) if one["ID"] == id] == [True]
+    rows = assert_one_instant(app.restored(at=id), log.restored(at=id))
+
+    site.docker("stop", app.container)
+    assert f"volumes {app.name} and {log.name}" in app.do("restore", "-f", at="early")
+    assert assert_one_instant(app, log) == rows
+    (safety,) = (each["Name"] for each in log.snapshots() if each["Name"].startswith("before-restore"))
+    log.do("restore", "-f", at=safety)
+    assert assert_one_instant(app, log) > rows
+
+
+def test_a_scheduled_backup_covers_the_group(site, tmp_path):
+    app, log = site.pair({"backup.target": Directory(site.lab, tmp_path).add(site)})
+    eventually(lambda: app.status()["LastBackup"] == log.status()["LastBackup"] != "", "one backup of both", 120)
+    assert_one_instant(app.restored(), log.restored())
+
+
+def test_a_snapshot_that_one_volume_lacks_is_not_restored_by_accident(site):
+    app, log = site.pair()
+    whole, partial = app.snapshot(), app.snapshot()
+    log.do("forget", "-f", at=partial)
+    assert [each["LackedBy"] for each in app.snapshots()] == ["", log.name]
+    assert f"incomplete: {log.name} lacks it" in site.drover("volume", "snapshots", app.name)
+    assert "--only" in app.refuses("restore", "-f", at=partial)
+    assert whole in app.do("restore", "-f")
+    assert f"into volume {app.name}." in app.do("restore", "-f", "--only", at=partial)
+
+
+def test_a_volume_can_leave_its_group(site):
+    app, log = site.pair()
+    log.update({"snapshot.group": "off"})
+    app.snapshot()
+    assert (app.status()["Group"], log.snapshots()) == ([app.name], [])
+
+
+def test_a_snapshot_names_the_volume_that_it_leaves_out(site):
+    app = site.app({}, "-v", "unprotected-log:/log")
+    assert "unprotected-log, which has no storage policy" in plugin.run(site.via, "volume", "snapshot", app.name)[1]
+
+
+@pytest.mark.parametrize("policy", [REPLICATED, {"replica.count": "0", "snapshot.consistency": "stop"}],
+                         ids=["pause", "stop"])  # fmt: skip
+def test_one_stop_or_pause_covers_all_volumes(site, policy):
+    app, log = site.pair(policy)
+    id = app.snapshot()
+    assert_one_instant(app.restored(at=id), log.restored(at=id))
+
+
+def test_a_label_joins_volumes_on_different_nodes(site):
+    client, server = across_nodes(site, {})
+    for each in (client, server, client):
+        id = each.snapshot()
+        rows = assert_one_instant(client.restored(at=id), server.restored(at=id))
+    assert [each["Time"] for each in client.snapshots()] == [each["Time"] for each in server.snapshots()]
+    site.docker("stop", client.container)
+    server.do("restore", "-f")
+    assert assert_one_instant(client, server) == rows
+    assert state(server.home, server.container) == "running"
+
+
+def test_a_group_with_a_node_that_is_down_is_not_touched(site):
+    client, server = across_nodes(site, {})
+    id, home = client.snapshot(), server.home
+    started = site.docker("inspect", "--format={{.State.StartedAt}}", client.container)
+    site.kill(home)
+    site.await_down(home)
+    assert home.name in client.refuses("snapshot") and home.name in client.refuses("restore", "-f", at=id)
+    assert site.docker("inspect", "--format={{.State.StartedAt}}", client.container) == started
+
+
+def test_a_removed_group_returns_with_its_labels(site, compose_v2, tmp_path):
+    file, data, log = tmp_path / "compose.yml", Volume(site, "books_data"), Volume(site, "books_log")
+    file.write_text(json.dumps({
+        "services": {"db": {"image": "busybox", "init": True, "command": "sleep 1d",
+                            "volumes": ["data:/data", "log:/log"]}},
+        "volumes": {name: {"labels": {"io.drover.snapshot.keep": "last=5"}} for name in ("data", "log")}}))  # fmt: skip
+    project = Project(compose_v2, site.via.api, "books", file)
+    project.run("up", "-d")
+    data.awaits(lambda status: log.name in status["Group"], "the group")
+    data.update({"snapshot.max-pause": "9s"})
+    log.write("precious")
+    data.snapshot()
+    policy = data.status()["Policy"]
+    project.run("down", "-v")
+    assert f"--to {data.name}" in data.refuses("restore", "-f")
+    data.do("restore", "--to", data.name)
+    assert (data.status()["Policy"], log.read()) == (policy, "precious")
+    started = project.compose("up", "-d")
+    assert started.returncode == 0 and "not created by Docker Compose" not in started.stderr
+
+
+def test_projects_do_not_share_a_group_by_its_name(site):
+    one, two = (site.app({"snapshot.group": "app"}, f"--label=com.docker.compose.project={each}") for each in "ab")
+    assert (one.status()["Group"], two.status()["Group"]) == ([one.name], [two.name])
