@@ -1,9 +1,17 @@
 """The applications that the operator runs, and their Compose files."""
 
 import enum
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 import yaml
+
+TARGET = "vault"
+# The storage labels of a protected application, without the prefix io.drover.
+POLICY = {
+    "backup.target": TARGET,
+    "snapshot.consistency": "pause",
+    "snapshot.max-pause": "1m",  # On a busy machine, the default makes snapshots fail.
+}
 
 
 class Data(enum.Enum):
@@ -26,6 +34,12 @@ class Application:
     has_pages: bool = False  # mounts ./site read-only
     is_built: bool = False  # its image is built in the cluster, and is in no registry
     is_movable: bool = False  # has the label io.drover.rebalance=true
+    is_protected: bool = False  # commits each row to the volumes "log" and "data", which have backups
+
+    @property
+    def volumes(self):
+        """The names of a protected application's volumes."""
+        return f"{self.name}_data", f"{self.name}_log"
 
     @property
     def source(self):
@@ -48,6 +62,7 @@ APPLICATIONS = {each.name: each for each in (
     Application("forum", "compose", Data.ABSOLUTE),
     Application("blog", "compose", port=8003),
     Application("cache", "compose", is_movable=True),
+    Application("bank", "compose", Data.VOLUME, is_protected=True),
 )}
 
 
@@ -64,6 +79,7 @@ class Release:
     starts_first: bool = False
     target_port: int = 80  # of the published port
     deadline: str | None = None
+    policy: dict = field(default_factory=dict)  # changes to POLICY
 
 
 def response_of(app, release):
@@ -99,6 +115,10 @@ def compose_file(app, release):
         web.setdefault("volumes", []).append(f"{app.source}:/data")
     if app.data is Data.VOLUME:
         project["volumes"] = {app.source: {}}
+    if app.is_protected:
+        web["volumes"].append("log:/log")
+        project["volumes"]["log"] = {}
+        labels += [f"io.drover.{key}={value}" for key, value in (POLICY | release.policy).items()]
     if app.has_pages:
         web.setdefault("volumes", []).append("./site:/site:ro")
     if release.has_step:

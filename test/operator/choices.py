@@ -13,6 +13,10 @@ def installed(tool=None, where=lambda app: True):
                           if tool in (None, each) and where(APPLICATIONS[name])]
 
 
+def protected(tool=None):
+    return installed(tool, lambda app: app.is_protected)
+
+
 def not_installed(model):
     return [name for name in APPLICATIONS if name not in model.tools]
 

@@ -10,6 +10,10 @@ sockets=/run/drover-lab/$LAB
 subnet=10.99.$(($(cksum <<<"$LAB" | cut -d' ' -f1) % 250 + 1))
 export WORK=/var/lib/drover-lab/$LAB/operator OUTSIDE=$subnet.254
 export REGISTRY=$OUTSIDE:5000 DOCKER_CONFIG=$WORK/config DOCKER_BUILDKIT=0
+# The backup target is a small tmpfs, so that it can fill up. `lab down` cannot remove a mount point, so it is
+# beside the lab's directory.
+export TARGET_DIRECTORY=/var/lib/drover-lab/$LAB.target
+target_size=32M
 
 lab() { "$operator/../../contrib/lab" --name "$LAB" "$@"; }
 
@@ -50,6 +54,9 @@ END
 start_cluster() (
   set -e
   stop_cluster
+  # A host sees the mounts that exist when it boots.
+  mkdir -p "$TARGET_DIRECTORY"
+  mount -t tmpfs -o "size=$target_size" tmpfs "$TARGET_DIRECTORY"
   lab up 3 "${host_options[@]}"
   mkdir -p "$DOCKER_CONFIG/cli-plugins"
   ln -s "$DROVERD" "$DOCKER_CONFIG/cli-plugins/docker-drover"
@@ -77,8 +84,40 @@ stop_cluster() {
   if pid=$(cat "$WORK/registry.pid" 2>/dev/null) && grep -qsF "$WORK/registry.yml" "/proc/$pid/cmdline"; then
     kill "$pid"
   fi
+  if mountpoint --quiet "$TARGET_DIRECTORY"; then umount --lazy "$TARGET_DIRECTORY"; fi
+  [[ ! -d $TARGET_DIRECTORY ]] || rmdir "$TARGET_DIRECTORY"
   lab down
 }
+
+fill_target() { ! head -c "$target_size" /dev/zero >"$TARGET_DIRECTORY/filler"; }
+
+# pack_file REPOSITORY oldest|newest: prints the path of a pack file on the target.
+pack_file() {
+  local line=1
+  [[ $2 == oldest ]] || line='$'
+  find "$TARGET_DIRECTORY/$1/data" -type f -printf '%T@ %p\n' | sort -n | sed -n "${line}s/^\S* //p"
+}
+
+# overwrite FILE: replaces the content with zeros, and keeps the size.
+overwrite() { shred --exact --iterations 0 --zero "$1"; }
+
+# rows_from COMMAND...: appends an empty directory to the command, and prints the rows that it restores there.
+rows_from() (
+  set -eo pipefail
+  directory=$(mktemp -d -p "$WORK")
+  trap 'rm -rf "$directory"' EXIT
+  "$@" "$directory" >&2
+  find "$directory" -name rows -exec cat {} +
+)
+
+# restore_with_restic REPOSITORY ID DIRECTORY: restores a backup without drover.
+restore_with_restic() {
+  /usr/local/libexec/drover/restic --no-cache --no-lock --password-file "$WORK/recovery.key" \
+    --repo "$TARGET_DIRECTORY/$1" restore latest --tag "id=$2" --target "$3"
+}
+
+# export_snapshot HOST VOLUME@SNAPSHOT DIRECTORY
+export_snapshot() { on "$1" docker drover volume export "$2" | tar -xf - -C "$3"; }
 
 # The remaining functions stand in for the observer in the script that repeats a failure.
 
@@ -96,5 +135,5 @@ look() {
   done
   on "$1" docker ps --format '{{.ID}} {{.Names}} {{.Status}}'
   on "$1" docker service ls
-  for name in stack lb alert; do on "$1" docker drover "$name" ls; done
+  for name in stack lb volume alert; do on "$1" docker drover "$name" ls; done
 }

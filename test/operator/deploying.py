@@ -71,3 +71,10 @@ def deploy_broken(world, deployment, release, via, defect, options=""):
     deploy(world, deployment, release, via, may_fail=True, options=options)
     if not deployment.has_failed:
         raise Violation("deploy", f"the deploy of {deployment.app.name} exited with 0, although {defect}")
+
+
+def remove(world, deployment, via):
+    name = deployment.app.name
+    world.shell.run(f"on {via} docker drover stack rm --force {name}" if deployment.tool == "stack"
+                    else f"(cd {name} && on {via} docker compose down)")
+    deployment.history.clear()

@@ -3,7 +3,10 @@
 import time
 from dataclasses import dataclass
 
+import backups
 import reports
+import timelines
+import volumes
 from applications import Data, response_of
 from client import ERRORS
 from verdicts import Violation
@@ -33,7 +36,10 @@ def check(world, via):
     world.down = {name for name in world.deployments if not sight.serves(name)}
     for name, deployment in world.deployments.items():
         if deployment.app.data is not Data.NONE and name not in world.down:
-            check_data(world, deployment.app, via)
+            check_data(world, deployment, via)
+        if deployment.app.is_protected and name not in world.down:
+            volumes.await_policy(world, deployment, via)
+            backups.check(world, deployment, via)
     check_losses(world)
 
     # The traffic of a disturbed application restarts, so that the next action is not blamed for this one.
@@ -87,12 +93,15 @@ def wrong_versions(world, sight):
             yield f"{name} has {count} running containers instead of {deployment.app.replicas}"
 
 
-def check_data(world, app, via):
-    acknowledged = world.observer.rows[app.name].copy()
+def check_data(world, deployment, via):
+    app = deployment.app
+    acknowledged = world.observer.rows[app.name].copy() - deployment.protection.discarded
     entry = world.entries(app.name)[0]
     try:
         stored = set(world.observer.read_file(app.name, entry, "rows"))
         conflicts = world.observer.read_file(app.name, entry, "conflicts")
+        if app.is_protected:
+            timelines.check_live_volumes(world, app, entry)
     except ERRORS as error:
         if app.name in world.displaced and (world.lost or world.drained):
             return  # It is moving just now, and is checked again after the next action.

@@ -94,6 +94,7 @@ class Observer:
         self.timeout = timeout
         self.traffic = {}  # by name and entry
         self.rows = defaultdict(set)  # the acknowledged rows of each application
+        self.acknowledged_at = {}  # by row, as Unix time
         self.numbers = itertools.count(1)
         self.pool = ThreadPoolExecutor(64)
 
@@ -103,6 +104,7 @@ class Observer:
         response = self.client.get(name, entry, f"row?{row}", timeout)
         if not response.startswith(f"{name} "):
             raise OSError(f"unexpected response {response[:80]!r}")
+        self.acknowledged_at[row] = time.time()
         self.rows[name].add(row)
         return response
 
@@ -118,7 +120,7 @@ class Observer:
         return {name: {entry: future.result() for entry, future in asked[name].items()} for name in asked}
 
     def read_file(self, name, entry, file):
-        """Returns the lines of a file in the application's /data."""
+        """Returns the lines of a file that image/www/cgi-bin/file knows."""
         lines = self.client.get(name, entry, f"file?{file}", self.timeout).splitlines()
         if lines[-1:] != ["end"]:
             raise OSError("incomplete response")

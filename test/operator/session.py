@@ -12,7 +12,7 @@ from verdicts import Skipped, Violation
 from world import HOSTS, World
 
 DIAGNOSES = ("docker node ls", "docker ps --all", "docker service ls", "docker drover stack ls",
-             "docker drover lb ls", "docker drover alert ls --all",
+             "docker drover lb ls", "docker drover volume ls", "docker drover alert ls --all",
              "docker service ls --quiet | on {via} xargs -r docker service ps --no-trunc")
 
 

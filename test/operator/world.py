@@ -14,6 +14,23 @@ HOSTS = (1, 2, 3)
 
 
 @dataclass
+class Protection:
+    """What the operator has done to the volumes of a protected application."""
+
+    overrides: dict = field(default_factory=dict)  # the labels that `volume update` has set
+    requested_at: dict = field(default_factory=dict)  # the Unix time of each snapshot by hand, by ID
+    backups: set = field(default_factory=set)  # the IDs of the backups by hand that must be listed as good
+    timelines: list = field(default_factory=list)  # those that a rollback or the loss of a volume has ended
+    discarded: set = field(default_factory=set)  # the rows whose loss the operator has accepted
+    # These two keep the invariant `backup` from repeating its work.
+    restored: set = field(default_factory=set)  # the IDs of the backups that were checked
+    target_files: set | None = None  # the target's snapshot files at the last check
+
+    def last_backup_at(self):
+        return max((self.requested_at[each] for each in self.backups), default=0)
+
+
+@dataclass
 class Deployment:
     """An application that is installed."""
 
@@ -25,6 +42,7 @@ class Deployment:
     has_failed_since_history: bool = False  # the stack may have later revisions than the history
     has_failed: bool = False  # the last deploy failed
     matches_files: bool = False  # a deploy of `release` would change nothing
+    protection: Protection = field(default_factory=Protection)
 
 
 class World:
@@ -72,6 +90,9 @@ class World:
                 if (name := container["Labels"].get("test.application")) in hosts:
                     hosts[name].append(host)
         return hosts
+
+    def container_names(self, host):
+        return {each["Names"][0].lstrip("/") for each in self._endpoint(host, "docker").get("/containers/json").json()}
 
     def applications_on(self, host):
         return {name for name, hosts in self.running().items() if host in hosts}

@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from applications import APPLICATIONS, Data, Release
+from applications import APPLICATIONS, TARGET, Data, Release
 from choices import active_host, host_of_whole_cluster, installed, live_host, not_installed
-from deploying import apply, deploy, deployment_of, is_on_drained_host, next_release
+from deploying import apply, deploy, deployment_of, is_on_drained_host, next_release, remove
 from planning import action
 from verdicts import Skipped
 from world import HOSTS, Deployment
@@ -17,6 +17,8 @@ def install(world, app, via):
     if deployment.app.data is Data.ABSOLUTE:
         for host in HOSTS:
             world.shell.run(f'mkdir -p "$WORK/../{host}/etc/srv/{app}"')
+    if deployment.app.is_protected:
+        world.shell.run(f'on {via} docker drover backup target add {TARGET} "$TARGET_DIRECTORY" >recovery.key')
     deploy(world, deployment, deployment.release, via)
 
 
@@ -76,13 +78,6 @@ def stop_and_start(world, app, via):
     deployment_of(world, app)
     world.named.add(app)
     world.shell.run(f"on {via} docker drover stack stop {app} && on {via} docker drover stack start {app}")
-
-
-def remove(world, deployment, via):
-    name = deployment.app.name
-    world.shell.run(f"on {via} docker drover stack rm --force {name}" if deployment.tool == "stack"
-                    else f"(cd {name} && on {via} docker compose down)")
-    deployment.history.clear()
 
 
 @action(app=installed(where=lambda app: app.data is not Data.ABSOLUTE), via=host_of_whole_cluster)
