@@ -43,7 +43,8 @@ class Postgres:
 
     def start_load(self) -> None:
         """pgbench writes as fast as it can, until the container ends."""
-        self.docker("exec", "-d", self.name, "pgbench", *CLIENT, "--no-vacuum", "--client=4", "--time=86400", "postgres")
+        load = ("--no-vacuum", "--client=4", "--time=86400")
+        self.docker("exec", "-d", self.name, "pgbench", *CLIENT, *load, "postgres")
 
     def transactions(self) -> int:
         return int(self.docker("exec", self.name, "psql", *CLIENT, "-qAtc", "SELECT count(*) FROM pgbench_history"))

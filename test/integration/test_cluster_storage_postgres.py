@@ -109,7 +109,8 @@ def test_it_recovers_from_a_lost_disk(site):
     site.reboot(app.home, shutil.rmtree)
     app.awaits(lambda status: status["State"] == "lost", "the loss")
     app.do("promote", "--accept-loss")
-    site.docker("run", "-d", "--init", f"--name={app.container}", f"-v={app.name}:/data", f"-v={database.log.name}:/log",
+    site.docker("run", "-d", "--init", f"--name={app.container}",
+                f"-v={app.name}:/data", f"-v={database.log.name}:/log",
                 *OPTIONS, IMAGE, "sh", "-c", SCRIPT)  # fmt: skip
     site.docker("rm", "--force", "load")
     database.check(committed)

@@ -57,7 +57,8 @@ def test_a_backup_that_cannot_be_repaired_is_marked_until_its_file_returns(site,
     pack = data_pack(target, app)
     pack.rename(tmp_path / "pack")
     assert id in app.refuses("verify")
-    assert app.status()["LastBackup"] == "" and "damaged on" in site.drover("volume", "snapshots", "--backups", app.name)
+    assert app.status()["LastBackup"] == ""
+    assert "damaged on" in site.drover("volume", "snapshots", "--backups", app.name)
     assert "is damaged" in app.refuses("restore", "--to=copy", at=id)
     (tmp_path / "pack").rename(pack)
     app.do("verify")

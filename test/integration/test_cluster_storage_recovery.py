@@ -196,7 +196,8 @@ def test_a_cluster_is_restored_as_of_an_earlier_time(site, tmp_path):
     site.docker("rm", "--force", "album")
     app.write("after the mistake")
     app.snapshot("--backup")
-    assert "album" not in json.dumps(json.loads(target.restic(key, "cluster", "dump", "latest", "/cluster.json"))["containers"])
+    saved = json.loads(target.restic(key, "cluster", "dump", "latest", "/cluster.json"))
+    assert "album" not in json.dumps(saved["containers"])
 
     site.form()
     site.broken = True
