@@ -36,6 +36,7 @@ struct Parts : Foundation {
     auth::Listeners listeners;
     overlay::Kernel kernel = overlay::hostKernel();
     ingress::ModuleOptions ingress;
+    storage::HostPrograms storagePrograms;
     uint16_t namePort = overlay::nameServerPort.served;
     uint16_t metadataPort = overlay::metadataPort.served;
   };
@@ -93,9 +94,9 @@ struct Parts : Foundation {
       ingress, options.settings, options.settings, options.agent.stateDir};
   services::Module services{context, scheduler, overlay, ingress, orchestrator, options.swarmApi};
   hooks::Module hooks{context, ingress, options.settings, options.agent.stateDir};
-  storage::Module storage{context,          scheduler,        volumes,
-                          orchestrator,     services,         hooks,
-                          options.settings, options.settings, options.agent.stateDir};
+  storage::Module storage{
+      context, scheduler,        volumes,          orchestrator,           services,
+      hooks,   options.settings, options.settings, options.agent.stateDir, options.storagePrograms};
   monitoring::Module monitoring{context,  overlay,          ingress,
                                 services, options.settings, options.agent.stateDir};
   providers::Module providers{context, services, hooks, options.settings};

@@ -20,9 +20,9 @@ struct Module {
   Module(catalog::Context& c, scheduler::Module& placement, volumes::Module& volumes,
          orchestrator::Module& orchestrator, services::Module& services, hooks::Module& hooks,
          const StorageSettings& settings, const orchestrator::HealingSettings& healing,
-         const std::string& stateDir)
+         const std::string& stateDir, const HostPrograms& programs)
       : site(c, placement.scheduler, volumes.claims, orchestrator, services, hooks.runner, settings,
-             healing, stateDir) {
+             healing, stateDir, programs) {
     c.local.setGate(gate);
     orchestrator.localCreate.setVolumeProvider(operations.adoption);
     auto tellScheduler = [this] { site.scheduler.setManagedVolumes(managedVolumes(site)); };

@@ -11,7 +11,6 @@
 #include "base/wall_clock.h"
 #include "storage/model/pause_record.h"
 #include "storage/worker/markers.h"
-#include "storage/worker/pause_guard.h"
 #include "storage/worker/waiting.h"
 
 namespace storage {
@@ -42,9 +41,10 @@ struct Pauses::Pause {
   }
 };
 
-Pauses::Pauses(catalog::Context& context, std::string directory)
+Pauses::Pauses(catalog::Context& context, std::string directory, const HostPrograms& programs)
     : context_(context),
       directory_(std::move(directory)),
+      programs_(programs),
       controller_(context,
                   {.name = "storage-pauses",
                    .runsOn = catalog::RunsOn::everyHost,
@@ -132,10 +132,10 @@ base::Task<> Pauses::runGuard(Pause& pause) {
                                      pause.marker, std::to_string(pause.limit.count())};
   std::string ids;
   for (const std::string& id : pause.containers) ids += arguments.emplace_back(id) + "\n";
-  auto start = [directory = directory_, arguments, ids] {
+  auto start = [directory = directory_, startGuard = programs_.startPauseGuard, arguments, ids] {
     std::filesystem::create_directories(directory);
     base::writePrivateFile(arguments[1], ids);
-    return startPauseGuard(arguments);
+    return startGuard(arguments);
   };
   base::Fd socket = co_await base::offload(context_.loop, std::move(start));
   pause.guard = std::make_unique<base::Stream>(context_.loop, std::move(socket));

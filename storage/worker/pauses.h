@@ -11,13 +11,14 @@
 #include <vector>
 
 #include "catalog/context.h"
+#include "storage/worker/host_programs.h"
 
 namespace storage {
 
 class Pauses {
  public:
   // `directory` has a file for each pause, in case both droverd and the guard are killed.
-  Pauses(catalog::Context& context, std::string directory);
+  Pauses(catalog::Context& context, std::string directory, const HostPrograms& programs);
 
   // Runs `work` while the containers are paused. Returns the length of the pause, or nothing if
   // they were resumed early because `limit` had passed. Cancelling it resumes them too.
@@ -45,6 +46,7 @@ class Pauses {
 
   catalog::Context& context_;
   const std::string directory_;
+  const HostPrograms& programs_;
   std::set<std::string> paused_, watched_, markers_;
   std::map<std::string, base::Time> lastExec_, hiddenUntil_;
   base::Event changed_;

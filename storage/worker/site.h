@@ -24,7 +24,7 @@ struct Site {
   Site(catalog::Context& c, scheduler::Scheduler& placement, volumes::VolumeClaims& names,
        orchestrator::Module& containers, services::Module& swarm, hooks::Runner& hooks,
        const StorageSettings& given, const orchestrator::HealingSettings& fencing,
-       const std::string& stateDir)
+       const std::string& stateDir, HostPrograms onHost)
       : context(c),
         scheduler(placement),
         claims(names),
@@ -32,14 +32,15 @@ struct Site {
         services(swarm),
         settings(given),
         healing(fencing),
+        programs(std::move(onHost)),
         directory(stateDir + "/storage"),
         locks(c.loop),
         peers(c),
         volumes(c.store, c.feed),
-        workers(c, volumes, peers, locks, settings),
+        workers(c, volumes, peers, locks, settings, programs),
         scratch(c, volumes, workers, locks),
         meetings(c.loop, peers),
-        pauses(c, directory),
+        pauses(c, directory, programs),
         reports(c, volumes, peers, locks, hooks, swarm.events, directory + "/status") {}
 
   bool isHome(const Volume& volume) const { return !volume.removed && volume.home == peers.self(); }
@@ -51,6 +52,7 @@ struct Site {
   services::Module& services;
   const StorageSettings settings;
   const orchestrator::HealingSettings healing;
+  const HostPrograms programs;
   const std::string directory;  // for this node's own files
 
   Locks locks;

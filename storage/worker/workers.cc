@@ -90,12 +90,13 @@ std::string workerName(const std::string& volumeId) {
 }
 
 Workers::Workers(catalog::Context& context, const Directory& volumes, Peers& peers, Locks& locks,
-                 const StorageSettings& settings)
+                 const StorageSettings& settings, const HostPrograms& programs)
     : context_(context),
       volumes_(volumes),
       peers_(peers),
       locks_(locks),
       settings_(settings),
+      programs_(programs),
       removals_(base::tellFaults(context.log, "storage workers")) {
   peers.handle("worker", std::bind_front(&Workers::ensureHere, this));
   peers.handle("job-worker", std::bind_front(&Workers::startJobHere, this));
@@ -202,7 +203,7 @@ base::Task<std::string> Workers::ensureImage() {
   if (!image_.empty() && (isByName || image_.starts_with("sha256:")))
     found = co_await callEngine(catalog::changeCall("GET", "/images/" + image_ + "/json"));
   if (found.done) co_return image_;
-  auto find = [restic = settings_.restic] { return findImageFiles(restic); };
+  auto find = std::bind_front(programs_.findImageFiles, settings_.restic);
   ImageFiles files;
   try {
     files = co_await base::offload(context_.loop, std::move(find));

@@ -16,6 +16,7 @@
 #include "storage/model/settings.h"
 #include "storage/worker/directory.h"
 #include "storage/worker/exec.h"
+#include "storage/worker/host_programs.h"
 #include "storage/worker/peers.h"
 #include "storage/worker/waiting.h"
 
@@ -41,7 +42,7 @@ struct JobNeeds {
 class Workers {
  public:
   Workers(catalog::Context& context, const Directory& volumes, Peers& peers, Locks& locks,
-          const StorageSettings& settings);
+          const StorageSettings& settings, const HostPrograms& programs);
 
   // Starts the volume's worker on that node, unless it is running.
   base::Task<Worker> ensure(std::string node, std::string volumeId);
@@ -87,6 +88,7 @@ class Workers {
   Peers& peers_;
   Locks& locks_;
   const StorageSettings& settings_;
+  const HostPrograms& programs_;
   std::string image_;
   std::set<std::string> checked_;
   std::map<std::string, std::string> startedAt_;  // of each volume's worker, as last seen
