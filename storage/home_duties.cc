@@ -111,7 +111,7 @@ bool HomeDuties::continueOperation(const Volume& volume) {
     run(volume, "promotion", operations_.arrivals.arrive(volume.id), seconds(1));
   } else if (volume.handover && !isBusy) {
     chores_.run("roll back " + volume.name, operations_.moves.rollBack(volume.id));
-  } else if (volume.restore && !isBusy) {
+  } else if (volume.restore && !isBusy && !site_.volumes.handoverOf(volume)) {
     run(volume, "restore", operations_.restores.resume(volume.id, nullptr), seconds(4));
   }
   const bool isUnderWay = site_.volumes.handoverOf(volume) || volume.restore;

@@ -87,6 +87,11 @@ base::Task<> Arrivals::arriveLocked(Volume lead) {
     co_await site_.volumes.update(volume.id, std::move(follow));
   }
   co_await promote(volumes);
+  // No sync runs during a restore, so the replicas have the data from before an unfinished one.
+  const Directory::Change dropRestore = [this](Volume& each) {
+    return site_.isHome(each) && std::exchange(each.restore, {});
+  };
+  for (const Volume& volume : volumes) co_await site_.volumes.update(volume.id, dropRestore);
   site_.volumes.markPromoted(lead);
 
   std::vector<Follower> containers = handover.containers;
