@@ -33,6 +33,21 @@ bool mountsDeviceOfHome(const Volume& volume) {
          !catalog::isOffDiskType(base::text(options, "type"));
 }
 
+// A new home can be lost before the other volumes of its handover have followed the first. They
+// must fail over together. The first write proves that the handover was not revoked.
+base::Task<> followUnfinishedHandover(Site& site, Volume lead) {
+  if (!lead.handover || lead.handover->phase != Handover::Phase::committed) co_return;
+  const Directory::Change confirm = [&](Volume& each) { return each.handover == lead.handover; };
+  const Directory::Change follow = [&](Volume& each) {
+    return followHandover(each, *lead.handover);
+  };
+  for (const std::string& id : lead.handover->volumes) {
+    if (site.volumes.get(id).home != lead.handover->from) continue;
+    const bool isCurrent = co_await site.volumes.update(lead.id, confirm);
+    if (isCurrent) co_await site.volumes.update(id, follow);
+  }
+}
+
 }  // namespace
 
 Failover::Failover(Site& site, const Restarts& restarts)
@@ -149,6 +164,7 @@ base::Task<> Failover::failOver(std::string id, base::Time lostAt) {
   if (site_.peers.isUp(volume.home) ||
       (handover && handover->phase == Handover::Phase::committed && handover->to != volume.home))
     co_return;
+  co_await followUnfinishedHandover(site_, volume);
   co_await commitWithinMaxLoss(planFor(volume), lostAt);
 }
 
@@ -218,6 +234,7 @@ base::Task<std::string> Failover::promote(std::string id, std::string node, Prog
       co_await base::sleepFor(site_.context.loop, checkLostEvery);
   }
   if (isLostHere) co_await stopContainers(volume);
+  co_await followUnfinishedHandover(site_, volume);
   const Plan plan = planFor(site_.volumes.get(id));
   const Standby standby = co_await chooseStandby(plan, node);
   co_await commit(plan, standby.node);
