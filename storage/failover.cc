@@ -5,6 +5,7 @@
 #include "catalog/volume_record.h"
 #include "storage/freezer.h"
 #include "storage/jobs/lost_volumes.h"
+#include "storage/restarts.h"
 
 namespace storage {
 namespace {
@@ -134,6 +135,8 @@ Failover::Plan Failover::planFor(const Volume& volume) const {
     plan.volumes.push_back(*each);
   }
   std::ranges::sort(plan.volumes, {}, &Volume::id);
+  // A host that returns without a volume has not restarted its containers.
+  for (Follower& each : plan.cargo.containers) each.ran = each.ran || awaitsRestart(site_, each.id);
   // An operation that the lost node did not finish has stopped some containers.
   for (const Volume& each : plan.volumes) {
     std::vector<Follower> stopped =

@@ -36,6 +36,20 @@ const std::string* keptRestartPolicy(const Directory& volumes,
   return nullptr;
 }
 
+bool awaitsRestart(const Site& site, const std::string& container) {
+  const catalog::ContainerIndex::Entry* entry = site.context.index.find(container).entry;
+  const std::string* policy = entry ? keptRestartPolicy(site.volumes, *entry) : nullptr;
+  if (!policy || entry->second.owner != site.context.nodes.self() ||
+      entry->second.state != "exited" ||
+      base::text(base::parseJson(*policy), "Name") == "on-failure")
+    return false;
+  std::ifstream stops(site.directory + "/user-stops");
+  for (std::string id; stops >> id;) {
+    if (id == container) return false;
+  }
+  return true;
+}
+
 Restarts::Restarts(Site& site)
     : site_(site),
       chores_(site.context, controller_),

@@ -16,6 +16,10 @@ namespace storage {
 const std::string* keptRestartPolicy(const Directory& volumes,
                                      const catalog::ContainerIndex::Entry& container);
 
+// Returns whether the container is on this node, and has exited although its kept policy and its
+// user want it to run.
+bool awaitsRestart(const Site& site, const std::string& container);
+
 class Restarts {
  public:
   explicit Restarts(Site& site);
