@@ -150,8 +150,14 @@ base::Task<> Pauses::runGuard(Pause& pause) {
 }
 
 base::Task<> Pauses::resume(std::vector<std::string> containers, std::string marker) {
-  for (const std::string& id : containers)
-    co_await context_.engine.call(catalog::changeCall("POST", "/containers/" + id + "/unpause"));
+  std::string error;
+  for (const std::string& id : containers) {
+    const base::HttpReply reply = co_await context_.engine.call(
+        catalog::changeCall("POST", "/containers/" + id + "/unpause"));
+    if (reply.status >= 500 && reply.body.find("not paused") == std::string::npos)
+      error = "cannot resume container " + id + ": " + reply.body;
+  }
+  if (!error.empty()) throw std::runtime_error(error);
   std::filesystem::remove(marker);
 }
 
