@@ -110,7 +110,7 @@ base::Task<std::string> checkHome(Site& site, std::string id) {
   co_return std::string();
 }
 
-// A worker that cannot run, as without restic, does not keep the application from starting.
+// A worker that cannot run, as without restic, keeps only a volume with failover from being used.
 base::Task<> requireData(Site& site, std::string name) {
   const Volume* found = site.volumes.named(name);
   if (!found || !site.isHome(*found) || found->restore || site.volumes.handoverOf(*found))
@@ -125,6 +125,9 @@ base::Task<> requireData(Site& site, std::string name) {
     if (!reason.empty() || site.reports.of(volume).identity != 0)
       reason = co_await checkHome(site, volume.id);
   } catch (const std::exception& error) {
+    if (reason.empty() && volume.policy.failsOver() && !site.workers.isChecked(volume.id))
+      throw base::ApiError(
+          503, "cannot check that volume " + name + " still has its data: " + error.what());
     site.context.log.debug("cannot examine a volume", {{"volume", name}, {"reason", error.what()}});
   }
   if (!reason.empty()) throw base::ApiError(409, lossMessage(volume, reason));
