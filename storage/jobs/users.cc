@@ -15,6 +15,12 @@ namespace {
 constexpr size_t maxUserList = 64 * 1024 * 1024;
 constexpr milliseconds checkStoppedEvery(50);
 constexpr std::chrono::minutes tasksStopWithin(10);
+constexpr int startRetries = 2;
+constexpr milliseconds retryStartAfter(500);
+
+bool mayBeTemporary(const catalog::NodeReply& reply) {
+  return !reply.done && (reply.status == 0 || reply.status >= 500);
+}
 
 bool hasName(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
@@ -191,7 +197,11 @@ base::Task<> startFollowers(Site& site, std::vector<Follower> containers) {
     std::optional<cluster::Node> node =
         site.context.locator.node(entry ? entry->second.owner : site.context.nodes.self());
     if (!each.ran || !node) continue;
-    const catalog::NodeReply reply = co_await site.context.nodeClient.start(*node, each.id);
+    catalog::NodeReply reply = co_await site.context.nodeClient.start(*node, each.id);
+    for (int retry = 0; retry < startRetries && mayBeTemporary(reply); retry++) {
+      co_await base::sleepFor(site.context.loop, retryStartAfter);
+      reply = co_await site.context.nodeClient.start(*node, each.id);
+    }
     if (!reply.done && reply.status != 404 && firstError.empty())
       firstError = "cannot start container " + each.id.substr(0, 12) + ": " + reply.why();
   }
