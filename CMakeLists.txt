@@ -256,6 +256,16 @@ target_link_libraries(drover-faults PRIVATE drover-proxy PkgConfig::UV)
 drover_precompile(drover-faults SMALL)
 add_dependencies(drover-faults drover-signin-program)
 
+# The jobs of storage/ against fake workers (test/storage_faults/main.cc); test/run builds it.
+file(GLOB STORAGE_FAULTS_SOURCES CONFIGURE_DEPENDS test/storage_faults/*.cc)
+add_executable(drover-storage-faults EXCLUDE_FROM_ALL ${STORAGE_FAULTS_SOURCES}
+               test/faults/inline_work.cc test/faults/random_numbers.cc test/faults/virtual_time.cc)
+target_include_directories(drover-storage-faults SYSTEM PRIVATE ${RapidJSON_INCLUDE_DIRS})
+target_link_libraries(drover-storage-faults PRIVATE drover-proxy PkgConfig::UV)
+drover_precompile(drover-storage-faults SMALL)
+# This file includes all of droverd's headers, and rarely changes.
+set_source_files_properties(test/storage_faults/hosts.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
 if(DROVER_FUZZ)
   set_target_properties(droverd drover-signin-program PROPERTIES EXCLUDE_FROM_ALL ON)
   # These are mostly coroutines that no target runs, and optimising them doubles their build.

@@ -287,14 +287,15 @@ class Droverd : catalog::Daemon, public proxy::Parts {
  public:
   Droverd(Stage& stage, const proxy::Config& config, const cluster::StateOptions& records,
           base::Log& log)
-      : Parts(stage.loop, optionsOf(config, records), *this, log),
+      : Droverd(stage, config, optionsOf(config, records), log) {}
+  Droverd(Stage& stage, const proxy::Config& config, Options given, base::Log& log)
+      : Parts(stage.loop, std::move(given), *this, log),
         config_(config),
         clientTls_(config_, agent, log),
         server(stage.loop, config_, clientTls_, handlers.api, engine, log, metrics) {
     background_.spawn(run());
   }
 
- private:
   static Options optionsOf(const proxy::Config& config, const cluster::StateOptions& records) {
     Options options;
     options.enginePath = config.engine.path;
@@ -315,6 +316,7 @@ class Droverd : catalog::Daemon, public proxy::Parts {
     return options;
   }
 
+ private:
   void servePeers(const cluster::Endpoint& listen) override {
     server.servePeers(
         listen.host(), listen.port,

@@ -1,0 +1,121 @@
+// drover-storage-faults: the real jobs and controllers of storage/ in three whole droverds, against
+// fake engines and workers, under a virtual clock and seeded faults. scenario.h describes a seed,
+// and ledger.h the invariants. Exits with 1 if a seed fails.
+
+#include <openssl/ssl.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+
+#include "test/faults/random_numbers.h"
+#include "test/faults/virtual_time.h"
+#include "test/storage_faults/scenario.h"
+
+// No simulated crash loses the page cache, so waiting for the real disk would only cost time.
+extern "C" int fsync(int) {
+  return 0;
+}
+extern "C" int fdatasync(int) {
+  return 0;
+}
+
+namespace storage_faults {
+namespace {
+
+// Real seconds after which a seed counts as hung.
+constexpr unsigned hungAfter = 600;
+
+struct Options {
+  bool isVerbose = false, startsStopped = false;
+};
+
+// Writes the counts to `output`, one on each line.
+bool runSeed(uint64_t seed, Options options, int output) {
+  faults::drawFrom(seed);
+  World world(seed, options.isVerbose);
+  bool passes = true;
+  try {
+    Scenario(world, options.startsStopped).run();
+  } catch (const std::exception& fault) {
+    std::printf("seed %s failed after %.3f s: %s\n", std::to_string(seed).c_str(),
+                static_cast<double>(faults::passed().count()) / 1000, fault.what());
+    passes = false;
+  }
+  world.counts["virtual seconds"] = faults::passed().count() / 1000;
+  for (const auto& [name, count] : world.counts)
+    ::dprintf(output, "%s %s\n", std::to_string(count).c_str(), name.c_str());
+  return passes;
+}
+
+// Each seed has its own process, so that it does not depend on the seeds before it.
+bool runSeedInChild(uint64_t seed, Options options, Counts& counts) {
+  const std::unique_ptr<FILE, int (*)(FILE*)> output(std::tmpfile(), std::fclose);
+  std::fflush(stdout);
+  const pid_t child = ::fork();
+  if (child == 0) {
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    ::alarm(hungAfter);
+    std::exit(runSeed(seed, options, ::fileno(output.get())) ? 0 : 1);
+  }
+
+  int status = 1;
+  ::waitpid(child, &status, 0);
+  if (status != 0)
+    std::printf("replay: drover-storage-faults %llu --verbose%s\n", 0ULL + seed,
+                options.startsStopped ? " --start-stopped" : "");
+  std::rewind(output.get());
+  std::array<char, 64> name{};
+  for (unsigned long long count = 0;
+       std::fscanf(output.get(), "%llu %63[^\n]", &count, name.data()) == 2;)
+    counts[name.data()] += count;
+  return status == 0;
+}
+
+bool hasAllEvents(Counts& counts) {
+  bool hasAll = true;
+  for (const char* each : {"moves", "failovers", "rollbacks", "lost disks", "checked snapshots"}) {
+    if (counts[each] == 0) std::printf("the seeds have no %s\n", each);
+    hasAll = hasAll && counts[each] > 0;
+  }
+  return hasAll;
+}
+
+}  // namespace
+}  // namespace storage_faults
+
+int main(int count, char** arguments) {
+  using namespace storage_faults;
+  std::vector<std::string> words(arguments + 1, arguments + count);
+  const Options options{std::erase(words, "--verbose") > 0,
+                        std::erase(words, "--start-stopped") > 0};
+  const bool requiresAll = std::erase(words, "--require-all") > 0;
+  unsigned long long first = 0, last = 0;
+  const int numbers =
+      words.size() == 1 ? std::sscanf(words[0].c_str(), "%llu..%llu", &first, &last) : 0;
+  if (numbers == 1) last = first;
+  if (numbers < 1 || first > last) {
+    std::fprintf(
+        stderr,
+        "usage: drover-storage-faults SEED[..SEED] [--verbose] [--require-all] [--start-stopped]\n"
+        "With --require-all, the seeds must include a move, a failover, a rollback and a "
+        "lost disk.\nWith --start-stopped, a container that stays stopped is started and "
+        "counted.\n");
+    return 2;
+  }
+
+  faults::stopClocks(std::chrono::sys_seconds(std::chrono::seconds(1'800'000'000)));
+  ::OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
+  Counts counts;
+  unsigned long long failed = 0;
+  for (uint64_t seed = first; seed <= last; seed++)
+    failed += !runSeedInChild(seed, options, counts);
+
+  for (const auto& [name, number] : counts) std::printf("%9llu %s\n", 0ULL + number, name.c_str());
+  std::printf("%llu seeds, %llu failed\n", last - first + 1, failed);
+  return failed == 0 && (!requiresAll || hasAllEvents(counts)) ? 0 : 1;
+}
