@@ -62,7 +62,7 @@ base::Task<> sendChanges(Process& process) {
     co_await process.step(command + " " + tree);
     capturedAt = base::unixTime<milliseconds>();
     const bool isChanged = std::exchange(sent, disks.contentOf(tree)) != disks.contentOf(tree);
-    if (!isSpooled)
+    if (!isSpooled && process.number("estimate") == 0)
       co_await process.sendFrame(FrameType::operations, payloadOf(process.world, sent));
     const std::string word = isSpooled ? "captured" : "scanned";
     co_await process.report(word + field("changed", isChanged));
