@@ -1,6 +1,7 @@
 #include "test/storage_faults/fake_restic.h"
 
 #include <algorithm>
+#include <array>
 #include <sstream>
 #include <stdexcept>
 
@@ -12,6 +13,7 @@ namespace {
 
 using SavedSnapshots = std::vector<SavedSnapshot>;
 constexpr uint64_t resticFailed = 1, resticFoundNoRepository = 10;
+constexpr std::array<std::string_view, 5> withoutEffect{"cat", "check", "list", "prune", "unlock"};
 
 // Returns the value of "--NAME=VALUE" or "--NAME VALUE".
 std::string resticOption(const Process& process, const std::string& name) {
@@ -97,7 +99,7 @@ base::Task<uint64_t> runResticCommand(Process& process, std::string path) {
     co_await process.print(listedSnapshots(snapshots));
   } else if (command == "forget") {
     std::erase_if(snapshots, [&](const SavedSnapshot& each) { return isArgument(process, each); });
-  } else if (command != "cat" && command != "check" && command != "prune" && command != "unlock") {
+  } else if (std::ranges::count(withoutEffect, command) == 0) {
     throw std::logic_error("the fake restic lacks the command " + command);
   }
   co_return 0;
@@ -112,6 +114,8 @@ base::Task<uint64_t> runFakeRestic(Process& process) {
     text = co_await process.expectFrame(replication::FrameType::command);
     if (text.starts_with(variable)) repository = process.resolve(text.substr(variable.size()));
   }
+  if (const std::string given = resticOption(process, "--repo"); !given.empty())
+    repository = process.resolve(given);
 
   const bool readsTree = process.number("readsTree") != 0;
   if (readsTree) co_await process.lock(treeLockOf(process));
