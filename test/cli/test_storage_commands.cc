@@ -58,7 +58,8 @@ Test(storage_commands, mistakes_and_unconfirmed_commands_send_nothing) {
       {{"volume", "update", "v"}, "--label-add"},
       {{"volume", "forget", "v", "-f"}, "VOLUME@SNAPSHOT"},
       {{"volume", "forget", "v@s"}, "canceled"},
-      {{"volume", "restore", "v"}, "canceled"},
+      {{"volume", "restore", "v", "--only"}, "canceled"},
+      {{"volume", "accept", "v"}, "canceled"},
       {{"volume", "restore", "v@", "-f"}, "VOLUME@SNAPSHOT"},
       {{"volume", "restore", "v", "-f", "--to", ""}, "--to"},
       {{"volume", "restore", "v@s", "--at", "1h"}, "not both"},
@@ -73,6 +74,12 @@ Test(storage_commands, mistakes_and_unconfirmed_commands_send_nothing) {
     cr_expect(command.requests.empty() && test::holds(command.error, error), "%s: %s",
               cli::joined(words, " ").c_str(), command.error.c_str());
   }
+}
+
+Test(storage_commands, an_unconfirmed_rollback_only_reads_the_group) {
+  const ScriptedCommand command({"volume", "restore", "v"}, {jobReply("done")});
+  cr_expect(command.requests == cli::Words{"GET /drover/volumes "});
+  cr_expect(test::holds(command.error, "canceled"));
 }
 
 Test(storage_commands, a_job_reports_each_step_and_warning_once) {
