@@ -5,7 +5,6 @@
 #include "catalog/volume_record.h"
 #include "storage/freezer.h"
 #include "storage/jobs/lost_volumes.h"
-#include "storage/restarts.h"
 
 namespace storage {
 namespace {
@@ -51,9 +50,8 @@ base::Task<> followUnfinishedHandover(Site& site, Volume lead) {
 
 }  // namespace
 
-Failover::Failover(Site& site, const Restarts& restarts)
+Failover::Failover(Site& site)
     : site_(site),
-      restarts_(restarts),
       chores_(site.context, controller_),
       controller_(
           site.context, {.name = "storage-failover", .resync = std::chrono::minutes(5)},
@@ -135,19 +133,12 @@ Failover::Plan Failover::planFor(const Volume& volume) const {
     plan.volumes.push_back(*each);
   }
   std::ranges::sort(plan.volumes, {}, &Volume::id);
-  // A host that returns without a volume has not restarted its containers.
-  for (Follower& each : plan.cargo.containers) each.ran = each.ran || awaitsRestart(site_, each.id);
   // An operation that the lost node did not finish has stopped some containers.
   for (const Volume& each : plan.volumes) {
     std::vector<Follower> stopped =
         each.handover ? each.handover->containers : std::vector<Follower>();
     if (each.restore) stopped = each.restore->containers;
     if (each.loss) std::ranges::copy(each.loss->containers, std::back_inserter(stopped));
-    // After a reboot, the loss has kept them from starting.
-    for (const Follower& follower : plan.cargo.containers) {
-      if (site_.isHome(each) && restarts_.wantsRunning(each, follower.id))
-        stopped.push_back({follower.id, true});
-    }
     for (const Follower& follower : stopped) {
       const auto known = std::ranges::find(plan.cargo.containers, follower.id, &Follower::id);
       if (known == plan.cargo.containers.end()) {

@@ -8,13 +8,12 @@
 #include <string>
 
 #include "storage/jobs/moves.h"
-#include "storage/restarts.h"
 
 namespace storage {
 
 class Failover {
  public:
-  Failover(Site& site, const Restarts& restarts);
+  explicit Failover(Site& site);
 
   // For a user who accepts any loss; it runs on any node, but on the home for a lost volume. `node`
   // may be empty. Returns a sentence.
@@ -46,7 +45,6 @@ class Failover {
   void explain(const std::string& id, const std::string& why);
 
   Site& site_;
-  const Restarts& restarts_;
   std::map<std::string, base::Time> lostAt_;  // by node
   Chores chores_;
   catalog::Controller controller_;

@@ -40,7 +40,7 @@ struct Module {
   HomeDuties home{site, operations};
   HolderDuties holder{site};
   Restarts restarts{site};
-  Failover failover{site, restarts};
+  Failover failover{site};
   Oversight oversight{site};
   Requests requests{site, operations, failover};
 };

@@ -24,6 +24,10 @@ bool isRestarting(std::string_view policy) {
   return !policy.empty() && policy != "no";
 }
 
+std::string nameOfPolicy(const std::string& json) {
+  return std::string(base::text(base::parseJson(json), "Name"));
+}
+
 }  // namespace
 
 const std::string* keptRestartPolicy(const Directory& volumes,
@@ -34,20 +38,6 @@ const std::string* keptRestartPolicy(const Directory& volumes,
       return &volume->restarts.at(container.first);
   }
   return nullptr;
-}
-
-bool awaitsRestart(const Site& site, const std::string& container) {
-  const catalog::ContainerIndex::Entry* entry = site.context.index.find(container).entry;
-  const std::string* policy = entry ? keptRestartPolicy(site.volumes, *entry) : nullptr;
-  if (!policy || entry->second.owner != site.context.nodes.self() ||
-      entry->second.state != "exited" ||
-      base::text(base::parseJson(*policy), "Name") == "on-failure")
-    return false;
-  std::ifstream stops(site.directory + "/user-stops");
-  for (std::string id; stops >> id;) {
-    if (id == container) return false;
-  }
-  return true;
 }
 
 Restarts::Restarts(Site& site)
@@ -85,12 +75,13 @@ Restarts::Restarts(Site& site)
 void Restarts::reconcile() {
   const cluster::NodeId self = site_.context.nodes.self();
   const std::optional<cluster::Node> node = site_.peers.find(site_.peers.self());
-  if (site_.volumes.all().empty() || !node || !node->complete) return;
+  if (!node || !node->complete) return;
   if (!std::exchange(isLoaded_, true)) load();
   auto isGone = [this](const std::string& id) { return !site_.context.index.find(id).entry; };
   std::erase_if(stopped_, [&](const auto& each) { return isGone(each.first); });
   std::erase_if(attempts_, [&](const auto& each) { return isGone(each.first); });
   std::erase_if(finished_, isGone);
+  publishWanted();
   for (const auto& [id, volume] : site_.volumes.all()) {
     if (!site_.isHome(volume) || site_.volumes.handoverOf(volume) || volume.loss) continue;
     for (const auto& [container, policy] : volume.restarts) {
@@ -179,21 +170,36 @@ base::Task<> Restarts::setEnginePolicy(std::string container, std::string policy
   if (reply.status != 404) requireDone(reply, "change a restart policy");
 }
 
-bool Restarts::wantsRunning(const Volume& volume, const std::string& container) const {
-  const auto policy = volume.restarts.find(container);
-  if (policy == volume.restarts.end() || stopping_.contains(container) ||
-      finished_.contains(container))
-    return false;
+bool Restarts::isWanted(const std::string& container, const std::string& policy) const {
   const auto stop = stopped_.find(container);
-  return stop == stopped_.end() ||
-         (stop->second && base::text(base::parseJson(policy->second), "Name") == "always");
+  return stop == stopped_.end() || (stop->second && nameOfPolicy(policy) == "always");
+}
+
+// Whether "on-failure" restarts a container depends on how it has ended, so it has no record.
+void Restarts::publishWanted() {
+  std::set<std::string> wanted, stale;
+  for (const auto& [id, volume] : site_.volumes.all()) {
+    for (const auto& [container, policy] : volume.restarts) {
+      const auto* entry = site_.context.index.find(container).entry;
+      if (site_.isHome(volume) && entry && entry->second.owner == site_.context.nodes.self() &&
+          entry->second.state != "created" && nameOfPolicy(policy) != "on-failure" &&
+          isWanted(container, policy))
+        wanted.insert(std::string(wantedRecords) + container);
+    }
+  }
+  site_.context.records.eachOfOurs(wantedRecords, [&](const std::string& key, const auto&) {
+    if (wanted.erase(key) == 0) stale.insert(key);
+  });
+  for (const std::string& key : stale) site_.context.records.erase(key);
+  for (const std::string& key : wanted) site_.context.records.put(key, "true");
 }
 
 void Restarts::supervise(const Volume& volume, const std::string& container) {
   const std::string& policy = volume.restarts.at(container);
   Attempts& attempts = attempts_[container];
   if (site_.context.index.find(container).entry->second.state != "exited" ||
-      !wantsRunning(volume, container) || volume.restore || !site_.context.leadership.hasQuorum() ||
+      !isWanted(container, policy) || stopping_.contains(container) ||
+      finished_.contains(container) || volume.restore || !site_.context.leadership.hasQuorum() ||
       chores_.isRunning("restart of " + container)) {
     attempts.isWaiting = false;
     return;
@@ -235,6 +241,7 @@ void Restarts::handleEvent(std::string_view json) {
     stopping_.erase(event.actor);
     finished_.erase(event.actor);
     if (stopped_.erase(event.actor) > 0) controller_.spawn(save());
+    controller_.wake();
   }
   // A node without a quorum stops them itself.
   const bool isStop = event.action == "stop" ||
@@ -250,6 +257,7 @@ base::Task<> Restarts::confirmStop(std::string container) {
       catalog::NodeClient::here(), catalog::changeCall("GET", "/_ping", "", catalog::askTimeout));
   if (!reply.done || stopping_.erase(container) == 0) co_return;
   stopped_[container] = false;
+  publishWanted();
   co_await save();
 }
 

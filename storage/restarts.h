@@ -16,16 +16,9 @@ namespace storage {
 const std::string* keptRestartPolicy(const Directory& volumes,
                                      const catalog::ContainerIndex::Entry& container);
 
-// Returns whether the container is on this node, and has exited although its kept policy and its
-// user want it to run.
-bool awaitsRestart(const Site& site, const std::string& container);
-
 class Restarts {
  public:
   explicit Restarts(Site& site);
-
-  // Whether its kept policy asks for it to run, given what users have done to it.
-  bool wantsRunning(const Volume& volume, const std::string& container) const;
 
  private:
   struct Attempts {
@@ -35,6 +28,9 @@ class Restarts {
     bool isWaiting = false;
   };
   void reconcile();
+  // Whether a kept policy asks for it to run, given the stops that users have requested.
+  bool isWanted(const std::string& container, const std::string& policy) const;
+  void publishWanted();
   void supervise(const Volume& volume, const std::string& container);
   void handleEvent(std::string_view json);
   base::Task<> withhold(std::string volumeId, std::string container);

@@ -86,7 +86,9 @@ void addToCargo(const Site& site, const catalog::ContainerIndex::Entry& entry, C
   if (orchestrator::isTask(facts.labels)) {
     cargo.tasks.push_back(id);
   } else {
-    cargo.containers.push_back({id, facts.running});
+    const bool isWanted =
+        site.context.records.find(facts.owner, std::string(wantedRecords) + id) != nullptr;
+    cargo.containers.push_back({id, facts.running || isWanted});
     obstacle = whyContainerStays(site, entry);
   }
   for (const std::string& name : facts.volumes) {

@@ -40,6 +40,10 @@ base::Task<> requireRestartable(Site& site, std::vector<User> users);
 // Starts those that ran and still exist.
 base::Task<> startFollowers(Site& site, std::vector<Follower> containers);
 
+// A home has this record for each container that its kept restart policy wants to run. It may be
+// stopped for now, as after a reboot, and its successor must still start.
+inline constexpr std::string_view wantedRecords = "wanted/";
+
 // What has to change its node together with a volume.
 struct Cargo {
   std::vector<std::string> volumes;  // names, in order
