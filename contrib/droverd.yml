@@ -272,6 +272,10 @@
 # 500ms, 30s or 5m. Default: 168h.
 #storage_keep_removed: 168h
 
+# How long a snapshot or a backup that was taken by hand is kept at least. Takes a duration from 0ms
+# to 8760h, such as 500ms, 30s or 5m. Default: 24h.
+#storage_keep_manual: 24h
+
 # Percentage of a disk that syncs, snapshots and restores leave free. They fail instead of using it.
 # Takes a whole number from 0 to 100. Default: 10.
 #storage_min_free: 10
