@@ -151,6 +151,7 @@ idle_timeout: 2h
 connect_timeout: 1m
 grace_time: 0
 storage_keep_removed: 2h
+storage_keep_manual: 3h
 storage_min_free: 5
 storage_restic: /opt/restic
 audit: on
@@ -241,6 +242,7 @@ dns_fast_path: off
   want.history = false;
   want.historyMaxBytes = size_t{64} << 20;
   want.keepRemoved = 2h;
+  want.keepManual = 3h;
   want.minFree = 5;
   want.restic = "/opt/restic";
   proxy::Config::fields([&](const base::SettingKey& key, auto member) {
