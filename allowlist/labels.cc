@@ -100,6 +100,13 @@ void checkLabelValue(Check& check, std::string_view key, std::string_view value)
   }
 }
 
+bool namesProject(const std::map<std::string, std::string>& given) {
+  for (const char* key : {"com.docker.stack.namespace", "com.docker.compose.project"}) {
+    if (const auto found = given.find(key); found != given.end()) return !found->second.empty();
+  }
+  return false;
+}
+
 void checkLabelObject(Check& check, const rapidjson::Value& object) {
   std::map<std::string, std::string> given;
   for (const auto& each : object.GetObject()) {
@@ -120,6 +127,10 @@ void checkLabelMap(Check& check, const std::map<std::string, std::string>& given
       continue;
     } else if (key == hostConfigLabel || key == sidekicksLabel) {
       checkNested(check, key, value, given);
+    } else if (lowerKey == "io.drover.snapshot.group") {
+      // Outside of a project, the name could be that of a protected container's group.
+      if (!check.isStored() && labels::trimmed(value) != "off" && !namesProject(given))
+        check.refuse("join a snapshot group outside of a Compose project or stack");
     } else {
       checkLabelValue(check, lowerKey, value);
     }

@@ -143,6 +143,13 @@ base::Task<std::string> Requests::admitted(const catalog::ApiRequest& request,
   co_await admit(request.principal, request.object);
   const std::string to(base::text(requestObject(request.body), "To"));
   if (!to.empty()) co_await admit(request.principal, to);
+  const Volume* volume = site_.volumes.named(request.object);
+  const std::string group(
+      base::text(base::child(requestObject(request.body), "Add"), "io.drover.snapshot.group"));
+  if (!request.principal.isAdmin() && !group.empty() && group != "off" &&
+      (!volume || volume->project.empty()))
+    throw base::ApiError(
+        403, "only an admin can add a volume to a group outside of a Compose project or stack");
   co_return co_await work;
 }
 

@@ -253,6 +253,15 @@ Test(containers, foreign_and_documented_labels_are_allowed) {
   cr_expect(test::referencesOf(verdict) == "volume data");
 }
 
+Test(containers, a_snapshot_group_needs_a_project) {
+  std::map<std::string, std::string> given{{"io.drover.snapshot.group", "db"}};
+  cr_expect(!allowlist::checkLabels(given, "Labels", devRules()).isAllowed());
+  given["com.docker.compose.project"] = "shop";
+  expectAllowed(allowlist::checkLabels(given, "Labels", devRules()), "in a project");
+  given = {{"io.drover.snapshot.group", "off"}};
+  expectAllowed(allowlist::checkLabels(given, "Labels", devRules()), "off");
+}
+
 Test(containers, ranchers_balancer_cannot_listen_on_a_reserved_port) {
   const std::string ports = R"(","HostConfig":{"PortBindings":{"22/tcp":[{}]}}})";
   expectAllowed(checkContainer(R"({"Image":"web)" + ports, devRules()), ports);
