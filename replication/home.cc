@@ -47,6 +47,24 @@ std::string mountedDirectory(const std::string& path) {
   return found;
 }
 
+// Returns when the oldest of the first entries was created, or 0 if that is unknown.
+uint64_t oldestBirthIn(const std::string& tree) {
+  constexpr int examinedEntries = 1000;
+  uint64_t oldest = 0;
+  int count = 0;
+  for (const auto& entry : std::filesystem::directory_iterator(tree)) {
+    struct statx status {};
+    if (++count > examinedEntries) break;
+    if (entry.path().filename() == "lost+found" ||
+        ::statx(AT_FDCWD, entry.path().c_str(), AT_SYMLINK_NOFOLLOW, STATX_BTIME, &status) != 0 ||
+        (status.stx_mask & STATX_BTIME) == 0)
+      continue;
+    const auto born = static_cast<uint64_t>(status.stx_btime.tv_sec);
+    oldest = oldest == 0 ? born : std::min(oldest, born);
+  }
+  return oldest;
+}
+
 bool hasMoved(const std::string& tree) {
   std::string first;
   return std::ifstream(firstMountPath) >> first && first != mountedDirectory(tree);
@@ -82,6 +100,7 @@ void examineHome(const Channel& channel, const std::string& tree, const std::str
                               {"stable", std::ranges::count(stableFileSystems, disk.f_type) > 0},
                               {"memory", disk.f_type == TMPFS_MAGIC},
                               {"changed", statusOf(root.get()).st_ctim.tv_sec},
+                              {"filled", oldestBirthIn(tree)},
                               {"marked", isSameStore && markedTree == identity},
                               {"copyOf", isSameStore ? 0 : markedTree},
                               {"sequence", sequence}});

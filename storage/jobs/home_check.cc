@@ -18,19 +18,28 @@ HomeFacts homeFactsOf(const Report& report) {
           .isInMemory = report["memory"] != 0,
           .changedAt = static_cast<int64_t>(report["changed"] & INT64_MAX),
           .copyOf = report["copyOf"],
-          .sequence = report["sequence"]};
+          .sequence = report["sequence"],
+          .filledAt = static_cast<int64_t>(report["filled"] & UINT32_MAX)};
 }
 
-base::Task<> addWriters(Site& site, std::string name, HomeFacts& facts) {
+int64_t secondsOf(const rapidjson::Value& container, const char* time) {
+  return docker::parseTime(std::string(base::text(base::child(container, "State"), time))) /
+         1'000'000'000;
+}
+
+base::Task<> addUsers(Site& site, std::string name, HomeFacts& facts) {
   const std::vector<std::string> names{name};
   const std::vector<User> users = co_await usersHere(site, names);
   for (const User& each : users) {
+    facts.hasReader = facts.hasReader || (each.isActive() && !each.writes(name));
     if (!each.writes(name)) continue;
-    facts.hasWriter = facts.hasWriter || each.isActive();
     const catalog::NodeReply reply = co_await site.context.nodeClient.inspect(each.node, each.id);
-    const std::string ended(
-        base::text(base::child(base::parseJson(reply.body), "State"), "FinishedAt"));
-    facts.usedUntil = std::max(facts.usedUntil, docker::parseTime(ended) / 1'000'000'000);
+    const rapidjson::Document json = base::parseJson(reply.body);
+    facts.usedUntil = std::max(facts.usedUntil, secondsOf(json, "FinishedAt"));
+    if (!each.isActive()) continue;
+    const int64_t since = base::number(json, "RestartCount") > 0 ? 0 : secondsOf(json, "StartedAt");
+    facts.writtenSince = facts.hasWriter ? std::min(facts.writtenSince, since) : since;
+    facts.hasWriter = true;
   }
   site.context.state.catchUp();
 }
@@ -87,7 +96,7 @@ base::Task<std::string> checkHome(Site& site, std::string id) {
   const VolumeStatus status = site.reports.of(volume);
   if ((facts.isEmpty && status.hasFiles) ||
       (volume.isExternal && identityOf(volume, facts) != status.identity))
-    co_await addWriters(site, volume.name, facts);
+    co_await addUsers(site, volume.name, facts);
 
   if (const std::optional<LossCause> cause = causeOfLoss(volume, site.reports.of(volume), facts)) {
     if (volume.loss) co_return volume.loss->reason;

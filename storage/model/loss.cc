@@ -13,7 +13,8 @@ std::optional<LossCause> causeOfOtherDirectory(const Volume& volume, const Volum
   if (volume.isExternal) {
     // Users replace a host directory with a copy while its containers are stopped. A container
     // that is already running may have filled the mount point of a disk that is missing.
-    const bool isDeliberate = !facts.isEmpty && !facts.hasWriter && !volume.loss;
+    const bool hadFiles = facts.filledAt != 0 && facts.filledAt + 1 < facts.writtenSince;
+    const bool isDeliberate = !facts.isEmpty && (!facts.hasWriter || hadFiles) && !volume.loss;
     if (isDeliberate || (!status.hasFiles && !volume.loss)) return std::nullopt;
     return LossCause::replaced;
   }
@@ -26,7 +27,8 @@ std::optional<LossCause> causeOfOtherDirectory(const Volume& volume, const Volum
 // An application may remove all of its files, and so may a restore.
 bool wasEmptied(const Volume& volume, const VolumeStatus& status, const HomeFacts& facts) {
   if (!facts.isEmpty || !status.hasFiles || facts.hasWriter) return false;
-  if (volume.isExternal && facts.isInMemory) return false;
+  // The host itself may empty a directory that containers only read.
+  if (volume.isExternal && (facts.isInMemory || facts.hasReader)) return false;
   if (volume.restore && volume.restore->phase != Restore::Phase::stopping) return false;
   return facts.changedAt > std::max(facts.usedUntil, status.usedUntil);
 }

@@ -15,13 +15,16 @@ namespace storage {
 struct HomeFacts {
   bool exists = false, isEmpty = false;
   uint64_t identity = 0;
-  bool isStable = true;     // its file system keeps the identity across mounts
-  bool isInMemory = false;  // it is on tmpfs
-  int64_t changedAt = 0;    // of the directory itself
-  uint64_t copyOf = 0;      // the earlier identity, if it was copied together with the store
-  uint64_t sequence = 0;    // of the last sync that the store knows of
-  int64_t usedUntil = 0;    // when its last writer stopped
-  bool hasWriter = false;   // one is running
+  bool isStable = true;      // its file system keeps the identity across mounts
+  bool isInMemory = false;   // it is on tmpfs
+  int64_t changedAt = 0;     // of the directory itself
+  uint64_t copyOf = 0;       // the earlier identity, if it was copied together with the store
+  uint64_t sequence = 0;     // of the last sync that the store knows of
+  int64_t usedUntil = 0;     // when its last writer stopped
+  bool hasWriter = false;    // one is running
+  bool hasReader = false;    // the same
+  int64_t filledAt = 0;      // when its oldest entry was created; 0 if unknown
+  int64_t writtenSince = 0;  // when its running writers first started; 0 if unknown
 };
 
 enum class LossCause : uint8_t { missing, replaced, outdated, emptied };
