@@ -246,7 +246,7 @@ base::Task<> Snapshots::finish(Capture& capture) {
   for (const std::string& id : capture.ids) {
     site_.reports.edit(id, [&](VolumeStatus& status) {
       status.lastSnapshot = base::unixTime();
-      status.newestSnapshotMs = capture.snapshot.timeMs;
+      if (!capture.snapshot.isReplaced()) status.newestSnapshotMs = capture.snapshot.timeMs;
     });
     site_.reports.setError(id, activity::snapshot, errors[id], "snapshot-failed");
     site_.reports.emit(site_.volumes.get(id), "snapshot", {{"snapshot", capture.snapshot.id}});

@@ -74,8 +74,9 @@ const Snapshot* findSnapshot(const SnapshotList& all, std::string_view reference
   const bool wantsNewest = reference.empty() || reference == "latest";
   const Snapshot* found = nullptr;
   for (const Snapshot& each : all) {
-    if (wantsNewest ? each.isGood() && !each.isDiverged && each.timeMs <= notAfterMs
-                    : each.name == reference)
+    if (wantsNewest
+            ? each.isGood() && !each.isDiverged && !each.isReplaced() && each.timeMs <= notAfterMs
+            : each.name == reference)
       found = &each;
   }
   if (found || wantsNewest) return found;

@@ -15,6 +15,8 @@
 
 namespace storage {
 
+inline constexpr const char* beforeRestoreName = "before-restore";
+
 struct Snapshot {
   std::string id;
   int64_t timeMs = 0;  // of the capture, since 1970
@@ -29,6 +31,8 @@ struct Snapshot {
   // The name of a volume of its group that lacks it, as far as that was examined.
   std::string lackedBy = {};
 
+  // It has the data that a rollback has replaced.
+  bool isReplaced() const { return name.starts_with(beforeRestoreName); }
   bool isReadable() const { return !onNodes.empty() || !onTargets.empty(); }
   bool isGood() const { return isReadable() && lackedBy.empty(); }
 };
@@ -45,8 +49,8 @@ void addSnapshots(SnapshotList& all, std::string_view json,
                   std::map<std::string, std::string> Snapshot::*where, const std::string& place);
 
 // `reference` is a name, an ID or a prefix of one, or else empty or "latest" for the newest
-// good snapshot up to `notAfterMs` that has not diverged. Returns nullptr if there is none, and
-// throws base::ApiError for an ambiguous prefix.
+// good snapshot up to `notAfterMs` that has not diverged or been replaced. Returns nullptr if there
+// is none, and throws base::ApiError for an ambiguous prefix.
 const Snapshot* findSnapshot(const SnapshotList& all, std::string_view reference,
                              int64_t notAfterMs = INT64_MAX);
 

@@ -67,6 +67,12 @@ Test(storage_protection, retention_spares_manual_damaged_and_the_last_whole_snap
   cr_expect(expiredIds(all, {one}) == "a" && findSnapshot(all, "latest")->id == "b");
 }
 
+Test(storage_protection, the_data_that_a_rollback_has_replaced_is_not_the_newest_snapshot) {
+  SnapshotList all = threeSnapshots();
+  all[2].name = "before-restore-20260131-120000";
+  cr_expect(findSnapshot(all, "latest")->id == "b" && findSnapshot(all, all[2].name)->id == "c");
+}
+
 Test(storage_protection, a_backup_counts_only_for_its_own_target) {
   Volume volume;
   volume.initializedTargets = {"old"};
