@@ -25,6 +25,11 @@ base::Task<bool> captureAndMeet(base::Task<bool> capture, Party& party) {
   co_return isStable&& areAllHeld;
 }
 
+bool isReadLive(const Volume& volume) {
+  return volume.policy.consistency == labels::Consistency::none &&
+         volume.nodesWith(Role::replica).empty();
+}
+
 std::vector<std::string> runningIds(const std::vector<User>& users) {
   std::vector<std::string> ids;
   for (const User& each : users) {
@@ -53,6 +58,8 @@ Writers::Writers(Site& site)
           [this] { return reconcile(); }) {}
 
 base::Task<milliseconds> Writers::hold(Hold hold, Party& party) {
+  // No part stops a container before all are ready.
+  co_await party.meet();
   if (strictestConsistency(hold.volumes) != labels::Consistency::stop)
     co_return co_await captureTogether(std::move(hold), party);
   const base::Time began = site_.context.loop.now();
@@ -86,6 +93,7 @@ base::Task<milliseconds> Writers::captureTogether(Hold hold, Party& party) {
 base::Task<std::optional<milliseconds>> Writers::pauseOnce(std::vector<Volume> volumes,
                                                            base::Task<bool> capture,
                                                            std::string& why) {
+  std::erase_if(volumes, isReadLive);
   milliseconds limit = milliseconds::max();
   for (const Volume& each : volumes) limit = std::min(limit, each.policy.maxPause);
   const std::vector<User> before = co_await writersOf(site_, volumes);
@@ -119,7 +127,11 @@ base::Task<std::optional<milliseconds>> Writers::pauseOnce(std::vector<Volume> v
 }
 
 base::Task<> Writers::whileStopped(Hold hold, Party& party) {
-  const std::vector<Volume>& volumes = hold.volumes;
+  // The writers of the other volumes are paused.
+  std::vector<Volume> volumes = hold.volumes;
+  std::erase_if(volumes, [](const Volume& each) {
+    return each.policy.consistency != labels::Consistency::stop;
+  });
   for (const Volume& each : volumes) stopping_.insert(each.name);
   const std::string marker = newMarker(site_.directory, stopMarkers);
   markers_.insert(marker);
