@@ -102,7 +102,8 @@ base::Task<> Arrivals::arriveLocked(Volume lead) {
     const auto* entry = site_.context.index.find(each.id).entry;
     return !entry || entry->second.owner == site_.context.nodes.self();
   });
-  if (!movesBack && !isCreated) throw std::runtime_error(error);
+  // An old container keeps its node from taking the volume back, so its creation is repeated.
+  if (!isCreated) throw std::runtime_error(error);
   co_await finish(lead, containers);
   if (error.empty()) co_return;
   if (!movesBack) throw std::runtime_error(error);
