@@ -136,7 +136,7 @@ void HomeDuties::reportObstacles(const Volume& volume) {
     site_.reports.setError(volume.id, activity::backup, error->second, "backup-failed");
 }
 
-// The first volume whose home is up acts for its group, whenever any of them is due.
+// The first volume that is neither down nor lost acts for its group, whenever any of them is due.
 void HomeDuties::scheduleGroup(const Volume& volume) {
   if (lacksReplica(volume)) return;
   // The container's other volumes get their objects a moment later.
@@ -144,8 +144,9 @@ void HomeDuties::scheduleGroup(const Volume& volume) {
   if (base::unixTime() < complete && !volumesLeftOut(site_, volume).empty())
     return controller_.wakeAfter(seconds(1));
   const std::vector<Volume> group = snapshotGroupOf(site_, volume);
-  const auto first = std::ranges::find_if(
-      group, [this](const Volume& each) { return site_.peers.isUp(each.home); });
+  const auto first = std::ranges::find_if(group, [this](const Volume& each) {
+    return site_.peers.isUp(each.home) && !lostInGroup(site_, each);
+  });
   if (first == group.end() || first->id != volume.id) return;
   bool needsSnapshot = false;
   std::vector<std::string> needBackups;

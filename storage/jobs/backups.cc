@@ -53,11 +53,11 @@ base::Task<std::string> Backups::backUp(std::vector<Volume> group, std::vector<s
       progress("Copying the snapshot of volume " + each.name + " to " + each.policy.backupTarget);
     const std::string error =
         co_await errorOf(callHome(each, "copy-backup", snapshot, group.size() == 1));
-    if (error == snapshotIsGone) dueSince_.erase(first);
+    // A retry copies the same snapshot, but a volume that has succeeded needs a new one next time.
+    if (error.empty() || error == snapshotIsGone) dueSince_.erase(first);
     note(each, error);
   }
   if (!firstError.empty()) throw std::runtime_error(firstError);
-  dueSince_.erase(first);
   // Old backups go only after the whole group has a new one.
   if (group.size() == 1) co_return snapshot;
   for (const Volume& each : copied) co_await callHome(each, "expire-backups", snapshot, false);
