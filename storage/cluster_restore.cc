@@ -260,6 +260,12 @@ class ClusterRestore {
           lacking = each.lackedBy = other->second.name;
       }
     }
+    // A backup that was taken with --only does not match those of the other volumes.
+    SnapshotList whole = all;
+    if (!old.policy.isAlone && (!old.companions.empty() || !old.policy.group.empty()))
+      std::erase_if(whole, [](const Snapshot& each) { return each.isManual && each.with.empty(); });
+    const Snapshot* newest = findSnapshot(whole, "latest", notAfterMs_);
+    if (newest && !newest->with.empty()) return newest->id;
     if (const Snapshot* found = findSnapshot(all, "latest", notAfterMs_)) return found->id;
     if (!lacking.empty())
       throw std::runtime_error("it has no backup in common with volume " + lacking +

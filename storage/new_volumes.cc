@@ -104,6 +104,10 @@ base::Task<> restoreUnderName(Site& site, Operations& operations,
     if (std::string warning = keptFilesWarning(each.name, response); !warning.empty())
       throw base::ApiError(409, warning);
   }
+  for (size_t i = 0; returns && i < sources.size(); i++)
+    job.warnings.push_back("the earlier snapshots of volume " + created[i].name +
+                           " stay with the removed volume " + sources[i].volume.id +
+                           ", and are deleted after storage_keep_removed; its backups continue");
   job.result = "Restored snapshot " + sources.front().snapshot.id +
                (created.size() == 1 ? " into the new volume " : " into the new volumes ") +
                namesOf(created) + " on node " + site.peers.nameOf(site.peers.self()) + ".";

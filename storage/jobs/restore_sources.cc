@@ -89,9 +89,15 @@ base::Task<std::vector<RestoreSource>> withItsGroup(Site& site, RestoreSource so
   std::erase_if(members, [&](const Volume& each) { return each.id == source.volume.id; });
   for (const std::string& backupId : snapshot.with) {
     const Volume* member = withBackupId(site, backupId);
-    if (member && (member->removed != 0) == (source.volume.removed != 0) &&
-        std::ranges::count(members, member->id, &Volume::id) == 0)
+    if (!member || (member->removed != 0) != (source.volume.removed != 0) ||
+        std::ranges::count(members, member->id, &Volume::id) > 0)
+      continue;
+    if (member->policy.isAlone || source.volume.policy.isAlone) {
+      warnings.push_back("volume " + member->name + " is in snapshot " + snapshot.id +
+                         ", but no longer in the group, so it keeps its current data");
+    } else {
       members.push_back(*member);
+    }
   }
   std::vector<RestoreSource> sources{std::move(source)};
   for (const Volume& each : members) {

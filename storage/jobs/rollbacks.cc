@@ -57,7 +57,7 @@ base::Task<> Rollbacks::rollBack(std::vector<RestoreSource> sources, Job& job) {
     members.push_back(each.volume.backupId);
   }
   const std::string id = catalog::randomId();
-  const Snapshot safety{newSnapshotId(), 0, datedName("before-restore")};
+  const Snapshot safety{newSnapshotId(), 0, datedName(beforeRestoreName)};
   std::map<std::string, std::string> requests;
   for (const auto& [node, ids] : idsByHome(volumes)) {
     base::JsonWriter json;
@@ -153,7 +153,8 @@ base::Task<> Rollbacks::checkSafetySnapshot(Volume volume) {
   const Worker worker = co_await site_.workers.ensure(backupNodeOf(site_, volume), volume.id);
   const std::string error = co_await errorOf(discardResult(runProgram(
       worker, words("room", std::string("path=") + storePath, site_.workers.minFree()))));
-  if (!error.empty())
+  // The worker of an older release cannot tell.
+  if (!error.empty() && error.find("unknown command") == std::string::npos)
     throw std::runtime_error("cannot save the current data of volume " + volume.name +
                              " first: " + error);
 }
