@@ -116,8 +116,8 @@ void Adoption::reconcileVolume(const std::string& name, const labels::Labels& ow
                              !source || source->overruled.empty()
                                  ? ""
                                  : "the storage labels of " + source->overruled +
-                                       " do not apply, because the newer " + source->name +
-                                       " has others");
+                                       " differ from those of the newer " + source->name +
+                                       ", and apply only where that has none");
     if (source &&
         (source->labels != volume->containerLabels || source->name != volume->labelSource ||
          (!source->project.empty() && source->project != volume->project)))
@@ -145,8 +145,8 @@ void Adoption::reconcileVolume(const std::string& name, const labels::Labels& ow
   }
 }
 
-// The newest container with labels decides. The labels outlive their container, until one with its
-// name comes without them.
+// The newest container with labels decides, and the others add the labels that it lacks. The labels
+// outlive their container, until one with its name comes without them.
 std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::string& name,
                                                                  const Volume* volume) const {
   std::map<std::string, User> newest;  // by source
@@ -182,7 +182,9 @@ std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::stri
   }
   for (const auto& [source, user] : newest) {
     const labels::Labels own = policyLabelsOf(user.labels);
-    if (found && !own.empty() && own != policyLabelsOf(found->labels)) found->overruled = source;
+    if (!found || own.empty() || own == policyLabelsOf(found->labels)) continue;
+    found->overruled = source;
+    all.insert(own.begin(), own.end());
   }
   if (found) found->labels.merge(all);
   if (found && !takesContainerLabels(site_, name, found->labels)) return std::nullopt;
