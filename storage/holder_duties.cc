@@ -69,7 +69,7 @@ void HolderDuties::reconcile() {
 }
 
 // The others are removed when this node hears of their successors.
-base::Task<bool> HolderDuties::dismissUsers(Volume volume) {
+base::Task<std::vector<User>> HolderDuties::dismissUsers(Volume volume) {
   const std::vector<std::string> names{volume.name};
   const std::vector<User> users = co_await usersHere(site_, names);
   for (const User& each : users) {
@@ -77,13 +77,16 @@ base::Task<bool> HolderDuties::dismissUsers(Volume volume) {
     if (each.isTask()) co_await site_.context.nodeClient.remove(each.node, each.id);
   }
   if (!users.empty()) co_await base::sleepFor(site_.context.loop, awaitUsersFor);
-  co_return users.empty();
+  co_return users;
 }
 
 base::Task<> HolderDuties::saveDiverged(Volume volume) {
-  const bool isFree = co_await dismissUsers(volume);
-  if (!isFree) co_return;
+  const std::vector<User> users = co_await dismissUsers(volume);
   const std::string self = site_.peers.self();
+  // The containers on a disk that has returned have no successors that would remove them.
+  if (volume.missingCopies.contains(self) ? std::ranges::any_of(users, &User::isActive)
+                                          : !users.empty())
+    co_return;
   const Snapshot snapshot{newSnapshotId(), base::unixTime<milliseconds>(), "", true};
   Repository repository = co_await Repository::onNode(site_.workers, self, volume.id);
   const Report root = co_await runProgram(
@@ -97,21 +100,27 @@ base::Task<> HolderDuties::saveDiverged(Volume volume) {
     co_await repository.finishBackup(std::move(backup));
     co_await repository.requireIntact("100%");
   }
-  Directory::Change saved = [&](Volume& each) { return markDivergedSaved(each, self); };
+  Directory::Change saved = [&](Volume& each) {
+    if (hasFiles) each.missingCopies.erase(self);
+    if (!hasFiles) each.missingCopies.try_emplace(self, base::unixTime());
+    return markDivergedSaved(each, self);
+  };
   co_await site_.volumes.update(volume.id, std::move(saved));
   if (!hasFiles) co_return;
   site_.context.log.warn("saved this node's copy of a volume that has failed over",
                          {{"volume", volume.name}, {"snapshot", snapshot.id}});
-  site_.reports.notify(
-      "volume-diverged",
-      "node " + site_.peers.nameOf(self) + " has returned, and its copy of volume " + volume.name +
-          " was saved as snapshot " + snapshot.id + "; it can have writes that the failover lost");
+  std::string text = "node " + site_.peers.nameOf(self) + " has returned, and its copy of volume " +
+                     volume.name + " was saved as snapshot " + snapshot.id +
+                     "; it can have writes that the failover lost";
+  for (const User& each : users)
+    text += "; container " + each.id.substr(0, 12) + " used that copy, so remove it";
+  site_.reports.notify("volume-diverged", std::move(text));
 }
 
 // The files become this node's replica, and the engine's volume goes.
 base::Task<> HolderDuties::retire(Volume volume) {
-  const bool isFree = co_await dismissUsers(volume);
-  if (!isFree) co_return;
+  const std::vector<User> users = co_await dismissUsers(volume);
+  if (!users.empty()) co_return;
   const std::string self = site_.peers.self();
   const std::optional<std::string> exists = co_await site_.workers.inspectVolume(volume.name);
   // The write proves that no failover has made this copy a diverged one.

@@ -19,7 +19,7 @@ class HolderDuties {
   void reconcile();
   void leaveCluster();
   // Returns false while the engine has containers that mount the volume.
-  base::Task<bool> dismissUsers(Volume volume);
+  base::Task<std::vector<User>> dismissUsers(Volume volume);
   base::Task<> saveDiverged(Volume volume);
   base::Task<> retire(Volume volume);
   base::Task<> trimArchive(Volume volume);

@@ -3,6 +3,7 @@
 #include "base/url.h"
 #include "base/wall_clock.h"
 #include "docker/internal_objects.h"
+#include "docker/status_text.h"
 #include "labels/identity.h"
 #include "orchestrator/model/container_labels.h"
 #include "storage/jobs/groups.h"
@@ -108,6 +109,10 @@ void Adoption::reconcileVolume(const std::string& name, const labels::Labels& ow
     if (!site_.peers.find(volume->home) && !volume->holders.contains(site_.peers.self()) &&
         !volume->handover)
       chores_.run("reclaim " + name, reclaim(*volume), nullptr, std::chrono::seconds(20));
+    if (volume->missingCopies.contains(site_.peers.self()) &&
+        !volume->isLeftOn(site_.peers.self()) && !site_.volumes.handoverOf(*volume))
+      chores_.run("earlier copy of " + name, noteReturnedCopy(*volume), nullptr,
+                  std::chrono::seconds(1));
     return;
   }
   std::optional<LabelSource> source = containerLabelsOf(name, volume);
@@ -270,6 +275,21 @@ base::Task<> Adoption::reclaim(Volume volume) {
     return true;
   };
   co_await site_.volumes.update(volume.id, std::move(change));
+}
+
+// A task may have a newer volume of its own under the same name.
+base::Task<> Adoption::noteReturnedCopy(Volume volume) {
+  const std::string self = site_.peers.self();
+  const std::optional<std::string> found = co_await site_.workers.inspectVolume(volume.name);
+  const std::string created(base::text(base::parseJson(found.value_or("{}")), "CreatedAt"));
+  const bool isUnrelated =
+      catalog::volumeFactsOn(site_.context.records, site_.context.nodes.self(), volume.name)
+          .isPerNode &&
+      docker::parseTime(created) / 1'000'000'000 >= volume.missingCopies.at(self);
+  Directory::Change change = [&](Volume& each) { return markCopyReturned(each, self); };
+  if (found && !isUnrelated) co_await site_.volumes.update(volume.id, std::move(change));
+  const std::chrono::seconds checkAgainAfter(isUnrelated ? 60 : 1);
+  co_await base::sleepFor(site_.context.loop, checkAgainAfter);
 }
 
 base::Task<> Adoption::checkExists(Volume volume) {

@@ -43,6 +43,7 @@ class Adoption : public orchestrator::VolumeProvider {
   std::string disagreement(const orchestrator::CreateOrder& order) const;
   base::Task<> adoptUnlessStale(std::string name);
   base::Task<> reclaim(Volume volume);
+  base::Task<> noteReturnedCopy(Volume volume);
   base::Task<> relabel(std::string id, LabelSource source);
   base::Task<> recordCompanions(std::string id, std::set<std::string> companions);
   base::Task<> checkExists(Volume volume);

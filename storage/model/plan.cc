@@ -162,6 +162,14 @@ bool markDivergedSaved(Volume& volume, const std::string& node) {
   return true;
 }
 
+bool markCopyReturned(Volume& volume, const std::string& node) {
+  if (!volume.missingCopies.contains(node) || volume.home == node || volume.isLeftOn(node) ||
+      volume.handover || volume.removed)
+    return false;
+  volume.holders[node] = {Role::diverged};
+  return true;
+}
+
 bool markRetired(Volume& volume, const std::string& node, int64_t now) {
   if (!volume.hasRole(node, Role::former)) return false;
   volume.holders[node] = {Role::archive, now + keepCopySeconds};

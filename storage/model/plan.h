@@ -68,6 +68,8 @@ bool confirmHome(Volume& volume, const std::string& node);
 
 // The diverged copy on `node` has been saved as a snapshot.
 bool markDivergedSaved(Volume& volume, const std::string& node);
+// The former home has its missing copy again.
+bool markCopyReturned(Volume& volume, const std::string& node);
 // The former home has put its copy aside.
 bool markRetired(Volume& volume, const std::string& node, int64_t now);
 // Only for a removal that a client has requested.

@@ -146,6 +146,12 @@ std::string encodeVolume(const Volume& volume) {
   if (!volume.project.empty()) json.member("project", volume.project);
   if (!volume.companions.empty())
     json.members("companions", std::vector(volume.companions.begin(), volume.companions.end()));
+  if (!volume.missingCopies.empty()) {
+    json.list("missingCopies");
+    for (const auto& [node, since] : volume.missingCopies)
+      json.object().member("node", node).member("since", since).endObject();
+    json.endList();
+  }
   json.member("backupId", volume.backupId).list("initializedTargets");
   for (const std::string& each : volume.initializedTargets) json.value(each);
   json.endList().list("holders");
@@ -200,6 +206,8 @@ std::optional<Volume> decodeVolume(std::string_view id, std::string_view text) {
   for (std::string& each : base::texts(json, "companions"))
     volume.companions.insert(std::move(each));
   if (const rapidjson::Value* each = base::member(json, "loss")) volume.loss = readLoss(*each);
+  for (const rapidjson::Value& each : base::elements(json, "missingCopies"))
+    volume.missingCopies.emplace(base::text(each, "node"), base::number(each, "since") & INT64_MAX);
   volume.restarts = base::textMap(json, "restarts");
   volume.backupId = base::text(json, "backupId");
   for (std::string& each : base::texts(json, "initializedTargets"))

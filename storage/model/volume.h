@@ -100,6 +100,8 @@ struct Volume {
   std::set<std::string> companions;
 
   std::map<std::string, Holder> holders;
+  // Former homes that came back without their copy, and when. Their disk may still return.
+  std::map<std::string, int64_t> missingCopies;
   std::optional<Handover> handover;
   std::optional<Restore> restore;
   std::optional<Loss> loss;

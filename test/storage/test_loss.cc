@@ -73,6 +73,35 @@ Test(storage_loss, a_host_directory_may_be_replaced_with_a_copy_while_nothing_ru
   cr_expect(!home.cause());
 }
 
+Test(storage_loss, a_running_container_counts_only_if_it_can_have_filled_the_host_directory) {
+  SyncedHome home;
+  home.volume.isExternal = true;
+  home.facts = {.exists = true, .identity = 8, .hasWriter = true, .writtenSince = 60};
+  cr_expect(home.cause() == LossCause::replaced);
+  home.facts.filledAt = 59;
+  cr_expect(home.cause() == LossCause::replaced);
+  home.facts.filledAt = 58;
+  cr_expect(!home.cause());
+}
+
+Test(storage_loss, the_host_may_empty_a_directory_that_containers_only_read) {
+  SyncedHome home;
+  home.facts.isEmpty = home.facts.hasReader = true;
+  cr_expect(home.cause() == LossCause::emptied);
+  home.volume.isExternal = true;
+  cr_expect(!home.cause());
+}
+
+Test(storage_loss, a_copy_that_was_missing_is_diverged_when_it_returns) {
+  Volume volume;
+  volume.home = "new";
+  volume.holders["old"] = {Role::replica};
+  cr_expect(!markCopyReturned(volume, "old"));
+  volume.missingCopies["old"] = 1;
+  cr_expect(markCopyReturned(volume, "old") && volume.hasRole("old", Role::diverged));
+  cr_expect(!markCopyReturned(volume, "old"));
+}
+
 Test(storage_loss, the_stopped_containers_start_again_when_the_loss_ends) {
   Volume volume;
   cr_expect(!acceptHome(volume) && volume.epoch == 1);
