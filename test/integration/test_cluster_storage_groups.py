@@ -61,9 +61,26 @@ def test_a_snapshot_that_one_volume_lacks_is_not_restored_by_accident(site):
 
 def test_a_volume_can_leave_its_group(site):
     app, log = site.pair()
+    both = app.snapshot()
     log.update({"snapshot.group": "off"})
     app.snapshot()
-    assert (app.status()["Group"], log.snapshots()) == ([app.name], [])
+    assert (app.status()["Group"], log.ids()) == ([app.name], [both])
+    assert f"into volume {app.name}." in app.do("restore", "-f", at=both)
+
+
+def test_a_member_that_is_stopped_does_not_stop_the_others(site):
+    group = {"snapshot.group": site.name("shop")}
+    stopped = site.app(group | {"replica.count": "0", "snapshot.consistency": "stop"})
+    others = [site.app(group | REPLICATED), site.app(group | {"replica.count": "0", "snapshot.consistency": "none"})]
+    stopped.awaits(lambda status: len(status["Group"]) == 3, "the group")
+
+    def starts(*apps):
+        return site.docker("inspect", "--format={{.State.StartedAt}}", *(each.container for each in apps))
+
+    before = starts(stopped), starts(*others)
+    id = stopped.snapshot()
+    assert starts(stopped) != before[0] and starts(*others) == before[1]
+    assert all(id in each.ids() for each in others)
 
 
 def test_a_snapshot_names_the_volume_that_it_leaves_out(site):

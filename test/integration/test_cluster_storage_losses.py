@@ -159,6 +159,50 @@ def test_a_disk_that_comes_back_ends_the_loss(site):
     assert app.restored().read() == "precious"
 
 
+def test_a_disk_that_comes_back_after_a_promotion_is_saved_and_not_used(site):
+    app = synced(site, REPLICATED, "--restart=always")
+    old, new = app.home, app.replica
+
+    def unmount(root):
+        (root / "volumes" / app.name / "_data/file").write_text("not synced")
+        root.rename(root.with_name("unmounted"))
+
+    def mount_again(root):
+        shutil.rmtree(root)
+        root.with_name("unmounted").rename(root)
+
+    site.reboot(old, unmount)
+    await_lost(app)
+    app.do("promote", "--accept-loss")
+    app.awaits(lambda status: [each for each in status["Replicas"] if each["SyncedAt"]], "a new replica")
+    eventually(lambda: old.direct.get(f"/volumes/{app.name}").status == 404, "the old home has no volume")
+    site.reboot(old, mount_again)
+    site.hears("volume-diverged", app)
+    assert state(old, app.container) == "exited"
+    assert "earlier copy" in site.via.cli("start", app.container).stderr.decode()
+    (saved,) = (each["ID"] for each in app.snapshots() if each["Diverged"])
+    assert (app.restored(at=saved).read(), app.read(), app.home) == ("not synced", "precious", new)
+
+
+def test_a_host_directory_is_copied_while_docker_is_stopped(site, tmp_path):
+    photos, volume = tmp_path / "photos", Volume(site, site.name("photos"))
+    photos.mkdir()
+    (photos / "file").write_text("precious")
+    site.docker("volume", "create", "--opt=type=none", "--opt=o=bind", f"--opt=device={photos}", volume.name)
+    site.docker("run", "-d", "--init", "--restart=always", "--name=album", "-v", f"{volume.name}:/data", "busybox",
+                "sleep", "1d")  # fmt: skip
+    volume.snapshot()
+
+    def copy(root):
+        shutil.copytree(photos.rename(tmp_path / "old"), photos)
+        copied = time.time()
+        eventually(lambda: time.time() > copied + 2, "a later second")
+
+    site.reboot(volume.home, copy)
+    volume.snapshot()
+    assert site.docker("exec", "album", "cat", "/data/file") == "precious"
+
+
 def test_a_copy_of_dockers_directory_is_the_same_volume_unless_it_is_old(site):
     app = synced(site)
     home, id = app.home, app.status()["ID"]

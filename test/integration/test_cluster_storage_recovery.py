@@ -40,6 +40,35 @@ def test_compose_changes_a_shared_policy_and_cannot_break_it(site, compose_v2, t
     assert volume.status()["LastError"] == "" and len(site.docker("ps", "-q").split()) == 2
 
 
+def test_a_label_stays_in_force_while_one_container_has_it(site, compose_v2, tmp_path):
+    file, volume = tmp_path / "compose.yml", Volume(site, "twins_data")
+    both = {"io.drover.replica.count": "1", "io.drover.snapshot.keep": "last=5"}
+
+    def up(second):
+        services = {name: {"image": "busybox", "init": True, "command": "sleep 1d", "volumes": ["data:/data"],
+                           "labels": given} for name, given in (("a", both), ("b", second))}  # fmt: skip
+        file.write_text(json.dumps({"services": services, "volumes": {"data": {}}}))
+        Project(compose_v2, site.via.api, "twins", file).run("up", "-d")
+
+    up(both)
+    volume.awaits(lambda status: status["Policy"] == both, "the policy")
+    volume.snapshot()
+    up({"io.drover.replica.count": "1"})
+    volume.awaits(lambda status: "differ" in str(status["Warnings"]), "the warning")
+    volume.snapshot()
+    assert volume.status()["Policy"] == both
+
+
+def test_a_repeated_rollback_has_the_same_result(site):
+    app = site.app()
+    app.write("good")
+    app.snapshot()
+    app.write("bad")
+    for _ in range(2):
+        app.do("restore", "-f")
+        assert app.read() == "good"
+
+
 def test_the_last_valid_policy_stays_in_force(site):
     app = site.app(FAILS_OVER)
     app.snapshot()
