@@ -114,7 +114,7 @@ base::Task<> HolderDuties::saveDiverged(Volume volume) {
                      "; it can have writes that the failover lost";
   for (const User& each : users)
     text += "; container " + each.id.substr(0, 12) + " used that copy, so remove it";
-  site_.reports.notify("volume-diverged", std::move(text));
+  site_.reports.notify("volume-diverged", text);
 }
 
 // The files become this node's replica, and the engine's volume goes.

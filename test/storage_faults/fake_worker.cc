@@ -59,7 +59,7 @@ base::Task<> sendChanges(Process& process) {
       co_return co_await process.report("committed sent=1");
     }
 
-    co_await process.step(command + " " + tree);
+    co_await process.step(std::string(command).append(" ").append(tree));
     capturedAt = base::unixTime<milliseconds>();
     const bool isChanged = std::exchange(sent, disks.contentOf(tree)) != disks.contentOf(tree);
     if (!isSpooled && process.number("estimate") == 0)

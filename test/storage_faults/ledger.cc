@@ -181,7 +181,7 @@ void Ledger::checkSnapshot(const std::string& id,
 
   for (const std::vector<std::string>& volumes : writers) {
     for (const std::string& name : volumes) {
-      if (!copies.contains(name)) return fail("snapshot " + id + " lacks volume " + name);
+      if (!copies.contains(name)) return fail(("snapshot " + id).append(" lacks volume " + name));
     }
     for (const auto& [name, write] : copies) {
       const auto& [first, firstWrite] = *copies.find(volumes.front());

@@ -251,7 +251,7 @@ std::string Scenario::whyUnhealthy() {
       return "the containers of " + application.name + " are:" + found;
   }
   for (const auto& [name, state] : volumeStates()) {
-    if (state != "ready") return "volume " + name + " is " + state;
+    if (state != "ready") return ("volume " + name).append(" is ").append(state);
   }
   return world_.ledger.unsavedData();
 }
