@@ -12,13 +12,14 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "integration"))
 from harness import standins  # noqa: E402
 
 IMAGE = "standin/postgres"
-SERVER = "initdb --auth=trust --no-locale /data && exec postgres -D /data -k /tmp"
+# The image lacks LLVM, which a large query would load.
+SERVER = "initdb --auth=trust --no-locale /data && exec postgres -D /data -k /tmp -c jit=off"
 CLIENT = ("--host=127.0.0.1", "--username=postgres")
 MIB_PER_SCALE = 15
 
 
 class Postgres:
-    """A server with default settings. Its container and its volume are both named `name`."""
+    """A server with default settings, apart from JIT. Its container and its volume are both named `name`."""
 
     def __init__(self, lab: Hosts, name: str) -> None:
         self.name = name
@@ -34,8 +35,10 @@ class Postgres:
         raise SystemExit("PostgreSQL does not start")
 
     def docker(self, *args: str, timeout: float | None = None) -> str:
-        return subprocess.run([*self.command, *args], check=True, capture_output=True, text=True,
-                              timeout=timeout).stdout
+        result = subprocess.run([*self.command, *args], capture_output=True, text=True, timeout=timeout)
+        if result.returncode != 0:
+            raise SystemExit(f"docker {' '.join(args)}: {result.stderr}")
+        return result.stdout
 
     def fill(self, mib: int) -> None:
         self.docker("exec", self.name, "pgbench", *CLIENT, "--initialize", "--init-steps=dtGp",
