@@ -30,17 +30,13 @@ namespace {
 // Real seconds after which a seed counts as hung.
 constexpr unsigned hungAfter = 600;
 
-struct Options {
-  bool isVerbose = false, startsStopped = false;
-};
-
 // Writes the counts to `output`, one on each line.
-bool runSeed(uint64_t seed, Options options, int output) {
+bool runSeed(uint64_t seed, bool isVerbose, int output) {
   faults::drawFrom(seed);
-  World world(seed, options.isVerbose);
+  World world(seed, isVerbose);
   bool passes = true;
   try {
-    Scenario(world, options.startsStopped).run();
+    Scenario(world).run();
   } catch (const std::exception& fault) {
     std::printf("seed %s failed after %.3f s: %s\n", std::to_string(seed).c_str(),
                 static_cast<double>(faults::passed().count()) / 1000, fault.what());
@@ -53,21 +49,19 @@ bool runSeed(uint64_t seed, Options options, int output) {
 }
 
 // Each seed has its own process, so that it does not depend on the seeds before it.
-bool runSeedInChild(uint64_t seed, Options options, Counts& counts) {
+bool runSeedInChild(uint64_t seed, bool isVerbose, Counts& counts) {
   const std::unique_ptr<FILE, int (*)(FILE*)> output(std::tmpfile(), std::fclose);
   std::fflush(stdout);
   const pid_t child = ::fork();
   if (child == 0) {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     ::alarm(hungAfter);
-    std::exit(runSeed(seed, options, ::fileno(output.get())) ? 0 : 1);
+    std::exit(runSeed(seed, isVerbose, ::fileno(output.get())) ? 0 : 1);
   }
 
   int status = 1;
   ::waitpid(child, &status, 0);
-  if (status != 0)
-    std::printf("replay: drover-storage-faults %llu --verbose%s\n", 0ULL + seed,
-                options.startsStopped ? " --start-stopped" : "");
+  if (status != 0) std::printf("replay: drover-storage-faults %llu --verbose\n", 0ULL + seed);
   std::rewind(output.get());
   std::array<char, 64> name{};
   for (unsigned long long count = 0;
@@ -91,20 +85,17 @@ bool hasAllEvents(Counts& counts) {
 int main(int count, char** arguments) {
   using namespace storage_faults;
   std::vector<std::string> words(arguments + 1, arguments + count);
-  const Options options{std::erase(words, "--verbose") > 0,
-                        std::erase(words, "--start-stopped") > 0};
+  const bool isVerbose = std::erase(words, "--verbose") > 0;
   const bool requiresAll = std::erase(words, "--require-all") > 0;
   unsigned long long first = 0, last = 0;
   const int numbers =
       words.size() == 1 ? std::sscanf(words[0].c_str(), "%llu..%llu", &first, &last) : 0;
   if (numbers == 1) last = first;
   if (numbers < 1 || first > last) {
-    std::fprintf(
-        stderr,
-        "usage: drover-storage-faults SEED[..SEED] [--verbose] [--require-all] [--start-stopped]\n"
-        "With --require-all, the seeds must include a move, a failover, a rollback and a "
-        "lost disk.\nWith --start-stopped, a container that stays stopped is started and "
-        "counted.\n");
+    std::fprintf(stderr,
+                 "usage: drover-storage-faults SEED[..SEED] [--verbose] [--require-all]\n"
+                 "With --require-all, the seeds must include a move, a failover, a rollback and a "
+                 "lost disk.\n");
     return 2;
   }
 
@@ -113,7 +104,7 @@ int main(int count, char** arguments) {
   Counts counts;
   unsigned long long failed = 0;
   for (uint64_t seed = first; seed <= last; seed++)
-    failed += !runSeedInChild(seed, options, counts);
+    failed += !runSeedInChild(seed, isVerbose, counts);
 
   for (const auto& [name, number] : counts) std::printf("%9llu %s\n", 0ULL + number, name.c_str());
   std::printf("%llu seeds, %llu failed\n", last - first + 1, failed);

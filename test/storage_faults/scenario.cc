@@ -14,13 +14,12 @@ using std::chrono::seconds;
 
 constexpr int actionsPerSeed = 6;
 // The longest delay before a retry of a promotion or a restore is one minute.
-constexpr seconds recoversWithin(150), operatorStartsAfter(30);
+constexpr seconds recoversWithin(150);
 
 }  // namespace
 
-Scenario::Scenario(World& world, bool startsStopped)
+Scenario::Scenario(World& world)
     : world_(world),
-      startsStopped_(startsStopped),
       ticks_([](const std::exception_ptr& fault) { std::rethrow_exception(fault); }) {
   applications_.push_back({"app", {"db", "wal"}});
   if (world_.draw(3) == 0) applications_.push_back({"web", {"uploads"}});
@@ -221,7 +220,7 @@ void Scenario::resolveLoss(const Application& application) {
 
 void Scenario::recover() {
   world_.trace("CALM");
-  const base::milliseconds began = faults::passed(), limit = began + recoversWithin;
+  const base::milliseconds limit = faults::passed() + recoversWithin;
   for (int healthy = 0; healthy < 2;) {
     world_.disarm();
     outages_.repairAll();
@@ -233,7 +232,6 @@ void Scenario::recover() {
     for (const Application& each : applications_) {
       resolveLoss(each);
       recreateIfGone(each);
-      if (startsStopped_ && faults::passed() > began + operatorStartsAfter) startIfStopped(each);
     }
   }
 }
@@ -271,17 +269,6 @@ void Scenario::recreateIfGone(const Application& application) {
   const base::HttpReply created =
       call("POST", "/containers/create?name=" + application.name, specOf(application));
   if (created.status == 201) call("POST", "/containers/" + application.name + "/start");
-}
-
-void Scenario::startIfStopped(const Application& application) {
-  for (size_t i = 0; i < Hosts::count; i++) {
-    for (const Container& each : hosts_[i].engine.containers) {
-      if (each.name == application.name && each.isActive()) return;
-    }
-  }
-  if (volumeStates()[application.volumes.front()] == "ready" &&
-      call("POST", "/containers/" + application.name + "/start").status == 204)
-    world_.counts["containers that drover left stopped"]++;
 }
 
 void Scenario::requireBackup() {

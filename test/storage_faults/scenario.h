@@ -12,9 +12,8 @@ namespace storage_faults {
 
 class Scenario {
  public:
-  // `world` must outlive it. With `startsStopped`, a container that drover leaves stopped is
-  // started by the operator and counted. Otherwise it fails the seed.
-  Scenario(World& world, bool startsStopped);
+  // `world` must outlive it.
+  explicit Scenario(World& world);
 
   // Throws if an invariant is violated.
   void run();
@@ -39,7 +38,6 @@ class Scenario {
   void recover();
   std::string whyUnhealthy();
   void recreateIfGone(const Application& application);
-  void startIfStopped(const Application& application);
   void requireBackup();
   // Returns the IDs of the snapshots and backups that the API lists as good, after checking them.
   std::vector<std::string> checkSnapshots(const Application& application);
@@ -53,7 +51,6 @@ class Scenario {
   std::map<std::string, std::string> volumeStates();
 
   World& world_;
-  bool startsStopped_;
   Hosts hosts_{world_};
   Outages outages_{world_, hosts_};
   std::vector<Application> applications_;
