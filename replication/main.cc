@@ -122,9 +122,12 @@ int run(const Channel& channel, const std::string& command, const Arguments& arg
     replica.enterEpoch(epoch);
     reportState(channel, replica.state());
   } else if (command == "promote") {
-    arguments.replica().promote(epoch, arguments.text("volume"));
+    const bool hasFiles = arguments.replica().promote(epoch, arguments.text("volume"));
+    channel.report("promoted", {{"lost", !hasFiles}});
   } else if (command == "adopt") {
-    arguments.replica().adopt(arguments.text("volume"));
+    arguments.replica().adopt(arguments.text("volume"),
+                              {.sequence = arguments.number("sequence"),
+                               .captured = Moment::ago(arguments.number("age"))});
   } else if (command == "discard") {
     arguments.replica().discard();
   } else if (command == "describe") {

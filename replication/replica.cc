@@ -225,26 +225,30 @@ void Replica::seal(uint64_t epoch, uint64_t sequence) {
   saveReplicaState(store_.get(), state_);
 }
 
-void Replica::promote(uint64_t epoch, const std::string& volume) {
+bool Replica::promote(uint64_t epoch, const std::string& volume) {
   if (epoch == 0 || state_.sealedFor != epoch)
     throw std::runtime_error("the replica is not sealed");
   enterEpoch(epoch);
-  if (state_.committed.sequence == 0) return;  // it was promoted before
+  struct stat status {};
+  const bool isInPlace =
+      ::stat(volume.c_str(), &status) == 0 && status.st_ino == state_.sealedInode;
+  // It was promoted before. A new directory can get the inode number of a removed one.
+  if (state_.committed.sequence == 0)
+    return state_.sealedInode == 0 || (isInPlace && !std::filesystem::is_empty(volume));
   FileLock lock(store_.get(), treeLockName);
   lock.seize();
-  struct stat status {};
-  const bool isMoved = !std::filesystem::exists(treePath_) &&
-                       ::stat(volume.c_str(), &status) == 0 && status.st_ino == state_.sealedInode;
-  if (!isMoved) {
+  if (!isInPlace || std::filesystem::exists(treePath_)) {
     requireUnmodified();
     require(::rename(treePath_.c_str(), volume.c_str()), "move the replica to", volume);
   }
   tree_ = {};
   require(::fsync(openDirectory(volume + "/..").get()), "sync", volume);
+  if (std::filesystem::is_empty(volume)) state_.sealedInode = 0;
   dropCommits();
+  return true;
 }
 
-void Replica::adopt(const std::string& volume) {
+void Replica::adopt(const std::string& volume, const Commit& commit) {
   if (std::filesystem::is_empty(volume)) return;
   discard();
   tree();
@@ -253,6 +257,9 @@ void Replica::adopt(const std::string& volume) {
   tree_ = {};
   require(::fsync(openDirectory(volume + "/..").get()), "sync", volume);
   require(::fsync(store_.get()), "sync the replica");
+  if (commit.sequence == 0) return;
+  prepare(commit);
+  decide(commit.sequence);
 }
 
 void Replica::discard() {

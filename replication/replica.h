@@ -48,9 +48,11 @@ class Replica {
   // Stops restic, and makes the tree the state of `sequence` for the home of `epoch`.
   void seal(uint64_t epoch, uint64_t sequence);
   // Renames the sealed tree to `volume`, which must be empty. Both steps can be repeated.
-  void promote(uint64_t epoch, const std::string& volume);
-  // Takes the files of `volume` as the tree, and leaves the volume empty.
-  void adopt(const std::string& volume);
+  // Returns false if that was done before, and the volume has lost the files since.
+  bool promote(uint64_t epoch, const std::string& volume);
+  // Takes the files of `volume` as the tree, and leaves the volume empty. If `commit` has a
+  // sequence number, the files are in that state, and the replica can be promoted at once.
+  void adopt(const std::string& volume, const Commit& commit = {});
   void discard();
 
  private:

@@ -32,7 +32,7 @@ struct ReplicaState {
   uint64_t isApplying = 0;   // the tree is between two passes
   uint64_t appliedAt = 0;    // a later ctime in the tree shows a change from outside
   uint64_t sealedFor = 0;    // the epoch in which the tree becomes the volume
-  uint64_t sealedInode = 0;  // of the tree's root, to recognize it after the rename
+  uint64_t sealedInode = 0;  // of the tree's root, to recognize it after the rename; 0 if empty
 };
 
 // Returns the empty state if the file is missing or damaged. The replica is then copied again.

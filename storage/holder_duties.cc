@@ -3,6 +3,7 @@
 #include "base/fault.h"
 #include "base/url.h"
 #include "base/wall_clock.h"
+#include "storage/jobs/lost_volumes.h"
 
 namespace storage {
 namespace {
@@ -124,7 +125,9 @@ base::Task<> HolderDuties::retire(Volume volume) {
   const std::string self = site_.peers.self();
   const std::optional<std::string> exists = co_await site_.workers.inspectVolume(volume.name);
   // The write proves that no failover has made this copy a diverged one.
-  Directory::Change confirm = [&](Volume& each) { return each.hasRole(self, Role::former); };
+  Directory::Change confirm = [&](Volume& each) {
+    return each.holders.contains(self) && each.holders[self] == volume.holders[self];
+  };
   const bool isFormer = co_await site_.volumes.update(volume.id, std::move(confirm));
   if (!isFormer) co_return;
   if (exists) {
@@ -133,14 +136,20 @@ base::Task<> HolderDuties::retire(Volume volume) {
     const Workers::JobWorker worker = co_await site_.workers.startJob(self, needs);
     const std::string store = co_await site_.workers.pathOfVolume(workerName(volume.id));
     const std::string live = co_await site_.workers.pathOfVolume(volume.name);
-    co_await runProgram(*worker, words("adopt", "store=" + store, "volume=" + live));
+    // A sequence number is at least the time of its sync, in milliseconds.
+    const uint64_t sequence = volume.holders.at(self).sequence;
+    const uint64_t age = std::max<uint64_t>(base::unixTime<milliseconds>(), sequence) - sequence;
+    co_await runProgram(
+        *worker, words("adopt", "store=" + store, "volume=" + live,
+                       "sequence=" + std::to_string(sequence), "age=" + std::to_string(age)));
     const catalog::NodeReply removed = co_await site_.context.nodeClient.call(
         worker->node,
         catalog::changeCall("DELETE", "/volumes/" + base::encodeQueryValue(volume.name)));
     requireDone(removed, "remove the earlier copy of volume " + volume.name);
   }
   Directory::Change retired = [&](Volume& each) {
-    return markRetired(each, self, base::unixTime());
+    const bool needsReplica = each.policy.replicas > 0 || lostInGroup(site_, each) != nullptr;
+    return markRetired(each, self, base::unixTime(), needsReplica);
   };
   co_await site_.volumes.update(volume.id, std::move(retired));
   workerCheckedAt_[volume.id] = {};

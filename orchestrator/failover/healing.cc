@@ -184,11 +184,15 @@ base::Task<base::Result<std::string>> Healing::followVolume(std::string containe
       entry ? parts_.locator.node(entry->second.owner) : std::nullopt;
   base::Status created = base::Status::failed("it no longer exists");
   if (from) created = co_await heal(container, *from, ran);
-  if (std::optional<Healed> healed = parts_.store.get(healedKind, container))
-    co_return std::move(healed->successor);
-  if (std::optional<std::string> successor = parts_.successors.find(container))
+  if (std::optional<std::string> successor = successorOf(container))
     co_return std::move(*successor);
   co_return base::Status(entry ? 500 : 404, created.why());
+}
+
+std::optional<std::string> Healing::successorOf(const std::string& container) const {
+  if (std::optional<Healed> healed = parts_.store.get(healedKind, container))
+    return std::move(healed->successor);
+  return parts_.successors.find(container);
 }
 
 // With `ran`, the container follows its volume to this node.

@@ -61,6 +61,8 @@ class Healing {
   // Recreates a container on this node, which its volume has moved to, and returns the new ID. The
   // old one is removed when its node hears of that. The code is 404 if it does not exist any more.
   base::Task<base::Result<std::string>> followVolume(std::string container, bool ran);
+  // Returns the ID of the container that has replaced this one, or is about to.
+  std::optional<std::string> successorOf(const std::string& container) const;
 
  private:
   // Why something was not done, and when it is tried again.

@@ -1,5 +1,8 @@
 #include "storage/jobs/arrivals.h"
 
+#include "base/wall_clock.h"
+#include "storage/model/loss.h"
+
 namespace storage {
 namespace {
 
@@ -68,15 +71,11 @@ base::Task<> Arrivals::arriveLocked(Volume lead) {
   const Handover handover = lead.handover.value_or(Handover());
   const std::vector<Volume> volumes = co_await currentVolumes(lead);
   if (volumes.empty()) co_return;
-  // Until the other volumes have followed, nothing has happened that could not be taken back.
-  const bool canRevoke = site_.volumes.isHeld(lead) &&
-                         std::ranges::all_of(handover.volumes, [&](const std::string& id) {
-                           return id == lead.id || site_.volumes.get(id).home == handover.from;
-                         });
-  const bool isUsable = co_await seal(volumes, handover);
-  if (!isUsable) {
+  const bool canRevoke = co_await isUntouched(volumes, handover);
+  const std::vector<Volume> sealed = co_await seal(volumes, handover);
+  if (canRevoke && sealed.size() < volumes.size()) {
     Directory::Change revoke = [&](Volume& each) { return revokeHandover(each, handover); };
-    if (canRevoke) co_await site_.volumes.update(lead.id, std::move(revoke));
+    co_await site_.volumes.update(lead.id, std::move(revoke));
     throw std::runtime_error("the replica on node " + site_.peers.nameOf(lead.home) +
                              " is incomplete, or was changed from outside");
   }
@@ -86,7 +85,7 @@ base::Task<> Arrivals::arriveLocked(Volume lead) {
     };
     co_await site_.volumes.update(volume.id, std::move(follow));
   }
-  co_await promote(volumes);
+  const std::string loss = co_await promote(volumes, idsOf(sealed));
   // No sync runs during a restore, so the replicas have the data from before an unfinished one.
   const Directory::Change dropRestore = [this](Volume& each) {
     return site_.isHome(each) && std::exchange(each.restore, {});
@@ -95,6 +94,8 @@ base::Task<> Arrivals::arriveLocked(Volume lead) {
   site_.volumes.markPromoted(lead);
 
   std::vector<Follower> containers = handover.containers;
+  // They still come here, because the former home's copy cannot be promoted while they use it.
+  for (Follower& each : containers) each.ran = each.ran && loss.empty();
   const std::string error = co_await bringContainers(containers, handover.cause);
   const bool movesBack =
       !error.empty() && handover.cause == Handover::Cause::move && site_.peers.isUp(handover.from);
@@ -105,6 +106,7 @@ base::Task<> Arrivals::arriveLocked(Volume lead) {
   // An old container keeps its node from taking the volume back, so its creation is repeated.
   if (!isCreated) throw std::runtime_error(error);
   co_await finish(lead, containers);
+  if (!loss.empty()) throw std::runtime_error(loss);
   if (error.empty()) co_return;
   if (!movesBack) throw std::runtime_error(error);
   // The new containers may have written, so this is a move like any other.
@@ -135,8 +137,21 @@ base::Task<std::vector<Volume>> Arrivals::currentVolumes(Volume lead) {
   co_return volumes;
 }
 
+// Returns whether nothing has happened yet that could not be taken back.
+base::Task<bool> Arrivals::isUntouched(std::vector<Volume> volumes, Handover handover) {
+  for (const Volume& each : volumes) {
+    const std::optional<std::string> exists = co_await site_.workers.inspectVolume(each.name);
+    const bool hasFollowed =
+        each.id != volumes.front().id && site_.volumes.get(each.id).home != handover.from;
+    if (exists || hasFollowed || each.loss) co_return false;
+  }
+  co_return std::ranges::none_of(handover.containers, [this](const Follower& each) {
+    return site_.orchestrator.healing.successorOf(each.id).has_value();
+  });
+}
+
 // After a failover, the old home may have synced until now, so the replicas first reject it.
-base::Task<bool> Arrivals::seal(std::vector<Volume> volumes, Handover handover) {
+base::Task<std::vector<Volume>> Arrivals::seal(std::vector<Volume> volumes, Handover handover) {
   const std::string store = std::string("store=") + storePath;
   std::vector<Worker> workers;
   std::vector<ReplicaReport> reports;
@@ -152,26 +167,43 @@ base::Task<bool> Arrivals::seal(std::vector<Volume> volumes, Handover handover) 
     reports.push_back(report);
   }
   const std::vector<ReplicaReport::Commit> commits = decideCommits(reports);
+  std::vector<Volume> usable;
   for (size_t i = 0; i < volumes.size(); i++) {
     const Report sealed =
         co_await runProgram(workers[i],
                             words("seal", store, "epoch=" + std::to_string(volumes[i].epoch),
                                   "sequence=" + std::to_string(commits[i].sequence)),
                             "sealed");
-    if (!sealed["usable"]) co_return false;
+    if (sealed["usable"] && !volumes[i].loss) usable.push_back(volumes[i]);
   }
-  co_return true;
+  co_return usable;
 }
 
-base::Task<> Arrivals::promote(std::vector<Volume> volumes) {
+base::Task<std::string> Arrivals::promote(std::vector<Volume> volumes,
+                                          std::vector<std::string> sealed) {
   const Workers::JobWorker worker = co_await renamer(volumes.front().id);
+  std::string message;
   for (const Volume& each : volumes) {
     co_await createEngineVolume(site_, each.definition);
-    const std::string store = co_await site_.workers.pathOfVolume(workerName(each.id));
-    const std::string volume = co_await site_.workers.pathOfVolume(each.name);
-    co_await runProgram(*worker, words("promote", "store=" + store, "volume=" + volume,
-                                       "epoch=" + std::to_string(each.epoch)));
+    if (std::ranges::count(sealed, each.id) > 0) {
+      const std::string store = co_await site_.workers.pathOfVolume(workerName(each.id));
+      const std::string volume = co_await site_.workers.pathOfVolume(each.name);
+      const Arguments command = words("promote", "store=" + store, "volume=" + volume,
+                                      "epoch=" + std::to_string(each.epoch));
+      const Report promoted = co_await runProgram(*worker, command, "promoted");
+      if (!promoted["lost"]) continue;
+    }
+    const Loss loss{lossReason(LossCause::interrupted, site_.peers.nameOf(each.home)),
+                    base::unixTime(), true};
+    Directory::Change lose = [&](Volume& current) {
+      if (current.epoch != each.epoch || current.loss) return false;
+      current.loss = loss;
+      return true;
+    };
+    co_await site_.volumes.update(each.id, std::move(lose));
+    message = lossMessage(each, loss.reason);
   }
+  co_return message;
 }
 
 // Replaces each container with its successor, and returns the first error.
@@ -222,6 +254,10 @@ base::Task<> Arrivals::finish(Volume lead, std::vector<Follower> successors) {
     for (size_t i = 0; i < successors.size(); i++) {
       if (auto policy = each.restarts.extract(handover.containers[i].id))
         each.restarts[successors[i].id] = std::move(policy.mapped());
+      const Follower stopped{successors[i].id, true};
+      if (each.loss && handover.containers[i].ran &&
+          std::ranges::count(each.loss->containers, stopped) == 0)
+        each.loss->containers.push_back(stopped);
     }
     if (each.handover == handover) each.handover.reset();
     return site_.isHome(each);

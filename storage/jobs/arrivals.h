@@ -23,9 +23,12 @@ class Arrivals {
   base::Task<std::string> awaitEnd(std::string request);
   base::Task<> arriveLocked(Volume lead);
   base::Task<std::vector<Volume>> currentVolumes(Volume lead);
-  // Returns false if a replica cannot be used.
-  base::Task<bool> seal(std::vector<Volume> volumes, Handover handover);
-  base::Task<> promote(std::vector<Volume> volumes);
+  base::Task<bool> isUntouched(std::vector<Volume> volumes, Handover handover);
+  // Returns the volumes whose replicas can be used.
+  base::Task<std::vector<Volume>> seal(std::vector<Volume> volumes, Handover handover);
+  // Marks the volumes that this node has no files of as lost, and returns a message if there are
+  // any.
+  base::Task<std::string> promote(std::vector<Volume> volumes, std::vector<std::string> sealed);
   base::Task<std::string> bringContainers(std::vector<Follower>& containers, Handover::Cause cause);
   base::Task<> finish(Volume lead, std::vector<Follower> successors);
   base::Task<Workers::JobWorker> renamer(std::string volumeId);

@@ -37,6 +37,13 @@ base::Task<> stopUsersOfLost(Site& site, std::string id) {
 void requireReachableReplicas(const Site& site, const std::vector<Volume>& volumes) {
   for (const Volume& each : volumes) {
     const std::vector<std::string> nodes = each.nodesWith(Role::replica);
+    for (const auto& [node, holder] : each.holders) {
+      if (nodes.empty() && holder.sequence != 0 && site.peers.find(node))
+        throw base::ApiError(503, "volume " + each.name + " has just moved, and node " +
+                                      site.peers.nameOf(node) +
+                                      " may have its only copy; try again when that node is up "
+                                      "and has become its replica");
+    }
     if (!nodes.empty() &&
         std::ranges::none_of(nodes, [&](const std::string& node) { return site.peers.isUp(node); }))
       throw base::ApiError(

@@ -59,6 +59,8 @@ std::string lossReason(LossCause cause, const std::string& node) {
       return "its directory on node " + node + " was replaced";
     case LossCause::outdated:
       return "node " + node + " has a copy of it that is older than the last sync";
+    case LossCause::interrupted:
+      return "node " + node + " lost its files while it became the home";
     case LossCause::emptied:
       break;
   }

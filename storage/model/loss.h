@@ -27,7 +27,7 @@ struct HomeFacts {
   int64_t writtenSince = 0;  // when its running writers first started; 0 if unknown
 };
 
-enum class LossCause : uint8_t { missing, replaced, outdated, emptied };
+enum class LossCause : uint8_t { missing, replaced, outdated, interrupted, emptied };
 
 // Returns the value of VolumeStatus::identity that describes this directory.
 uint64_t identityOf(const Volume& volume, const HomeFacts& facts);

@@ -13,14 +13,15 @@ void changeHome(Volume& volume, const Handover& handover) {
   // A home that is lost just after a move may never have used the data that it was given.
   for (auto& [node, holder] : volume.holders) {
     if (holder.role == Role::former && handover.cause == Handover::Cause::failover)
-      holder.role = Role::diverged;
+      holder = {Role::diverged};
   }
   volume.home = handover.to;
   volume.epoch++;
   volume.loss.reset();
   volume.holders.erase(handover.to);
-  volume.holders[handover.from] = {handover.cause == Handover::Cause::failover ? Role::diverged
-                                                                               : Role::former};
+  volume.holders[handover.from] = handover.cause == Handover::Cause::failover
+                                      ? Holder{Role::diverged}
+                                      : Holder{Role::former, 0, handover.sequence};
 }
 
 bool keepsReplica(const ReplicaCandidate& node) {
@@ -170,9 +171,11 @@ bool markCopyReturned(Volume& volume, const std::string& node) {
   return true;
 }
 
-bool markRetired(Volume& volume, const std::string& node, int64_t now) {
+bool markRetired(Volume& volume, const std::string& node, int64_t now, bool needsReplica) {
   if (!volume.hasRole(node, Role::former)) return false;
-  volume.holders[node] = {Role::archive, now + keepCopySeconds};
+  const bool isReplica = needsReplica && !volume.removed && volume.holders[node].sequence != 0 &&
+                         volume.nodesWith(Role::replica).empty();
+  volume.holders[node] = isReplica ? Holder() : Holder{Role::archive, now + keepCopySeconds};
   return true;
 }
 

@@ -70,8 +70,8 @@ bool confirmHome(Volume& volume, const std::string& node);
 bool markDivergedSaved(Volume& volume, const std::string& node);
 // The former home has its missing copy again.
 bool markCopyReturned(Volume& volume, const std::string& node);
-// The former home has put its copy aside.
-bool markRetired(Volume& volume, const std::string& node, int64_t now);
+// The former home has put its copy aside. After a move, that is the replica if there is no other.
+bool markRetired(Volume& volume, const std::string& node, int64_t now, bool needsReplica);
 // Only for a removal that a client has requested.
 void markRemoved(Volume& volume, int64_t now);
 

@@ -157,6 +157,7 @@ std::string encodeVolume(const Volume& volume) {
   json.endList().list("holders");
   for (const auto& [node, holder] : volume.holders) {
     json.object().member("node", node).member("role", roleWords[static_cast<size_t>(holder.role)]);
+    if (holder.sequence != 0) json.member("sequence", holder.sequence);
     json.member("keepsCopyUntil", holder.keepsCopyUntil).endObject();
   }
   json.endList();
@@ -216,6 +217,7 @@ std::optional<Volume> decodeVolume(std::string_view id, std::string_view text) {
   for (const rapidjson::Value& each : base::elements(json, "holders")) {
     Holder& holder = volume.holders[std::string(base::text(each, "node"))];
     holder.keepsCopyUntil = static_cast<int64_t>(base::number(each, "keepsCopyUntil"));
+    holder.sequence = base::number(each, "sequence");
     isValid = readWord(each, "role", roleWords, holder.role) && isValid;
   }
   if (const rapidjson::Value* each = base::member(json, "handover"))

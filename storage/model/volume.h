@@ -27,6 +27,7 @@ enum class Role : uint8_t {
 struct Holder {
   Role role = Role::replica;
   int64_t keepsCopyUntil = 0;  // of an archive
+  uint64_t sequence = 0;       // of the move's last sync, which a former home's files are equal to
   bool operator==(const Holder&) const = default;
 };
 

@@ -196,3 +196,26 @@ Test(replica, adopt_can_be_repeated_after_a_crash_at_any_call) {
     test::syncAndCompare(site, 3);
   }
 }
+
+Test(replica, adopted_files_with_a_commit_are_protected_and_can_be_promoted) {
+  const SyncedSite site;
+  test::putFile(site.target + "/directory/file", "moved");
+  const test::Tree moved = test::treeOf(site.target);
+  site.replica().adopt(site.target, {.sequence = 7});
+  passTick();
+  {
+    test::Sync unfinished(site);
+    unfinished.capture();
+  }
+  cr_assert(site.seal(2, 7).empty() && site.promote(2).empty());
+  test::requireTree(site.target, moved);
+}
+
+Test(replica, a_repeated_promotion_notices_that_the_volume_has_lost_its_files) {
+  const SyncedSite site;
+  cr_assert(site.seal(2, 2).empty());
+  cr_assert(site.replica().promote(2, site.target) && site.replica().promote(2, site.target));
+  std::filesystem::remove_all(site.target);
+  std::filesystem::create_directory(site.target);
+  cr_assert_not(site.replica().promote(2, site.target));
+}

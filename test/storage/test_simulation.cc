@@ -299,7 +299,7 @@ class StorageSimulation {
       self.replicas[v].report = {};
       self.live[v].reset();
     }
-    update(self, v, [&](Volume& each) { return markRetired(each, self.id, 0); });
+    update(self, v, [&](Volume& each) { return markRetired(each, self.id, 0, false); });
   }
 
   const unsigned seed_;

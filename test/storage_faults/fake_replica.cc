@@ -98,10 +98,10 @@ base::Task<bool> FakeReplica::seal(uint64_t epoch, uint64_t sequence) {
   co_return true;
 }
 
-base::Task<> FakeReplica::promote(uint64_t epoch, std::string volume) {
+base::Task<bool> FakeReplica::promote(uint64_t epoch, std::string volume) {
   if (state().sealedFor != epoch) throw std::runtime_error("the replica is not sealed");
   enterEpoch(epoch);
-  if (state().committed.sequence == 0) co_return;
+  if (state().committed.sequence == 0) co_return !isModified(disks_, volume, state());
 
   process_.seize(treeLock_);
   if (disks_.find(tree_) || isModified(disks_, volume, state())) {
@@ -112,14 +112,20 @@ base::Task<> FakeReplica::promote(uint64_t epoch, std::string volume) {
   }
   co_await process_.step("drop the commits");
   dropCommits();
+  co_return true;
 }
 
-base::Task<> FakeReplica::adopt(std::string volume) {
+base::Task<> FakeReplica::adopt(std::string volume, Commit commit) {
   if (disks_.contentOf(volume).isEmpty()) co_return;
   co_await discard();
   co_await process_.step("exchange the directories");
   disks_.rename(volume, tree_);
   disks_.open(volume);
+  if (commit.sequence == 0) co_return;
+  co_await process_.step("commit the files");
+  commit.content = tree();
+  prepare(std::move(commit));
+  decide(UINT64_MAX);
 }
 
 base::Task<> FakeReplica::discard() {

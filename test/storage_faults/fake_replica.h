@@ -27,8 +27,8 @@ class FakeReplica {
 
   // Returns whether the replica is usable.
   base::Task<bool> seal(uint64_t epoch, uint64_t sequence);
-  base::Task<> promote(uint64_t epoch, std::string volume);
-  base::Task<> adopt(std::string volume);
+  base::Task<bool> promote(uint64_t epoch, std::string volume);
+  base::Task<> adopt(std::string volume, Commit commit);
   base::Task<> discard();
 
  private:

@@ -179,10 +179,15 @@ base::Task<uint64_t> runWorkerCommand(Process& process) {
     co_await process.report("sealed" + field("usable", isUsable));
   } else if (verb == "promote") {
     FakeReplica replica(process);
-    co_await replica.promote(epoch, volume);
+    const bool hasFiles = co_await replica.promote(epoch, volume);
+    co_await process.report("promoted" + field("lost", !hasFiles));
   } else if (verb == "adopt") {
     FakeReplica replica(process);
-    co_await replica.adopt(volume);
+    Commit commit;
+    commit.sequence = process.number("sequence");
+    commit.capturedAtMs =
+        base::unixTime<milliseconds>() - static_cast<int64_t>(process.number("age"));
+    co_await replica.adopt(volume, std::move(commit));
   } else if (verb == "discard") {
     FakeReplica replica(process);
     co_await replica.discard();
