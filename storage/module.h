@@ -24,7 +24,7 @@ struct Module {
       : site(c, placement.scheduler, volumes.claims, orchestrator, services, hooks.runner, settings,
              healing, stateDir, programs) {
     c.local.setGate(gate);
-    orchestrator.localCreate.setVolumeProvider(operations.adoption);
+    orchestrator.localCreate.setVolumeProvider(operations.admission);
     auto tellScheduler = [this] { site.scheduler.setManagedVolumes(managedVolumes(site)); };
     site.volumes.onChange(tellScheduler);
     site.reports.onChange(tellScheduler);

@@ -3,6 +3,7 @@
 // The operations on this node's volumes.
 
 #include "storage/cluster_backup.h"
+#include "storage/jobs/admission.h"
 #include "storage/jobs/arrivals.h"
 #include "storage/jobs/backups.h"
 #include "storage/jobs/rollbacks.h"
@@ -18,6 +19,7 @@ struct Operations {
         restores(site),
         rollbacks(site, snapshots, restores),
         adoption(site),
+        admission(site, adoption),
         moves(site, adoption, snapshots),
         arrivals(site, moves),
         replicas(site),
@@ -29,6 +31,7 @@ struct Operations {
   Restores restores;
   Rollbacks rollbacks;
   Adoption adoption;
+  Admission admission;
   Moves moves;
   Arrivals arrivals;
   ReplicaPlacement replicas;

@@ -277,7 +277,7 @@ base::Task<std::string> Requests::checkCreate(std::string name, std::string body
     throw base::ApiError(400, problem->message());
   Volume volume;
   volume.name = std::move(name);
-  volume.restore = co_await operations_.adoption.checkLabels(given);
+  volume.restore = co_await operations_.admission.checkLabels(given);
   if (volume.name.empty() && !labels::storageLabelsOf(given).empty())
     throw base::ApiError(400, "a volume with storage labels needs a name");
   if (!volume.restore && !labels::decodeStorage(given).policy.isShared) co_return std::string();

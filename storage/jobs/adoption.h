@@ -13,22 +13,15 @@
 
 namespace storage {
 
-class Adoption : public orchestrator::VolumeProvider {
+class Adoption {
  public:
   explicit Adoption(Site& site);
 
   // Gives a volume of this engine its object, unless it has one, and returns its ID. `from` has the
   // fields that do not come from the engine.
   base::Task<std::string> adopt(std::string name, std::optional<Volume> from = std::nullopt);
-  // Throws base::ApiError if the labels of a new volume are invalid. Returns the restore that they
-  // ask for.
-  base::Task<std::optional<Restore>> checkLabels(labels::Labels given);
   // Lets go of a volume that a client is about to remove. Throws base::ApiError.
   base::Task<> release(std::string id);
-
-  base::Task<base::Status> prepare(const orchestrator::CreateOrder& order) override;
-  base::Task<> created(const orchestrator::CreateOrder& order) override;
-  std::string warningFor(const labels::Policy& container) const override;
 
  private:
   struct LabelSource {
@@ -39,22 +32,17 @@ class Adoption : public orchestrator::VolumeProvider {
   void reconcile();
   void reconcileVolume(const std::string& name, const labels::Labels& own);
   std::optional<LabelSource> containerLabelsOf(const std::string& name, const Volume* volume) const;
-  std::optional<labels::Labels> labelsOfReplaced(const labels::Policy& container) const;
-  std::string disagreement(const orchestrator::CreateOrder& order) const;
   base::Task<> adoptUnlessStale(std::string name);
   base::Task<> reclaim(Volume volume);
   base::Task<> noteReturnedCopy(Volume volume);
   base::Task<> relabel(std::string id, LabelSource source);
   base::Task<> recordCompanions(std::string id, std::set<std::string> companions);
   base::Task<> checkExists(Volume volume);
-  base::Task<> prepareMount(const rapidjson::Value& mount);
-  base::Task<> checkPolicy(std::string name, labels::Labels container, labels::Labels mount);
   base::Task<> releaseShared(Volume volume);
 
   Site& site_;
   bool hasSeenLabels_ = false;
   std::map<std::string, base::Time> unusedSince_;
-  std::map<std::string, Restore> pendingRestores_;  // of volumes that a create is about to make
   Chores chores_;
   catalog::Controller controller_;
 };

@@ -1,0 +1,33 @@
+#include "storage/jobs/label_sources.h"
+
+#include "labels/identity.h"
+
+namespace storage {
+
+labels::Labels labelsIn(const rapidjson::Value& volume) {
+  const std::map<std::string, std::string> given = base::textMap(volume, "Labels");
+  return labels::storageLabelsOf({given.begin(), given.end()});
+}
+
+// Compose gives a recreated container its name later.
+std::string sourceNameOf(const labels::Labels& given, const std::string& name) {
+  if (const auto service = given.find("com.docker.swarm.service.name"); service != given.end())
+    return "service " + service->second;
+  const std::string service = labels::identityOf(given).fullService();
+  return service.empty() ? "container " + name : "service " + service;
+}
+
+std::string projectOf(const labels::Labels& given) {
+  for (const char* key : {"com.docker.stack.namespace", "com.docker.compose.project"}) {
+    if (const auto found = given.find(key); found != given.end()) return found->second;
+  }
+  return {};
+}
+
+labels::Labels policyLabelsOf(const labels::Labels& container) {
+  labels::Labels own = labels::storageLabelsOf(container);
+  own.erase(labels::volumesLabel);
+  return own;
+}
+
+}  // namespace storage

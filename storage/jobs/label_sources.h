@@ -1,0 +1,21 @@
+#pragma once
+
+// Reads storage labels, and where they come from. Pure.
+
+#include <string>
+
+#include "base/json.h"
+#include "labels/storage_policy.h"
+
+namespace storage {
+
+// Returns the storage labels among the member "Labels".
+labels::Labels labelsIn(const rapidjson::Value& volume);
+// Returns "service NAME" or "container NAME".
+std::string sourceNameOf(const labels::Labels& given, const std::string& name);
+// Returns the stack or the Compose project, if there is one.
+std::string projectOf(const labels::Labels& given);
+// Returns the labels on which all writers of a volume must agree.
+labels::Labels policyLabelsOf(const labels::Labels& container);
+
+}  // namespace storage
