@@ -60,7 +60,10 @@ Restarts::Restarts(Site& site)
     controller_.wake();
   });
   auto wake = [this](const cluster::NodeId& owner, const auto&...) {
-    if (owner == site_.context.nodes.self() && !site_.volumes.all().empty()) controller_.wake();
+    if (owner != site_.context.nodes.self() || site_.volumes.all().empty()) return;
+    // After a reboot, a failover can begin before the controller has run.
+    publishWanted();
+    controller_.wake();
   };
   site.context.feed.on(catalog::containerKind,
                        {[wake](const auto& record) { wake(record.owner); }, wake});
@@ -76,12 +79,11 @@ void Restarts::reconcile() {
   const cluster::NodeId self = site_.context.nodes.self();
   const std::optional<cluster::Node> node = site_.peers.find(site_.peers.self());
   if (!node || !node->complete) return;
-  if (!std::exchange(isLoaded_, true)) load();
   auto isGone = [this](const std::string& id) { return !site_.context.index.find(id).entry; };
-  std::erase_if(stopped_, [&](const auto& each) { return isGone(each.first); });
   std::erase_if(attempts_, [&](const auto& each) { return isGone(each.first); });
   std::erase_if(finished_, isGone);
   publishWanted();
+  std::erase_if(stopped_, [&](const auto& each) { return isGone(each.first); });
   for (const auto& [id, volume] : site_.volumes.all()) {
     if (!site_.isHome(volume) || site_.volumes.handoverOf(volume) || volume.loss) continue;
     for (const auto& [container, policy] : volume.restarts) {
@@ -177,6 +179,7 @@ bool Restarts::isWanted(const std::string& container, const std::string& policy)
 
 // Whether "on-failure" restarts a container depends on how it has ended, so it has no record.
 void Restarts::publishWanted() {
+  if (!std::exchange(isLoaded_, true)) load();
   std::set<std::string> wanted, stale;
   for (const auto& [id, volume] : site_.volumes.all()) {
     for (const auto& [container, policy] : volume.restarts) {
