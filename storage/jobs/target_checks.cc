@@ -111,6 +111,17 @@ std::string describeDamage(const Volume& volume, const Target& target,
          volume.name + "@" + first + "\"";
 }
 
+// No command of restic can delete a snapshot that it cannot read.
+std::string withRemedy(const Volume& volume, std::string error) {
+  constexpr std::string_view unreadable = "failed to load snapshot ";
+  constexpr size_t shortId = 8;
+  const size_t at = error.find(unreadable);
+  if (at == std::string::npos) return error;
+  const std::string id = error.substr(at + unreadable.size(), shortId);
+  return error.append("; that backup is lost, and no other expires until you delete the file ")
+      .append(backupPathOf(volume) + "/snapshots/" + id + "* on the target");
+}
+
 void recordNewest(Site& site, const Volume& volume, const Target& target,
                   const SnapshotList& backups) {
   const Snapshot* newest = findSnapshot(backups, "latest");
@@ -157,7 +168,10 @@ base::Task<CheckedBackups> checkBackups(Site& site, Volume volume, Target target
     co_await repair.run();
     checked.backups = co_await repair.list();
     checked.damage = describeDamage(volume, target, checked.backups);
-    if (checked.damage.empty()) checked.damage = co_await errorOf(repair.confirm(dataSubset));
+    if (checked.damage.empty()) {
+      std::string error = co_await errorOf(repair.confirm(dataSubset));
+      checked.damage = withRemedy(volume, std::move(error));
+    }
     if (checked.damage.empty())
       checked.repairs =
           "Repaired damaged backups on target " + target.name + "; check its storage.";
