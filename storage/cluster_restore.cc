@@ -59,11 +59,16 @@ class ClusterRestore {
     for (const std::string& each : base::texts(state_, "zones"))
       job_.warnings.push_back(
           "zone " + each + " was not restored; delete the old cluster's records, and add it again");
+    if (hasLostVolume_)
+      throw base::ApiError(
+          409, std::string("a volume was not restored") +
+                   (takesOver_ && !wasTakenOver_ ? ", so the target stays read-only" : "") +
+                   "; see the warnings, and run the command again");
+    if (takesOver_ && !wasTakenOver_) co_await takeOver();
     if (takesOver_ && isAnyWaiting_)
       job_.warnings.push_back(
           "the new cluster now saves its own state; to restore the rest later, pass --at " +
           stateTime(savedAtMs_));
-    if (takesOver_) co_await takeOver();
     job_.result = "Restored " + counted(volumes_.size(), "volume") + ", " +
                   counted(services_, "service") + " and " +
                   counted(containers_.size(), "container") + ".";
@@ -148,17 +153,33 @@ class ClusterRestore {
         throw base::ApiError(409,
                              "this cluster has another backup target that is named " + each.name);
       target_.id = id;
+      wasTakenOver_ = !each.isReadOnly;
       co_return;
     }
     target_.id = catalog::randomId();
     co_await site_.context.store.create(targetKind, target_.id, target_);
   }
 
+  // The new cluster's backups would displace the only copy of the data that --at has left out.
+  base::Task<> keepLaterBackup(std::string name, std::string restored) {
+    const Volume volume = site_.volumes.namedOrRemoved(name);
+    const Snapshot newest = chooseBackup(backups_.at(volume.backupId).volume, INT64_MAX);
+    if (newest.id == restored || !newest.name.empty()) co_return;
+    Target writable = target_;
+    writable.isReadOnly = false;
+    Repository repository = co_await Repository::onTarget(site_.workers, site_.peers.self(),
+                                                          writable, backupPathOf(volume));
+    co_await repository.tag(newest.onTargets.begin()->second, "--add=name=" + keptName_);
+    job_.warnings.push_back("the newest backup of volume " + name + " is kept as " + keptName_);
+  }
+
   base::Task<> takeOver() {
-    if (hasLostVolume_)
-      throw base::ApiError(409,
-                           "a volume was not restored, so the target stays read-only; see the "
-                           "warnings, and run the command again");
+    for (const auto& each : snapshots_) {
+      const std::string error = co_await errorOf(keepLaterBackup(each.first, each.second));
+      if (!error.empty())
+        job_.warnings.push_back("the later backups of volume " + each.first +
+                                " will expire like any other: " + error);
+    }
     const std::map<std::string, std::string> keys = site_.context.store.list(recoveryKeyKind);
     if (keys.empty()) {
       co_await site_.context.store.create(recoveryKeyKind, catalog::randomId(), target_.key);
@@ -234,7 +255,7 @@ class ClusterRestore {
                                             ? decodeVolume(idIn(each.first), each.second)
                                             : std::nullopt;
       if (!old || old->removed || old->policy.backupTarget != target_.name) continue;
-      Backed& backed = backups_[old->backupId] = {old->name};
+      Backed& backed = backups_[old->backupId] = {*old};
       try {
         Repository repository = cluster.sibling(backupPathOf(*old));
         const std::string json = co_await repository.list();
@@ -246,8 +267,8 @@ class ClusterRestore {
     }
   }
 
-  // Returns the ID of the newest backup that the other volumes of its group have too.
-  std::string chooseBackup(const Volume& old) {
+  // Returns the newest backup that the other volumes of its group have too.
+  Snapshot chooseBackup(const Volume& old, int64_t notAfterMs) const {
     const Backed& own = backups_.at(old.backupId);
     if (!own.error.empty()) throw std::runtime_error(own.error);
     SnapshotList all = own.all;
@@ -257,21 +278,31 @@ class ClusterRestore {
         const auto other = backups_.find(member);
         if (other != backups_.end() &&
             std::ranges::count(other->second.all, each.id, &Snapshot::id) == 0)
-          lacking = each.lackedBy = other->second.name;
+          lacking = each.lackedBy = other->second.volume.name;
       }
     }
     // A backup that was taken with --only does not match those of the other volumes.
     SnapshotList whole = all;
     if (!old.policy.isAlone && (!old.companions.empty() || !old.policy.group.empty()))
       std::erase_if(whole, [](const Snapshot& each) { return each.isManual && each.with.empty(); });
-    const Snapshot* newest = findSnapshot(whole, "latest", notAfterMs_);
-    if (newest && !newest->with.empty()) return newest->id;
-    if (const Snapshot* found = findSnapshot(all, "latest", notAfterMs_)) return found->id;
+    const Snapshot* newest = findSnapshot(whole, "latest", notAfterMs);
+    if (newest && !newest->with.empty()) return *newest;
+    if (const Snapshot* found = findSnapshot(all, "latest", notAfterMs)) return *found;
     if (!lacking.empty())
       throw std::runtime_error("it has no backup in common with volume " + lacking +
                                " of its group");
     throw std::runtime_error(std::string("the target has no intact backup of it") +
                              (all.empty() ? "" : " from that time or earlier"));
+  }
+
+  // The volume may have been used since an earlier run, so this one does not overwrite it.
+  void requireSameBackup(const Volume& existing, const Snapshot& chosen) const {
+    const bool isOwn = wasTakenOver_ && chosen.timeMs / 1000 >= existing.created;
+    if (isOwn || existing.restoredFrom.empty() || existing.restoredFrom == chosen.id) return;
+    throw std::runtime_error(
+        "an earlier run has given it backup " + existing.restoredFrom + ", not " + chosen.id +
+        "; replace its data with \"docker drover volume restore " + existing.name + "@" +
+        chosen.id + "\", or choose the earlier run's time with --at");
   }
 
   base::Task<> restoreVolume(std::string id, std::string value) {
@@ -298,10 +329,15 @@ class ClusterRestore {
     failed_.insert(old->name);
     Volume volume = successorOf(*old);
     // A shared volume's data is not on the nodes, and must not be overwritten.
-    if (!old->policy.isShared && !isBack) {
-      volume.restore =
-          restoreIntoNew(old->backupId, snapshots_[old->name] = chooseBackup(*old), target_.name);
-      volume.initializedTargets.insert(target_.id);
+    if (!old->policy.isShared) {
+      const Snapshot chosen = chooseBackup(*old, notAfterMs_);
+      if (isBack && !isAwaitingData(*existing)) {
+        requireSameBackup(*existing, chosen);
+      } else {
+        volume.restore = restoreIntoNew(old->backupId, chosen.id, target_.name);
+        volume.initializedTargets.insert(target_.id);
+      }
+      snapshots_[old->name] = chosen.id;
     }
     const std::string node = existing ? existing->home : nodeFor(old->home);
     const std::string response =
@@ -344,7 +380,14 @@ class ClusterRestore {
     std::optional<services::Service> service = services::decodeService(id, 1, value);
     if (!service) throw std::runtime_error("it is invalid");
     subject_ = "service " + service->asked.name;
-    if (site_.services.directory.services().contains(id)) co_return;
+    const std::string scale = "run \"docker service scale " + service->asked.name + "=" +
+                              std::to_string(service->asked.replicas) + "\"";
+    if (const services::Service* existing = site_.services.directory.service(id).object) {
+      if (existing->asked.mode == services::Mode::replicated && existing->asked.replicas == 0 &&
+          service->asked.replicas > 0)
+        job_.warnings.push_back(subject_ + " is still scaled to 0; to start it, " + scale);
+      co_return;
+    }
     for (const auto& [otherId, other] : site_.services.directory.services()) {
       if (other.asked.name == service->asked.name) throw std::runtime_error("its name is in use");
     }
@@ -364,7 +407,7 @@ class ClusterRestore {
       spec.json["Mode"]["Replicated"]["Replicas"].SetUint64(0);
       services::setSpec(*service, spec);
       job_.warnings.push_back(subject_ + " is scaled to 0, because its volume " + missing +
-                              " was not restored");
+                              " was not restored; when that has its data, " + scale);
     } else if (services::isJob(service->asked.mode)) {
       throw std::runtime_error("it is a job, which would run again");
     }
@@ -440,7 +483,7 @@ class ClusterRestore {
   }
 
   struct Backed {
-    std::string name;  // of the volume
+    Volume volume;  // as the old cluster had it
     SnapshotList all = {};
     std::string error = {};
   };
@@ -461,7 +504,8 @@ class ClusterRestore {
   std::set<std::string> restoredEarlier_;       // volumes that came from another target
   std::map<std::string, std::string> awaited_;  // the other target, by volume
   size_t services_ = 0;
-  bool hasLostVolume_ = false, isAnyWaiting_ = false;
+  const std::string keptName_ = datedName(std::string(beforeRestoreName));
+  bool hasLostVolume_ = false, isAnyWaiting_ = false, wasTakenOver_ = false;
 };
 
 }  // namespace

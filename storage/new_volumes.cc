@@ -32,6 +32,11 @@ std::string newVolumeRequest(const Volume& volume) {
   return encodeVolume(request);
 }
 
+bool isAwaitingData(const Volume& volume) {
+  return volume.restore && volume.restore->isNew && !volume.restore->isWritten &&
+         volume.restore->phase == Restore::Phase::writing;
+}
+
 Volume successorOf(const Volume& old) {
   Volume volume;
   volume.name = old.name;
@@ -65,7 +70,18 @@ base::Task<std::string> restoreNewVolume(Site& site, Operations& operations, std
     claims.push_back(std::move(found.claim));
     site.claims.made(std::move(claims), site.context.nodes.self(), true);
   }
+  const std::optional<Restore> wanted = from->restore;
   const std::string id = co_await operations.adoption.adopt(name, std::move(from));
+  // An earlier attempt may still be trying a backup that cannot be read.
+  Directory::Change redirect = [&](Volume& each) {
+    if (!wanted || !isAwaitingData(each) || each.restore == wanted) return false;
+    each.restore = wanted;
+    return true;
+  };
+  if (known) {
+    const Locks::Guard files = co_await site.locks.acquire(captureLock, id);
+    co_await site.volumes.update(id, std::move(redirect));
+  }
   co_await operations.restores.resume(id, std::move(progress));
   co_return keepsFiles ? R"({"Kept":true})" : "{}";
 }

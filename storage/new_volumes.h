@@ -12,6 +12,8 @@ namespace storage {
 // Returns the request of the peer operations "adopt" and "restore-new". `volume` has the name, the
 // definition, the restore and any labels.
 std::string newVolumeRequest(const Volume& volume);
+// Whether it was created for a restore that has not written it yet.
+bool isAwaitingData(const Volume& volume);
 // Returns a volume that continues `old` under its name, with its labels and its backups.
 Volume successorOf(const Volume& old);
 

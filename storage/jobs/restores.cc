@@ -121,6 +121,7 @@ base::Task<> Restores::markWritten(std::string id) {
   site_.reports.edit(id, [](VolumeStatus& status) { status.hasFiles = false; });
   std::function<void(Volume&, Restore&)> written = [](Volume& volume, Restore& restore) {
     restore.isWritten = true;
+    volume.restoredFrom = restore.snapshot;
     if (!restore.acceptsHome) return;
     endLoss(volume);
     volume.epoch++;  // it has no identity yet

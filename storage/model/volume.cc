@@ -96,6 +96,11 @@ bool Volume::isLeftOn(const std::string& node) const {
   return hasRole(node, Role::former) || hasRole(node, Role::diverged);
 }
 
+bool Volume::hasCopyOn(const std::string& node) const {
+  return hasRole(node, Role::replica) ||
+         (hasRole(node, Role::archive) && holders.at(node).keepsCopyUntil != 0);
+}
+
 std::vector<std::string> Volume::nodesWith(Role role) const {
   std::vector<std::string> nodes;
   for (const auto& [node, holder] : holders) {
@@ -144,6 +149,7 @@ std::string encodeVolume(const Volume& volume) {
   if (volume.validLabels != volume.effectiveLabels() && !volume.validLabels.empty())
     json.members("validLabels", volume.validLabels);
   if (!volume.project.empty()) json.member("project", volume.project);
+  if (!volume.restoredFrom.empty()) json.member("restoredFrom", volume.restoredFrom);
   if (!volume.companions.empty())
     json.members("companions", std::vector(volume.companions.begin(), volume.companions.end()));
   if (!volume.missingCopies.empty()) {
@@ -204,6 +210,7 @@ std::optional<Volume> decodeVolume(std::string_view id, std::string_view text) {
   volume.labelSource = base::text(json, "labelSource");
   volume.validLabels = readLabels(json, "validLabels");
   volume.project = base::text(json, "project");
+  volume.restoredFrom = base::text(json, "restoredFrom");
   for (std::string& each : base::texts(json, "companions"))
     volume.companions.insert(std::move(each));
   if (const rapidjson::Value* each = base::member(json, "loss")) volume.loss = readLoss(*each);

@@ -108,6 +108,7 @@ struct Volume {
   std::optional<Loss> loss;
   // The restart policies that droverd applies in place of the engine, by container ID, in JSON.
   std::map<std::string, std::string> restarts;
+  std::string restoredFrom;                  // the ID of the last snapshot that was written to it
   std::string backupId;                      // names its repository on a target
   std::set<std::string> initializedTargets;  // IDs of the targets that have that repository
 
@@ -119,6 +120,8 @@ struct Volume {
   bool hasRole(const std::string& node, Role role) const;
   // Whether that node's engine has a volume of this name that is no longer this volume.
   bool isLeftOn(const std::string& node) const;
+  // Whether that node is a replica, or still keeps the files that it had as one or as the home.
+  bool hasCopyOn(const std::string& node) const;
   std::vector<std::string> nodesWith(Role role) const;
   // Returns the nodes that can have snapshots, replicas first.
   std::vector<std::string> snapshotNodes() const;

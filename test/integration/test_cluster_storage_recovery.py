@@ -237,3 +237,23 @@ def test_a_cluster_is_restored_as_of_an_earlier_time(site, tmp_path):
     photos.mkdir()
     target.restore_cluster(site, key, "--take-over", f"--at={before}")
     assert (site.docker("exec", "album", "cat", "/data/file"), app.read()) == ("picture", "before the mistake")
+
+
+def test_a_second_cluster_restore_neither_ignores_nor_expires_a_newer_backup(site, tmp_path):
+    target = Directory(site.lab, tmp_path)
+    site.form()
+    key = site.drover("backup", "target", "add", "offsite", target.url)
+    app = site.app({"backup.target": "offsite", "backup.schedule": "off", "backup.keep": "last=1"})
+    app.write("early")
+    app.snapshot("--backup")
+    early = target.restore_cluster(site, key, "--list")[0].split()[-1]
+    app.write("late")
+    late = app.snapshot("--backup")
+
+    site.form()
+    site.broken = True
+    target.restore_cluster(site, key, f"--at={early}")
+    assert f"{app.name}@{late}" in target.restore_cluster(site, key, "--take-over", status=1)[1]
+    assert "is kept as" in "".join(target.restore_cluster(site, key, "--take-over", f"--at={early}"))
+    app.snapshot("--backup")
+    assert (app.read(), app.restored(at=late).read()) == ("early", "late")
