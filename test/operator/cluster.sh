@@ -28,8 +28,8 @@ outside() { nsenter --target "$(<"$sockets/bridge/holder.pid")" --net "$@"; }
 # Containers are rebalanced only by the action, so that the observer knows when a move is allowed.
 host_options=(--dockerd "$DOCKERD" --drover-arg --rebalance-interval=0)
 
-# boot HOST: starts what is missing of the host.
-boot() { lab add "$1" "${host_options[@]}"; }
+# boot HOST [OPTION]...: starts what is missing of the host.
+boot() { lab add "$1" "${host_options[@]}" "${@:2}"; }
 
 # stop_droverd HOST SIGNAL
 stop_droverd() {

@@ -1,10 +1,11 @@
-"""The loss of a protected application's data on its home, and the remedies that drover offers."""
+"""A home whose disk is full or loses a protected application's data, and the remedies that drover offers."""
 
 import re
 from contextlib import contextmanager
 from datetime import datetime
 
 import backups
+import invariants
 import timelines
 import volumes
 from applications import Data
@@ -146,3 +147,22 @@ def lose_disk_with_failover(world, app, via):
                              lambda each: each["State"] == "ready" and each["Home"] != world.node_name(home))
         resume(world, deployment, "failover", None, synced_at, via)
     volumes.update(world, deployment.app, via, "--label-rm failover.max-loss")
+
+
+@action(weight=2, app=protected(), via=host_of_whole_cluster)
+def fill_disk(world, app, via):
+    """The hosts share the machine's disk, so a reserve of 100% stands in for a disk that is nearly full."""
+    deployment = deployment_of(world, app)
+    volumes.await_first_backup(world, deployment.app, via)
+    backups.take(world, deployment, via, is_backup=False)
+    [home] = world.running()[app]
+    world.shell.run(f"stop_droverd {home} TERM && boot {home} --drover-arg --storage-min-free=100")
+    invariants.settle(world, via)
+    result = world.shell.attempt(f"on {via} docker drover volume snapshot {deployment.app.volumes[0]} --backup")
+    if result.status == 0 or "nearly full" not in result.err:
+        raise Violation("status", f"a backup on a full disk ended with {result}")
+    world.shell.run(f"stop_droverd {home} TERM && boot {home}")
+    invariants.settle(world, via)
+    backups.take(world, deployment, via, is_backup=True)
+    volumes.await_status(world, deployment.app, via, "status", "show no full disk",
+                         lambda each: "nearly full" not in each["LastError"])
