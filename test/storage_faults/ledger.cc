@@ -95,7 +95,10 @@ void Ledger::writeFor(const Writer& writer) {
 
 void Ledger::noteSnapshot(const SavedSnapshot& snapshot) {
   for (const std::string& tag : snapshot.tags) {
-    if (tag.starts_with("id=")) snapshots_.emplace(tag.substr(3), snapshot.files);
+    if (!tag.starts_with("id=")) continue;
+    snapshots_.emplace(tag.substr(3), snapshot.files);
+    if (std::ranges::any_of(volumes_, [](const auto& each) { return each.second.isAccepted; }))
+      accepted_.insert(tag.substr(3));
   }
 }
 
@@ -171,6 +174,12 @@ std::string Ledger::unsavedData() const {
   return {};
 }
 
+bool Ledger::isWritten(const std::string& volume) const {
+  return std::ranges::any_of(running_, [&](const auto& each) {
+    return std::ranges::count(each.second.volumes, volume) > 0;
+  });
+}
+
 void Ledger::checkSnapshot(const std::string& id,
                            const std::vector<std::vector<std::string>>& writers) {
   std::multimap<std::string, uint64_t> copies;  // by volume
@@ -185,10 +194,10 @@ void Ledger::checkSnapshot(const std::string& id,
     }
     for (const auto& [name, write] : copies) {
       const auto& [first, firstWrite] = *copies.find(volumes.front());
-      const bool isTorn =
-          std::ranges::count(volumes, name) > 0
-              ? write != firstWrite
-              : writers.size() > 1 && volumes_[name].history.isOverwrittenBefore(write, firstWrite);
+      const bool isTorn = std::ranges::count(volumes, name) > 0
+                              ? write != firstWrite
+                              : writers.size() > 1 && isWritten(name) &&
+                                    volumes_[name].history.isOverwrittenBefore(write, firstWrite);
       if (isTorn)
         fail("snapshot " + id + " has " + shownWrite(name, write) + " and " +
              shownWrite(first, firstWrite));

@@ -51,6 +51,8 @@ class Ledger {
   void checkCopies();
   // All copies of the snapshot must hold one instant of these containers' volumes.
   void checkSnapshot(const std::string& id, const std::vector<std::vector<std::string>>& writers);
+  // Whether the snapshot may have the files of a volume whose loss the operator has accepted.
+  bool isAfterAccept(const std::string& id) const { return accepted_.contains(id); }
   // Returns a description of replaced data that is in no snapshot yet, or an empty string.
   std::string unsavedData() const;
 
@@ -73,6 +75,8 @@ class Ledger {
   uint64_t numberOn(const std::string& host, const std::string& volume) const;
   void checkStart(const Writer& writer, const std::string& name);
   bool isRollback(const std::string& volume, uint64_t write) const;
+  // Until a container continues after a failover, the history still shows the writes that are lost.
+  bool isWritten(const std::string& volume) const;
   void writeFor(const Writer& writer);
   bool holds(const Files& files, const std::string& volume, uint64_t write) const;
   bool hasSnapshot(const Directory& directory, const std::string& volume, uint64_t write) const;
@@ -83,7 +87,7 @@ class Ledger {
   std::map<std::string, Volume> volumes_;
   std::map<std::string, Writer> running_;        // by container
   std::multimap<std::string, Files> snapshots_;  // all that were saved, by drover's ID
-  std::set<std::string> rollbacks_;
+  std::set<std::string> rollbacks_, accepted_;
   uint64_t lastWrite_ = 0;
   bool isOutage_ = false;
   std::string violation_;

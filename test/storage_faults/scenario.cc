@@ -287,7 +287,9 @@ std::vector<std::string> Scenario::checkSnapshots(const Application& application
       call("GET", "/drover/volumes/" + application.volumes.front() + "/snapshots?backups=1").body);
   std::vector<std::string> ids;
   for (const rapidjson::Value& each : base::elements(list, "Snapshots")) {
-    if (base::isTrue(each, "Diverged") || !base::text(each, "LackedBy").empty()) continue;
+    if (base::isTrue(each, "Diverged") || !base::text(each, "LackedBy").empty() ||
+        world_.ledger.isAfterAccept(std::string(base::text(each, "ID"))))
+      continue;
     // Only the requested snapshots are certain to be of the whole group.
     std::vector<std::vector<std::string>> writers{application.volumes};
     for (const Application& other : applications_) {
