@@ -4,6 +4,7 @@
 #include "catalog/offline_lists.h"
 #include "catalog/volume_record.h"
 #include "storage/freezer.h"
+#include "storage/jobs/groups.h"
 #include "storage/jobs/lost_volumes.h"
 
 namespace storage {
@@ -11,19 +12,9 @@ namespace {
 
 constexpr milliseconds checkLostEvery(250);
 
-// Whether a container would find two of its volumes as they were at different times.
-bool haveDifferentCommits(const Site& site, const std::vector<Volume>& volumes,
-                          const std::vector<ReplicaReport::Commit>& commits) {
-  const std::optional<cluster::NodeId> home = cluster::NodeId::parse(volumes.front().home);
-  std::map<std::string, uint64_t> sequences;  // by container
-  for (size_t i = 0; i < volumes.size() && home; i++) {
-    for (const auto* user : volumes::usersOn(site.context.index, *home, volumes[i].name)) {
-      if (sequences.emplace(user->first, commits[i].sequence).first->second != commits[i].sequence)
-        return true;
-    }
-  }
-  return false;
-}
+struct IncompleteCopy : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
 
 // On another node, the mount would hide the replica's files behind that host's own.
 bool mountsDeviceOfHome(const Volume& volume) {
@@ -128,7 +119,8 @@ Failover::Plan Failover::planFor(const Volume& volume) const {
   }
   for (const std::string& name : plan.cargo.volumes) {
     const Volume* each = site_.volumes.named(name);
-    if (!each || each->home != volume.home || each->nodesWith(Role::replica).empty())
+    auto hasCopy = [each](const auto& holder) { return each->hasCopyOn(holder.first); };
+    if (!each || each->home != volume.home || std::ranges::none_of(each->holders, hasCopy))
       throw base::ApiError(409, "volume " + name + " has no replica");
     plan.volumes.push_back(*each);
   }
@@ -231,19 +223,32 @@ base::Task<std::string> Failover::promote(std::string id, std::string node, Prog
   co_await followUnfinishedHandover(site_, volume);
   const Plan plan = planFor(site_.volumes.get(id));
   const Standby standby = co_await chooseStandby(plan, node);
-  co_await commit(plan, standby.node);
   const std::string name = site_.peers.nameOf(standby.node);
+  const std::string torn = "the replicas of volumes " + namesOf(plan.volumes) + " on node " + name +
+                           " are from different times";
+  if (standby.isTorn && node.empty())
+    throw base::ApiError(409,
+                         torn + "; restore a snapshot, or use them anyway with --node " + name);
+  co_await commit(plan, standby.node);
   progress("Starting the containers on node " + name);
   co_await awaitArrival(site_, site_.volumes.get(plan.volumes.front().id));
   co_return "Volume " + volume.name + " is now on node " + name + ", with its data of " +
-      shortDuration(standby.age) + " ago.";
+      shortDuration(standby.age) + " ago." + (standby.isTorn ? " Note that " + torn + "." : "");
 }
 
+// An earlier copy is considered only if every replica is known to be incomplete, as a new one is.
 base::Task<Failover::Standby> Failover::chooseStandby(Plan plan, std::string onlyNode) {
+  const Volume& lead = plan.volumes.front();
   std::optional<Standby> best;
   std::string why = onlyNode.empty() ? "no other node has a replica" : "that node has no replica";
-  for (const std::string& node : plan.volumes.front().nodesWith(Role::replica)) {
-    if (node == plan.volumes.front().home || (!onlyNode.empty() && node != onlyNode)) continue;
+  std::vector<std::string> nodes = lead.nodesWith(Role::replica);
+  std::ranges::copy(lead.nodesWith(Role::archive), std::back_inserter(nodes));
+  bool needsArchive = true;
+  for (const std::string& node : nodes) {
+    const bool isReplica = lead.hasRole(node, Role::replica);
+    if (node == lead.home || (!onlyNode.empty() && node != onlyNode) || !lead.hasCopyOn(node) ||
+        !(isReplica || needsArchive))
+      continue;
     try {
       site_.peers.reachable(node);
       if (std::string misfit = whyCargoDoesNotFit(site_, plan.cargo, node); !misfit.empty())
@@ -253,8 +258,12 @@ base::Task<Failover::Standby> Failover::chooseStandby(Plan plan, std::string onl
         return std::tuple(!one.isTorn, one.epoch, one.askedAt - one.age);
       };
       if (!best || rank(each) > rank(*best)) best = each;
+      if (isReplica && !each.isTorn) needsArchive = false;
+    } catch (const IncompleteCopy& error) {
+      why = error.what();
     } catch (const std::exception& error) {
       why = error.what();
+      if (isReplica && site_.peers.find(node)) needsArchive = false;
     }
   }
   if (!best) throw base::ApiError(409, why);
@@ -265,20 +274,20 @@ base::Task<Failover::Standby> Failover::examine(std::vector<Volume> volumes, std
   Standby standby{node, milliseconds(0), UINT64_MAX, site_.context.loop.now()};
   std::vector<ReplicaReport> reports;
   for (const Volume& each : volumes) {
-    if (!each.hasRole(node, Role::replica))
-      throw std::runtime_error("node " + site_.peers.nameOf(node) + " has no replica of volume " +
-                               each.name);
+    if (!each.hasCopyOn(node))
+      throw IncompleteCopy("node " + site_.peers.nameOf(node) + " has no replica of volume " +
+                           each.name);
     Worker worker = co_await site_.workers.ensure(node, each.id);
     const Report state =
         co_await runProgram(worker, words("inspect", std::string("store=") + storePath), "state");
     reports.push_back(replicaReportOf(state));
   }
   const std::vector<ReplicaReport::Commit> commits = decideCommits(reports);
-  standby.isTorn = haveDifferentCommits(site_, volumes, commits);
   for (const ReplicaReport::Commit& each : commits) {
     if (each.sequence == 0)
-      throw std::runtime_error("the replica on node " + site_.peers.nameOf(node) +
-                               " is incomplete, or was changed from outside");
+      throw IncompleteCopy("the replica on node " + site_.peers.nameOf(node) +
+                           " is incomplete, or was changed from outside");
+    standby.isTorn = standby.isTorn || each.sequence != commits.front().sequence;
     standby.age = std::max(standby.age, each.age);
     standby.epoch = std::min(standby.epoch, each.epoch);
   }

@@ -3,7 +3,6 @@
 #include "base/fault.h"
 #include "base/url.h"
 #include "base/wall_clock.h"
-#include "storage/jobs/lost_volumes.h"
 
 namespace storage {
 namespace {
@@ -57,7 +56,7 @@ void HolderDuties::reconcile() {
       chores_.run(key, deleteStore(id));
     } else if (isExpired) {
       chores_.run(key, release(id));
-    } else if (role == Role::archive && (volume.removed || !volume.loss) &&
+    } else if (role == Role::archive && !needsEarlierCopies(site_, volume) &&
                now >= holder->second.keepsCopyUntil && !trimmed_.contains(id)) {
       chores_.run(key, trimArchive(volume));
     } else if (!workerCheckedAt_.contains(id) ||
@@ -148,8 +147,7 @@ base::Task<> HolderDuties::retire(Volume volume) {
     requireDone(removed, "remove the earlier copy of volume " + volume.name);
   }
   Directory::Change retired = [&](Volume& each) {
-    const bool needsReplica = each.policy.replicas > 0 || lostInGroup(site_, each) != nullptr;
-    return markRetired(each, self, base::unixTime(), needsReplica);
+    return markRetired(each, self, base::unixTime());
   };
   co_await site_.volumes.update(volume.id, std::move(retired));
   workerCheckedAt_[volume.id] = {};

@@ -222,6 +222,8 @@ void HomeDuties::scheduleSync(const std::vector<Volume>& group) {
         !site_.locks.isHeld(snapshotLock, each.id) && chores_.isRunning("snapshot " + each.name);
     if (isStarting || site_.locks.isHeld(captureLock, each.id))
       return controller_.wakeAfter(seconds(1));
+    // A sync without this volume would leave the group's copies at different times.
+    if (lacksReplica(each) && !site_.reports.of(each).errors.contains("replica")) return;
     if (each.nodesWith(Role::replica).empty()) continue;
     if (each.policy.syncInterval.count() > 0)
       interval = std::min(interval, each.policy.syncInterval);

@@ -224,7 +224,8 @@ scheduler::ManagedVolumes managedVolumes(const Site& site) {
   for (const auto& [id, volume] : site.volumes.all()) {
     if (site.volumes.named(volume.name) != &volume) continue;
     scheduler::ManagedVolume& managed = all[volume.name] = {
-        volume.home, volume.policy.isShared, site.volumes.isHeld(volume) || volume.loss,
+        volume.home, volume.policy.isShared,
+        site.volumes.isHeld(volume) || (volume.loss && !site.volumes.handoverOf(volume)),
         volume.policy.failsOver(), volume.policy.moves};
     managed.isLost = volume.loss && !volume.restore && !site.volumes.handoverOf(volume);
     for (const std::string& node : volume.nodesWith(Role::replica)) {

@@ -8,6 +8,7 @@ namespace {
 
 // A job's worker exits after a minute without use.
 constexpr std::chrono::seconds expectFor(45);
+constexpr std::chrono::seconds awaitRecordsFor(10);
 // A container that fails within this time after a move is moved back.
 constexpr milliseconds trialTime(1'500);
 
@@ -71,11 +72,18 @@ base::Task<> Arrivals::arriveLocked(Volume lead) {
   const Handover handover = lead.handover.value_or(Handover());
   const std::vector<Volume> volumes = co_await currentVolumes(lead);
   if (volumes.empty()) co_return;
+  // After a restart, a container that this node has not heard of yet would pass for removed.
+  const catalog::Leadership& leadership = site_.context.leadership;
+  while (!leadership.isSynced(leadership.enteredAt() + awaitRecordsFor, [&](const auto& node) {
+    return node.complete || node.id.text() != handover.from;
+  }))
+    co_await base::sleepFor(site_.context.loop, milliseconds(100));
   const bool canRevoke = co_await isUntouched(volumes, handover);
   const std::vector<Volume> sealed = co_await seal(volumes, handover);
   if (canRevoke && sealed.size() < volumes.size()) {
     Directory::Change revoke = [&](Volume& each) { return revokeHandover(each, handover); };
-    co_await site_.volumes.update(lead.id, std::move(revoke));
+    for (auto each = volumes.rbegin(); each != volumes.rend(); ++each)
+      co_await site_.volumes.update(each->id, revoke);
     throw std::runtime_error("the replica on node " + site_.peers.nameOf(lead.home) +
                              " is incomplete, or was changed from outside");
   }
@@ -141,9 +149,7 @@ base::Task<std::vector<Volume>> Arrivals::currentVolumes(Volume lead) {
 base::Task<bool> Arrivals::isUntouched(std::vector<Volume> volumes, Handover handover) {
   for (const Volume& each : volumes) {
     const std::optional<std::string> exists = co_await site_.workers.inspectVolume(each.name);
-    const bool hasFollowed =
-        each.id != volumes.front().id && site_.volumes.get(each.id).home != handover.from;
-    if (exists || hasFollowed || each.loss) co_return false;
+    if (exists || each.loss) co_return false;
   }
   co_return std::ranges::none_of(handover.containers, [this](const Follower& each) {
     return site_.orchestrator.healing.successorOf(each.id).has_value();

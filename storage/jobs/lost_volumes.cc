@@ -5,6 +5,57 @@
 #include "storage/model/loss.h"
 
 namespace storage {
+namespace {
+
+// The nodes that have a volume's newest commit.
+struct NewestCopy {
+  uint64_t sequence = 0;
+  std::vector<std::string> nodes;
+};
+
+// Returns the sequence numbers of a node's copies, by volume. The home may have died while they
+// were being committed, so this completes that.
+base::Task<std::map<std::string, uint64_t>> settleCopies(Site& site, std::vector<Volume> volumes,
+                                                         std::string node) {
+  const std::string store = std::string("store=") + storePath;
+  std::erase_if(volumes, [&](const Volume& each) { return !each.hasCopyOn(node); });
+  std::vector<ReplicaReport> reports;
+  for (const Volume& each : volumes) {
+    const Worker worker = co_await site.workers.ensure(node, each.id);
+    const Report state = co_await runProgram(worker, words("inspect", store), "state");
+    reports.push_back(replicaReportOf(state));
+  }
+  const std::vector<ReplicaReport::Commit> commits = decideCommits(reports);
+  std::map<std::string, uint64_t> sequences;
+  for (size_t i = 0; i < volumes.size(); i++) {
+    sequences[volumes[i].id] = commits[i].sequence;
+    if (commits[i].sequence == reports[i].committed.sequence) continue;
+    const Worker worker = co_await site.workers.ensure(node, volumes[i].id);
+    co_await runProgram(worker, words("seal", store, "epoch=" + std::to_string(volumes[i].epoch),
+                                      "sequence=" + std::to_string(commits[i].sequence)));
+  }
+  co_return sequences;
+}
+
+// Only the volumes that have a complete copy are in the result.
+base::Task<std::map<std::string, NewestCopy>> newestCopies(Site& site,
+                                                           std::vector<Volume> volumes) {
+  std::map<std::string, NewestCopy> newest;
+  for (const cluster::Node& node : site.context.nodes.nodes()) {
+    if (!node.up) continue;
+    const std::string nodeId(node.id.text());
+    const std::map<std::string, uint64_t> sequences = co_await settleCopies(site, volumes, nodeId);
+    for (const auto& [id, sequence] : sequences) {
+      if (sequence == 0) continue;
+      NewestCopy& copy = newest[id];
+      if (sequence > copy.sequence) copy = {sequence, {}};
+      if (sequence == copy.sequence) copy.nodes.push_back(nodeId);
+    }
+  }
+  co_return newest;
+}
+
+}  // namespace
 
 const Volume* lostInGroup(const Site& site, const Volume& volume) {
   if (volume.loss) return site.volumes.find(volume.id);
@@ -38,11 +89,11 @@ void requireReachableReplicas(const Site& site, const std::vector<Volume>& volum
   for (const Volume& each : volumes) {
     const std::vector<std::string> nodes = each.nodesWith(Role::replica);
     for (const auto& [node, holder] : each.holders) {
-      if (nodes.empty() && holder.sequence != 0 && site.peers.find(node))
-        throw base::ApiError(503, "volume " + each.name + " has just moved, and node " +
+      if (holder.sequence != 0 && site.peers.find(node))
+        throw base::ApiError(503, "volume " + each.name + " has just moved from node " +
                                       site.peers.nameOf(node) +
-                                      " may have its only copy; try again when that node is up "
-                                      "and has become its replica");
+                                      ", which may have its only copy; try again in a moment, or "
+                                      "when that node is up");
     }
     if (!nodes.empty() &&
         std::ranges::none_of(nodes, [&](const std::string& node) { return site.peers.isUp(node); }))
@@ -55,15 +106,20 @@ void requireReachableReplicas(const Site& site, const std::vector<Volume>& volum
 
 base::Task<bool> saveReplicas(Site& site, std::vector<Volume> volumes, Snapshot snapshot) {
   requireReachableReplicas(site, volumes);
-  bool isSaved = false;
+  std::map<std::string, NewestCopy> newest = co_await newestCopies(site, volumes);
+  std::erase_if(volumes, [&](const Volume& each) { return !newest.contains(each.id); });
+  // Copies from different times must not pass for a snapshot of the group.
   for (const Volume& each : volumes) {
-    for (const std::string& node : each.nodesWith(Role::replica)) {
-      if (!site.peers.isUp(node)) continue;
-      const bool hasCopy = co_await saveReplica(site, each, node, storedFor(each, snapshot));
-      isSaved = isSaved || hasCopy;
+    for (const std::string& other : each.companions) {
+      if (newest.contains(other) && newest[other].sequence != newest[each.id].sequence)
+        snapshot.isDiverged = true;
     }
   }
-  co_return isSaved;
+  for (const Volume& each : volumes) {
+    for (const std::string& node : newest[each.id].nodes)
+      co_await saveReplica(site, each, node, storedFor(each, snapshot));
+  }
+  co_return !volumes.empty();
 }
 
 base::Task<bool> saveSuccessor(Site& site, Volume volume, Snapshot snapshot) {

@@ -16,8 +16,8 @@ base::Task<> stopUsersOfLost(Site& site, std::string id);
 
 // Throws unless a replica of each volume that has one can be saved.
 void requireReachableReplicas(const Site& site, const std::vector<Volume>& volumes);
-// Saves the replicas of the volumes as `snapshot`, whose `with` has all of them. Returns whether
-// there was a replica. The caller has the snapshot and capture locks.
+// Saves the newest copies of the volumes as `snapshot`, whose `with` has all of them. Returns
+// whether there was a replica. The caller has the snapshot and capture locks.
 base::Task<bool> saveReplicas(Site& site, std::vector<Volume> volumes, Snapshot snapshot);
 // Saves the files that the home has in place of the volume as a diverged snapshot, unless there are
 // none. Returns whether it did.

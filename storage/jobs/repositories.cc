@@ -49,7 +49,7 @@ base::Task<> releaseArchives(Site& site, Volume volume, SnapshotList kept) {
         std::ranges::any_of(kept, isOnlyThere))
       continue;
     Directory::Change release = [&](Volume& each) {
-      if (!each.hasRole(node, Role::archive) || each.loss) return false;
+      if (!each.hasRole(node, Role::archive) || needsEarlierCopies(site, each)) return false;
       each.holders[node] = {Role::released};
       return true;
     };
@@ -58,6 +58,16 @@ base::Task<> releaseArchives(Site& site, Volume volume, SnapshotList kept) {
 }
 
 }  // namespace
+
+bool needsEarlierCopies(const Site& site, const Volume& volume) {
+  if (volume.removed) return false;
+  const VolumeStatus status = site.reports.of(volume);
+  const bool isReplicated = std::ranges::any_of(status.syncedAt, [&](const auto& each) {
+    return each.first != volume.home && volume.hasRole(each.first, Role::replica);
+  });
+  return volume.loss || !site.peers.isUp(volume.home) ||
+         (volume.policy.replicas > 0 && !isReplicated);
+}
 
 std::string newSnapshotId() {
   return base::sha256(catalog::randomId()).substr(0, 12);

@@ -27,6 +27,9 @@ base::Task<> seedReplicas(Site& site, std::string id);
 base::Task<> expireSnapshots(Site& site, std::string id, bool isDiskFull);
 
 // Returns twelve hexadecimal digits.
+// Whether an archive's files may be the only complete ones, apart from those on a healthy home.
+bool needsEarlierCopies(const Site& site, const Volume& volume);
+
 std::string newSnapshotId();
 // Returns a name such as "PREFIX-20260131-120000".
 std::string datedName(const std::string& prefix);

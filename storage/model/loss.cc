@@ -71,10 +71,11 @@ std::string lossMessage(const Volume& volume, const std::string& reason) {
   auto command = [&volume](const std::string& verb, const char* flag = "") {
     return "\"docker drover volume " + verb + " " + volume.name + flag + "\"";
   };
-  const bool hasStandby = !volume.isExternal && std::ranges::any_of(volume.nodesWith(Role::replica),
-                                                                    [&](const auto& node) {
-                                                                      return node != volume.home;
-                                                                    });
+  const bool hasStandby =
+      !volume.isExternal && std::ranges::any_of(volume.holders, [&](const auto& each) {
+        const auto& [node, holder] = each;
+        return node != volume.home && (volume.hasCopyOn(node) || holder.sequence != 0);
+      });
   std::string text = "volume " + volume.name + " is lost: " + reason +
                      "; if a disk is not mounted, mount it and restart Docker; otherwise ";
   if (hasStandby)

@@ -125,7 +125,7 @@ bool commitMove(Volume& lead, uint64_t sequence) {
 
 bool commitFailover(Volume& lead, const Volume& seen, Handover handover) {
   if (lead.epoch != seen.epoch || lead.confirmations != seen.confirmations || lead.removed ||
-      lead.handover != seen.handover || !lead.hasRole(handover.to, Role::replica))
+      lead.handover != seen.handover || !lead.hasCopyOn(handover.to))
     return false;
   handover.phase = Handover::Phase::committed;
   handover.cause = Handover::Cause::failover;
@@ -142,12 +142,13 @@ bool followHandover(Volume& volume, const Handover& handover) {
 }
 
 bool revokeHandover(Volume& volume, const Handover& handover) {
-  if (volume.handover != handover) return false;
+  const bool isLead = volume.id == handover.volumes.front();
+  if (isLead ? volume.handover != handover : volume.home != handover.to) return false;
   volume.home = handover.from;
   volume.epoch++;
   volume.holders.erase(handover.from);
   volume.holders[handover.to] = {};
-  volume.handover->phase = Handover::Phase::aborted;
+  if (isLead) volume.handover->phase = Handover::Phase::aborted;
   return true;
 }
 
@@ -171,11 +172,9 @@ bool markCopyReturned(Volume& volume, const std::string& node) {
   return true;
 }
 
-bool markRetired(Volume& volume, const std::string& node, int64_t now, bool needsReplica) {
+bool markRetired(Volume& volume, const std::string& node, int64_t now) {
   if (!volume.hasRole(node, Role::former)) return false;
-  const bool isReplica = needsReplica && !volume.removed && volume.holders[node].sequence != 0 &&
-                         volume.nodesWith(Role::replica).empty();
-  volume.holders[node] = isReplica ? Holder() : Holder{Role::archive, now + keepCopySeconds};
+  volume.holders[node] = {Role::archive, now + keepCopySeconds};
   return true;
 }
 

@@ -60,6 +60,7 @@ bool commitFailover(Volume& lead, const Volume& seen, Handover handover);
 // For the other volumes of a committed handover.
 bool followHandover(Volume& volume, const Handover& handover);
 // Gives the volume back, because the new home's replica is unusable. Nothing has run there.
+// The first volume of the handover must be the last one.
 bool revokeHandover(Volume& volume, const Handover& handover);
 // Proves to `node`, if the edit succeeds, that no failover has been committed.
 bool confirmHome(Volume& volume, const std::string& node);
@@ -70,8 +71,8 @@ bool confirmHome(Volume& volume, const std::string& node);
 bool markDivergedSaved(Volume& volume, const std::string& node);
 // The former home has its missing copy again.
 bool markCopyReturned(Volume& volume, const std::string& node);
-// The former home has put its copy aside. After a move, that is the replica if there is no other.
-bool markRetired(Volume& volume, const std::string& node, int64_t now, bool needsReplica);
+// The former home has put its copy aside.
+bool markRetired(Volume& volume, const std::string& node, int64_t now);
 // Only for a removal that a client has requested.
 void markRemoved(Volume& volume, int64_t now);
 

@@ -295,3 +295,27 @@ def test_a_frozen_container_never_runs_after_a_failover(site):
     started = time.time()
     eventually(lambda: state(old, app.container) == "exited", "the old container ends")
     assert (path / "beat").stat().st_mtime < started and not (path / "term").exists()
+
+
+def test_a_former_home_is_promoted_before_any_sync(site):
+    # With this consistency, only a snapshot syncs.
+    app = synced(site, REPLICATED | {"snapshot.consistency": "stop"})
+    old, new = app.home, app.replica
+    app.write("after the snapshot")
+    app.do("move", new.name)
+    site.crash(new)
+    site.await_down(new)
+    app.do("promote", "--accept-loss")
+    assert (app.await_running(old), app.read()) == (old, "after the snapshot")
+
+
+def test_a_replaced_replica_is_promoted_while_the_new_one_has_no_copy(site):
+    app = synced(site, REPLICATED | {"snapshot.consistency": "stop"})
+    home, old = app.home, app.replica
+    site.docker("node", "update", "--availability=drain", old.name)
+    eventually(lambda: app.replica != old, "another node is the replica")
+    site.docker("node", "update", "--availability=active", old.name)
+    site.crash(home)
+    site.await_down(home)
+    app.do("promote", "--accept-loss")
+    assert (app.await_running(old), app.read()) == (old, "precious")

@@ -62,20 +62,18 @@ Test(storage_plan, a_former_home_is_awaited_but_a_diverged_one_is_not) {
   cr_expect(chooseReplicas(volume, nodes) == Names({"n2"}));
 }
 
-Test(storage_plan, a_former_home_is_the_replica_at_once_only_after_a_move) {
-  auto roleAfter = [](Holder before, bool hasReplica, bool needsReplica) {
-    Volume volume = replicatedVolume(1);
-    volume.holders["n1"] = before;
-    if (hasReplica) volume.holders["n2"] = {};
-    volume = *decodeVolume(volume.id, encodeVolume(volume));
-    cr_assert(markRetired(volume, "n1", 0, needsReplica));
-    return volume.holders["n1"].role;
-  };
-  const Holder moved{Role::former, 0, 7}, saved{Role::former};
-  cr_expect(roleAfter(moved, false, true) == Role::replica);
-  cr_expect(roleAfter(moved, true, true) == Role::archive);
-  cr_expect(roleAfter(moved, false, false) == Role::archive);
-  cr_expect(roleAfter(saved, false, true) == Role::archive);
+Test(storage_plan, a_former_home_can_be_promoted_once_it_has_put_its_copy_aside) {
+  Volume volume = replicatedVolume(1);
+  cr_assert(beginMove(volume, {.from = "home", .to = "n1", .volumes = {"v1"}, .containers = {}}));
+  cr_assert(commitMove(volume, 7));
+  volume.handover.reset();
+  volume = *decodeVolume(volume.id, encodeVolume(volume));
+  cr_expect(volume.holders["home"] == Holder({Role::former, 0, 7}));
+
+  const Handover back{.from = "n1", .to = "home", .volumes = {"v1"}, .containers = {}};
+  cr_expect(!commitFailover(volume, Volume(volume), back));
+  cr_assert(markRetired(volume, "home", 0));
+  cr_expect(commitFailover(volume, Volume(volume), back));
 }
 
 Test(storage_plan, a_prepared_commit_counts_only_if_every_volume_can_reach_it) {

@@ -299,7 +299,7 @@ class StorageSimulation {
       self.replicas[v].report = {};
       self.live[v].reset();
     }
-    update(self, v, [&](Volume& each) { return markRetired(each, self.id, 0, false); });
+    update(self, v, [&](Volume& each) { return markRetired(each, self.id, 0); });
   }
 
   const unsigned seed_;
