@@ -236,9 +236,12 @@ base::Task<> Restarts::restart(std::string container, std::string policy) {
 }
 
 void Restarts::handleEvent(std::string_view json) {
-  if (attempts_.empty()) return;
+  if (attempts_.empty() && stopped_.empty()) return;
   const docker::EventHead event = docker::readEventHead(json);
-  if (event.type != "container" || !attempts_.contains(event.actor)) return;
+  // After a restart of droverd, an operation may start a container that is not supervised yet.
+  if (event.type != "container" ||
+      !(attempts_.contains(event.actor) || stopped_.contains(event.actor)))
+    return;
   if (event.action == "update") controller_.wakeAfter(std::chrono::seconds(1));
   if (event.action == "start") {
     stopping_.erase(event.actor);
