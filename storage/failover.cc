@@ -112,11 +112,6 @@ void Failover::explain(const std::string& id, const std::string& why) {
 Failover::Plan Failover::planFor(const Volume& volume) const {
   Plan plan{{}, cargoOf(site_, volume)};
   if (!plan.cargo.obstacle.empty()) throw base::ApiError(409, plan.cargo.obstacle);
-  // The containers that joined the volumes may be gone with the disk.
-  for (const Volume* each : companionsOf(site_, volume)) {
-    if (plan.cargo.containers.empty() && plan.cargo.tasks.empty())
-      plan.cargo.volumes.push_back(each->name);
-  }
   for (const std::string& name : plan.cargo.volumes) {
     const Volume* each = site_.volumes.named(name);
     auto hasCopy = [each](const auto& holder) { return each->hasCopyOn(holder.first); };

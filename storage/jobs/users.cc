@@ -8,6 +8,7 @@
 #include "docker/internal_objects.h"
 #include "labels/decode.h"
 #include "orchestrator/model/container_labels.h"
+#include "storage/jobs/groups.h"
 
 namespace storage {
 namespace {
@@ -213,8 +214,8 @@ base::Task<> startFollowers(Site& site, std::vector<Follower> containers) {
 Cargo cargoOf(const Site& site, const Volume& volume) {
   Cargo cargo{.volumes = {volume.name}, .containers = {}, .tasks = {}, .obstacle = {}};
   const std::optional<cluster::NodeId> home = cluster::NodeId::parse(volume.home);
-  if (!home || !site.peers.find(volume.home)) return cargo;
-  std::vector<orchestrator::Unit> units = site.orchestrator.relocation.unitsOn(*home);
+  std::vector<orchestrator::Unit> units;
+  if (home && site.peers.find(volume.home)) units = site.orchestrator.relocation.unitsOn(*home);
   auto entryOf = [&](const std::string& id) -> auto& {
     return *site.context.index.find(id).entry;
   };
@@ -234,6 +235,13 @@ Cargo cargoOf(const Site& site, const Volume& volume) {
       };
       if (std::ranges::none_of(unit, mounts)) continue;
       for (const std::string& id : std::exchange(unit, {})) addToCargo(site, entryOf(id), cargo);
+    }
+    // The container that joined the volumes may be removed for now, or gone with the disk.
+    const Volume* managed = site.volumes.named(name);
+    if (!managed) continue;
+    for (const Volume* each : companionsOf(site, *managed)) {
+      if (!each->isExternal && !hasName(cargo.volumes, each->name))
+        cargo.volumes.push_back(each->name);
     }
   }
   std::ranges::sort(cargo.volumes);

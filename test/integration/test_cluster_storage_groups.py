@@ -73,6 +73,14 @@ def test_a_snapshot_that_one_volume_lacks_is_not_restored_by_accident(site):
     assert f"into volume {app.name}." in app.do("restore", "-f", "--only", at=partial)
 
 
+def test_volumes_move_together_while_their_container_is_removed(site):
+    app, log = site.pair()
+    app.snapshot()
+    site.docker("rm", "--force", app.container)
+    log.do("move", site.nodes[0].name)
+    assert app.home == log.home == site.nodes[0]
+
+
 def test_a_volume_can_leave_its_group(site):
     app, log = site.pair()
     both = app.snapshot()
