@@ -186,7 +186,8 @@ base::Task<std::string> Requests::snapshots(std::string name, bool withBackups) 
   const Places places = withBackups ? Places::all : Places::nodes;
   SnapshotList all;
   co_await listSnapshots(site_, volume, places, all, warnings);
-  co_await markPartial(site_, volume, places, all);
+  const std::vector<std::string> doubts = co_await markPartial(site_, volume, places, all);
+  if (!doubts.empty()) warnings.push_back(doubts.back());
   co_return shownSnapshots(site_, all, warnings);
 }
 

@@ -59,7 +59,9 @@ base::Task<> listSnapshots(Site& site, Volume volume, Places places, SnapshotLis
   co_await runAll(std::move(lists));
 }
 
-base::Task<> markPartial(Site& site, Volume volume, Places places, SnapshotList& all) {
+base::Task<std::vector<std::string>> markPartial(Site& site, Volume volume, Places places,
+                                                 SnapshotList& all, bool assumesWorst) {
+  std::vector<std::string> doubts;
   std::set<std::string> members;
   for (const Snapshot& each : all) members.insert(each.with.begin(), each.with.end());
   for (const std::string& backupId : members) {
@@ -79,9 +81,14 @@ base::Task<> markPartial(Site& site, Volume volume, Places places, SnapshotList&
       const bool isLacking =
           same == theirs.end() || (hasBackups && !each.onTargets.empty() &&
                                    same->onTargets.empty() && places != Places::nodes);
-      if (isExpected && isLacking && warnings.empty()) each.lackedBy = member.name;
+      if (isExpected && isLacking && (warnings.empty() || assumesWorst))
+        each.lackedBy = member.name;
+      if (isExpected && isLacking && !warnings.empty())
+        doubts.push_back("volume " + member.name + " may lack snapshot " + each.id + ": " +
+                         warnings.front());
     }
   }
+  co_return doubts;
 }
 
 base::Task<SnapshotList> expiredIn(Site& site, Volume volume, Places places, SnapshotList all) {
@@ -93,7 +100,7 @@ base::Task<SnapshotList> expiredIn(Site& site, Volume volume, Places places, Sna
   }
   const int64_t manualSince = base::unixTime<milliseconds>() - site.settings.keepManual.count();
   if (expiredSnapshots(all, retentions, manualSince).empty()) co_return SnapshotList();
-  co_await markPartial(site, volume, places, all);
+  co_await markPartial(site, volume, places, all, true);
   co_return expiredSnapshots(all, retentions, manualSince);
 }
 

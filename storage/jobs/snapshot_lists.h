@@ -15,7 +15,10 @@ enum class Places : uint8_t { nodes, targets, all };
 base::Task<> listSnapshots(Site& site, Volume volume, Places places, SnapshotList& all,
                            std::vector<std::string>& warnings);
 // Sets Snapshot::lackedBy where another volume of a snapshot's group has it in none of the places.
-base::Task<> markPartial(Site& site, Volume volume, Places places, SnapshotList& all);
+// Where a node or a target does not respond, it does so only with `assumesWorst`, and returns
+// warnings.
+base::Task<std::vector<std::string>> markPartial(Site& site, Volume volume, Places places,
+                                                 SnapshotList& all, bool assumesWorst = false);
 // Returns those of `all` that neither its policy keeps, nor that of another volume of its group.
 base::Task<SnapshotList> expiredIn(Site& site, Volume volume, Places places, SnapshotList all);
 // Removes them from every node that has them.

@@ -181,7 +181,8 @@ bool Ledger::isWritten(const std::string& volume) const {
 }
 
 void Ledger::checkSnapshot(const std::string& id,
-                           const std::vector<std::vector<std::string>>& writers) {
+                           const std::vector<std::vector<std::string>>& writers,
+                           bool mayBePartial) {
   std::multimap<std::string, uint64_t> copies;  // by volume
   for (auto [each, end] = snapshots_.equal_range(id); each != end; ++each) {
     if (each->second.isPartial) fail("snapshot " + id + " has a partial copy");
@@ -190,6 +191,7 @@ void Ledger::checkSnapshot(const std::string& id,
 
   for (const std::vector<std::string>& volumes : writers) {
     for (const std::string& name : volumes) {
+      if (!copies.contains(name) && mayBePartial) return;
       if (!copies.contains(name)) return fail(("snapshot " + id).append(" lacks volume " + name));
     }
     for (const auto& [name, write] : copies) {

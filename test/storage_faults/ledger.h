@@ -50,7 +50,8 @@ class Ledger {
   // The last write to each volume, and all data that was replaced, must have a copy.
   void checkCopies();
   // All copies of the snapshot must hold one instant of these containers' volumes.
-  void checkSnapshot(const std::string& id, const std::vector<std::vector<std::string>>& writers);
+  void checkSnapshot(const std::string& id, const std::vector<std::vector<std::string>>& writers,
+                     bool mayBePartial);
   // Whether the snapshot may have the files of a volume whose loss the operator has accepted.
   bool isAfterAccept(const std::string& id) const { return accepted_.contains(id); }
   // Returns a description of replaced data that is in no snapshot yet, or an empty string.

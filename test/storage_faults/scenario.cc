@@ -295,7 +295,8 @@ std::vector<std::string> Scenario::checkSnapshots(const Application& application
     for (const Application& other : applications_) {
       if (base::isTrue(each, "Manual") && &other != &application) writers.push_back(other.volumes);
     }
-    world_.ledger.checkSnapshot(ids.emplace_back(base::text(each, "ID")), writers);
+    world_.ledger.checkSnapshot(ids.emplace_back(base::text(each, "ID")), writers,
+                                !base::texts(list, "Warnings").empty());
   }
   return ids;
 }
