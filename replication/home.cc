@@ -106,6 +106,11 @@ void examineHome(const Channel& channel, const std::string& tree, const std::str
                               {"sequence", sequence}});
 }
 
+bool isMarkedHome(const std::string& tree, const std::string& store) {
+  uint64_t marked = 0;
+  return std::ifstream(store + "/" + markName) >> marked && marked == identityOf(tree);
+}
+
 void markHome(const std::string& tree, const std::string& store) {
   const std::string path = store + "/" + markName, temporary = path + ".new";
   const base::Fd file(::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));

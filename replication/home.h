@@ -23,5 +23,7 @@ void rememberMount(const std::string& tree);
 // Reports "examined".
 void examineHome(const Channel& channel, const std::string& tree, const std::string& store);
 void markHome(const std::string& tree, const std::string& store);
+// Returns whether `tree` is the directory that markHome() has recorded.
+bool isMarkedHome(const std::string& tree, const std::string& store);
 
 }  // namespace replication

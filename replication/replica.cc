@@ -10,6 +10,7 @@
 
 #include "replication/files.h"
 #include "replication/frame.h"
+#include "replication/home.h"
 
 namespace replication {
 namespace {
@@ -249,7 +250,10 @@ bool Replica::promote(uint64_t epoch, const std::string& volume) {
 }
 
 void Replica::adopt(const std::string& volume, const Commit& commit) {
-  if (std::filesystem::is_empty(volume)) return;
+  // An empty directory can also be what an earlier call, or a lost disk, has left.
+  const std::string store = std::filesystem::path(treePath_).parent_path();
+  if (std::filesystem::is_empty(volume) && (commit.sequence == 0 || !isMarkedHome(volume, store)))
+    return;
   discard();
   tree();
   require(::renameat2(AT_FDCWD, volume.c_str(), AT_FDCWD, treePath_.c_str(), RENAME_EXCHANGE),

@@ -1,5 +1,6 @@
 #include <criterion/criterion.h>
 
+#include "replication/home.h"
 #include "test/replication/sync.h"
 
 namespace {
@@ -209,6 +210,16 @@ Test(replica, adopted_files_with_a_commit_are_protected_and_can_be_promoted) {
   }
   cr_assert(site.seal(2, 7).empty() && site.promote(2).empty());
   test::requireTree(site.target, moved);
+}
+
+Test(replica, an_empty_volume_is_adopted_only_if_it_is_the_directory_that_the_home_had) {
+  const SyncedSite site;
+  site.replica().adopt(site.target, {.sequence = 7});
+  test::requireTree(site.tree, site.committed);
+  replication::markHome(site.target, std::filesystem::path(site.tree).parent_path());
+  for (int i = 0; i < 2; i++) site.replica().adopt(site.target, {.sequence = 7});
+  cr_assert(std::filesystem::is_empty(site.tree));
+  cr_assert_eq(site.state().committed.sequence, 7);
 }
 
 Test(replica, a_repeated_promotion_notices_that_the_volume_has_lost_its_files) {
