@@ -16,6 +16,16 @@ void noteCaptureTime(Snapshot& snapshot, const SyncRound& round) {
     snapshot.timeMs = round.party->isAlone() ? round.capturedAtMs : round.party->metAtMs();
 }
 
+// Creating a repository takes seconds, which the first sync hides. The snapshot reports any error.
+base::Task<> prepareFirstRepositories(Site& site, std::vector<Volume> volumes,
+                                      std::vector<std::string> ids) {
+  for (const Volume& each : volumes) {
+    if (std::ranges::count(ids, each.id) == 0 || site.reports.of(each).lastSnapshot != 0) continue;
+    for (const std::string& node : each.nodesWith(Role::replica))
+      co_await errorOf(discardResult(prepareRepository(site, each, node)));
+  }
+}
+
 }  // namespace
 
 Snapshot storedFor(const Volume& volume, Snapshot snapshot) {
@@ -194,7 +204,10 @@ base::Task<> Snapshots::capture(Capture& capture, Party& party) {
   round.whileStopped = [&] { return saveDirectly(capture, round, round.alsoStopped); };
   std::vector<Volume> synced = capture.group;
   if (!needsSync) std::erase_if(synced, hasReplica);
-  co_await syncLocked(round, std::move(synced), false);
+  std::vector<base::Task<>> tasks;
+  tasks.push_back(prepareFirstRepositories(site_, synced, capture.ids));
+  tasks.push_back(syncLocked(round, std::move(synced), false));
+  co_await runAll(std::move(tasks));
   noteCaptureTime(capture.snapshot, round);
   co_await startSavings(capture, round);
   co_await saveDirectly(capture, round, std::move(readLive));
