@@ -107,7 +107,11 @@ class Drill {
   base::Task<> restore(RestoreSource source) {
     // With a cache, restic would not read all that a new cluster needs.
     const JobNeeds needs{.store = newScratchId(), .volume = scratch_.at(source.volume.name)};
+    const std::string size = std::to_string(source.snapshot.size);
     OpenSource open = co_await openSource(site_, std::move(source), needs);
+    // restic could fill the application's disk before the worker notices that the reserve is used.
+    co_await runProgram(open.repository.worker(),
+                        words("room", std::string("path=") + livePath, "bytes=" + size));
     co_await open.repository.restore(open.resticId, "/data", progress_);
   }
 
