@@ -33,9 +33,8 @@ std::optional<Target> ownTargetOf(const Site& site, const Volume& volume) {
 }
 
 bool isDiskFull(const VolumeStatus& status) {
-  return std::ranges::any_of(status.errors, [](const auto& each) {
-    return each.second.find("the disk is nearly full") != std::string::npos;
-  });
+  return std::ranges::any_of(status.errors,
+                             [](const auto& each) { return isDiskFullError(each.second); });
 }
 
 }  // namespace

@@ -4,6 +4,24 @@
 #include "storage/model/loss.h"
 
 namespace storage {
+namespace {
+
+// A partial copy stays for the next attempt, unless it has filled the destination's disk.
+base::Task<> copyAhead(Site& site, SyncRound& round, std::string to) {
+  co_await round.open();
+  const std::string error = co_await errorOf(round.catchUp());
+  if (error.empty()) co_return;
+  const Directory::Change expire = [&](Volume& each) {
+    return each.hasRole(to, Role::archive) &&
+           std::exchange(each.holders[to].keepsCopyUntil, 0) != 0;
+  };
+  for (const SyncRound::Lane& lane : round.lanes) {
+    if (isDiskFullError(error)) co_await site.volumes.update(lane.volume.id, expire);
+  }
+  throw std::runtime_error(error);
+}
+
+}  // namespace
 
 base::Task<> awaitArrival(Site& site, const Volume& lead) {
   base::JsonWriter json;
@@ -67,8 +85,7 @@ base::Task<> Moves::move(std::string name, std::string to, Progress progress,
       throw base::ApiError(409, "volume " + each.name + " is being moved, restored or removed");
     round.add(each, to);
   }
-  co_await round.open();
-  co_await round.catchUp();
+  co_await copyAhead(site_, round, to);
   const std::string leadId = volumes.front().id;
   const std::string request =
       base::JsonWriter().object().members("Volumes", idsOf(volumes)).endObject().text();

@@ -38,6 +38,10 @@ void followTarget(VolumeStatus& status, const Volume& volume, const std::string&
   status.errors.erase(activity::drill);
 }
 
+bool isDiskFullError(std::string_view error) {
+  return error.find("the disk is nearly full") != std::string_view::npos;
+}
+
 std::string whyUnprotected(const Volume& volume, const VolumeStatus& status) {
   if (!volume.policyError.empty()) return volume.policyError;
   for (const char* each :
