@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "base/wall_clock.h"
 #include "catalog/volume_record.h"
+#include "storage/jobs/label_sources.h"
 #include "volumes/volume_conflicts.h"
 
 namespace storage {
@@ -61,6 +63,19 @@ std::optional<std::set<std::string>> writtenNames(const Site& site, const Volume
   return names;
 }
 
+// A container that copies or inspects files while the application is removed does not end a group.
+bool hasOnlyHelpers(const Site& site, const Volume& volume) {
+  constexpr int64_t helperSeconds = 3600;
+  return std::ranges::all_of(
+      volumes::usersOn(site.context.index, site.context.nodes.self(), volume.name),
+      [&](const auto* entry) {
+        const std::optional<User> user = recordedUser(site, *entry);
+        return !user || !user->writes(volume.name) ||
+               (labels::storageLabelsOf(user->labels).empty() && projectOf(user->labels).empty() &&
+                base::unixTime() < user->created + helperSeconds);
+      });
+}
+
 }  // namespace
 
 std::vector<Volume> groupOf(const Site& site, const Volume& volume) {
@@ -87,6 +102,8 @@ std::optional<std::set<std::string>> writtenTogether(const Site& site, const Vol
     const Volume* other = site.volumes.named(name);
     if (other && mayShareContainers(volume, *other)) ids.insert(other->id);
   }
+  if (!hasOnlyHelpers(site, volume)) return ids;
+  for (const Volume* each : companionsOf(site, volume)) ids.insert(each->id);
   return ids;
 }
 

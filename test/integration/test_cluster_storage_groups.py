@@ -77,6 +77,7 @@ def test_volumes_move_together_while_their_container_is_removed(site):
     app, log = site.pair()
     app.snapshot()
     site.docker("rm", "--force", app.container)
+    site.docker("run", "--rm", "-v", f"{log.name}:/log", "busybox", "sleep", "2")
     log.do("move", site.nodes[0].name)
     assert app.home == log.home == site.nodes[0]
 
