@@ -11,10 +11,30 @@ namespace storage {
 namespace {
 
 constexpr milliseconds checkLostEvery(250);
+constexpr std::chrono::seconds retiresWithin(30);
 
 struct IncompleteCopy : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
+
+// Whether a container would find two of its volumes as they were at different times. Containers
+// that only share a namespace have separate syncs. The container itself may be gone.
+bool haveDifferentCommits(const Site& site, const std::vector<Volume>& volumes,
+                          const std::vector<ReplicaReport::Commit>& commits) {
+  const std::optional<cluster::NodeId> home = cluster::NodeId::parse(volumes.front().home);
+  std::map<std::string, uint64_t> sequences;  // by container or volume
+  for (size_t i = 0; i < volumes.size() && home; i++) {
+    std::vector<std::string> links{volumes[i].id};
+    for (const Volume* each : companionsOf(site, volumes[i])) links.push_back(each->id);
+    for (const auto* user : volumes::usersOn(site.context.index, *home, volumes[i].name))
+      links.push_back(user->first);
+    for (const std::string& each : links) {
+      if (sequences.emplace(each, commits[i].sequence).first->second != commits[i].sequence)
+        return true;
+    }
+  }
+  return false;
+}
 
 // On another node, the mount would hide the replica's files behind that host's own.
 bool mountsDeviceOfHome(const Volume& volume) {
@@ -36,6 +56,21 @@ base::Task<> followUnfinishedHandover(Site& site, Volume lead) {
     if (site.volumes.get(id).home != lead.handover->from) continue;
     const bool isCurrent = co_await site.volumes.update(lead.id, confirm);
     if (isCurrent) co_await site.volumes.update(id, follow);
+  }
+}
+
+// Just after a move, the former home needs a moment to put its copy aside.
+base::Task<> awaitFormerHomes(Site& site, std::string id) {
+  auto isAwaited = [&site](const Volume* volume) {
+    return std::ranges::any_of(volume->holders, [&site](const auto& each) {
+      return each.second.sequence != 0 && site.peers.isUp(each.first);
+    });
+  };
+  for (const base::Time until = site.context.loop.now() + retiresWithin;
+       site.context.loop.now() < until;) {
+    const Volume& volume = site.volumes.get(id);
+    if (!isAwaited(&volume) && std::ranges::none_of(companionsOf(site, volume), isAwaited)) break;
+    co_await base::sleepFor(site.context.loop, checkLostEvery);
   }
 }
 
@@ -215,6 +250,7 @@ base::Task<std::string> Failover::promote(std::string id, std::string node, Prog
       co_await base::sleepFor(site_.context.loop, checkLostEvery);
   }
   if (isLostHere) co_await stopContainers(volume);
+  co_await awaitFormerHomes(site_, id);
   co_await followUnfinishedHandover(site_, volume);
   const Plan plan = planFor(site_.volumes.get(id));
   const Standby standby = co_await chooseStandby(plan, node);
@@ -278,11 +314,11 @@ base::Task<Failover::Standby> Failover::examine(std::vector<Volume> volumes, std
     reports.push_back(replicaReportOf(state));
   }
   const std::vector<ReplicaReport::Commit> commits = decideCommits(reports);
+  standby.isTorn = haveDifferentCommits(site_, volumes, commits);
   for (const ReplicaReport::Commit& each : commits) {
     if (each.sequence == 0)
       throw IncompleteCopy("the replica on node " + site_.peers.nameOf(node) +
                            " is incomplete, or was changed from outside");
-    standby.isTorn = standby.isTorn || each.sequence != commits.front().sequence;
     standby.age = std::max(standby.age, each.age);
     standby.epoch = std::min(standby.epoch, each.epoch);
   }

@@ -51,6 +51,7 @@ const ReplicaPlacement::Needs& ReplicaPlacement::needsOf(const Volume& volume) {
   needs.warning = healthWarning(site_, volume);
   if (!volume.policy.moves) return needs;
   const Cargo cargo = cargoOf(site_, volume);
+  needs.volumes = cargo.volumes;
   // A container's spec is published a moment after it is created.
   if (cargo.obstacle.ends_with("is not available")) {
     needs.validUntil = now;
@@ -70,6 +71,12 @@ std::vector<std::string> ReplicaPlacement::wanted(const Volume& volume,
                                                   const std::vector<Volume>& group) {
   const base::Time now = site_.context.loop.now();
   const Needs& needs = needsOf(volume);
+  // Of the volumes that change their home together, the first chooses, and the others follow it.
+  const Volume* lead = &group.front();
+  for (const std::string& name : needs.volumes) {
+    const Volume* each = site_.volumes.named(name);
+    if (each && each->policy.replicas > 0 && each->id < lead->id) lead = each;
+  }
   labels::Policy policy;
   policy.constraints = volume.policy.replicaConstraints;
   std::vector<ReplicaCandidate> nodes;
@@ -94,9 +101,7 @@ std::vector<std::string> ReplicaPlacement::wanted(const Volume& volume,
     node.isUsable = now >= unusableUntil_[node.node];
     node.fitsContainers =
         !needs.misfits.contains(node.node) || (isReplica && view.record.availability == "pause");
-    // The first volume of a group chooses, and the others follow it.
-    node.hasRelatedReplica =
-        group.front().id != volume.id && group.front().hasRole(node.node, Role::replica);
+    node.hasRelatedReplica = lead->id != volume.id && lead->hasRole(node.node, Role::replica);
   }
   return chooseReplicas(volume, nodes);
 }

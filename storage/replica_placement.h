@@ -26,6 +26,7 @@ class ReplicaPlacement {
     base::Time validUntil;
     std::map<std::string, std::string> misfits;  // the reason, by node
     std::string warning;
+    std::vector<std::string> volumes = {};  // the names of all that change their home with it
   };
   std::vector<std::string> wanted(const Volume& volume, const std::vector<Volume>& group);
   const Needs& needsOf(const Volume& volume);

@@ -319,3 +319,14 @@ def test_a_replaced_replica_is_promoted_while_the_new_one_has_no_copy(site):
     site.await_down(home)
     app.do("promote", "--accept-loss")
     assert (app.await_running(old), app.read()) == (old, "precious")
+
+
+def test_containers_that_share_a_namespace_fail_over_with_a_volume_each(site):
+    first = synced(site, FAILS_OVER)
+    second = synced(site, FAILS_OVER, f"--network=container:{first.container}")
+    eventually(lambda: first.replica == second.replica, "both replicas are on one node", 150)
+    for each in (first, second):
+        each.snapshot()
+    new = first.replica
+    site.crash(first.home)
+    assert [(each.await_running(new), each.read()) for each in (first, second)] == [(new, "precious")] * 2
