@@ -243,7 +243,7 @@ def test_a_second_cluster_restore_neither_ignores_nor_expires_a_newer_backup(sit
     target = Directory(site.lab, tmp_path)
     site.form()
     key = site.drover("backup", "target", "add", "offsite", target.url)
-    app = site.app({"backup.target": "offsite", "backup.schedule": "off", "backup.keep": "last=1"})
+    app = site.app({"backup.target": "offsite", "backup.schedule": "off", "backup.keep": "last=2"})
     app.write("early")
     app.snapshot("--backup")
     early = target.restore_cluster(site, key, "--list")[0].split()[-1]
@@ -255,5 +255,6 @@ def test_a_second_cluster_restore_neither_ignores_nor_expires_a_newer_backup(sit
     target.restore_cluster(site, key, f"--at={early}")
     assert f"{app.name}@{late}" in target.restore_cluster(site, key, "--take-over", status=1)[1]
     assert "is kept as" in "".join(target.restore_cluster(site, key, "--take-over", f"--at={early}"))
-    app.snapshot("--backup")
+    for _ in range(2):
+        app.snapshot("--backup")
     assert (app.read(), app.restored(at=late).read()) == ("early", "late")
