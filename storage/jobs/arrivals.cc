@@ -260,10 +260,7 @@ base::Task<> Arrivals::finish(Volume lead, std::vector<Follower> successors) {
     for (size_t i = 0; i < successors.size(); i++) {
       if (auto policy = each.restarts.extract(handover.containers[i].id))
         each.restarts[successors[i].id] = std::move(policy.mapped());
-      const Follower stopped{successors[i].id, true};
-      if (each.loss && handover.containers[i].ran &&
-          std::ranges::count(each.loss->containers, stopped) == 0)
-        each.loss->containers.push_back(stopped);
+      if (each.loss) addStopped(*each.loss, {{successors[i].id, handover.containers[i].ran}});
     }
     if (each.handover == handover) each.handover.reset();
     return site_.isHome(each);

@@ -44,10 +44,16 @@ base::Task<> addUsers(Site& site, std::string name, HomeFacts& facts) {
   site.context.state.catchUp();
 }
 
+// After an aborted handover, the volume is this node's again, and its containers are about to
+// start.
+bool isChangingHome(const Site& site, const Volume& volume) {
+  const Handover* handover = site.volumes.handoverOf(volume);
+  return handover && handover->phase != Handover::Phase::aborted;
+}
+
 base::Task<> recordLoss(Site& site, Volume volume, Loss loss) {
   Directory::Change change = [&](Volume& each) {
-    if (each.epoch != volume.epoch || each.loss || !site.isHome(each) ||
-        site.volumes.handoverOf(each))
+    if (each.epoch != volume.epoch || each.loss || !site.isHome(each) || isChangingHome(site, each))
       return false;
     each.loss = loss;
     return true;
@@ -122,7 +128,8 @@ base::Task<std::string> checkHome(Site& site, std::string id) {
 // A worker that cannot run, as without restic, keeps only a volume with failover from being used.
 base::Task<> requireData(Site& site, std::string name) {
   const Volume* found = site.volumes.named(name);
-  if (!found || !site.isHome(*found) || found->restore || site.volumes.handoverOf(*found))
+  if (!found || !site.isHome(*found) || isChangingHome(site, *found) ||
+      (found->restore && found->restore->phase != Restore::Phase::done))
     co_return;
   const Volume volume = *found;
   if (volume.isExternal) co_await releaseReplacedDirectory(site, volume);

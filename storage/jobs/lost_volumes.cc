@@ -75,10 +75,7 @@ base::Task<> stopUsersOfLost(Site& site, std::string id) {
   }
   Directory::Change note = [&](Volume& each) {
     if (!each.loss) return false;
-    for (const Follower& follower : active) {
-      if (std::ranges::count(each.loss->containers, follower) == 0)
-        each.loss->containers.push_back(follower);
-    }
+    addStopped(*each.loss, active);
     return true;
   };
   const bool isLost = co_await site.volumes.update(id, std::move(note));

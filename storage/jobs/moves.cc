@@ -1,6 +1,7 @@
 #include "storage/jobs/moves.h"
 
 #include "base/wall_clock.h"
+#include "storage/jobs/home_check.h"
 #include "storage/model/loss.h"
 
 namespace storage {
@@ -189,6 +190,15 @@ base::Task<> Moves::rollBackLocked(std::string leadId) {
   const Volume lead = site_.volumes.get(leadId);
   if (!lead.handover || lead.handover->phase != Handover::Phase::aborted || !site_.isHome(lead))
     co_return;
+  // The host may have lost its disk while the containers were stopped. They then wait for a remedy.
+  const Directory::Change postpone = [&](Volume& each) {
+    if (each.loss) addStopped(*each.loss, lead.handover->containers);
+    return each.loss.has_value();
+  };
+  for (const std::string& id : lead.handover->volumes) {
+    co_await errorOf(discardResult(checkHome(site_, id)));
+    if (site_.volumes.get(id).loss) co_await site_.volumes.update(id, postpone);
+  }
   const std::string error = co_await errorOf(startFollowers(site_, lead.handover->containers));
   Directory::Change clear = [&](Volume& each) {
     return each.handover == lead.handover && std::exchange(each.handover, {});

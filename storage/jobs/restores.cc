@@ -187,6 +187,8 @@ base::Task<> Restores::resumeLocked(std::string id, Progress progress) {
     co_await writeAgain(site_.volumes.get(id), std::move(progress));
   if (isCommitted && unwritten(restore))
     co_return co_await base::sleepFor(site_.context.loop, milliseconds(500));
+  // The host may have lost its disk while the containers were stopped.
+  if (!isCommitted) co_await errorOf(discardResult(checkHome(site_, id)));
   const std::vector<std::string> ids{id};
   co_await conclude(ids);
 }

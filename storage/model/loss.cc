@@ -84,6 +84,12 @@ std::string lossMessage(const Volume& volume, const std::string& reason) {
          command("accept");
 }
 
+void addStopped(Loss& loss, const std::vector<Follower>& containers) {
+  for (const Follower& each : containers) {
+    if (each.ran && std::ranges::count(loss.containers, each) == 0) loss.containers.push_back(each);
+  }
+}
+
 bool endLoss(Volume& volume) {
   if (!volume.loss) return false;
   std::vector<Follower> stopped = std::move(volume.loss->containers);

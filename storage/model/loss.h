@@ -38,6 +38,8 @@ std::string lossReason(LossCause cause, const std::string& node);
 // Returns a sentence with the reason and the ways out.
 std::string lossMessage(const Volume& volume, const std::string& reason);
 
+// Notes those that ran, so that they start when the loss ends.
+void addStopped(Loss& loss, const std::vector<Follower>& containers);
 // The same directory is back. The containers that were stopped start again.
 bool endLoss(Volume& volume);
 // The user has chosen the files that the home has now. A new epoch has no identity yet.
