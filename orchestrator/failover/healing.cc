@@ -315,6 +315,11 @@ base::Task<base::Result<Healed>> Healing::makeAgain(std::string container, clust
     auto next = successors.find(successor);
     if (next != successors.end()) successor = next->second;
   }
+  // In a move, the old node is up, so a container that has moved first is forgotten at once.
+  for (const std::string& each : request.containers()) {
+    if (std::optional<std::string> successor = parts_.successors.find(each))
+      successors.try_emplace(each, std::move(*successor));
+  }
   request.replaceContainers(successors);
   for (const std::string& each : rules_.before(container, request)) {
     const catalog::ContainerIndex::Entry* used = parts_.index.find(each).entry;

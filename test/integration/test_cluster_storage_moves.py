@@ -83,6 +83,13 @@ def test_volumes_and_containers_that_belong_together_move_together(site):
     assert site.docker("exec", "reader", "cat", "/second/file") == "two"
 
 
+def test_containers_that_share_a_namespace_move_with_a_volume_each(site):
+    first, new = site.app(), site.nodes[0]
+    second = site.app(REPLICATED, f"--network=container:{site.docker('inspect', '--format={{.Id}}', first.container)}")
+    first.do("move", new.name)
+    assert first.await_running(new) == second.await_running(new) == second.home
+
+
 def test_a_task_moves_with_its_volume(site):
     volume = Volume(site, site.name("data"))
     service(site.via, "db", f"--mount=src={volume.name},dst=/data", *labels(MOVES, "--container-label"),
