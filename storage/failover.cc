@@ -168,6 +168,10 @@ Failover::Plan Failover::planFor(const Volume& volume) const {
       } else {
         known->ran = known->ran || follower.ran;
       }
+      const std::optional<std::string> successor =
+          site_.orchestrator.healing.successorOf(follower.id);
+      for (Follower& other : plan.cargo.containers)
+        other.ran = other.ran || (follower.ran && other.id == successor);
     }
   }
   return plan;

@@ -28,6 +28,15 @@ std::string nameOfPolicy(const std::string& json) {
   return std::string(base::text(base::parseJson(json), "Name"));
 }
 
+// A stop for a move or a restore is not the user's.
+bool isHeldByOperation(const Site& site, const std::string& container) {
+  const auto* entry = site.context.index.find(container).entry;
+  return entry && std::ranges::any_of(entry->second.volumes, [&](const std::string& name) {
+           const Volume* volume = site.volumes.named(name);
+           return volume && site.volumes.isHeld(*volume);
+         });
+}
+
 }  // namespace
 
 const std::string* keptRestartPolicy(const Directory& volumes,
@@ -253,7 +262,8 @@ void Restarts::handleEvent(std::string_view json) {
   const bool isStop = event.action == "stop" ||
                       (event.action == "kill" && (json.find(R"("signal":"9")") != json.npos ||
                                                   json.find(R"("signal":"15")") != json.npos));
-  if (isStop && site_.context.leadership.hasQuorum() && stopping_.insert(event.actor).second)
+  if (isStop && site_.context.leadership.hasQuorum() && !isHeldByOperation(site_, event.actor) &&
+      stopping_.insert(event.actor).second)
     controller_.spawn(confirmStop(event.actor));
 }
 
