@@ -12,7 +12,7 @@ using std::chrono::seconds;
 
 constexpr seconds leastSyncGap(15);
 constexpr int64_t verifyEverySeconds = 7 * 24 * 3600, expireEverySeconds = 3600,
-                  freeDiskEverySeconds = 300;
+                  freeDiskEverySeconds = 300, groupFormsSeconds = 3;
 
 bool isDrainedHere(const cluster::Nodes& nodes) {
   return std::ranges::any_of(nodes.nodeViews(), [](const cluster::NodeView& each) {
@@ -139,7 +139,8 @@ void HomeDuties::reportObstacles(const Volume& volume) {
 void HomeDuties::scheduleGroup(const Volume& volume) {
   if (lacksReplica(volume)) return;
   // The container's other volumes get their objects a moment later.
-  const int64_t complete = volume.created + (volume.containerLabels.empty() ? 3 : 30);
+  const int64_t complete =
+      volume.created + (volume.containerLabels.empty() ? groupFormsSeconds : 30);
   if (base::unixTime() < complete && !volumesLeftOut(site_, volume).empty())
     return controller_.wakeAfter(seconds(1));
   const std::vector<Volume> group = snapshotGroupOf(site_, volume);
@@ -153,6 +154,9 @@ void HomeDuties::scheduleGroup(const Volume& volume) {
     if (site_.peers.isUp(each.home) &&
         (site_.volumes.handoverOf(each) || each.restore || lacksReplica(each)))
       return;
+    // Another node may not have recorded all volumes of that container yet.
+    if (!site_.isHome(each) && std::abs(base::unixTime() - each.created) < groupFormsSeconds)
+      return controller_.wakeAfter(seconds(1));
     const VolumeStatus status = site_.reports.of(each);
     needsSnapshot =
         isDue(each.policy.snapshots, status.lastSnapshot, group.front().id) || needsSnapshot;
