@@ -2,6 +2,7 @@
 
 #include "base/rfc3339.h"
 #include "base/url.h"
+#include "base/wall_clock.h"
 #include "cluster/agent/environments.h"
 #include "services/spec/spec_json.h"
 #include "storage/access_restore.h"
@@ -68,7 +69,7 @@ class ClusterRestore {
     if (takesOver_ && isAnyWaiting_)
       job_.warnings.push_back(
           "the new cluster now saves its own state; to restore the rest later, pass --at " +
-          stateTime(savedAtMs_));
+          stateTime(std::max(savedAtMs_, std::min(notAfterMs_, startedAtMs_))));
     job_.result = "Restored " + counted(volumes_.size(), "volume") + ", " +
                   counted(services_, "service") + " and " +
                   counted(containers_.size(), "container") + ".";
@@ -160,11 +161,11 @@ class ClusterRestore {
     co_await site_.context.store.create(targetKind, target_.id, target_);
   }
 
-  // The new cluster's backups would displace the only copy of the data that --at has left out.
+  // The new cluster's backups would displace the only copy of the data that was not restored.
   base::Task<> keepLaterBackup(std::string name, std::string restored) {
     const Volume volume = site_.volumes.namedOrRemoved(name);
     const Snapshot newest = chooseBackup(backups_.at(volume.backupId).volume, INT64_MAX);
-    if (newest.id == restored || !newest.name.empty()) co_return;
+    if ((newest.id == restored && isRestored(name)) || !newest.name.empty()) co_return;
     Target writable = target_;
     writable.isReadOnly = false;
     Repository repository = co_await Repository::onTarget(site_.workers, site_.peers.self(),
@@ -296,13 +297,20 @@ class ClusterRestore {
   }
 
   // The volume may have been used since an earlier run, so this one does not overwrite it.
-  void requireSameBackup(const Volume& existing, const Snapshot& chosen) const {
-    const bool isOwn = wasTakenOver_ && chosen.timeMs / 1000 >= existing.created;
-    if (isOwn || existing.restoredFrom.empty() || existing.restoredFrom == chosen.id) return;
+  static void requireSameBackup(const Volume& existing, const Snapshot& chosen) {
+    if (existing.restoredFrom.empty() || existing.restoredFrom == chosen.id) return;
     throw std::runtime_error(
         "an earlier run has given it backup " + existing.restoredFrom + ", not " + chosen.id +
         "; replace its data with \"docker drover volume restore " + existing.name + "@" +
         chosen.id + "\", or choose the earlier run's time with --at");
+  }
+
+  // After a take-over, the volume is in production, and its old backups may have expired.
+  void keepLiveVolume(const Volume& existing) {
+    restoredEarlier_.insert(existing.name);
+    if (!existing.restoredFrom.empty()) snapshots_[existing.name] = existing.restoredFrom;
+    job_.warnings.push_back("volume " + existing.name +
+                            " exists since an earlier run, and keeps its current data");
   }
 
   base::Task<> restoreVolume(std::string id, std::string value) {
@@ -324,6 +332,9 @@ class ClusterRestore {
       throw std::runtime_error("its backup is on target " + target +
                                "; run this command for that target too");
     }
+    const bool isWritten = isBack && !old->policy.isShared && !isAwaitingData(*existing);
+    if (isWritten && wasTakenOver_) co_return keepLiveVolume(*existing);
+    const bool hadKeptFiles = isWritten && existing->isExternal && existing->restoredFrom.empty();
     job_.progress = "Restoring volume " + old->name;
     const bool hadLost = std::exchange(hasLostVolume_, true);
     failed_.insert(old->name);
@@ -331,7 +342,7 @@ class ClusterRestore {
     // A shared volume's data is not on the nodes, and must not be overwritten.
     if (!old->policy.isShared) {
       const Snapshot chosen = chooseBackup(*old, notAfterMs_);
-      if (isBack && !isAwaitingData(*existing)) {
+      if (isWritten) {
         requireSameBackup(*existing, chosen);
       } else {
         volume.restore = restoreIntoNew(old->backupId, chosen.id, target_.name);
@@ -344,8 +355,8 @@ class ClusterRestore {
         co_await site_.peers.call(node, "restore-new", newVolumeRequest(volume), longestJob);
     hasLostVolume_ = hadLost;
     failed_.erase(old->name);
-    if (std::string warning = keptFilesWarning(old->name, response); !warning.empty()) {
-      job_.warnings.push_back(std::move(warning));
+    if (hadKeptFiles || hasKeptFiles(response)) {
+      job_.warnings.push_back(keptFilesWarning(old->name, snapshots_[old->name]));
     } else {
       volumes_.insert(old->name);
     }
@@ -498,6 +509,8 @@ class ClusterRestore {
   std::map<std::string, std::string> homes_;       // new nodes, by old node
   std::map<std::string, std::string> containers_;  // new IDs, by old ID
   int64_t savedAtMs_ = 0;
+  // Times have whole seconds, and this one must be before the first state of the new cluster.
+  const int64_t startedAtMs_ = base::unixTime<milliseconds>() - 1000;
   std::map<std::string, Backed> backups_;         // by backup ID
   std::map<std::string, std::string> snapshots_;  // the chosen backups, by volume
   std::set<std::string> volumes_, failed_;

@@ -86,12 +86,16 @@ base::Task<std::string> restoreNewVolume(Site& site, Operations& operations, std
   co_return keepsFiles ? R"({"Kept":true})" : "{}";
 }
 
-std::string keptFilesWarning(const std::string& name, std::string_view response) {
-  if (!base::isTrue(base::parseJson(response), "Kept")) return {};
+bool hasKeptFiles(std::string_view response) {
+  return base::isTrue(base::parseJson(response), "Kept");
+}
+
+// The newest snapshot may soon be one of these files, so the command names the right one.
+std::string keptFilesWarning(const std::string& name, const std::string& snapshot) {
   return "volume " + name +
          " keeps the files that its directory or device has; to replace them, run \"docker drover "
          "volume restore " +
-         name + "\"";
+         name + "@" + snapshot + "\"";
 }
 
 base::Task<> restoreUnderName(Site& site, Operations& operations,
@@ -117,8 +121,8 @@ base::Task<> restoreUnderName(Site& site, Operations& operations,
   for (const Volume& each : created) {
     const std::string response =
         co_await restoreNewVolume(site, operations, newVolumeRequest(each), job.reporter());
-    if (std::string warning = keptFilesWarning(each.name, response); !warning.empty())
-      throw base::ApiError(409, warning);
+    if (hasKeptFiles(response))
+      throw base::ApiError(409, keptFilesWarning(each.name, sources.front().snapshot.id));
   }
   for (size_t i = 0; returns && i < sources.size(); i++)
     job.warnings.push_back("the earlier snapshots of volume " + created[i].name +

@@ -21,8 +21,8 @@ Volume successorOf(const Volume& old);
 // restored into it. A device or a host directory that has files keeps them.
 base::Task<std::string> restoreNewVolume(Site& site, Operations& operations, std::string request,
                                          Progress progress);
-// Returns a warning if its response says that files were kept, or else an empty string.
-std::string keptFilesWarning(const std::string& name, std::string_view response);
+bool hasKeptFiles(std::string_view response);
+std::string keptFilesWarning(const std::string& name, const std::string& snapshot);
 
 // Restores the first source into a new volume `name`. If that is the name of the removed volume,
 // the other sources get their names again too.
