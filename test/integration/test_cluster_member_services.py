@@ -444,7 +444,8 @@ def test_a_members_variable_selects_no_file_of_an_admins_repository(one, member,
 def test_a_member_restores_a_snapshot_although_the_workers_image_was_replaced(cluster, member):
     member.docker("run", "--rm", "--volume=notes:/d", "busybox", "sh", "-c", "echo kept >/d/f")
     plugin.run(member, "volume", "snapshot", "notes", timeout=240)
-    refused(member.api.post("/drover/volumes/notes/update", {"Add": {"io.drover.snapshot.group": "infra"}}), "only an admin")
+    joining = {"Add": {"io.drover.snapshot.group": "infra"}}
+    refused(member.api.post("/drover/volumes/notes/update", joining), "only an admin")
     for node in cluster:
         for tag in node.direct.docker("images", "--format={{.Repository}}:{{.Tag}}", "drover.storage.worker").split():
             node.direct.docker("tag", "busybox", tag)  # as a member's `docker load` would

@@ -50,16 +50,18 @@ def test_a_scheduled_backup_covers_the_group(site, tmp_path):
 
 def test_a_member_with_a_bad_target_does_not_end_the_backups_of_the_others(site, tmp_path):
     good, bad = (Directory(site.lab, tmp_path / each) for each in ("good", "bad"))
-    names, group = [good.add(site), bad.add(site)], {"snapshot.group": site.name("shop"), "backup.schedule": "* * * * *"}
+    names = [good.add(site), bad.add(site)]
+    group = {"snapshot.group": site.name("shop"), "backup.schedule": "* * * * *"}
     bad.files.rename(tmp_path / "disk")
     bad.files.mkdir()
     healthy, failing = (site.app(group | {"backup.target": each}) for each in names)
     site.hears("backup-failed", failing, 120)
-    healthy.write("later")
     before = set(healthy.ids())
-    id = eventually(lambda: next((each["ID"] for each in healthy.snapshots(backups=True)
-                                  if each["Targets"] and each["ID"] not in before), None), "a new backup", 400)  # fmt: skip
-    assert id in failing.ids()
+
+    def new_backups():
+        return {each["ID"] for each in healthy.snapshots(backups=True) if each["Targets"]} - before
+
+    assert eventually(new_backups, "a new backup", 400) <= set(failing.ids())
 
 
 def test_a_snapshot_that_one_volume_lacks_is_not_restored_by_accident(site):
