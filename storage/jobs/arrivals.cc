@@ -1,6 +1,7 @@
 #include "storage/jobs/arrivals.h"
 
 #include "base/wall_clock.h"
+#include "storage/jobs/home_check.h"
 #include "storage/model/loss.h"
 
 namespace storage {
@@ -113,6 +114,10 @@ base::Task<> Arrivals::arriveLocked(Volume lead) {
   });
   // An old container keeps its node from taking the volume back, so its creation is repeated.
   if (!isCreated) throw std::runtime_error(error);
+  // Once the handover has ended, only the directory's recorded identity can reveal a lost disk.
+  for (const Volume& each : volumes) {
+    if (error.empty() && loss.empty()) co_await checkHome(site_, each.id);
+  }
   co_await finish(lead, containers);
   if (!loss.empty()) throw std::runtime_error(loss);
   if (error.empty()) co_return;
