@@ -203,7 +203,7 @@ Test(replica, adopted_files_with_a_commit_are_protected_and_can_be_promoted) {
   test::putFile(site.target + "/directory/file", "moved");
   const test::Tree moved = test::treeOf(site.target);
   site.replica().adopt(site.target, {.sequence = 7});
-  passTick();
+  site.passTick();
   {
     test::Sync unfinished(site);
     unfinished.capture();
