@@ -17,25 +17,6 @@ struct IncompleteCopy : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Whether a container would find two of its volumes as they were at different times. Containers
-// that only share a namespace have separate syncs. The container itself may be gone.
-bool haveDifferentCommits(const Site& site, const std::vector<Volume>& volumes,
-                          const std::vector<ReplicaReport::Commit>& commits) {
-  const std::optional<cluster::NodeId> home = cluster::NodeId::parse(volumes.front().home);
-  std::map<std::string, uint64_t> sequences;  // by container or volume
-  for (size_t i = 0; i < volumes.size() && home; i++) {
-    std::vector<std::string> links{volumes[i].id};
-    for (const Volume* each : companionsOf(site, volumes[i])) links.push_back(each->id);
-    for (const auto* user : volumes::usersOn(site.context.index, *home, volumes[i].name))
-      links.push_back(user->first);
-    for (const std::string& each : links) {
-      if (sequences.emplace(each, commits[i].sequence).first->second != commits[i].sequence)
-        return true;
-    }
-  }
-  return false;
-}
-
 // On another node, the mount would hide the replica's files behind that host's own.
 bool mountsDeviceOfHome(const Volume& volume) {
   const rapidjson::Document definition = base::parseJson(volume.definition);
@@ -318,7 +299,10 @@ base::Task<Failover::Standby> Failover::examine(std::vector<Volume> volumes, std
     reports.push_back(replicaReportOf(state));
   }
   const std::vector<ReplicaReport::Commit> commits = decideCommits(reports);
-  standby.isTorn = haveDifferentCommits(site_, volumes, commits);
+  std::vector<LinkedCopy> copies;
+  for (size_t i = 0; i < volumes.size(); i++)
+    copies.push_back({commits[i].sequence, linksOf(site_, volumes[i])});
+  standby.isTorn = areTorn(copies);
   for (const ReplicaReport::Commit& each : commits) {
     if (each.sequence == 0)
       throw IncompleteCopy("the replica on node " + site_.peers.nameOf(node) +

@@ -21,7 +21,7 @@ const char* stateOf(const Site& site, const Volume& volume) {
   if (volume.removed) return "removed";
   if (const Handover* handover = site.volumes.handoverOf(volume))
     return handover->cause == Handover::Cause::failover ? "promoting" : "moving";
-  if (volume.restore) return "restoring";
+  if (volume.restore && !blocksRestore(volume)) return "restoring";
   if (volume.loss) return "lost";
   return volume.policy.isShared ? "shared" : "ready";
 }

@@ -117,6 +117,16 @@ std::vector<const Volume*> companionsOf(const Site& site, const Volume& volume) 
   return all;
 }
 
+std::vector<std::string> linksOf(const Site& site, const Volume& volume) {
+  std::vector<std::string> links{volume.id};
+  for (const Volume* each : companionsOf(site, volume)) links.push_back(each->id);
+  if (const std::optional<cluster::NodeId> home = cluster::NodeId::parse(volume.home)) {
+    for (const auto* user : volumes::usersOn(site.context.index, *home, volume.name))
+      links.push_back(user->first);
+  }
+  return links;
+}
+
 std::vector<Volume> snapshotGroupOf(const Site& site, const Volume& volume) {
   if (volume.policy.isAlone || volume.removed || !hasSnapshots(volume)) return {volume};
   return closureOf(volume, [&site](const Volume& each) {

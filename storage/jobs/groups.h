@@ -21,6 +21,9 @@ std::vector<Volume> groupOf(const Site& site, const Volume& volume);
 std::optional<std::set<std::string>> writtenTogether(const Site& site, const Volume& volume);
 // Returns the same as its home last recorded it.
 std::vector<const Volume*> companionsOf(const Site& site, const Volume& volume);
+// Returns the IDs of itself, its companions and the containers that use it on its home. Containers
+// that only share a namespace have separate syncs, so they have no ID in common.
+std::vector<std::string> linksOf(const Site& site, const Volume& volume);
 
 // Returns the volumes on any node that have their snapshots together with it, and itself, by ID.
 // They have a writer in common, or the same label io.drover.snapshot.group.

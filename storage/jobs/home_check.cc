@@ -6,6 +6,7 @@
 #include "storage/jobs/per_node_volumes.h"
 #include "storage/jobs/users.h"
 #include "storage/model/loss.h"
+#include "storage/model/plan.h"
 
 namespace storage {
 namespace {
@@ -99,6 +100,8 @@ base::Task<std::string> checkHome(Site& site, std::string id) {
       (site.volumes.handoverOf(volume) && site.volumes.isHeld(volume)))
     throw base::ApiError(409, "volume " + volume.name + " is being moved, restored or removed");
   HomeFacts facts = homeFactsOf(report);
+  const Handover* handover = site.volumes.handoverOf(volume);
+  facts.isGivenBack = handover && wasRevoked(*handover);
   const VolumeStatus status = site.reports.of(volume);
   if ((facts.isEmpty && status.hasFiles) ||
       (volume.isExternal && identityOf(volume, facts) != status.identity))

@@ -106,12 +106,11 @@ base::Task<bool> saveReplicas(Site& site, std::vector<Volume> volumes, Snapshot 
   std::map<std::string, NewestCopy> newest = co_await newestCopies(site, volumes);
   std::erase_if(volumes, [&](const Volume& each) { return !newest.contains(each.id); });
   // Copies from different times must not pass for a snapshot of the group.
-  for (const Volume& each : volumes) {
-    for (const std::string& other : each.companions) {
-      if (newest.contains(other) && newest[other].sequence != newest[each.id].sequence)
-        snapshot.isDiverged = true;
-    }
-  }
+  std::vector<LinkedCopy> copies;
+  copies.reserve(volumes.size());
+  for (const Volume& each : volumes)
+    copies.push_back({newest[each.id].sequence, linksOf(site, each)});
+  snapshot.isDiverged = snapshot.isDiverged || areTorn(copies);
   for (const Volume& each : volumes) {
     for (const std::string& node : newest[each.id].nodes)
       co_await saveReplica(site, each, node, storedFor(each, snapshot));

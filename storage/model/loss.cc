@@ -45,7 +45,9 @@ std::optional<LossCause> causeOfLoss(const Volume& volume, const VolumeStatus& s
   if (!facts.exists) return LossCause::missing;
   if (volume.loss && volume.loss->isFinal) return LossCause::emptied;
   const bool isRecorded = status.identity != 0 && status.identity != unrecordedIdentity;
-  if (!isRecorded) return volume.loss ? std::optional(LossCause::replaced) : std::nullopt;
+  if (!isRecorded && (volume.loss || (facts.isGivenBack && facts.isEmpty)))
+    return LossCause::replaced;
+  if (!isRecorded) return std::nullopt;
   if (identityOf(volume, facts) != status.identity)
     return causeOfOtherDirectory(volume, status, facts);
   return wasEmptied(volume, status, facts) ? std::optional(LossCause::emptied) : std::nullopt;
@@ -67,9 +69,14 @@ std::string lossReason(LossCause cause, const std::string& node) {
   return "its files on node " + node + " were removed while no container used it";
 }
 
+bool blocksRestore(const Volume& volume) {
+  return volume.loss && volume.restore && volume.restore->phase == Restore::Phase::writing &&
+         !volume.restore->acceptsHome && !volume.restore->isWritten;
+}
+
 std::string lossMessage(const Volume& volume, const std::string& reason) {
-  auto command = [&volume](const std::string& verb, const char* flag = "") {
-    return "\"docker drover volume " + verb + " " + volume.name + flag + "\"";
+  auto command = [&volume](const std::string& verb, const std::string& suffix = "") {
+    return "\"docker drover volume " + verb + " " + volume.name + suffix + "\"";
   };
   const bool hasStandby =
       !volume.isExternal && std::ranges::any_of(volume.holders, [&](const auto& each) {
@@ -78,6 +85,9 @@ std::string lossMessage(const Volume& volume, const std::string& reason) {
       });
   std::string text = "volume " + volume.name + " is lost: " + reason +
                      "; if a disk is not mounted, mount it and restart Docker; otherwise ";
+  if (blocksRestore(volume))
+    return text + "repeat its unfinished restore with " +
+           command("restore", "@" + volume.restore->snapshot);
   if (hasStandby)
     text += "continue from the replica with " + command("promote", " --accept-loss") + ", ";
   return text + "roll back with " + command("restore") + ", or keep the current files with " +

@@ -25,6 +25,7 @@ struct HomeFacts {
   bool hasReader = false;    // the same
   int64_t filledAt = 0;      // when its oldest entry was created; 0 if unknown
   int64_t writtenSince = 0;  // when its running writers first started; 0 if unknown
+  bool isGivenBack = false;  // by a revoked handover, after which no identity is recorded
 };
 
 enum class LossCause : uint8_t { missing, replaced, outdated, interrupted, emptied };
@@ -35,6 +36,8 @@ uint64_t identityOf(const Volume& volume, const HomeFacts& facts);
 std::optional<LossCause> causeOfLoss(const Volume& volume, const VolumeStatus& status,
                                      const HomeFacts& facts);
 std::string lossReason(LossCause cause, const std::string& node);
+// Whether the volume was lost in the middle of a restore, which only a new restore can replace.
+bool blocksRestore(const Volume& volume);
 // Returns a sentence with the reason and the ways out.
 std::string lossMessage(const Volume& volume, const std::string& reason);
 

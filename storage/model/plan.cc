@@ -101,6 +101,16 @@ std::vector<ReplicaReport::Commit> decideCommits(std::span<const ReplicaReport> 
   return commits;
 }
 
+bool areTorn(std::span<const LinkedCopy> copies) {
+  std::map<std::string, uint64_t> sequences;  // by link
+  for (const LinkedCopy& copy : copies) {
+    for (const std::string& link : copy.links) {
+      if (sequences.emplace(link, copy.sequence).first->second != copy.sequence) return true;
+    }
+  }
+  return false;
+}
+
 bool beginMove(Volume& lead, Handover handover) {
   if (lead.home != handover.from || lead.handover || lead.restore || lead.loss || lead.removed)
     return false;
@@ -143,6 +153,11 @@ bool followHandover(Volume& volume, const Handover& handover) {
 
 bool revokeHandover(Volume& volume, const Handover& handover) {
   const bool isLead = volume.id == handover.volumes.front();
+  // The destination's copy is fenced with the next epoch before the volume follows the lead.
+  if (!isLead && volume.home == handover.from) {
+    volume.epoch += 2;
+    return true;
+  }
   if (isLead ? volume.handover != handover : volume.home != handover.to) return false;
   volume.home = handover.from;
   volume.epoch++;
@@ -150,6 +165,12 @@ bool revokeHandover(Volume& volume, const Handover& handover) {
   volume.holders[handover.to] = {};
   if (isLead) volume.handover->phase = Handover::Phase::aborted;
   return true;
+}
+
+// A move that was aborted before its commit has no sequence number.
+bool wasRevoked(const Handover& handover) {
+  return handover.phase == Handover::Phase::aborted &&
+         (handover.cause == Handover::Cause::failover || handover.sequence != 0);
 }
 
 bool confirmHome(Volume& volume, const std::string& node) {

@@ -50,6 +50,14 @@ struct ReplicaReport {
 // another volume has accepted the same one, or if all have prepared it.
 std::vector<ReplicaReport::Commit> decideCommits(std::span<const ReplicaReport> reports);
 
+// One volume's copy. Volumes that have a link in common, such as a container, are synced together.
+struct LinkedCopy {
+  uint64_t sequence = 0;
+  std::vector<std::string> links;
+};
+// Returns whether copies that belong together are from different syncs.
+bool areTorn(std::span<const LinkedCopy> copies);
+
 // ---- changes of the home; each returns false, and changes nothing, if it comes too late
 
 bool beginMove(Volume& lead, Handover handover);
@@ -62,6 +70,7 @@ bool followHandover(Volume& volume, const Handover& handover);
 // Gives the volume back, because the new home's replica is unusable. Nothing has run there.
 // The first volume of the handover must be the last one.
 bool revokeHandover(Volume& volume, const Handover& handover);
+bool wasRevoked(const Handover& handover);
 // Proves to `node`, if the edit succeeds, that no failover has been committed.
 bool confirmHome(Volume& volume, const std::string& node);
 

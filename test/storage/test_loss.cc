@@ -112,3 +112,25 @@ Test(storage_loss, the_stopped_containers_start_again_when_the_loss_ends) {
   cr_expect(volume.restore->phase == Restore::Phase::done &&
             volume.restore->containers.size() == 1);
 }
+
+Test(storage_loss, an_empty_directory_is_lost_after_a_revoked_handover) {
+  SyncedHome home;
+  home.status = {};
+  home.facts.isEmpty = true;
+  cr_expect(!home.cause());
+  home.facts.isGivenBack = true;
+  cr_expect(home.cause() == LossCause::replaced);
+  home.facts.isEmpty = false;
+  cr_expect(!home.cause());
+}
+
+Test(storage_loss, a_loss_during_a_restore_names_the_only_remedy_that_works) {
+  Volume volume;
+  volume.name = "db";
+  volume.holders["n1"] = {};
+  volume.loss.emplace();
+  volume.restore = Restore{Restore::Phase::writing, "v1", "3f9a"};
+  const std::string message = lossMessage(volume, "it is missing");
+  cr_expect(message.ends_with("\"docker drover volume restore db@3f9a\""));
+  cr_expect(message.find("promote") == message.npos && message.find("accept") == message.npos);
+}

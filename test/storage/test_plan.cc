@@ -104,3 +104,24 @@ Test(storage_plan, the_loss_ends_when_the_lost_home_has_stopped_its_containers) 
   cr_expect(possibleLoss(80s, 20s, 10s) == 70s);
   cr_expect(shortDuration(12min + 7s) == "12m" && shortDuration(75s) == "1m15s");
 }
+
+Test(storage_plan, a_revoked_handover_outranks_the_fence_of_a_volume_that_has_not_followed) {
+  Volume lead = replicatedVolume(1), other = replicatedVolume(1);
+  other.id = "v2";
+  lead.holders["n1"] = other.holders["n1"] = {};
+  cr_assert(commitFailover(
+      lead, Volume(lead), {.from = "home", .to = "n1", .volumes = {"v1", "v2"}, .containers = {}}));
+  const Handover handover = lead.handover.value_or(Handover());
+  const uint64_t fenced = lead.epoch;
+  cr_expect(!wasRevoked(handover));
+  cr_assert(revokeHandover(other, handover) && revokeHandover(lead, handover));
+  cr_expect(other.home == "home" && other.epoch > fenced);
+  cr_expect(lead.home == "home" && lead.epoch > fenced);
+  cr_expect(wasRevoked(lead.handover.value_or(Handover())));
+}
+
+Test(storage_plan, only_linked_copies_have_to_be_from_one_sync) {
+  const LinkedCopy data{5, {"data", "db"}}, log{4, {"log", "db"}}, state{4, {"state", "vpn"}};
+  cr_expect(areTorn(std::array{data, log}));
+  cr_expect(!areTorn(std::array{data, state}) && !areTorn(std::array{log, state}));
+}
