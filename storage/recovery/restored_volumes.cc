@@ -1,0 +1,189 @@
+#include "storage/recovery/restored_volumes.h"
+
+namespace storage {
+namespace {
+
+// The volume may have been used since an earlier run, so this one does not overwrite it.
+void requireSameBackup(const Volume& existing, const Snapshot& chosen) {
+  if (existing.restoredFrom.empty() || existing.restoredFrom == chosen.id) return;
+  throw std::runtime_error(
+      "an earlier run has given it backup " + existing.restoredFrom + ", not " + chosen.id +
+      "; replace its data with \"docker drover volume restore " + existing.name + "@" + chosen.id +
+      "\", or choose the earlier run's time with --at");
+}
+
+}  // namespace
+
+base::Task<> RestoredVolumes::listBackups(std::map<std::string, std::string> objects) {
+  run_.job.progress = "Listing the backups of the volumes";
+  const Repository cluster = co_await openSavedCluster(site_, run_.target);
+  for (const auto& each : objects) {
+    const std::optional<Volume> old = each.first.starts_with(storedVolumeKind.prefix)
+                                          ? decodeVolume(idIn(each.first), each.second)
+                                          : std::nullopt;
+    if (!old || old->removed || old->policy.backupTarget != run_.target.name) continue;
+    Backed& backed = backups_[old->backupId] = {*old};
+    try {
+      Repository repository = cluster.sibling(backupPathOf(*old));
+      const std::string json = co_await repository.list();
+      addSnapshots(backed.all, json, &Snapshot::onTargets, run_.target.name);
+      std::erase_if(backed.all, [](const Snapshot& backup) { return !backup.isReadable(); });
+    } catch (const std::exception& error) {
+      backed.error = error.what();
+    }
+  }
+}
+
+// Returns the newest backup that the other volumes of its group have too.
+Snapshot RestoredVolumes::chooseBackup(const Volume& old, int64_t notAfterMs) const {
+  const Backed& own = backups_.at(old.backupId);
+  if (!own.error.empty()) throw std::runtime_error(own.error);
+  SnapshotList all = own.all;
+  std::string lacking;
+  for (Snapshot& each : all) {
+    for (const std::string& member : each.with) {
+      const auto other = backups_.find(member);
+      if (other != backups_.end() &&
+          std::ranges::count(other->second.all, each.id, &Snapshot::id) == 0)
+        lacking = each.lackedBy = other->second.volume.name;
+    }
+  }
+  // A backup that was taken with --only does not match those of the other volumes.
+  SnapshotList whole = all;
+  if (!old.policy.isAlone && (!old.companions.empty() || !old.policy.group.empty()))
+    std::erase_if(whole, [](const Snapshot& each) { return each.isManual && each.with.empty(); });
+  const Snapshot* newest = findSnapshot(whole, "latest", notAfterMs);
+  if (newest && !newest->with.empty()) return *newest;
+  if (const Snapshot* found = findSnapshot(all, "latest", notAfterMs)) return *found;
+  if (!lacking.empty())
+    throw std::runtime_error("it has no backup in common with volume " + lacking + " of its group");
+  throw std::runtime_error(std::string("the target has no intact backup of it") +
+                           (all.empty() ? "" : " from that time or earlier"));
+}
+
+// Volumes that shared a node share one again, so that their containers can be created.
+std::string RestoredVolumes::nodeFor(const std::string& oldHome) {
+  if (homes_.contains(oldHome)) return homes_[oldHome];
+  const std::vector<scheduler::Candidate> nodes = site_.scheduler.place({}, "").candidates;
+  if (nodes.empty()) throw std::runtime_error("no node is active");
+  const auto same =
+      std::ranges::find(nodes, base::text(base::child(run_.state, "nodes"), oldHome.c_str()),
+                        &scheduler::Candidate::name);
+  const std::string& node = same != nodes.end() ? same->id : nodes[homes_.size() % nodes.size()].id;
+  return homes_[oldHome] = node;
+}
+
+// After a take-over, the volume is in production, and its old backups may have expired.
+void RestoredVolumes::keepLiveVolume(const Volume& existing) {
+  restoredEarlier_.insert(existing.name);
+  if (!existing.restoredFrom.empty()) snapshots_[existing.name] = existing.restoredFrom;
+  run_.job.warnings.push_back("volume " + existing.name +
+                              " exists since an earlier run, and keeps its current data");
+}
+
+base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
+  const std::optional<Volume> old = decodeVolume(id, value);
+  if (!old || old->removed) co_return;
+  run_.subject = "volume " + old->name;
+  const Volume* existing = site_.volumes.named(old->name);
+  const bool isBack = existing && existing->backupId == old->backupId;
+  const std::string& target = old->policy.backupTarget;
+  const bool isListed = backups_.contains(old->backupId) && !backups_[old->backupId].all.empty();
+  if (!old->policy.isShared && (target.empty() || (old->initializedTargets.empty() && !isListed)))
+    throw std::runtime_error("it has no backup");
+  if (!old->policy.isShared && target != run_.target.name) {
+    if (isBack) {
+      restoredEarlier_.insert(old->name);
+      co_return;
+    }
+    awaited_[old->name] = target;
+    throw std::runtime_error("its backup is on target " + target +
+                             "; run this command for that target too");
+  }
+  const bool isWritten = isBack && !old->policy.isShared && !isAwaitingData(*existing);
+  if (isWritten && run_.wasTakenOver) co_return keepLiveVolume(*existing);
+  const bool hadKeptFiles = isWritten && existing->isExternal && existing->restoredFrom.empty();
+  run_.job.progress = "Restoring volume " + old->name;
+  const bool hadLost = std::exchange(hasLostVolume_, true);
+  failed_.insert(old->name);
+  Volume volume = successorOf(*old);
+  // A shared volume's data is not on the nodes, and must not be overwritten.
+  if (!old->policy.isShared) {
+    const Snapshot chosen = chooseBackup(*old, run_.notAfterMs);
+    if (isWritten) {
+      requireSameBackup(*existing, chosen);
+    } else {
+      volume.restore = restoreIntoNew(old->backupId, chosen.id, run_.target.name);
+      volume.initializedTargets.insert(run_.target.id);
+    }
+    snapshots_[old->name] = chosen.id;
+  }
+  const std::string node = existing ? existing->home : nodeFor(old->home);
+  const std::string response =
+      co_await site_.peers.call(node, "restore-new", newVolumeRequest(volume), longestJob);
+  hasLostVolume_ = hadLost;
+  failed_.erase(old->name);
+  if (hadKeptFiles || hasKeptFiles(response)) {
+    run_.job.warnings.push_back(keptFilesWarning(old->name, snapshots_[old->name]));
+  } else {
+    volumes_.insert(old->name);
+  }
+}
+
+// The new cluster's backups would displace the only copy of the data that was not restored.
+base::Task<> RestoredVolumes::keepLaterBackup(std::string name, std::string restored) {
+  const Volume volume = site_.volumes.namedOrRemoved(name);
+  const Snapshot newest = chooseBackup(backups_.at(volume.backupId).volume, INT64_MAX);
+  if ((newest.id == restored && isRestored(name)) || !newest.name.empty()) co_return;
+  Target writable = run_.target;
+  writable.isReadOnly = false;
+  Repository repository = co_await Repository::onTarget(site_.workers, site_.peers.self(), writable,
+                                                        backupPathOf(volume));
+  co_await repository.tag(newest.onTargets.begin()->second, "--add=name=" + keptName_);
+  run_.job.warnings.push_back("the newest backup of volume " + name + " is kept as " + keptName_);
+}
+
+bool RestoredVolumes::isRestored(const std::string& volume) const {
+  return volumes_.contains(volume) || restoredEarlier_.contains(volume);
+}
+
+// Its user must not be created yet, because that would create the volume without its data.
+void RestoredVolumes::requireNotAwaited(const std::string& volume) const {
+  if (const auto awaited = awaited_.find(volume); awaited != awaited_.end())
+    throw std::runtime_error("it waits for volume " + volume + " from target " + awaited->second);
+}
+
+// The engine would create the container's volume without its data.
+void RestoredVolumes::requireVolume(const std::string& name, bool mayStartEmpty) {
+  requireNotAwaited(name);
+  const bool exists = site_.volumes.named(name) ||
+                      !site_.context.objects.holders(docker::ObjectKind::volume, name).empty();
+  if (!failed_.contains(name) && (exists || isRestored(name) || isAnonymous(name) || mayStartEmpty))
+    return;
+  isAnyWaiting_ = true;
+  throw std::runtime_error(
+      "its volume " + name + " was not restored" +
+      (failed_.contains(name) ? "" : "; create that volume, and run the command again"));
+}
+
+// Earlier releases backed the volumes of one container up at different times.
+void RestoredVolumes::warnOfDifferentBackups(const std::vector<std::string>& names) {
+  std::set<std::string> ids;
+  for (const std::string& each : names) {
+    if (snapshots_.contains(each)) ids.insert(snapshots_[each]);
+  }
+  if (ids.size() > 1)
+    run_.job.warnings.push_back("the volumes of " + run_.subject +
+                                " are from different backups, and may not fit together");
+}
+
+base::Task<> RestoredVolumes::keepLaterBackups() {
+  for (const auto& each : snapshots_) {
+    const std::string error = co_await errorOf(keepLaterBackup(each.first, each.second));
+    if (!error.empty())
+      run_.job.warnings.push_back("the later backups of volume " + each.first +
+                                  " will expire like any other: " + error);
+  }
+}
+
+}  // namespace storage

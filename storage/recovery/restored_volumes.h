@@ -1,0 +1,56 @@
+#pragma once
+
+// The volumes of a cluster restore: chooses their backups, writes them, and knows which are back.
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "storage/recovery/restore_run.h"
+
+namespace storage {
+
+class RestoredVolumes {
+ public:
+  RestoredVolumes(Site& site, RestoreRun& run) : site_(site), run_(run) {}
+
+  // `objects` has all saved objects, by key.
+  base::Task<> listBackups(std::map<std::string, std::string> objects);
+  base::Task<> restoreVolume(std::string id, std::string value);
+  base::Task<> keepLaterBackups();
+
+  bool isRestored(const std::string& volume) const;
+  void requireNotAwaited(const std::string& volume) const;
+  void requireVolume(const std::string& name, bool mayStartEmpty);
+  void warnOfDifferentBackups(const std::vector<std::string>& names);
+
+  size_t count() const { return volumes_.size(); }
+  bool hasLostVolume() const { return hasLostVolume_; }
+  // Whether a container was left out because of a volume.
+  bool isAnyWaiting() const { return isAnyWaiting_; }
+
+ private:
+  struct Backed {
+    Volume volume;  // as the old cluster had it
+    SnapshotList all = {};
+    std::string error = {};
+  };
+  Snapshot chooseBackup(const Volume& old, int64_t notAfterMs) const;
+  std::string nodeFor(const std::string& oldHome);
+  void keepLiveVolume(const Volume& existing);
+  base::Task<> keepLaterBackup(std::string name, std::string restored);
+
+  Site& site_;
+  RestoreRun& run_;
+  std::map<std::string, std::string> homes_;      // new nodes, by old node
+  std::map<std::string, Backed> backups_;         // by backup ID
+  std::map<std::string, std::string> snapshots_;  // the chosen backups, by volume
+  std::set<std::string> volumes_, failed_;
+  std::set<std::string> restoredEarlier_;       // volumes that came from another target
+  std::map<std::string, std::string> awaited_;  // the other target, by volume
+  const std::string keptName_ = datedName(std::string(beforeRestoreName));
+  bool hasLostVolume_ = false, isAnyWaiting_ = false;
+};
+
+}  // namespace storage

@@ -1,0 +1,115 @@
+#include "storage/recovery/restored_workloads.h"
+
+#include "base/url.h"
+#include "services/spec/spec_json.h"
+
+namespace storage {
+
+base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value) {
+  std::optional<services::Service> service = services::decodeService(id, 1, value);
+  if (!service) throw std::runtime_error("it is invalid");
+  run_.subject = "service " + service->asked.name;
+  const std::string scale = "run \"docker service scale " + service->asked.name + "=" +
+                            std::to_string(service->asked.replicas) + "\"";
+  if (const services::Service* existing = site_.services.directory.service(id).object) {
+    if (existing->asked.mode == services::Mode::replicated && existing->asked.replicas == 0 &&
+        service->asked.replicas > 0)
+      run_.job.warnings.push_back(run_.subject + " is still scaled to 0; to start it, " + scale);
+    co_return;
+  }
+  for (const auto& [otherId, other] : site_.services.directory.services()) {
+    if (other.asked.name == service->asked.name) throw std::runtime_error("its name is in use");
+  }
+  service->written = 1;
+  service->status = {};
+  std::string missing;
+  services::Task task;
+  task.revision = service->revision;
+  for (task.slot = 1; task.slot <= service->asked.replicas; task.slot++) {
+    for (const std::string& each : services::volumesOf(*service, task).single) {
+      volumes_.requireNotAwaited(each);
+      if (!volumes_.isRestored(each) && !services::volumesOf(*service, task).mayStartEmpty)
+        missing = each;
+    }
+  }
+  if (!missing.empty() && service->asked.mode == services::Mode::replicated) {
+    services::ServiceSpec spec(service->spec);
+    spec.json["Mode"]["Replicated"]["Replicas"].SetUint64(0);
+    services::setSpec(*service, spec);
+    run_.job.warnings.push_back(run_.subject + " is scaled to 0, because its volume " + missing +
+                                " was not restored; when that has its data, " + scale);
+  } else if (services::isJob(service->asked.mode)) {
+    throw std::runtime_error("it is a job, which would run again");
+  }
+  co_await site_.context.store.create(services::serviceKind, id, *service);
+  services_++;
+}
+
+// A container can use the namespaces or volumes of one that was created before it.
+base::Task<> RestoredWorkloads::restoreContainers() {
+  std::vector<const rapidjson::Value*> all;
+  for (const rapidjson::Value& each : base::elements(run_.state, "containers"))
+    all.push_back(&each);
+  std::ranges::stable_sort(all, {}, [](const rapidjson::Value* each) {
+    const bool usesOthers = !docker::CreateRequest(base::text(*each, "spec")).containers().empty();
+    return std::pair(base::number(*each, "created"), usesOthers);
+  });
+  for (const rapidjson::Value* each : all)
+    co_await run_.attempt("container " + std::string(base::text(*each, "name")),
+                          restoreContainer(*each));
+}
+
+base::Task<> RestoredWorkloads::restoreContainer(const rapidjson::Value& saved) {
+  const std::string name(base::text(saved, "name"));
+  if (base::text(saved, "spec").empty())
+    throw std::runtime_error("its spec was too large to be saved");
+  if (!site_.context.index.named(name).empty()) co_return;
+  docker::CreateRequest spec(base::text(saved, "spec"));
+  if (spec.removesItself()) co_return;
+  spec.replaceContainers(containers_);
+  const rapidjson::Document policy = base::parseJson(base::text(saved, "restartPolicy"));
+  if (policy.IsObject()) spec.setRestartPolicy(std::string(base::text(policy, "Name")));
+  orchestrator::CreateOrder order;
+  order.name = name;
+  order.target = "/containers/create?name=" + base::encodeQueryValue(name);
+  order.headers = "Content-Type: application/json\r\n";
+  order = orchestrator::withBody(std::move(order), spec.body());
+  for (const std::string& each : spec.volumes())
+    volumes_.requireVolume(each, order.asked.policy.losesVolumes || order.asked.policy.global);
+  volumes_.warnOfDifferentBackups(spec.volumes());
+  const std::string id = co_await create(order);
+  containers_[std::string(base::text(saved, "id"))] = id;
+  if (!base::isTrue(saved, "running")) co_return;
+  for (const std::string& each : spec.volumes()) {
+    if (volumes_.isRestored(each) || order.asked.policy.losesVolumes) continue;
+    run_.job.warnings.push_back(run_.subject + " was created but not started, because its volume " +
+                                each + " was not restored");
+    co_return;
+  }
+  if (!spec.directories().empty()) {
+    run_.job.warnings.push_back(run_.subject +
+                                " was created but not started, because it has a bind mount");
+    co_return;
+  }
+  const std::vector<Follower> created{{id, true}};
+  co_await startFollowers(site_, created);
+}
+
+base::Task<std::string> RestoredWorkloads::create(orchestrator::CreateOrder order) {
+  orchestrator::ContainerCreate& creation = site_.orchestrator.creation;
+  std::string upstream;
+  orchestrator::ContainerCreate::Created created = co_await creation.create(order, upstream);
+  if (created.refusal.ok() && created.reply.status == 404) {
+    const std::string image = order.asked.policy.image;
+    const base::Status pulled =
+        co_await creation.fetchOrPull(image, site_.peers.reachable(site_.peers.self()), "");
+    if (!pulled.ok()) throw std::runtime_error("image " + image + " is missing: " + pulled.why());
+    created = co_await creation.create(order, upstream);
+  }
+  created.refusal.throwIfFailed();
+  if (created.reply.status != 201)
+    throw std::runtime_error(docker::errorMessage(created.reply.body));
+  co_return std::string(base::text(base::parseJson(created.reply.body), "Id"));
+}
+
+}  // namespace storage
