@@ -5,7 +5,6 @@
 // Its last status line is "@exit status=N" or "@error MESSAGE".
 
 #include <fcntl.h>
-#include <malloc.h>
 #include <sys/resource.h>
 
 #include <algorithm>
@@ -157,13 +156,6 @@ int run(const Channel& channel, const std::string& command, const Arguments& arg
   return 0;
 }
 
-// Otherwise each batch of a stream gets new pages from the kernel.
-void keepBuffers() {
-  constexpr int bytes = 16 * 1024 * 1024;
-  ::mallopt(M_MMAP_THRESHOLD, bytes);
-  ::mallopt(M_TRIM_THRESHOLD, bytes);
-}
-
 void raiseFileLimit() {
   rlimit limit{};
   ::getrlimit(RLIMIT_NOFILE, &limit);
@@ -180,7 +172,6 @@ int main(int argc, char** argv) {
   try {
     if (argc < 2) throw std::runtime_error("this program is run by droverd");
     raiseFileLimit();
-    keepBuffers();
     // A write then fails with an error. Unlike SIG_IGN, a handler is not inherited by restic.
     std::signal(SIGPIPE, [](int) {});
     const int status = run(channel, argv[1], parseArguments({argv + 2, argv + argc}));

@@ -243,8 +243,7 @@ base::Task<std::unique_ptr<Exec>> Repository::startBackup(std::string parent,
   std::string time = base::rfc3339(milliseconds(snapshot.timeMs)).substr(0, 19);
   time[10] = ' ';
   return start({.arguments = words("backup", "volume", "--host=drover", "--group-by=host",
-                                   "--read-concurrency=4", "--time=" + time,
-                                   "--tag=" + tagsOf(snapshot, volumeName)),
+                                   "--time=" + time, "--tag=" + tagsOf(snapshot, volumeName)),
                 .options = words("directory=" + parent, "readsTree=1", workers_->minFree()),
                 .sink = percentageTo(std::move(progress), "Saving the snapshot")});
 }
