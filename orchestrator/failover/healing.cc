@@ -418,6 +418,8 @@ base::Task<base::Status> Healing::removeOwn(std::string id, Healed healed) {
   if (!healed.isMove && !rules_.leftBehind(healed.from, {{id, healed}}).empty())
     co_return base::Status::failed(
         "the containers that must run with it have not been rescheduled yet");
+  // The new node may have failed before it wrote this, and needs it to finish a volume's handover.
+  co_await parts_.successors.save(id, healed.successor);
   co_return co_await forget(std::move(id));
 }
 

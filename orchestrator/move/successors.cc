@@ -39,6 +39,11 @@ void Successors::note(const std::string& old, std::string successor) {
       logFailure(parts_.store.create(replacedKind, old, successor, catalog::Wait::quorum)));
 }
 
+base::Task<> Successors::save(std::string old, std::string successor) {
+  if (next(old)) co_return;
+  co_await logFailure(parts_.store.create(replacedKind, old, successor, catalog::Wait::quorum));
+}
+
 void Successors::inheritRestarts(const std::string& old, const std::string& successor) {
   const catalog::ContainerIndex::Entry* entry = parts_.index.find(old).entry;
   uint64_t count = inheritedRestarts(old) + (entry ? entry->second.restarts : 0);

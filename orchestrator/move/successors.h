@@ -26,6 +26,8 @@ class Successors {
 
   // All nodes are told. Of the old one a short id will do.
   void note(const std::string& old, std::string successor);
+  // The same, but waits for the write. It does nothing if the old container has an entry.
+  base::Task<> save(std::string old, std::string successor);
 
   // The id of the container that is now in the place of one with this id, or one that begins so, of
   // at least as many letters as `docker ps` shows. Nothing if there is none, or more than one.
