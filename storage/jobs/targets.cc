@@ -15,10 +15,15 @@ std::string newRecoveryKey() {
   return base::sha256({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
 }
 
-void requireFreeName(const Site& site, const std::string& name) {
+// Returns the ID of the target that gets new credentials, or an empty string for a new name.
+std::string idToReplace(const Site& site, const Target& target) {
   for (const auto& [id, each] : site.context.store.list(targetKind)) {
-    if (each.name == name) throw base::ApiError(409, "backup target " + name + " already exists");
+    if (each.name != target.name) continue;
+    if (each.url != target.url || each.isReadOnly)
+      throw base::ApiError(409, "backup target " + target.name + " already exists");
+    return id;
   }
+  return {};
 }
 
 base::Task<> createRecoveryKey(Site& site) {
@@ -28,8 +33,14 @@ base::Task<> createRecoveryKey(Site& site) {
 }
 
 base::Task<> storeTarget(Site& site, Target target) {
-  requireFreeName(site, target.name);
-  co_await site.context.store.create(targetKind, target.id, target);
+  const std::string replaced = idToReplace(site, target);
+  if (replaced.empty()) {
+    co_await site.context.store.create(targetKind, target.id, target);
+    co_return;
+  }
+  target.id = replaced;
+  auto change = [&target](std::optional<Target>& stored) { return stored && (stored = target); };
+  co_await site.context.store.update(targetKind, replaced, change);
 }
 
 // A refusal leaves the cluster without a key, so that it can still take that target over.
@@ -86,7 +97,7 @@ base::Task<std::string> addTarget(Site& site, std::string request) {
   target.name = base::text(json, "Name");
   if (!isPlainName(target.name))
     throw base::ApiError(400, "a target's name consists of letters, digits, '_', '.' and '-'");
-  requireFreeName(site, target.name);
+  idToReplace(site, target);
   const bool isFirst = site.context.store.list(targetKind).empty();
   std::string error = co_await errorOf(proveTarget(site, target));
   if (error.find("wrong key") != error.npos)
