@@ -125,9 +125,10 @@ int run(const Channel& channel, const std::string& command, const Arguments& arg
     const bool hasFiles = arguments.replica().promote(epoch, arguments.text("volume"));
     channel.report("promoted", {{"lost", !hasFiles}});
   } else if (command == "adopt") {
-    arguments.replica().adopt(arguments.text("volume"),
-                              {.sequence = arguments.number("sequence"),
-                               .captured = Moment::ago(arguments.number("age"))});
+    Replica replica = arguments.replica();
+    replica.enterEpoch(std::max(epoch, replica.state().epoch));
+    replica.adopt(arguments.text("volume"), {.sequence = arguments.number("sequence"),
+                                             .captured = Moment::ago(arguments.number("age"))});
   } else if (command == "discard") {
     arguments.replica().discard();
   } else if (command == "describe") {

@@ -158,6 +158,19 @@ Failover::Plan Failover::planFor(const Volume& volume) const {
   return plan;
 }
 
+// Containers that cannot follow must be gone first, and a node that is down cannot remove them.
+Failover::Plan Failover::planPromotion(const Volume& volume) const {
+  const std::string obstacle = cargoOf(site_, volume).obstacle;
+  if (obstacle.empty()) return planFor(volume);
+  const std::string node = site_.peers.nameOf(volume.home);
+  const std::string removal =
+      site_.isHome(volume)
+          ? "remove that container"
+          : "if node " + node + " is gone for good, run \"docker node rm --force " + node + "\"";
+  throw base::ApiError(
+      409, obstacle + "; " + removal + ", promote the volume, and create the container again");
+}
+
 base::Task<> Failover::failOver(std::string id, base::Time lostAt) {
   const Locks::Guard lock = co_await site_.locks.acquire("failover", site_.volumes.get(id).home);
   const Volume volume = site_.volumes.get(id);
@@ -237,7 +250,7 @@ base::Task<std::string> Failover::promote(std::string id, std::string node, Prog
   if (isLostHere) co_await stopContainers(volume);
   co_await awaitFormerHomes(site_, id);
   co_await followUnfinishedHandover(site_, volume);
-  const Plan plan = planFor(site_.volumes.get(id));
+  const Plan plan = planPromotion(site_.volumes.get(id));
   const Standby standby = co_await chooseStandby(plan, node);
   const std::string name = site_.peers.nameOf(standby.node);
   const std::string torn = "the replicas of volumes " + namesOf(plan.volumes) + " on node " + name +
@@ -252,18 +265,19 @@ base::Task<std::string> Failover::promote(std::string id, std::string node, Prog
       shortDuration(standby.age) + " ago." + (standby.isTorn ? " Note that " + torn + "." : "");
 }
 
-// An earlier copy is considered only if every replica is known to be incomplete, as a new one is.
+// A former home can have newer data than the replicas, and a new replica has none yet. An earlier
+// copy does not take the place of a replica that cannot be examined.
 base::Task<Failover::Standby> Failover::chooseStandby(Plan plan, std::string onlyNode) {
   const Volume& lead = plan.volumes.front();
   std::optional<Standby> best;
   std::string why = onlyNode.empty() ? "no other node has a replica" : "that node has no replica";
   std::vector<std::string> nodes = lead.nodesWith(Role::replica);
   std::ranges::copy(lead.nodesWith(Role::archive), std::back_inserter(nodes));
-  bool needsArchive = true;
+  bool hasUnknownReplica = false;
   for (const std::string& node : nodes) {
     const bool isReplica = lead.hasRole(node, Role::replica);
     if (node == lead.home || (!onlyNode.empty() && node != onlyNode) || !lead.hasCopyOn(node) ||
-        !(isReplica || needsArchive))
+        (!isReplica && hasUnknownReplica && !best))
       continue;
     try {
       site_.peers.reachable(node);
@@ -274,12 +288,11 @@ base::Task<Failover::Standby> Failover::chooseStandby(Plan plan, std::string onl
         return std::tuple(!one.isTorn, one.epoch, one.askedAt - one.age);
       };
       if (!best || rank(each) > rank(*best)) best = each;
-      if (isReplica && !each.isTorn) needsArchive = false;
     } catch (const IncompleteCopy& error) {
       why = error.what();
     } catch (const std::exception& error) {
       why = error.what();
-      if (isReplica && site_.peers.find(node)) needsArchive = false;
+      hasUnknownReplica = hasUnknownReplica || (isReplica && site_.peers.find(node));
     }
   }
   if (!best) throw base::ApiError(409, why);

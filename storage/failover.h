@@ -37,6 +37,7 @@ class Failover {
   base::Task<> commitWithinMaxLoss(Plan plan, base::Time lostAt);
   base::Task<> stopContainers(Volume volume);
   Plan planFor(const Volume& volume) const;
+  Plan planPromotion(const Volume& volume) const;
   base::Task<> failOver(std::string id, base::Time lostAt);
   base::Task<Standby> chooseStandby(Plan plan, std::string onlyNode);
   base::Task<Standby> examine(std::vector<Volume> volumes, std::string node);

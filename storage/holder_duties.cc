@@ -140,6 +140,7 @@ base::Task<> HolderDuties::retire(Volume volume) {
     const uint64_t age = std::max<uint64_t>(base::unixTime<milliseconds>(), sequence) - sequence;
     co_await runProgram(
         *worker, words("adopt", "store=" + store, "volume=" + live,
+                       "epoch=" + std::to_string(volume.epoch - 1),
                        "sequence=" + std::to_string(sequence), "age=" + std::to_string(age)));
     const catalog::NodeReply removed = co_await site_.context.nodeClient.call(
         worker->node,

@@ -49,9 +49,10 @@ const ReplicaPlacement::Needs& ReplicaPlacement::needsOf(const Volume& volume) {
   Needs& needs = found->second;
   if (!isNew) return needs;
   needs.warning = healthWarning(site_, volume);
-  if (!volume.policy.moves) return needs;
+  // A promotion takes them all, with or without a label for moves.
   const Cargo cargo = cargoOf(site_, volume);
   needs.volumes = cargo.volumes;
+  if (!volume.policy.moves) return needs;
   // A container's spec is published a moment after it is created.
   if (cargo.obstacle.ends_with("is not available")) {
     needs.validUntil = now;

@@ -383,6 +383,32 @@ def test_a_replica_that_is_altered_on_its_engine_is_synced_again(site, fault):
     assert tree(directory(replica, worker) / "volume") == tree(app.restored().path) == tree(app.path)
 
 
+def test_a_container_that_cannot_move_is_no_obstacle_once_its_node_is_removed(site, tmp_path):
+    app = synced(site, REPLICATED, "-v", f"{tmp_path}:/conf:ro")
+    home, content = app.home, app.read()
+    site.crash(home)
+    site.await_down(home)
+    assert f"docker node rm --force {home.name}" in app.refuses("promote", "--accept-loss")
+    site.docker("node", "rm", "--force", home.name)
+    app.do("promote", "--accept-loss")
+    assert app.read() == content
+
+
+def test_the_former_home_is_promoted_if_it_is_newer_than_the_replica(site):
+    app = synced(site, REPLICATED)
+    former, replica = app.home, app.replica
+    (new,) = site.others(former, replica)
+    site.kill(replica)
+    app.write("moved")
+    app.do("move", new.name)
+    site.broken = True
+    site.crash(new)
+    replica.start()
+    site.await_down(new)
+    app.do("promote", "--accept-loss")
+    assert app.read() == "moved"
+
+
 def test_an_altered_replica_is_not_promoted(site):
     app = synced(site)
     home, file = app.home, directory(app.replica, app.worker) / "volume/file"

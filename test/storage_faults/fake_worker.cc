@@ -183,6 +183,7 @@ base::Task<uint64_t> runWorkerCommand(Process& process) {
     co_await process.report("promoted" + field("lost", !hasFiles));
   } else if (verb == "adopt") {
     FakeReplica replica(process);
+    replica.enterEpoch(std::max(epoch, replica.state().epoch));
     Commit commit;
     commit.sequence = process.number("sequence");
     commit.capturedAtMs =
