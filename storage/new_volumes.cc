@@ -47,6 +47,7 @@ Volume successorOf(const Volume& old) {
   volume.overrides = old.overrides;
   volume.validLabels = old.validLabels;
   volume.project = old.project;
+  volume.companions = old.companions;
   volume.backupId = old.backupId;
   return volume;
 }

@@ -76,6 +76,13 @@ bool hasOnlyHelpers(const Site& site, const Volume& volume) {
       });
 }
 
+// A volume that is restored under its name has a new ID, so its companions name its backup ID.
+const Volume* companionWithId(const Site& site, const std::string& id) {
+  const Volume* volume = site.volumes.find(id);
+  if (!volume || volume->removed) volume = withBackupId(site, volume ? volume->backupId : id);
+  return volume && !volume->removed ? volume : nullptr;
+}
+
 }  // namespace
 
 std::vector<Volume> groupOf(const Site& site, const Volume& volume) {
@@ -109,12 +116,25 @@ std::optional<std::set<std::string>> writtenTogether(const Site& site, const Vol
 
 std::vector<const Volume*> companionsOf(const Site& site, const Volume& volume) {
   std::vector<const Volume*> all;
+  auto meansThis = [&](const std::string& id) {
+    const Volume* named = companionWithId(site, id);
+    return id == volume.id || (named && named->id == volume.id);
+  };
   for (const std::string& id : volume.companions) {
-    const Volume* other = site.volumes.find(id);
-    if (other && other->companions.contains(volume.id) && mayShareContainers(volume, *other))
+    const Volume* other = companionWithId(site, id);
+    if (other && std::ranges::any_of(other->companions, meansThis) &&
+        mayShareContainers(volume, *other))
       all.push_back(other);
   }
   return all;
+}
+
+bool awaitsCompanions(const Site& site, const Volume& volume) {
+  constexpr int64_t longestWait = int64_t{24} * 3600;
+  return !volume.restoredFrom.empty() && base::unixTime() < volume.created + longestWait &&
+         site.reports.of(volume).lastSnapshot == 0 && !writtenNames(site, volume) &&
+         std::ranges::any_of(volume.companions,
+                             [&](const std::string& id) { return !companionWithId(site, id); });
 }
 
 std::vector<std::string> linksOf(const Site& site, const Volume& volume) {
@@ -155,6 +175,22 @@ std::vector<std::string> volumesLeftOut(const Site& site, const Volume& volume) 
                           name + ", which has no storage policy and is not in the snapshot");
   }
   return sentences;
+}
+
+base::Task<> warnOfCoveredDirectories(Site& site, std::vector<Volume> volumes) {
+  const std::vector<User> writers = co_await writersOf(site, volumes);
+  for (const Volume& volume : volumes) {
+    std::string warning;
+    for (const User& writer : writers) {
+      if (!writer.paths.contains(volume.name)) continue;
+      for (const auto& [other, path] : writer.paths) {
+        if (isAnonymous(other) && path.starts_with(writer.paths.at(volume.name) + "/"))
+          warning = "container " + writer.name + " keeps " + path +
+                    " in an anonymous volume, which is not protected; mount a named volume there";
+      }
+    }
+    site.reports.setWarning(volume.id, "covered directory", warning);
+  }
 }
 
 const Volume* withBackupId(const Site& site, const std::string& backupId) {

@@ -21,6 +21,8 @@ std::vector<Volume> groupOf(const Site& site, const Volume& volume);
 std::optional<std::set<std::string>> writtenTogether(const Site& site, const Volume& volume);
 // Returns the same as its home last recorded it.
 std::vector<const Volume*> companionsOf(const Site& site, const Volume& volume);
+// Whether it was just restored, is still unused, and the rest of its group is not back yet.
+bool awaitsCompanions(const Site& site, const Volume& volume);
 // Returns the IDs of itself, its companions and the containers that use it on its home. Containers
 // that only share a namespace have separate syncs, so they have no ID in common.
 std::vector<std::string> linksOf(const Site& site, const Volume& volume);
@@ -30,6 +32,9 @@ std::vector<std::string> linksOf(const Site& site, const Volume& volume);
 std::vector<Volume> snapshotGroupOf(const Site& site, const Volume& volume);
 // Returns a sentence for each volume that its writers also write to, and that has no policy.
 std::vector<std::string> volumesLeftOut(const Site& site, const Volume& volume);
+
+// Warns in their status of directories that an anonymous volume covers, as an image's VOLUME does.
+base::Task<> warnOfCoveredDirectories(Site& site, std::vector<Volume> volumes);
 
 // Prefers one that exists to one that was removed. Returns nullptr if there is neither.
 const Volume* withBackupId(const Site& site, const std::string& backupId);

@@ -82,6 +82,19 @@ base::Task<RestoreSource> findGroupSource(Site& site, Volume volume, std::string
   co_return RestoreSource{std::move(volume), std::move(found)};
 }
 
+void requireWholeGroup(const Site& site, const RestoreSource& source,
+                       const std::string& reference) {
+  const auto& [volume, snapshot] = source;
+  if (!meansNewest(reference) || !snapshot.with.empty()) return;
+  for (const Volume& each : snapshotGroupOf(site, volume)) {
+    if (each.id != volume.id && each.created < snapshot.timeMs / 1000)
+      throw base::ApiError(
+          409, "snapshot " + snapshot.id + " lacks volume " + each.name +
+                   " of the group; name another snapshot, or pass --only to restore volume " +
+                   volume.name + " alone");
+  }
+}
+
 base::Task<std::vector<RestoreSource>> withItsGroup(Site& site, RestoreSource source,
                                                     std::vector<std::string>& warnings) {
   const Snapshot snapshot = source.snapshot;

@@ -23,6 +23,9 @@ base::Task<RestoreSource> findSource(Site& site, Volume volume, std::string refe
 // The same, but the newest one is the newest that the volume's whole group has.
 base::Task<RestoreSource> findGroupSource(Site& site, Volume volume, std::string reference,
                                           int64_t notAfterMs, std::vector<std::string>& warnings);
+// A user who names no snapshot expects the volumes to fit together after a rollback. Throws
+// base::ApiError if that one was taken of a part of today's group.
+void requireWholeGroup(const Site& site, const RestoreSource& source, const std::string& reference);
 // Returns `source`, followed by the same snapshot of the other volumes of its group that exist, or
 // with a removed volume, that are removed too.
 base::Task<std::vector<RestoreSource>> withItsGroup(Site& site, RestoreSource source,

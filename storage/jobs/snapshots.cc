@@ -182,6 +182,10 @@ base::Task<> Snapshots::takeStopped(std::vector<Volume> volumes, Snapshot snapsh
 }
 
 base::Task<> Snapshots::capture(Capture& capture, Party& party) {
+  std::vector<Volume> saved = capture.group;
+  std::erase_if(saved,
+                [&](const Volume& each) { return std::ranges::count(capture.ids, each.id) == 0; });
+  co_await warnOfCoveredDirectories(site_, std::move(saved));
   SyncRound round(site_, capture.progress);
   round.party = &party;
   std::vector<Volume> readLive;

@@ -40,8 +40,9 @@ User listedUser(const cluster::Node& node, const rapidjson::Value& entry) {
     if (name.rfind('/') == 0) user.name = name.substr(1);
   }
   for (const rapidjson::Value& mount : base::elements(entry, "Mounts")) {
-    if (base::text(mount, "Type") == "volume" && base::isTrue(mount, "RW"))
-      user.written.emplace_back(base::text(mount, "Name"));
+    if (base::text(mount, "Type") != "volume" || !base::isTrue(mount, "RW")) continue;
+    const std::string& name = user.written.emplace_back(base::text(mount, "Name"));
+    user.paths[name] = base::text(mount, "Destination");
   }
   return user;
 }

@@ -2,6 +2,7 @@
 
 // The containers that use volumes.
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -14,7 +15,8 @@ struct User {
   std::string id, name, state;
   labels::Labels labels;
   int64_t created = 0;
-  std::vector<std::string> written;  // the volumes that it mounts writable
+  std::vector<std::string> written;               // the volumes that it mounts writable
+  std::map<std::string, std::string> paths = {};  // where it mounts those, by volume
 
   bool isActive() const { return state == "running" || state == "paused" || state == "restarting"; }
   bool isTask() const { return labels.contains("com.docker.swarm.task.id"); }

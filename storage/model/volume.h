@@ -98,6 +98,7 @@ struct Volume {
   labels::Labels validLabels;  // the last effective labels that did not contradict each other
   std::string project;         // the Compose project or stack, in which a group's name applies
   // The IDs of the volumes that its containers also write to. They outlive the containers.
+  // After a restore, one can also be the backup ID of such a volume.
   std::set<std::string> companions;
 
   std::map<std::string, Holder> holders;

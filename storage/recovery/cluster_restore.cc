@@ -35,6 +35,7 @@ class ClusterRestore {
       if (each.first.starts_with(storedVolumeKind.prefix))
         co_await run_.attempt(each.first, volumes_.restoreVolume(idIn(each.first), each.second));
     }
+    volumes_.warnOfRemovedVolumes();
     run_.job.progress = "Creating services and containers";
     for (const auto& each : objects) {
       if (each.first.starts_with(services::serviceKind.prefix))

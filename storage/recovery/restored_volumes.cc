@@ -1,4 +1,5 @@
 #include "storage/recovery/restored_volumes.h"
+#include "storage/jobs/groups.h"
 
 namespace storage {
 namespace {
@@ -34,6 +35,29 @@ base::Task<> RestoredVolumes::listBackups(std::map<std::string, std::string> obj
   }
 }
 
+// Returns the volumes of these backups' groups that an earlier run has restored from another
+// target.
+std::vector<const Volume*> RestoredVolumes::restoredElsewhere(const SnapshotList& backups) const {
+  std::set<std::string> members;
+  for (const Snapshot& each : backups) members.insert(each.with.begin(), each.with.end());
+  std::vector<const Volume*> all;
+  for (const std::string& each : members) {
+    const Volume* volume = backups_.contains(each) ? nullptr : withBackupId(site_, each);
+    if (volume && !volume->removed && !volume->restoredFrom.empty()) all.push_back(volume);
+  }
+  return all;
+}
+
+void RestoredVolumes::warnOfOtherTimes(const std::string& name, const Snapshot& chosen) {
+  for (const Volume* member : restoredElsewhere({chosen})) {
+    if (member->restoredFrom == chosen.id) continue;
+    run_.job.warnings.push_back("volumes " + name + " and " + member->name +
+                                " of one group are from different times; to match them, run "
+                                "\"docker drover volume restore --only " +
+                                member->name + "@" + chosen.id + "\"");
+  }
+}
+
 // Returns the newest backup that the other volumes of its group have too.
 Snapshot RestoredVolumes::chooseBackup(const Volume& old, int64_t notAfterMs) const {
   const Backed& own = backups_.at(old.backupId);
@@ -61,6 +85,17 @@ Snapshot RestoredVolumes::chooseBackup(const Volume& old, int64_t notAfterMs) co
                            (all.empty() ? "" : " from that time or earlier"));
 }
 
+// Prefers the backup that the rest of its group has received from another target.
+Snapshot RestoredVolumes::matchingBackup(const Volume& old) const {
+  const SnapshotList& all = backups_.at(old.backupId).all;
+  for (const Volume* member : restoredElsewhere(all)) {
+    const auto same = std::ranges::find(all, member->restoredFrom, &Snapshot::id);
+    if (same != all.end() && same->timeMs <= run_.notAfterMs)
+      return chooseBackup(old, same->timeMs);
+  }
+  return chooseBackup(old, run_.notAfterMs);
+}
+
 // Volumes that shared a node share one again, so that their containers can be created.
 std::string RestoredVolumes::nodeFor(const std::string& oldHome) {
   if (homes_.contains(oldHome)) return homes_[oldHome];
@@ -83,6 +118,9 @@ void RestoredVolumes::keepLiveVolume(const Volume& existing) {
 
 base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
   const std::optional<Volume> old = decodeVolume(id, value);
+  if (old && old->removed && old->policy.backupTarget == run_.target.name &&
+      !old->initializedTargets.empty())
+    removed_[old->backupId] = old->name;
   if (!old || old->removed) co_return;
   run_.subject = "volume " + old->name;
   const Volume* existing = site_.volumes.named(old->name);
@@ -107,9 +145,14 @@ base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
   const bool hadLost = std::exchange(hasLostVolume_, true);
   failed_.insert(old->name);
   Volume volume = successorOf(*old);
+  volume.companions.clear();
+  for (const auto& [backupId, other] : backups_) {
+    if (old->companions.contains(other.volume.id) || old->companions.contains(backupId))
+      volume.companions.insert(backupId);
+  }
   // A shared volume's data is not on the nodes, and must not be overwritten.
   if (!old->policy.isShared) {
-    const Snapshot chosen = chooseBackup(*old, run_.notAfterMs);
+    const Snapshot chosen = matchingBackup(*old);
     if (isWritten) {
       requireSameBackup(*existing, chosen);
     } else {
@@ -117,6 +160,7 @@ base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
       volume.initializedTargets.insert(run_.target.id);
     }
     snapshots_[old->name] = chosen.id;
+    warnOfOtherTimes(old->name, chosen);
   }
   const std::string node = existing ? existing->home : nodeFor(old->home);
   const std::string response =
@@ -175,6 +219,15 @@ void RestoredVolumes::warnOfDifferentBackups(const std::vector<std::string>& nam
   if (ids.size() > 1)
     run_.job.warnings.push_back("the volumes of " + run_.subject +
                                 " are from different backups, and may not fit together");
+}
+
+void RestoredVolumes::warnOfRemovedVolumes() {
+  for (const auto& [backupId, name] : removed_) {
+    if (backups_.contains(backupId)) continue;
+    run_.job.warnings.push_back("the removed volume " + name +
+                                " is not listed in this cluster; its backups remain in volumes/" +
+                                backupId + " on the target, for use with restic");
+  }
 }
 
 base::Task<> RestoredVolumes::keepLaterBackups() {

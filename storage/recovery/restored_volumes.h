@@ -18,6 +18,7 @@ class RestoredVolumes {
   // `objects` has all saved objects, by key.
   base::Task<> listBackups(std::map<std::string, std::string> objects);
   base::Task<> restoreVolume(std::string id, std::string value);
+  void warnOfRemovedVolumes();
   base::Task<> keepLaterBackups();
 
   bool isRestored(const std::string& volume) const;
@@ -36,7 +37,10 @@ class RestoredVolumes {
     SnapshotList all = {};
     std::string error = {};
   };
+  std::vector<const Volume*> restoredElsewhere(const SnapshotList& backups) const;
+  void warnOfOtherTimes(const std::string& name, const Snapshot& chosen);
   Snapshot chooseBackup(const Volume& old, int64_t notAfterMs) const;
+  Snapshot matchingBackup(const Volume& old) const;
   std::string nodeFor(const std::string& oldHome);
   void keepLiveVolume(const Volume& existing);
   base::Task<> keepLaterBackup(std::string name, std::string restored);
@@ -46,6 +50,7 @@ class RestoredVolumes {
   std::map<std::string, std::string> homes_;      // new nodes, by old node
   std::map<std::string, Backed> backups_;         // by backup ID
   std::map<std::string, std::string> snapshots_;  // the chosen backups, by volume
+  std::map<std::string, std::string> removed_;    // names, by backup ID
   std::set<std::string> volumes_, failed_;
   std::set<std::string> restoredEarlier_;       // volumes that came from another target
   std::map<std::string, std::string> awaited_;  // the other target, by volume

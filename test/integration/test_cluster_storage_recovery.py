@@ -239,6 +239,42 @@ def test_a_cluster_is_restored_as_of_an_earlier_time(site, tmp_path):
     assert (site.docker("exec", "album", "cat", "/data/file"), app.read()) == ("picture", "before the mistake")
 
 
+def test_a_restored_cluster_keeps_the_group_of_a_removed_container(site, tmp_path):
+    target = Directory(site.lab, tmp_path)
+    site.form()
+    key = site.drover("backup", "target", "add", "offsite", target.url)
+    app, log = site.pair({"backup.target": "offsite", "backup.schedule": "off"})
+    site.docker("rm", "--force", app.container)
+    app.snapshot("--backup")
+
+    site.form()
+    site.broken = True
+    target.restore_cluster(site, key, "--take-over")
+    assert sorted(app.status()["Group"]) == sorted([app.name, log.name])
+
+
+def test_a_group_on_two_targets_is_restored_from_one_time(site, tmp_path):
+    late, early = (Directory(site.lab, tmp_path / each) for each in ("late", "early"))
+    site.form()
+    key = site.drover("backup", "target", "add", "late", late.url)
+    site.drover("backup", "target", "add", "early", early.url)
+    one, other = (site.app({"backup.target": each, "backup.schedule": "off", "snapshot.group": "shop"})
+                  for each in ("late", "early"))  # fmt: skip
+    one.awaits(lambda status: other.name in status["Group"], "the group")
+    one.write("common")
+    one.snapshot("--backup")
+    early.files.rename(tmp_path / "disk")
+    one.write("newer")
+    one.refuses("snapshot", "--backup")
+    (tmp_path / "disk").rename(early.files)
+
+    site.form()
+    site.broken = True
+    early.restore_cluster(site, key)
+    late.restore_cluster(site, key)
+    assert one.read() == "common"
+
+
 def test_a_second_cluster_restore_neither_ignores_nor_expires_a_newer_backup(site, tmp_path):
     target = Directory(site.lab, tmp_path)
     site.form()
