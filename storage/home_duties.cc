@@ -12,7 +12,7 @@ using std::chrono::seconds;
 
 constexpr seconds leastSyncGap(15);
 constexpr int64_t verifyEverySeconds = 7 * 24 * 3600, expireEverySeconds = 3600,
-                  freeDiskEverySeconds = 300, groupFormsSeconds = 3;
+                  freeDiskEverySeconds = 300, groupFormsSeconds = 3, setupSeconds = 600;
 
 bool isDrainedHere(const cluster::Nodes& nodes) {
   return std::ranges::any_of(nodes.nodeViews(), [](const cluster::NodeView& each) {
@@ -30,6 +30,12 @@ std::optional<Target> ownTargetOf(const Site& site, const Volume& volume) {
     return std::nullopt;
   Target target = targetNamed(site, volume.policy.backupTarget);
   return target.isReadOnly ? std::nullopt : std::optional(std::move(target));
+}
+
+// The first backup of a new application can show a database that is still being initialized.
+bool hasOnlyEarlyBackup(const Volume& volume, const VolumeStatus& status) {
+  return volume.restoredFrom.empty() && volume.policy.consistency != labels::Consistency::stop &&
+         status.lastBackup >= volume.created && status.lastBackup < volume.created + setupSeconds;
 }
 
 bool isDiskFull(const VolumeStatus& status) {
@@ -154,18 +160,24 @@ void HomeDuties::scheduleGroup(const Volume& volume) {
     if (site_.peers.isUp(each.home) &&
         (site_.volumes.handoverOf(each) || each.restore || lacksReplica(each)))
       return;
+    if (site_.isHome(each) && awaitsCompanions(site_, each)) return;
     // Another node may not have recorded all volumes of that container yet.
     if (!site_.isHome(each) && std::abs(base::unixTime() - each.created) < groupFormsSeconds)
       return controller_.wakeAfter(seconds(1));
     const VolumeStatus status = site_.reports.of(each);
     needsSnapshot =
         isDue(each.policy.snapshots, status.lastSnapshot, group.front().id) || needsSnapshot;
-    if (isDue(each.policy.backups, status.lastBackup, group.front().id) && ownTargetOf(site_, each))
+    const bool isRepeated = each.policy.backups.isOn() && hasOnlyEarlyBackup(each, status) &&
+                            base::unixTime() > each.created + setupSeconds;
+    if ((isRepeated || isDue(each.policy.backups, status.lastBackup, group.front().id)) &&
+        ownTargetOf(site_, each))
       needBackups.push_back(each.id);
   }
+  // Backups::backUp reports its own errors.
   if (!needBackups.empty())
-    run(volume, activity::backup, backUp(group, std::move(needBackups)), seconds(60),
-        "backup-failed");
+    chores_.run(
+        "backup " + volume.name, backUp(group, std::move(needBackups)), [](const std::string&) {},
+        seconds(60));
   if (needsSnapshot)
     run(volume, activity::snapshot,
         discardResult(operations_.snapshots.take(group, {}, nullptr, site_.context.loop.now())),
@@ -281,8 +293,14 @@ base::Task<> HomeDuties::backUp(std::vector<Volume> group, std::vector<std::stri
 base::Task<> HomeDuties::drill(std::string id) {
   const int64_t before = site_.reports.of(site_.volumes.get(id)).lastDrill;
   const Locks::Guard lock = co_await site_.locks.acquire("drill", "scheduled");
-  if (site_.reports.of(site_.volumes.get(id)).lastDrill == before)
-    co_await runDrill(site_, id, nullptr);
+  if (site_.reports.of(site_.volumes.get(id)).lastDrill != before) co_return;
+  if (hasOnlyEarlyBackup(site_.volumes.get(id), site_.reports.of(site_.volumes.get(id)))) {
+    const std::string error = co_await errorOf(discardResult(runDrill(site_, id, nullptr)));
+    if (error.empty()) co_return;
+    const std::vector<std::string> due{id};
+    co_await backUp(snapshotGroupOf(site_, site_.volumes.get(id)), due);
+  }
+  co_await runDrill(site_, id, nullptr);
 }
 
 // It was adopted only for a move or a restore, or has lost its labels.

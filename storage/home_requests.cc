@@ -196,8 +196,7 @@ base::Task<> HomeRequests::runSnapshot(std::string request, Job& job) {
     co_return;
   }
   const std::vector<std::string> due{id};
-  job.result = co_await reported(id, activity::backup, "backup-failed",
-                                 operations_.backups.backUp(group, due, kind, job.reporter()));
+  job.result = co_await operations_.backups.backUp(group, due, kind, job.reporter());
   if (VolumeStatus status = site_.reports.of(site_.volumes.get(id));
       status.errors.contains(activity::targetCheck))
     job.warnings.push_back(status.errors[activity::targetCheck]);
@@ -218,6 +217,7 @@ base::Task<> HomeRequests::runRestore(std::string request, Job& job) {
     sources.front() = co_await findGroupSource(site_, volume, asked.text("Snapshot"),
                                                requestedTimeMs(asked.body), job.warnings);
   }
+  if (!isAlone && to.empty()) requireWholeGroup(site_, sources.front(), asked.text("Snapshot"));
   const Snapshot snapshot = sources.front().snapshot;
   if (!isAlone && (to.empty() || (volume.removed && to == volume.name))) {
     sources = co_await withItsGroup(site_, sources.front(), job.warnings);

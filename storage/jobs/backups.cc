@@ -17,10 +17,25 @@ base::Task<bool> hasBackupRepository(Repository repository, Volume volume, Targe
   co_return false;
 }
 
+// restic succeeds although a target, such as an append-only one, has refused to delete them.
+base::Task<bool> areDeleted(Repository repository, Arguments resticIds) {
+  const std::string json = co_await repository.list();
+  SnapshotList left;
+  addSnapshots(left, json, &Snapshot::onTargets, "");
+  co_return std::ranges::none_of(left, [&](const Snapshot& each) {
+    auto isListed = [&](const auto& place) {
+      return std::ranges::count(resticIds, place.second) > 0;
+    };
+    return std::ranges::any_of(each.onTargets, isListed) ||
+           std::ranges::any_of(each.damagedOn, isListed);
+  });
+}
+
 }  // namespace
 
 Backups::Backups(Site& site, Snapshots& snapshots) : site_(site), snapshots_(snapshots) {
   site.peers.handle("copy-backup", std::bind_front(&Backups::copyHere, this));
+  site.peers.handle("backup-failed", std::bind_front(&Backups::noteFailure, this));
   site.peers.handle("expire-backups", std::bind_front(&Backups::expireHere, this));
 }
 
@@ -30,24 +45,34 @@ base::Task<std::string> Backups::backUp(std::vector<Volume> group, std::vector<s
   const base::Time since =
       kind.isManual ? base::Time::max()
                     : dueSince_.try_emplace(first, site_.context.loop.now()).first->second;
+  auto isDue = [&](const Volume& each) { return std::ranges::count(due, each.id) > 0; };
   std::vector<Volume> copied;
-  std::string firstError;
-  auto note = [&](const Volume& volume, const std::string& error) {
-    if (firstError.empty() && !error.empty())
-      firstError = (group.size() > 1 ? "volume " + volume.name + ": " : "") + error;
-  };
+  Failures failures;
   for (const Volume& each : group) {
     if (each.policy.backupTarget.empty()) continue;
     const std::string error = co_await errorOf(probe(each));
     if (error.empty()) copied.push_back(each);
-    note(each, error);
+    if (!error.empty()) failures.emplace_back(each, error);
   }
-  if (std::ranges::none_of(
-          copied, [&](const Volume& each) { return std::ranges::count(due, each.id) > 0; }))
-    throw std::runtime_error(firstError.empty() ? "the volume has no label io.drover.backup.target"
-                                                : firstError);
+  if (std::ranges::none_of(copied, isDue)) {
+    co_await failIfAny(std::move(failures), group.size() > 1);
+    throw std::runtime_error("the volume has no label io.drover.backup.target");
+  }
 
-  const std::string snapshot = co_await snapshots_.take(group, std::move(kind), progress, since);
+  std::string snapshot;
+  std::exception_ptr notTaken;
+  try {
+    snapshot = co_await snapshots_.take(group, std::move(kind), progress, since);
+  } catch (const std::exception& error) {
+    notTaken = std::current_exception();
+    for (const Volume& each : copied) {
+      if (isDue(each)) failures.emplace_back(each, error.what());
+    }
+  }
+  if (notTaken) {
+    co_await errorOf(failIfAny(std::move(failures), false));
+    std::rethrow_exception(notTaken);
+  }
   for (const Volume& each : copied) {
     if (progress)
       progress("Copying the snapshot of volume " + each.name + " to " + each.policy.backupTarget);
@@ -55,13 +80,35 @@ base::Task<std::string> Backups::backUp(std::vector<Volume> group, std::vector<s
         co_await errorOf(callHome(each, "copy-backup", snapshot, group.size() == 1));
     // A retry copies the same snapshot, but a volume that has succeeded needs a new one next time.
     if (error.empty() || error == snapshotIsGone) dueSince_.erase(first);
-    note(each, error);
+    if (!error.empty()) failures.emplace_back(each, error);
   }
-  if (!firstError.empty()) throw std::runtime_error(firstError);
   // Old backups go only after the whole group has a new one.
-  if (group.size() == 1) co_return snapshot;
-  for (const Volume& each : copied) co_await callHome(each, "expire-backups", snapshot, false);
+  if (!failures.empty() || group.size() == 1) copied.clear();
+  for (const Volume& each : copied) {
+    const std::string error = co_await errorOf(callHome(each, "expire-backups", snapshot, false));
+    if (!error.empty()) failures.emplace_back(each, error);
+  }
+  co_await failIfAny(std::move(failures), group.size() > 1);
   co_return snapshot;
+}
+
+// Each error appears in the status of its own volume, until that volume has a new backup.
+base::Task<> Backups::failIfAny(Failures failures, bool namesVolume) {
+  if (failures.empty()) co_return;
+  for (const auto& each : failures) {
+    base::JsonWriter json;
+    json.object().member("ID", each.first.id).member("Error", each.second).endObject();
+    co_await errorOf(
+        discardResult(site_.peers.call(each.first.home, "backup-failed", json.text())));
+  }
+  const auto& [volume, error] = failures.front();
+  throw std::runtime_error((namesVolume ? "volume " + volume.name + ": " : "") + error);
+}
+
+base::Task<std::string> Backups::noteFailure(std::string request) {
+  const std::string error(base::text(base::parseJson(request), "Error"));
+  site_.reports.setError(requestedId(request), activity::backup, error, "backup-failed");
+  co_return "{}";
 }
 
 base::Task<> Backups::probe(Volume volume) {
@@ -136,10 +183,17 @@ base::Task<std::string> Backups::expireHere(std::string request) {
 
 base::Task<> Backups::expire(Repository repository, Volume volume, SnapshotList all) {
   const SnapshotList expired = co_await expiredIn(site_, volume, Places::targets, std::move(all));
-  if (expired.empty()) co_return;
-  Arguments ids = words("--prune");
-  for (const Snapshot& each : expired) ids.push_back(each.onTargets.begin()->second);
-  co_await repository.forget(std::move(ids));
+  bool isDone = expired.empty();
+  if (!isDone) {
+    Arguments ids = words("--prune");
+    for (const Snapshot& each : expired) ids.push_back(each.onTargets.begin()->second);
+    co_await repository.forget(ids);
+    isDone = co_await areDeleted(repository, std::move(ids));
+  }
+  site_.reports.setWarning(volume.id, "expiry of backups",
+                           isDone ? ""
+                                  : "backup target " + volume.policy.backupTarget +
+                                        " refuses deletions, so expired backups remain there");
 }
 
 base::Task<bool> Backups::forget(Volume volume, std::string reference) {
@@ -159,6 +213,10 @@ base::Task<bool> Backups::forget(Volume volume, std::string reference) {
     Repository repository = co_await Repository::onTarget(site_.workers, site_.peers.self(), target,
                                                           backupPathOf(volume));
     co_await repository.forget(words(each.second));
+    const bool isDeleted = co_await areDeleted(repository, words(each.second));
+    if (!isDeleted)
+      throw base::ApiError(409, "backup target " + target.name + " refuses to delete backup " +
+                                    backup->id + "; it may be append-only");
     // restic refuses to prune while another backup is damaged.
     auto isDamaged = [&](const Snapshot& other) {
       return &other != backup && !other.damagedOn.empty();

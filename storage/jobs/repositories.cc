@@ -129,11 +129,12 @@ base::Task<> seedReplicas(Site& site, std::string id) {
     Repository repository = co_await prepareRepository(site, volume, node);
     replicas.push_back(std::move(repository));
   }
-  // Only a change of the home or of a replica leaves snapshots elsewhere.
-  if (volume.epoch == 1 && volume.holders.size() == replicas.size()) co_return;
   SnapshotList all;
   std::vector<std::string> warnings;
   co_await listSnapshots(site, volume, Places::nodes, all, warnings);
+  // They were lost with a node, so the next one is due.
+  if (all.empty() && warnings.empty())
+    site.reports.edit(id, [](VolumeStatus& status) { status.lastSnapshot = 0; });
   std::map<std::string, Arguments> missing;  // by the node that has them
   for (const Snapshot& each : all) {
     if (!each.onNodes.empty() && !isOnReplica(volume, each))

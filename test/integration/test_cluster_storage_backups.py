@@ -79,6 +79,33 @@ def test_wrong_credentials_are_refused(site, kind, tmp_path):
         assert_nowhere(site, ["not-the-password", *target.secrets])
 
 
+def test_a_target_gets_new_credentials_and_keeps_its_backups(site, tmp_path):
+    with Rest(site.lab, tmp_path) as target:
+        app = backed_up(site, target)
+        (first,) = app.snapshots(backups=True)
+        (name,) = first["Targets"]
+        target.stop()
+        target.command[-1] = "rotated"
+        target.start()
+        add = ("backup", "target", "add", name)
+        credentials = target.credentials.replace(PASSWORD, "rotated").encode()
+        assert "already exists" in plugin.error(site.via, *add, f"{target.url}2", *target.flags(), input=credentials)
+        site.drover(*add, target.url, *target.flags(), input=credentials)
+        assert app.status()["LastBackup"]
+        second = app.snapshot("--backup")
+        assert second in {each["ID"] for each in app.snapshots(backups=True) if each["Targets"]}
+
+
+def test_a_target_that_refuses_deletions_is_reported(site, tmp_path):
+    target = Rest(site.lab, tmp_path)
+    target.command.append("--append-only")
+    with target:
+        app = backed_up(site, target, {"backup.keep": "last=1"})
+        id = app.snapshot("--backup")
+        app.awaits(lambda status: "refuses deletions" in " ".join(status["Warnings"]), "the warning")
+        assert "refuses to delete" in app.refuses("forget", "-f", "--backups", at=id)
+
+
 def test_a_missing_target_is_reported_until_it_is_added(site, tmp_path):
     app, missing = site.app({}), "there is no backup target later"
     created = site.via.cli("create", "-v", f"{app.name}:/data", *labels({"backup.target": "later"}), "busybox")

@@ -75,6 +75,31 @@ def test_a_snapshot_that_one_volume_lacks_is_not_restored_by_accident(site):
     assert f"into volume {app.name}." in app.do("restore", "-f", "--only", at=partial)
 
 
+def test_a_rollback_does_not_choose_a_snapshot_of_one_volume(site):
+    app, log = site.pair()
+    app.snapshot()
+    app.snapshot("--only")
+    assert f"lacks volume {log.name}" in app.refuses("restore", "-f")
+
+
+def test_a_failed_backup_is_reported_for_the_member_that_has_the_target(site, tmp_path):
+    target = Directory(site.lab, tmp_path)
+    name = target.add(site)
+    first, last = sorted(site.pair(), key=lambda each: each.status()["ID"])
+    target.files.rename(tmp_path / "disk")
+    target.files.mkdir()
+    last.update({"backup.target": name})
+    site.hears("backup-failed", last, 120)
+    last.awaits(lambda status: "backup" in status["LastError"], "the cause")
+    assert first.status()["LastError"] == ""
+
+
+def test_an_anonymous_volume_inside_a_protected_one_draws_a_warning(site):
+    app = site.app(REPLICATED, "-v", "/data/tables")
+    app.snapshot()
+    app.awaits(lambda status: "/data/tables in an anonymous volume" in " ".join(status["Warnings"]), "the warning")
+
+
 def test_volumes_move_together_while_their_container_is_removed(site):
     app, log = site.pair()
     app.snapshot()
@@ -160,6 +185,7 @@ def test_a_removed_group_returns_with_its_labels(site, compose_v2, tmp_path):
     assert f"--to {data.name}" in data.refuses("restore", "-f")
     data.do("restore", "--to", data.name)
     assert (data.status()["Policy"], log.read()) == (policy, "precious")
+    assert sorted(data.status()["Group"]) == [data.name, log.name]
     started = project.compose("up", "-d")
     assert started.returncode == 0 and "not created by Docker Compose" not in started.stderr
 

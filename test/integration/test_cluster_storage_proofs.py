@@ -103,6 +103,14 @@ def test_a_drill_tests_the_backup_without_a_network(site, tmp_path):
     assert_no_scratch(site)
 
 
+def test_a_drill_repeats_a_backup_that_was_taken_during_the_setup(site, tmp_path):
+    app = site.app({"backup.target": Directory(site.lab, tmp_path).add(site)})
+    app.awaits(lambda status: status["LastBackup"], "the first backup")
+    app.write("initialized")
+    app.update({"backup.drill": "7d", "backup.drill-command": "test -s /data/file", "backup.drill-timeout": "2s"})
+    assert app.awaits(lambda status: status["LastVerifiedRestore"], "the drill", 120)["LastError"] == ""
+
+
 def test_a_drill_uses_the_health_check(site, tmp_path):
     app, _ = backed_up(site, Directory(site.lab, tmp_path), {}, "--health-cmd=grep good /data/file")
     assert "works on backup" in app.do("verify", "--drill")
