@@ -254,21 +254,24 @@ std::string Scenario::whyUnhealthy() {
   return world_.ledger.unsavedData();
 }
 
-// Only the operator can bring back a container that was lost with its engine's directory.
+// Only the operator can bring back a container that was lost with its engine's directory. Like
+// Compose, this starts a successor that was created just before the original disappeared.
 void Scenario::recreateIfGone(const Application& application) {
   if (!outages_.hasLostContainers()) return;
+  bool exists = false;
   for (size_t i = 0; i < Hosts::count; i++) {
     for (const Container& each : hosts_[i].engine.containers) {
-      if (!each.isWorker() && each.uses(application.volumes.front())) return;
+      if (each.isWorker() || !each.uses(application.volumes.front())) continue;
+      if (each.state != "created" || each.name != application.name) return;
+      exists = true;
     }
   }
   std::map<std::string, std::string> states = volumeStates();
   for (const std::string& each : application.volumes) {
     if (states[each] != "ready") return;
   }
-  const base::HttpReply created =
-      call("POST", "/containers/create?name=" + application.name, specOf(application));
-  if (created.status == 201) call("POST", "/containers/" + application.name + "/start");
+  if (!exists) call("POST", "/containers/create?name=" + application.name, specOf(application));
+  call("POST", "/containers/" + application.name + "/start");
 }
 
 void Scenario::requireBackup() {
