@@ -2,11 +2,11 @@
 
 // The operations on this node's volumes.
 
+#include "storage/cluster_backup.h"
 #include "storage/jobs/admission.h"
 #include "storage/jobs/arrivals.h"
 #include "storage/jobs/backups.h"
 #include "storage/jobs/rollbacks.h"
-#include "storage/recovery/cluster_backup.h"
 #include "storage/replica_placement.h"
 
 namespace storage {

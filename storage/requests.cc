@@ -4,11 +4,11 @@
 #include "base/request_members.h"
 #include "base/url.h"
 #include "docker/internal_objects.h"
+#include "storage/cluster_restore.h"
 #include "storage/jobs/exports.h"
 #include "storage/jobs/lost_volumes.h"
 #include "storage/jobs/per_node_volumes.h"
 #include "storage/jobs/volume_access.h"
-#include "storage/recovery/cluster_restore.h"
 #include "storage/views.h"
 
 namespace storage {

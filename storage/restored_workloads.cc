@@ -1,4 +1,4 @@
-#include "storage/recovery/restored_workloads.h"
+#include "storage/restored_workloads.h"
 
 #include "base/url.h"
 #include "services/spec/spec_json.h"

@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "storage/recovery/restored_volumes.h"
+#include "storage/restored_volumes.h"
 
 namespace storage {
 

@@ -1,4 +1,4 @@
-#include "storage/recovery/restored_volumes.h"
+#include "storage/restored_volumes.h"
 #include "storage/jobs/groups.h"
 
 namespace storage {

@@ -1,4 +1,4 @@
-#include "storage/recovery/access_restore.h"
+#include "storage/access_restore.h"
 
 #include <algorithm>
 #include <vector>

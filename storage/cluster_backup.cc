@@ -1,4 +1,4 @@
-#include "storage/recovery/cluster_backup.h"
+#include "storage/cluster_backup.h"
 
 #include "base/digest.h"
 #include "catalog/container_spec.h"

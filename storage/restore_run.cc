@@ -1,4 +1,4 @@
-#include "storage/recovery/restore_run.h"
+#include "storage/restore_run.h"
 
 namespace storage {
 

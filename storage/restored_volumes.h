@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "storage/recovery/restore_run.h"
+#include "storage/restore_run.h"
 
 namespace storage {
 

@@ -1,10 +1,10 @@
-#include "storage/recovery/cluster_restore.h"
+#include "storage/cluster_restore.h"
 
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
 #include "cluster/agent/environments.h"
-#include "storage/recovery/access_restore.h"
-#include "storage/recovery/restored_workloads.h"
+#include "storage/access_restore.h"
+#include "storage/restored_workloads.h"
 
 namespace storage {
 namespace {
