@@ -193,7 +193,7 @@ def test_a_home_that_is_cut_off_is_fenced_and_its_newer_data_is_kept(site):
     app.await_running(new)
     assert state(old, app.container) == "exited"
     assert app.exec("cat", "/data/file") == "synced" and app.status()["Epoch"] == epoch + 1
-    assert "failover" in [each["Action"] for each in events(new.api, began, "type=volume")]
+    eventually(lambda: "failover" in [each["Action"] for each in events(new.api, began, "type=volume")], "the event")
     app.write("new home")
 
     site.mend(old)
@@ -384,7 +384,7 @@ def test_a_replica_that_is_altered_on_its_engine_is_synced_again(site, fault):
 
 
 def test_a_container_that_cannot_move_is_no_obstacle_once_its_node_is_removed(site, tmp_path):
-    app = synced(site, REPLICATED, "-v", f"{tmp_path}:/conf:ro")
+    app = synced(site, REPLICATED, "-v", f"{tmp_path}:/conf:ro", on=site.nodes[0])
     home, content = app.home, app.read()
     site.crash(home)
     site.await_down(home)

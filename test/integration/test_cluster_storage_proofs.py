@@ -104,10 +104,11 @@ def test_a_drill_tests_the_backup_without_a_network(site, tmp_path):
 
 
 def test_a_drill_repeats_a_backup_that_was_taken_during_the_setup(site, tmp_path):
-    app = site.app({"backup.target": Directory(site.lab, tmp_path).add(site)})
+    app = site.app({"backup.target": Directory(site.lab, tmp_path).add(site), "backup.drill": "off",
+                    "backup.drill-command": "test -s /data/file", "backup.drill-timeout": "2s"})  # fmt: skip
     app.awaits(lambda status: status["LastBackup"], "the first backup")
     app.write("initialized")
-    app.update({"backup.drill": "7d", "backup.drill-command": "test -s /data/file", "backup.drill-timeout": "2s"})
+    app.update({"backup.drill": "7d"})
     assert app.awaits(lambda status: status["LastVerifiedRestore"], "the drill", 120)["LastError"] == ""
 
 
