@@ -244,11 +244,16 @@ base::Task<std::string> Failover::promote(std::string id, std::string node, Prog
     progress("Waiting until node " + home->name + " must have stopped the containers");
     for (const base::Time until =
              site_.context.loop.now() + orchestrator::fencedWithin(site_.healing);
-         site_.context.loop.now() < until && !isFenced(volume, *home);)
+         site_.context.loop.now() < until && !isFenced(volume, *home) &&
+         site_.volumes.get(id).epoch == volume.epoch;)
       co_await base::sleepFor(site_.context.loop, checkLostEvery);
   }
   if (isLostHere) co_await stopContainers(volume);
   co_await awaitFormerHomes(site_, id);
+  // The user has accepted the loss of that home's writes, and not those of a later home.
+  if (const Volume& now = site_.volumes.get(id); now.home != volume.home)
+    throw base::ApiError(409, "volume " + volume.name + " has gone to node " +
+                                  site_.peers.nameOf(now.home) + " meanwhile");
   co_await followUnfinishedHandover(site_, volume);
   const Plan plan = planPromotion(site_.volumes.get(id));
   const Standby standby = co_await chooseStandby(plan, node);
