@@ -40,6 +40,18 @@ base::Task<> followUnfinishedHandover(Site& site, Volume lead) {
   }
 }
 
+// Nodes keep each other's records in memory. If all have restarted since the home was lost, as
+// after a power cut, its containers cannot be recreated, and only its return can start them.
+void requireKnownContainers(const Site& site, const Volume& volume) {
+  const std::optional<cluster::Node> home = site.peers.find(volume.home);
+  if (!home || home->complete || site.volumes.handoverOf(volume)) return;
+  for (const auto& [id, policy] : volume.restarts) {
+    if (!site.context.index.find(id).entry)
+      throw std::runtime_error("no node knows container " + id.substr(0, 12) + " of volume " +
+                               volume.name);
+  }
+}
+
 // Just after a move, the former home needs a moment to put its copy aside.
 base::Task<> awaitFormerHomes(Site& site, std::string id) {
   auto isAwaited = [&site](const Volume* volume) {
@@ -179,7 +191,9 @@ base::Task<> Failover::failOver(std::string id, base::Time lostAt) {
       (handover && handover->phase == Handover::Phase::committed && handover->to != volume.home))
     co_return;
   co_await followUnfinishedHandover(site_, volume);
-  co_await commitWithinMaxLoss(planFor(volume), lostAt);
+  const Plan plan = planFor(volume);
+  for (const Volume& each : plan.volumes) requireKnownContainers(site_, each);
+  co_await commitWithinMaxLoss(plan, lostAt);
 }
 
 // Nothing has written to the volume since the loss, but its companions may still be in use.
