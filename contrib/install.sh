@@ -193,6 +193,8 @@ prepare_package() {
   [ -n "$is_new" ] || return 0
   set --
   for each in haproxy dehydrated curl wireguard-go python3-yaml git openssh-client; do [ -n "$(version_of $each)" ] || set -- "$@" $each; done
+  # The package has its own restic only where the distribution's is too old.
+  dpkg-deb --contents "$file" | grep -q 'libexec/drover/restic$' || [ -n "$(version_of restic)" ] || set -- "$@" restic
   [ $# = 0 ] || quietly "cannot install $*" apt_get install --no-install-recommends "$@"
   # droverd runs its own HAProxy.
   case " $* " in *" haproxy "*) systemctl -q disable --now haproxy 2>/dev/null ;; esac
