@@ -149,6 +149,17 @@ Findings Doctor::checkDataPlane() const {
            checkSubnets(subnets, overlay::foreignRoutes(parts_.kernel.describe(*address).routes,
                                                         parts_.networks)));
 
+  const uint32_t path = parts_.dataPath.pathMtu();
+  for (const auto& [id, network] : parts_.networks.all()) {
+    if (overlay::meshMtu(path, false) < overlay::leastMtuOfV6 &&
+        network.mtu > overlay::containerMtu(path, network.encrypted, false))
+      found.push_back(warning("mtu",
+                              "network " + network.name +
+                                  " was created for larger packets than the MTU of " +
+                                  std::to_string(path) + " between the nodes allows",
+                              "recreate the network"));
+  }
+
   const std::string readLog = "read \"journalctl -u droverd\" on that host";
   if (!parts_.dataPath.fault().empty())
     found.push_back(

@@ -36,8 +36,6 @@ constexpr base::milliseconds learnWithin(10'000), learnEvery(500);
 // reported only if every pass has failed for `faultLasts`.
 constexpr base::milliseconds faultLasts(2'000), retryFaultAfter(250);
 constexpr uint32_t usualMtu = 1500;
-// What every host has to carry for IPv6 (RFC 8200, section 5).
-constexpr uint32_t leastMtu = 1280;
 
 bool isV6(const std::string& address) {
   return address.find(':') != address.npos;
@@ -127,7 +125,7 @@ void DataPath::tellFacts() {
     if (!address) continue;
     try {
       MeshFacts found = parts_.kernel.describe(*address);
-      if (found.mtu > 0) own_.mtu = std::clamp<uint32_t>(found.mtu, leastMtu, UINT16_MAX);
+      if (found.mtu > 0) own_.mtu = std::clamp<uint32_t>(found.mtu, leastMtuOfV6, UINT16_MAX);
       if (measuredMtu_ > 0) own_.mtu = std::min(own_.mtu, measuredMtu_);
       own_.routes = foreignRoutes(std::move(found.routes), parts_.directory);
       own_.clients = std::move(found.clients);
@@ -400,6 +398,7 @@ KernelPlan DataPath::plan() const {
   if (own_.addressV4) plan.meshAddresses.push_back({*own_.addressV4, meshSubnetV4.prefix});
   plan.meshMtu =
       plan.isEncrypted ? meshMtu(pathMtu(), overV6) : containerMtu(pathMtu(), false, overV6);
+  plan.firewall.rules += segmentRules(plan.meshMtu);
   plan.mesh = {std::string(keys_->current().reveal()), port(settings.wireguardPort),
                std::move(peers)};
   plan.asksPeers = asksPeers_;

@@ -151,7 +151,7 @@ Tunnel openMesh(const TunnelHost& self, const std::vector<TunnelHost>& others, u
   Tunnel mesh;
   mesh.vni = openMeshVni;
   mesh.port = port;
-  mesh.mtu = mtu;
+  mesh.mtu = std::max(mtu, leastMtuOfV6);
   mesh.local = self.plain;
   mesh.mac = macOfHost(self);
   for (const TunnelHost& host : others) {
@@ -165,7 +165,6 @@ Tunnel openMesh(const TunnelHost& self, const std::vector<TunnelHost>& others, u
 
 void addClientTunnel(KernelPlan& plan, const TunnelHost& self,
                      const std::vector<TunnelHost>& others, TunnelPorts ports) {
-  constexpr uint32_t leastMtuOfV6 = 1280;
   const uint32_t mtu = plan.meshMtu - (plan.isEncrypted ? vxlanOverhead : 0);
   if (!self.meshV4 || mtu < leastMtuOfV6) return;
   // Inside WireGuard it uses IPv4, whose header is smaller.

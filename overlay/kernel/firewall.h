@@ -43,5 +43,8 @@ struct FirewallPlan {
 };
 
 RuleTable firewallRules(const FirewallPlan& plan);
+// Returns further chains for that table, which keep TCP through a narrow mesh from being
+// fragmented.
+std::string segmentRules(uint32_t meshMtu);
 
 }  // namespace overlay

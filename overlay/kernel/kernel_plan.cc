@@ -82,7 +82,7 @@ bool makeMesh(Netlink& netlink, const KernelPlan& plan, const Tunnels& bridged, 
   bool isNew = !hasDevice(meshDevice);
   if (isNew && plan.isPartial) removeFastPath();  // of an earlier run; it names the old device
   if (!netlink.makeWireguard(meshDevice)) startUserSpaceMesh();
-  netlink.setUpMesh(meshDevice, plan.meshAddresses, plan.meshMtu);
+  netlink.setUpMesh(meshDevice, plan.meshAddresses, std::max(plan.meshMtu, leastMtuOfV6));
   const bool isUserSpace = netlink.isTun(meshDevice);
   const MeshConfig wanted = isUserSpace ? withRoutedBlocks(plan.mesh, bridged) : plan.mesh;
   if (done.mesh == wanted && !isNew) return isUserSpace;
@@ -236,7 +236,7 @@ KernelReport carryOut(const KernelPlan& plan, KernelDone before) {
       for (std::string& each : netlink.change(changes)) report.faults.push_back(std::move(each));
     }
     if (wanted.contains(meshDevice))
-      netlink.setUpMesh(meshDevice, plan.meshAddresses, plan.meshMtu);
+      netlink.setUpMesh(meshDevice, plan.meshAddresses, std::max(plan.meshMtu, leastMtuOfV6));
     announce(changes.answers, wanted);
   });
   // The rules of an earlier run know the nodes that this one has not heard from yet.

@@ -80,7 +80,9 @@ Address meshAddressV4(std::string_view clusterId, const cluster::NodeId& node, i
 }
 
 uint32_t meshMtu(uint32_t path, bool overV6) {
-  return path - std::min(path, overV6 ? wireguardOverheadV6 : wireguardOverhead);
+  const uint32_t mtu = path - std::min(path, overV6 ? wireguardOverheadV6 : wireguardOverhead);
+  // WireGuard pads a packet to a multiple of 16 bytes, as far as its device's MTU allows.
+  return mtu < leastMtuOfV6 ? mtu / 16 * 16 : mtu;
 }
 
 uint32_t containerMtu(uint32_t path, bool encrypted, bool overV6) {

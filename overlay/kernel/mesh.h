@@ -42,6 +42,9 @@ constexpr uint32_t wireguardOverheadV6 = 80;  // in IPv6
 // Of containers, and of the mesh's device, where hosts reach each other with packets of `path`.
 uint32_t containerMtu(uint32_t path, bool encrypted, bool overV6);
 uint32_t meshMtu(uint32_t path, bool overV6);
+// A device with IPv6 needs this MTU (RFC 8200, section 5). On a narrower path, the kernel fragments
+// the outer packets.
+constexpr uint32_t leastMtuOfV6 = 1280;
 
 // What other nodes need to forward connections to a node without source NAT (client_tunnel.h).
 struct ClientFacts {
