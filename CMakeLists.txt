@@ -193,7 +193,7 @@ drover_room(audit USES catalog WITH OpenSSL::SSL)
 drover_room(auth USES catalog WITH OpenSSL::SSL LAYERS model .)
 drover_room(signin USES auth audit WITH OpenSSL::SSL)
 drover_room(scheduler USES catalog WITH PkgConfig::RE2)
-drover_room(overlay USES catalog WITH OpenSSL::SSL PkgConfig::NETLINK
+drover_room(overlay USES catalog WITH OpenSSL::SSL PkgConfig::NETLINK PkgConfig::SYSTEMD
             LAYERS model kernel datapath .)
 drover_room(dns USES overlay WITH PkgConfig::LDNS PkgConfig::CARES)
 # c-ares 1.28 deprecates ares_send, but Debian 12's version 1.18 does not have its successor.

@@ -199,6 +199,10 @@
 # every node. Takes a whole number from 1 to 65534. Default: 7947.
 #vxlan_port: 7947
 
+# Whether droverd admits the traffic on its own devices in a host firewall that denies by default,
+# such as ufw or firewalld. Takes on or off. Default: on.
+#firewall_exceptions: on
+
 # IP addresses of the upstream DNS servers for names outside the cluster, in order of preference.
 # Takes a list, each item an address with or without a port. Default: the servers in the host's
 # /etc/resolv.conf. Alias: name_servers.

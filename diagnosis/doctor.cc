@@ -164,6 +164,12 @@ Findings Doctor::checkDataPlane() const {
   if (!parts_.dataPath.fault().empty())
     found.push_back(
         failure("overlay", "cannot configure the kernel: " + parts_.dataPath.fault(), readLog));
+  if (parts_.dataPath.hasLostEngineRules())
+    found.push_back(failure(
+        "firewall",
+        "another program has deleted Docker Engine's firewall rules, so containers cannot reach "
+        "other machines",
+        "run \"systemctl restart docker\", and remove \"flush ruleset\" from /etc/nftables.conf"));
   if (!balancer.fault.empty())
     found.push_back(
         failure("load-balancer", "cannot configure HAProxy: " + balancer.fault, readLog));

@@ -10,6 +10,7 @@
 #include "cluster/wall_clock.h"
 #include "overlay/datapath/wanted_tunnels.h"
 #include "overlay/kernel/environment_rules.h"
+#include "overlay/kernel/exceptions.h"
 #include "overlay/kernel/firewall.h"
 #include "overlay/kernel/sources.h"
 #include "overlay/model/engine_part.h"
@@ -99,6 +100,7 @@ void DataPath::entered(const cluster::Endpoint& listen) {
   tellFacts();
   watches_.spawn(watchKernel(NoticesAbout::devices));
   watches_.spawn(watchKernel(NoticesAbout::ruleTables));
+  watches_.spawn(watchKernel(NoticesAbout::hostFirewalls));
 }
 
 void DataPath::exited() {
@@ -201,7 +203,7 @@ base::Task<> DataPath::reconcile() {
       return carryOut(wanted, done);
     };
   }
-  doubtsFirewall_ = false;
+  doubtsFirewall_ = doubtsHostFirewalls_ = false;
   base::Time began = parts_.loop.now();
   KernelReport report = co_await base::offload(parts_.loop, std::move(job));
   lastTook_ = std::chrono::duration_cast<base::milliseconds>(parts_.loop.now() - began);
@@ -295,6 +297,7 @@ base::Task<> DataPath::watchKernel(NoticesAbout about) {
     co_await poll.readable();
     if (!takeNotices(socket.get(), about)) continue;
     if (about == NoticesAbout::ruleTables) doubtsFirewall_ = true;
+    if (about == NoticesAbout::hostFirewalls) doubtsHostFirewalls_ = true;
     base::milliseconds rest =
         std::clamp<base::milliseconds>(restAfter * lastTook_, afterChange, longestAfterChange);
     co_await base::sleepFor(parts_.loop, rest);
@@ -388,6 +391,8 @@ KernelPlan DataPath::plan() const {
   }
   plan.firewall.rules += foreignHostRules(firewall.ports, foreign);
   plan.doubtsFirewall = doubtsFirewall_;
+  plan.doubtsHostFirewalls = doubtsHostFirewalls_;
+  if (settings.firewallExceptions) plan.exceptions = namedBridges(firewall.bridges);
   plan.isPartial = !isSynced();
   plan.isEncrypted = settings.networkEncryption ||
                      std::any_of(networks.begin(), networks.end(),

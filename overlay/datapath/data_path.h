@@ -69,6 +69,8 @@ class DataPath {
   const std::map<cluster::NodeId, MeshFacts>& hosts() const { return hosts_; }
   // What could not be put into the kernel, and why; empty if all is there.
   const std::string& fault() const { return fault_; }
+  // Whether another program has deleted the engine's firewall rules.
+  bool hasLostEngineRules() const { return done_.hostFirewalls.lostEngineRules; }
   // Returns how the mesh reaches this node, according to the latest probes.
   ProbeTable::Way wayTo(const cluster::NodeId& node) const {
     return probes_.table().wayTo(meshAddress(parts_.nodes.clusterId(), node), parts_.loop.now());
@@ -122,7 +124,7 @@ class DataPath {
   std::string fault_;                       // that was logged last
   std::optional<base::Time> failingSince_;  // every pass has failed since then
   std::set<std::string> warned_;
-  bool doubtsFirewall_ = false;
+  bool doubtsFirewall_ = false, doubtsHostFirewalls_ = false;
   bool asksPeers_ = false;
   Probes probes_;
   std::string fastPath_;           // as Kernel::speedUp told

@@ -23,6 +23,11 @@ std::vector<std::string> DataPath::warnings() const {
   std::vector<std::string> all = closedWays();
   if (isActive_ && !fault_.empty())
     all.push_back("failed to configure overlay networks: " + fault_);
+  if (hasLostEngineRules())
+    all.emplace_back(
+        "another program has deleted Docker Engine's firewall rules on this node, so its "
+        "containers "
+        "cannot reach other machines; restart Docker");
   std::vector<std::string> shared = sharedNames();
   all.insert(all.end(), shared.begin(), shared.end());
   return all;

@@ -10,7 +10,41 @@
 #include <cerrno>
 #include <cstring>
 
+#include "overlay/kernel/nft_exceptions.h"
+
 namespace overlay {
+namespace {
+
+// Returns a text attribute of an nftables message, or an empty string.
+std::string_view attributeOf(std::string_view message, uint16_t type) {
+  message.remove_prefix(std::min(message.size(), sizeof(nlmsghdr) + sizeof(nfgenmsg)));
+  for (nlattr head{}; message.size() >= sizeof head;) {
+    std::memcpy(&head, message.data(), sizeof head);
+    const size_t size = std::clamp(size_t{head.nla_len}, sizeof head, message.size());
+    const std::string_view value = message.substr(sizeof head, size - sizeof head);
+    if (head.nla_type == type) return value.substr(0, value.find('\0'));
+    message.remove_prefix(std::min<size_t>(NLMSG_ALIGN(size), message.size()));
+  }
+  return {};
+}
+
+bool isOfHostFirewall(std::string_view message, uint16_t type) {
+  auto is = [type](int one, int other) {
+    return type == (NFNL_SUBSYS_NFTABLES << 8 | one) || type == (NFNL_SUBSYS_NFTABLES << 8 | other);
+  };
+  const bool isRule = is(NFT_MSG_NEWRULE, NFT_MSG_DELRULE);
+  if (!isRule && !is(NFT_MSG_NEWCHAIN, NFT_MSG_DELCHAIN)) return false;
+  const std::string_view table =
+      isRule ? attributeOf(message, NFTA_RULE_TABLE) : attributeOf(message, NFTA_CHAIN_TABLE);
+  const std::string_view chain =
+      isRule ? attributeOf(message, NFTA_RULE_CHAIN) : attributeOf(message, NFTA_CHAIN_NAME);
+  // An engine that starts creates its chains again.
+  if (!isRule && table == "docker-bridges") return chain == "filter-FORWARD";
+  return !isContainerTable(table) && table != "nat" && table != "raw" &&
+         !chain.starts_with("DOCKER");
+}
+
+}  // namespace
 
 base::Fd openNotices(NoticesAbout about) {
   bool isOfDevices = about == NoticesAbout::devices;
@@ -36,7 +70,9 @@ bool takeNotices(int socket, NoticesAbout about) {
     if (size == 0 || (size < 0 && errno != ENOBUFS && errno != EINTR)) return isAbout;
     bool hasLost = size < 0 && errno == ENOBUFS;  // there were more than the socket holds
     std::string_view messages(buffer.data(), static_cast<size_t>(std::max<ssize_t>(size, 0)));
-    isAbout = isAbout || hasLost || about == NoticesAbout::devices || tellOfTables(messages);
+    isAbout = isAbout || hasLost || about == NoticesAbout::devices ||
+              (about == NoticesAbout::ruleTables ? tellOfTables(messages)
+                                                 : tellOfHostFirewalls(messages));
   }
 }
 
@@ -48,6 +84,16 @@ bool tellOfTables(std::string_view messages) {
       if (head.nlmsg_type == (NFNL_SUBSYS_NFTABLES << 8 | change)) return true;
     }
     size_t size = std::clamp(size_t{head.nlmsg_len}, sizeof head, messages.size());
+    messages.remove_prefix(std::min<size_t>(NLMSG_ALIGN(size), messages.size()));
+  }
+  return false;
+}
+
+bool tellOfHostFirewalls(std::string_view messages) {
+  for (nlmsghdr head{}; messages.size() >= sizeof head;) {
+    std::memcpy(&head, messages.data(), sizeof head);
+    const size_t size = std::clamp(size_t{head.nlmsg_len}, sizeof head, messages.size());
+    if (isOfHostFirewall(messages.substr(0, size), head.nlmsg_type)) return true;
     messages.remove_prefix(std::min<size_t>(NLMSG_ALIGN(size), messages.size()));
   }
   return false;

@@ -17,7 +17,6 @@
 #include "overlay/kernel/announcement.h"
 #include "overlay/kernel/fast_path.h"
 #include "overlay/kernel/firewall.h"
-#include "overlay/kernel/firewalld.h"
 #include "overlay/kernel/netlink.h"
 #include "overlay/kernel/routed_path.h"
 #include "overlay/kernel/sources.h"
@@ -189,7 +188,9 @@ KernelReport carryOut(const KernelPlan& plan, KernelDone before) {
     putTables(wantedTables(plan, ports), tables);
   });
   if (!isSafe) return report;  // nothing goes out before that stands
-  attempt([&] { trustMesh(tableNames); });
+  HostFirewalls& firewalls = report.done.hostFirewalls;
+  attempt([&] { updateHostFirewalls(firewalls, plan.exceptions, plan.doubtsHostFirewalls); });
+  report.faults.insert(report.faults.end(), firewalls.faults.begin(), firewalls.faults.end());
   Netlink netlink;
   if (!plan.isPartial) attempt([&] { removeLeftoverBridges(netlink, plan.tunnels); });
   const std::set<std::string> devices = netlink.devices();
@@ -277,7 +278,7 @@ KernelReport removeAll() {
       none.push_back({std::string(family) + firewallTable, {}, {}});
     RuleTables standing;
     putTables(none, standing);
-    forgetMesh(presentTables());
+    report.faults = removeExceptions();
   } catch (const std::exception& failed) {
     report.faults.push_back(failed.what());
   }

@@ -12,6 +12,7 @@
 
 #include "overlay/kernel/bridge_ports.h"
 #include "overlay/kernel/client_tunnel.h"
+#include "overlay/kernel/host_firewalls.h"
 #include "overlay/kernel/host_routes.h"
 #include "overlay/kernel/mesh.h"
 #include "overlay/kernel/nftables.h"
@@ -25,6 +26,8 @@ struct KernelPlan {
   RuleTable firewall;           // stands before anything else does
   RuleTable sources;            // likewise: who may send from which address
   bool doubtsFirewall = false;  // somebody has changed tables of rules, and maybe ours
+  ExceptionPlan exceptions;
+  bool doubtsHostFirewalls = false;  // another program has changed its rules
   // Of this host's containers, for bridge_ports.h and fast_path.h.
   std::map<Address, Mac> own;
   MacsBySandbox sandboxes;
@@ -44,6 +47,7 @@ struct KernelPlan {
 struct KernelDone {
   RuleTables tables;
   MeshConfig mesh;
+  HostFirewalls hostFirewalls = {};
 };
 
 struct KernelReport {

@@ -17,6 +17,7 @@ struct NetworkSettings {
   bool networkEncryption = true;
   int wireguardPort = 7949;
   int vxlanPort = 7947;
+  bool firewallExceptions = true;
 
   bool operator==(const NetworkSettings&) const = default;
 
@@ -64,6 +65,10 @@ struct NetworkSettings {
               .min = 1,
               .max = 65534},
           &NetworkSettings::vxlanPort);
+    visit(Key{.name = "firewall_exceptions",
+              .help = "Whether droverd admits the traffic on its own devices in a host firewall "
+                      "that denies by default, such as ufw or firewalld."},
+          &NetworkSettings::firewallExceptions);
   }
 };
 

@@ -121,6 +121,7 @@ cluster_network_subnet: 10.43.0.0/16
 network_encryption: off
 wireguard_port: 51820
 vxlan_port: 4790
+firewall_exceptions: off
 name_servers: [10.0.0.53, "10.0.0.54:5353"]
 balance_entries: web=81, db=5432/tcp
 balance_nodes: role=edge
@@ -205,6 +206,7 @@ dns_fast_path: off
   want.networkEncryption = false;
   want.wireguardPort = 51820;
   want.vxlanPort = 4790;
+  want.firewallExceptions = false;
   want.nameServers = {"10.0.0.53", "10.0.0.54:5353"};
   want.dnsFastPath = false;
   want.balanceEntries = "web=81, db=5432/tcp";

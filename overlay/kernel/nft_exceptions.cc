@@ -1,0 +1,174 @@
+#include "overlay/kernel/nft_exceptions.h"
+
+#include <algorithm>
+#include <cctype>
+#include <sstream>
+#include <stdexcept>
+
+#include "base/hash.h"
+#include "base/json.h"
+#include "overlay/model/service_address.h"
+
+namespace overlay {
+namespace {
+
+using Traffic = FirewallException::Traffic;
+using Verdict = FilterRule::Verdict;
+
+std::optional<Hook> hookOf(const rapidjson::Value& chain) {
+  for (Hook each : allHooks) {
+    if (base::text(chain, "type") == "filter" && base::text(chain, "hook") == nameOf(each))
+      return each;
+  }
+  return std::nullopt;
+}
+
+FilterRule parseRule(const rapidjson::Value& json) {
+  FilterRule rule{.text = std::string(base::text(json, "comment")),
+                  .handle = base::number(json, "handle")};
+  const std::map<std::string_view, Verdict> verdicts{
+      {"accept", Verdict::accept}, {"drop", Verdict::deny}, {"reject", Verdict::deny},
+      {"return", Verdict::leave},  {"jump", Verdict::jump}, {"goto", Verdict::jump},
+      {"vmap", Verdict::jump}};
+  for (const rapidjson::Value& statement : base::elements(json, "expr")) {
+    if (!statement.IsObject() || statement.ObjectEmpty()) continue;
+    const std::string_view kind = base::asText(statement.MemberBegin()->name);
+    const auto known = verdicts.find(kind);
+    if (known != verdicts.end()) {
+      rule.verdict = known->second;
+      rule.target = base::text(statement.MemberBegin()->value, "target");
+    }
+    if (kind == "vmap" || (known == verdicts.end() && kind != "counter" && kind != "log"))
+      rule.isUnconditional = false;
+  }
+  return rule;
+}
+
+const std::string& identifier(const std::string& name) {
+  auto isAllowed = [](unsigned char each) {
+    return std::isalnum(each) != 0 ||
+           std::string_view("_-./").find(static_cast<char>(each)) != std::string_view::npos;
+  };
+  if (name.empty() || !std::ranges::all_of(name, isAllowed))
+    throw std::runtime_error("the name of a table or a chain has unusual characters");
+  return name;
+}
+
+std::vector<std::string> rulesFor(Hook hook, const std::string& family,
+                                  const std::set<std::string>& named) {
+  std::vector<std::string> rules;
+  for (const FirewallException& each : exceptionsFor(hook, named)) {
+    if ((family == "ip" && each.traffic == Traffic::icmpV6) ||
+        (family == "ip6" && each.traffic == Traffic::service))
+      continue;
+    std::ostringstream rule;
+    rule << (each.isIncoming ? "iifname \"" : "oifname \"") << each.device << '"';
+    if (each.traffic == Traffic::service)
+      rule << " ip daddr " << serviceAddress.text() << " " << each.protocol << " dport "
+           << each.port;
+    if (each.traffic == Traffic::icmpV6) rule << " meta l4proto 58";
+    if (each.traffic == Traffic::replies) rule << " ct state established,related";
+    if (each.traffic == Traffic::published) rule << " ct status dnat";
+    rules.push_back(rule.str() + " accept");
+  }
+  return rules;
+}
+
+// nft does not list a rule as it was written, so the first rule's comment has a digest of all.
+std::string chainChanges(const std::string& chain, const FilterChain* present,
+                         const std::vector<std::string>& rules) {
+  uint64_t digest = 0;
+  for (const std::string& each : rules) digest = base::hashOf(each, digest);
+  const std::string comment = "managed by droverd: " + std::to_string(digest);
+  if (present && present->rules.size() == rules.size() && present->rules.front().text == comment)
+    return {};
+  std::ostringstream lines;
+  lines << "add chain " << chain << "\nflush chain " << chain << "\n";
+  for (const std::string& each : rules) {
+    lines << "add rule " << chain << " " << each;
+    if (&each == &rules.front()) lines << " comment \"" << comment << '"';
+    lines << "\n";
+  }
+  return lines.str();
+}
+
+std::string jumpChanges(const std::string& prefix, const std::string& name, const FilterChain& base,
+                        const std::string& own, std::optional<size_t> place) {
+  std::ostringstream lines;
+  const bool isAtEnd = place == base.rules.size();
+  if (isAtEnd) lines << "add rule " << prefix << identifier(name) << " jump " << own << "\n";
+  for (size_t i = 0; i < base.rules.size(); i++) {
+    const FilterRule& rule = base.rules[i];
+    if (i == place && !jumpsTo(rule, own))
+      lines << "insert rule " << prefix << identifier(name) << " position " << rule.handle
+            << " jump " << own << "\n";
+    if (i != place && jumpsTo(rule, own))
+      lines << "delete rule " << prefix << identifier(name) << " handle " << rule.handle << "\n";
+  }
+  return lines.str();
+}
+
+}  // namespace
+
+bool isContainerTable(std::string_view name) {
+  return name.starts_with("drover") || name == "docker-bridges";
+}
+
+std::set<NftTableName> filteringTables(std::string_view json) {
+  std::set<NftTableName> tables;
+  const rapidjson::Document listed = base::parseJson(json);
+  for (const rapidjson::Value& each : base::elements(listed, "nftables")) {
+    const rapidjson::Value& chain = base::child(each, "chain");
+    const std::string_view family = base::text(chain, "family"), table = base::text(chain, "table"),
+                           name = base::text(chain, "name");
+    const bool isIp = family == "ip" || family == "ip6";
+    const bool isOfIptables = isIp && (name == "INPUT" || name == "FORWARD" || name == "OUTPUT");
+    if (hookOf(chain) && (isIp || family == "inet") && !isOfIptables && !isContainerTable(table) &&
+        table != "firewalld")
+      tables.insert({std::string(family), std::string(table)});
+  }
+  return tables;
+}
+
+FilterTable parseNftTable(std::string_view json) {
+  FilterTable table;
+  const rapidjson::Document listed = base::parseJson(json);
+  for (const rapidjson::Value& each : base::elements(listed, "nftables")) {
+    if (const rapidjson::Value* chain = base::member(each, "chain")) {
+      FilterChain& parsed = table[std::string(base::text(*chain, "name"))];
+      parsed.hook = hookOf(*chain);
+      parsed.dropsByPolicy = base::text(*chain, "policy") == "drop";
+    }
+    if (const rapidjson::Value* rule = base::member(each, "rule"))
+      table[std::string(base::text(*rule, "chain"))].rules.push_back(parseRule(*rule));
+  }
+  return table;
+}
+
+std::string nftChanges(const NftTableName& name, const FilterTable& table,
+                       const std::optional<std::set<std::string>>& named) {
+  std::string changes;
+  const std::string prefix = name.family + " " + name.name + " ";
+  for (Hook hook : allHooks) {
+    const std::string own = "drover_" + nameOf(hook);
+    std::string jumps;
+    bool isNeeded = false;
+    for (const auto& [chainName, chain] : table) {
+      if (chain.hook != hook) continue;
+      const std::optional<size_t> place = named ? placeOfJump(table, chainName, own) : std::nullopt;
+      isNeeded = isNeeded || place.has_value();
+      jumps += jumpChanges(prefix, chainName, chain, own, place);
+    }
+    const FilterChain* present = table.contains(own) ? &table.at(own) : nullptr;
+    if (isNeeded && named)
+      changes += chainChanges(prefix + own, present, rulesFor(hook, name.family, *named));
+    changes += jumps;
+    if (isNeeded || !present) continue;
+    for (const char* verb : {"flush chain ", "delete chain "})
+      changes.append(verb).append(prefix).append(own).append("\n");
+  }
+  if (!changes.empty()) identifier(name.name);
+  return changes;
+}
+
+}  // namespace overlay

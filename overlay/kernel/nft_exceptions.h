@@ -1,0 +1,30 @@
+#pragma once
+
+// The exceptions (exceptions.h) in the nftables tables that an administrator has written. Pure.
+
+#include <string>
+#include <string_view>
+
+#include "overlay/kernel/exceptions.h"
+
+namespace overlay {
+
+struct NftTableName {
+  std::string family, name;
+  auto operator<=>(const NftTableName&) const = default;
+};
+
+// Whether drover or Docker Engine owns the table.
+bool isContainerTable(std::string_view name);
+// Reads the output of `nft --json list chains`. Returns the tables that filter this host's packets,
+// except for those of drover, Docker Engine, firewalld and iptables.
+std::set<NftTableName> filteringTables(std::string_view json);
+// Reads the output of `nft --json list table`.
+FilterTable parseNftTable(std::string_view json);
+
+// Returns input for `nft -f`, or an empty string if nothing has to change. Without `named`,
+// it removes the exceptions. Throws std::runtime_error for a name that nft cannot read.
+std::string nftChanges(const NftTableName& name, const FilterTable& table,
+                       const std::optional<std::set<std::string>>& named);
+
+}  // namespace overlay
