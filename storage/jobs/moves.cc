@@ -22,6 +22,30 @@ base::Task<> copyAhead(Site& site, SyncRound& round, std::string to) {
   throw std::runtime_error(error);
 }
 
+// A revoked failover can return the volumes to a home that had not received the containers of an
+// earlier move yet. Returns the handover's containers as they are on this node.
+base::Task<std::vector<Follower>> fetchContainers(Site& site, Volume lead) {
+  const Handover handover = lead.handover.value_or(Handover());
+  std::vector<Follower> containers = handover.containers;
+  for (Follower& each : containers) {
+    const auto* entry = site.context.index.find(each.id).entry;
+    if (!wasRevoked(handover) || (entry && entry->second.owner == site.context.nodes.self()))
+      continue;
+    base::Result<std::string> successor =
+        co_await site.orchestrator.healing.followVolume(each.id, false);
+    if (!successor.ok() && successor.status().code() == 404) continue;
+    if (!successor.ok()) throw std::runtime_error(successor.why());
+    const std::string earlier = std::exchange(each.id, std::move(successor.value()));
+    const Directory::Change keepPolicy = [&](Volume& volume) {
+      auto policy = volume.restarts.extract(earlier);
+      if (policy) volume.restarts[each.id] = std::move(policy.mapped());
+      return !policy.empty();
+    };
+    for (const std::string& id : handover.volumes) co_await site.volumes.update(id, keepPolicy);
+  }
+  co_return containers;
+}
+
 }  // namespace
 
 base::Task<> awaitArrival(Site& site, const Volume& lead) {
@@ -190,16 +214,17 @@ base::Task<> Moves::rollBackLocked(std::string leadId) {
   const Volume lead = site_.volumes.get(leadId);
   if (!lead.handover || lead.handover->phase != Handover::Phase::aborted || !site_.isHome(lead))
     co_return;
+  const std::vector<Follower> containers = co_await fetchContainers(site_, lead);
   // The host may have lost its disk while the containers were stopped. They then wait for a remedy.
   const Directory::Change postpone = [&](Volume& each) {
-    if (each.loss) addStopped(*each.loss, lead.handover->containers);
+    if (each.loss) addStopped(*each.loss, containers);
     return each.loss.has_value();
   };
   for (const std::string& id : lead.handover->volumes) {
     co_await errorOf(discardResult(checkHome(site_, id)));
     if (site_.volumes.get(id).loss) co_await site_.volumes.update(id, postpone);
   }
-  const std::string error = co_await errorOf(startFollowers(site_, lead.handover->containers));
+  const std::string error = co_await errorOf(startFollowers(site_, containers));
   Directory::Change clear = [&](Volume& each) {
     return each.handover == lead.handover && std::exchange(each.handover, {});
   };
