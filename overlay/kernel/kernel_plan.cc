@@ -237,7 +237,7 @@ KernelReport carryOut(const KernelPlan& plan, KernelDone before) {
       for (std::string& each : netlink.change(changes)) report.faults.push_back(std::move(each));
     }
     if (wanted.contains(meshDevice))
-      netlink.setUpMesh(meshDevice, plan.meshAddresses, std::max(plan.meshMtu, leastMtuOfV6));
+      netlink.setUpMesh(meshDevice, plan.meshAddresses, wanted.at(meshDevice).mtu);
     announce(changes.answers, wanted);
   });
   // The rules of an earlier run know the nodes that this one has not heard from yet.
