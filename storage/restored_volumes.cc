@@ -224,9 +224,9 @@ void RestoredVolumes::warnOfDifferentBackups(const std::vector<std::string>& nam
 void RestoredVolumes::warnOfRemovedVolumes() {
   for (const auto& [backupId, name] : removed_) {
     if (backups_.contains(backupId)) continue;
-    run_.job.warnings.push_back("the removed volume " + name +
-                                " is not listed in this cluster; its backups remain in volumes/" +
-                                backupId + " on the target, for use with restic");
+    std::string& warning = run_.job.warnings.emplace_back("the removed volume ");
+    warning.append(name).append(" is not listed in this cluster; its backups remain in volumes/");
+    warning.append(backupId).append(" on the target, for use with restic");
   }
 }
 
