@@ -113,6 +113,7 @@ void Failover::reconcile() {
     }
   }
   lostAt_ = std::move(lostAt);
+  std::erase_if(explained_, [this](const auto& each) { return !lostAt_.contains(each.first); });
 }
 
 bool Failover::isFenced(const Volume& volume, const cluster::Node& home) const {
@@ -121,18 +122,14 @@ bool Failover::isFenced(const Volume& volume, const cluster::Node& home) const {
                                            : orchestrator::fencedWithin(site_.healing));
 }
 
-// `docker ps` shows the reason.
+// `docker ps` shows the reason, unless no node knows the containers.
 void Failover::explain(const std::string& id, const std::string& why) {
   const Volume* volume = site_.volumes.find(id);
   const std::optional<cluster::Node> home = volume ? site_.peers.find(volume->home) : std::nullopt;
   if (why.empty() || !home || home->up) return;
-  bool isFirst = false;
-  for (const auto* user : volumes::usersOn(site_.context.index, home->id, volume->name)) {
-    const std::string key = std::string(catalog::unhealedRecords) + user->first;
-    isFirst = isFirst || !site_.context.records.find(site_.context.nodes.self(), key);
-    site_.context.records.put(key, why, true);
-  }
-  if (isFirst)
+  for (const auto* user : volumes::usersOn(site_.context.index, home->id, volume->name))
+    site_.context.records.put(std::string(catalog::unhealedRecords) + user->first, why, true);
+  if (explained_.emplace(home->id.text(), id).second)
     site_.context.log.warn("cannot fail a volume over",
                            {{"volume", volume->name}, {"reason", why}});
 }

@@ -6,6 +6,8 @@
 
 #include <map>
 #include <string>
+#include <set>
+#include <utility>
 
 #include "storage/jobs/moves.h"
 
@@ -47,6 +49,8 @@ class Failover {
 
   Site& site_;
   std::map<std::string, base::Time> lostAt_;  // by node
+  // The lost homes and the volumes whose obstacle was logged.
+  std::set<std::pair<std::string, std::string>> explained_;
   Chores chores_;
   catalog::Controller controller_;
 };
