@@ -6,9 +6,7 @@
 #include "base/json.h"
 #include "base/url.h"
 #include "catalog/object_store.h"
-#include "docker/image_pull.h"
 #include "docker/internal_objects.h"
-#include "orchestrator/images/image_rules.h"
 
 // See cmake/merge_image.cmake.
 extern "C" const char droverMergeImage[], droverMergeImageEnd[];
@@ -82,40 +80,14 @@ MergeReport readMergeReport(const std::string& path, const std::string& volume) 
 
 }  // namespace
 
+MergeRunner::MergeRunner(catalog::NodeClient client)
+    : client_(client), image_(client, "merge", {droverMergeImage, droverMergeImageEnd}) {}
+
 base::Task<catalog::NodeReply> MergeRunner::call(const char* method, std::string target,
                                                  std::string body) const {
   return client_.call(
       catalog::NodeClient::here(),
       catalog::changeCall(method, std::move(target), std::move(body), mergeTimeout));
-}
-
-// Members can load another image under any name, so each run of droverd imports its own, and uses
-// it by its ID.
-base::Task<> MergeRunner::ensureImage() {
-  if (!image_.empty()) {
-    const catalog::NodeReply found = co_await call("GET", "/images/" + image_ + "/json");
-    if (found.done) co_return;
-  }
-  const std::string repository = std::string(docker::internalPrefix) + "merge";
-  const std::string filter = R"({"reference":[")" + repository + R"("]})";
-  const catalog::NodeReply listed =
-      co_await call("GET", "/images/json?filters=" + base::encodeQueryValue(filter));
-  const std::string name = repository + ":" + catalog::randomId();
-  base::HttpCall request = catalog::changeCall("POST", "/images/create?fromSrc=-&repo=" + name);
-  request.headers = "Content-Type: application/x-tar\r\n";
-  request.body.assign(droverMergeImage, droverMergeImageEnd);
-  const catalog::NodeReply imported =
-      co_await client_.call(catalog::NodeClient::here(), std::move(request));
-  requireEngineCall(imported, "import the image of drover-merge");
-  docker::pulled({imported.status, imported.head, imported.body}).throwIfFailed();
-  image_ = orchestrator::pulledContent(name, imported.body);
-  const rapidjson::Document earlier = base::parseJson(listed.body);
-  for (const rapidjson::Value& image : base::elements(earlier)) {
-    if (base::text(image, "Id") == image_) continue;
-    for (const std::string& tag : base::texts(image, "RepoTags")) {
-      if (docker::isInternalName(tag)) co_await call("DELETE", "/images/" + tag);
-    }
-  }
 }
 
 base::Task<MergeReport> MergeRunner::run(ContentStore store, MergeJob job) {
@@ -136,8 +108,8 @@ base::Task<MergeReport> MergeRunner::run(ContentStore store, MergeJob job) {
   // The image may be pruned at any time, and a droverd that was killed may have left a container.
   for (int attempt = 0; attempt < 3 && !reply.done; attempt++) {
     if (reply.status == 409) co_await call("DELETE", path + "?force=1");
-    co_await ensureImage();
-    reply = co_await call("POST", create, mergeContainer(image_, job, report));
+    const std::string image = co_await image_.ensure();
+    reply = co_await call("POST", create, mergeContainer(image, job, report));
   }
   if (reply.done) reply = co_await call("POST", path + "/start");
   if (!reply.done) co_await call("DELETE", path + "?force=1");

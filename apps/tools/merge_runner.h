@@ -11,13 +11,14 @@
 #include "apps/merge/merge.h"
 #include "apps/tools/content_store.h"
 #include "catalog/node_client.h"
+#include "orchestrator/images/embedded_image.h"
 #include "services/spec/image_user.h"
 
 namespace apps {
 
 class MergeRunner {
  public:
-  explicit MergeRunner(catalog::NodeClient client) : client_(client) {}
+  explicit MergeRunner(catalog::NodeClient client);
 
   // `job.volume` is the name of a volume. One that does not exist has an empty report. Only one job
   // may run for a store at a time.
@@ -26,13 +27,12 @@ class MergeRunner {
   base::Task<std::optional<services::UserIds>> userOf(std::string container);
 
  private:
-  base::Task<> ensureImage();
   base::Task<std::string> readPasswd(std::string image);
   base::Task<catalog::NodeReply> call(const char* method, std::string target,
                                       std::string body = {}) const;
 
   catalog::NodeClient client_;
-  std::string image_;                          // its ID
+  orchestrator::EmbeddedImage image_;
   std::map<std::string, std::string> passwd_;  // by the ID of an image
 };
 
