@@ -272,7 +272,7 @@ inline overlay::Kernel quietKernel() {
 
 inline ingress::PortKernel quietPortKernel() {
   return {[](const ingress::PortPlan&, ingress::PortsDone) { return ingress::PortsDone(); },
-          [] { return ingress::PortsDone(); }, [] { return ingress::HostPorts(); }};
+          [] { return ingress::PortsDone(); }, [] { return ingress::HostListeners(); }};
 }
 
 inline ingress::HaproxyControl quietHaproxy() {

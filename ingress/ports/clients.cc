@@ -27,9 +27,9 @@ constexpr std::array<std::string_view, 6> talking = {
 size_t clientsIn(std::string_view table) {
   const std::set<uint16_t> served = listeningPorts(table);
   size_t clients = 0;
-  eachSocket(table, [&](uint16_t port, std::string_view state) {
-    bool isTalking = std::find(talking.begin(), talking.end(), state) != talking.end();
-    if (isTalking && served.contains(port)) clients++;
+  eachSocket(table, [&](const ListedSocket& each) {
+    bool isTalking = std::find(talking.begin(), talking.end(), each.state) != talking.end();
+    if (isTalking && served.contains(each.port)) clients++;
   });
   return clients;
 }

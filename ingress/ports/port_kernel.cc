@@ -83,10 +83,12 @@ PortsDone carryOut(const PortPlan& plan, PortsDone before) {
   bool isKept = plan.isPartial && before.rules.empty() && hasTable();
   if (isKept) return before;
   PortsDone done{{}, plan.holders, {}, plan.virtualIps, before.taken, {}};
-  done.taken.update(plan.now, plan.ports, plan.holders, plan.self,
-                    plan.ports.empty() ? HostPorts() : hostPorts());
+  const HostListeners listeners = plan.ports.empty() ? HostListeners() : hostListeners();
+  done.taken.update(plan.now, plan.ports, plan.holders, plan.self, listeners.outside);
   SharedPorts ports = plan.ports;
   for (const Port& each : done.taken.get()) ports.erase(each);
+  for (auto& [port, targets] : ports)
+    targets.leavesLoopback = listeners.loopback.contains({port.protocol, port.number});
   done.ports = ports;
   ClientSources sources = plan.sources;
   sources.forwardsIpv6 = std::ifstream("/proc/sys/net/ipv6/conf/all/forwarding").get() != '0';
@@ -143,7 +145,7 @@ PortsDone removeAll() {
 }  // namespace
 
 PortKernel hostPortKernel() {
-  return {carryOut, removeAll, hostPorts};
+  return {carryOut, removeAll, hostListeners};
 }
 
 }  // namespace ingress

@@ -49,7 +49,7 @@ struct PortKernel {
   std::function<PortsDone(const PortPlan& plan, PortsDone before)> carryOut;
   // Removes all that is ours.
   std::function<PortsDone()> removeAll;
-  std::function<HostPorts()> listeners;
+  std::function<HostListeners()> listeners;
 };
 PortKernel hostPortKernel();
 

@@ -102,8 +102,10 @@ std::string rulesOf(int bits, const SharedPorts& ports, const MeshHosts& hosts,
     const std::vector<Share> shares = sharesOf(port, targets, hosts, sources);
     if (shares.empty()) continue;
     hasTasks = hasTasks || !targets.tasks.empty() || !targets.joined.empty();
-    std::string& list =
-        numbers[{port.protocol, spreadRules(shares, targets.isChosenBySource, bits)}];
+    std::string spread = spreadRules(shares, targets.isChosenBySource, bits);
+    if (targets.leavesLoopback)
+      spread.insert(0, bits == 32 ? "ip daddr 127.0.0.0/8 return\n" : "ip6 daddr ::1 return\n");
+    std::string& list = numbers[{port.protocol, spread}];
     list.append(list.empty() ? "" : ", ").append(std::to_string(port.number));
   }
   const MeshPortRules mesh = rulesOf(own, bits);
@@ -149,7 +151,7 @@ std::string loopbackRules(const SharedPorts& ports, const MeshHosts& hosts) {
                       std::any_of(others.begin(), others.end(), [&](const cluster::NodeId& each) {
                         return addressOf(each, hosts, 32).has_value();
                       });
-    if (isAnswered && port.bits == 32 && port.protocol == "tcp")
+    if (isAnswered && !targets.leavesLoopback && port.bits == 32 && port.protocol == "tcp")
       numbers.append(numbers.empty() ? "" : ", ").append(std::to_string(port.number));
   }
   if (numbers.empty()) return numbers;

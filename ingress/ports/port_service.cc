@@ -246,7 +246,7 @@ base::Task<> PortService::reconcile() {
   }
   PortsDone done = co_await base::offload(parts_.loop, std::move(job));
   // New rules may rest on other listeners than the last check saw, so the next one must not match.
-  if (done.rules != done_.rules) listeners_.clear();
+  if (done.rules != done_.rules) listeners_ = {};
   done_ = std::move(done);
   tell(done_);
   bool hasAny = !publications_.empty() || !meshPorts_.empty() || !services_.ports.empty() ||
@@ -260,7 +260,7 @@ base::Task<> PortService::reconcile() {
 
 // This is much cheaper than a pass, which builds the rules of all services.
 base::Task<> PortService::checkListeners() {
-  const HostPorts now = co_await base::offload(parts_.loop, parts_.kernel.listeners);
+  const HostListeners now = co_await base::offload(parts_.loop, parts_.kernel.listeners);
   if (std::exchange(listeners_, now) != now) controller_.wake();
   if (isActive_ && !done_.ports.empty()) listenerCheck_.wakeAfter(listenersEvery);
 }

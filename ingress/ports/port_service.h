@@ -83,7 +83,7 @@ class PortService {
   std::string fault_;
   std::set<Port> taken_;  // that were told of
   base::Time rulesSeenAt_;
-  HostPorts listeners_;  // at the last check
+  HostListeners listeners_;  // at the last check
   catalog::Controller controller_, listenerCheck_;
 };
 

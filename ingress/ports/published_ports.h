@@ -67,6 +67,7 @@ struct Targets {
   bool keepsSource = false;       // see client_sources.h
   // Replicas that have joined the port. They are reached as tasks are, beside `here` and `others`.
   std::set<MeshTarget> joined = {};
+  bool leavesLoopback = false;  // a process of this host listens there, as systemd-resolved does
   bool operator==(const Targets&) const = default;
 };
 using SharedPorts = std::map<Port, Targets>;

@@ -201,6 +201,20 @@ def test_what_a_host_listens_on_itself_is_left_to_it(cluster):
     wait_until(lambda: page(two, "http://127.0.0.1:8080") == web, 5, what="served where it is free again")
 
 
+def test_a_listener_on_loopback_keeps_only_loopback(cluster):
+    """As systemd-resolved does on port 53."""
+    one, two, three = cluster
+    with contextlib.ExitStack() as stack:
+        own = subprocess.Popen(
+            [*two.host.inside("net"), "socat", "TCP-LISTEN:53,bind=127.0.0.53,fork,reuseaddr", "SYSTEM:echo own"])
+        stack.callback(own.wait)
+        stack.callback(own.kill)
+        wait_until(lambda: "own" in inside(two, "socat", "-", "TCP:127.0.0.53:53", check=False), 5, what="it listens")
+        web = serve(one, three, "web", "53:80/tcp")
+        wait_until(lambda: page(one, f"http://{two.host.address}:53") == web, 5, what="served at its address")
+        assert inside(two, "socat", "-", "TCP:127.0.0.53:53").strip() == "own"
+
+
 def test_ports_of_one_address_stay_there(cluster):
     one, two, three = cluster
     web = serve(one, three, "web", f"{three.host.address}:8080:80/tcp", "8081:80/tcp")

@@ -31,4 +31,8 @@ Test(host_ports, of_this_host_are_known) {
   base::runOrThrow({"ip", "link", "set", "lo", "up"});
   base::Fd tcp = base::listenTcp("127.0.0.1", 8080), udp = base::listenUdp("::1", 5353);
   cr_expect(hostPorts() == (HostPorts{{"tcp", 8080}, {"udp", 5353}}));
+  base::Fd anyTcp = base::listenTcp("::", 80), anyUdp = base::listenUdp("0.0.0.0", 67),
+           resolved = base::listenUdp("127.0.0.53", 53);
+  cr_expect(hostListeners().outside == (HostPorts{{"tcp", 80}, {"udp", 67}}));
+  cr_expect(hostListeners().loopback == (HostPorts{{"tcp", 8080}, {"udp", 53}, {"udp", 5353}}));
 }
