@@ -3,37 +3,51 @@
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/rtnetlink.h>
+#include <netlink/attr.h>
+#include <netlink/msg.h>
 #include <sys/socket.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstring>
+#include <utility>
+#include <vector>
 
 #include "overlay/kernel/nft_exceptions.h"
 
 namespace overlay {
 namespace {
 
-// Returns a text attribute of an nftables message, or an empty string.
-std::string_view attributeOf(std::string_view message, uint16_t type) {
-  message.remove_prefix(std::min(message.size(), sizeof(nlmsghdr) + sizeof(nfgenmsg)));
-  for (nlattr head{}; message.size() >= sizeof head;) {
-    std::memcpy(&head, message.data(), sizeof head);
-    const size_t size = std::clamp(size_t{head.nla_len}, sizeof head, message.size());
-    const std::string_view value = message.substr(sizeof head, size - sizeof head);
-    if (head.nla_type == type) return value.substr(0, value.find('\0'));
-    message.remove_prefix(std::min<size_t>(NLMSG_ALIGN(size), message.size()));
+// Returns whether any of the netlink messages matches. The copy is aligned as libnl needs it.
+bool anyMessage(std::string_view messages, bool (*matches)(nlmsghdr* message)) {
+  std::vector<nlmsghdr> copy(messages.size() / sizeof(nlmsghdr) + 1);
+  messages.copy(reinterpret_cast<char*>(copy.data()), messages.size());
+  int left = static_cast<int>(messages.size());
+  for (nlmsghdr* each = copy.data();
+       nlmsg_ok(each, left) && std::cmp_less_equal(each->nlmsg_len, left);
+       each = nlmsg_next(each, &left)) {
+    if (matches(each)) return true;
   }
-  return {};
+  return false;
 }
 
-bool isOfHostFirewall(std::string_view message, uint16_t type) {
-  auto is = [type](int one, int other) {
-    return type == (NFNL_SUBSYS_NFTABLES << 8 | one) || type == (NFNL_SUBSYS_NFTABLES << 8 | other);
-  };
-  const bool isRule = is(NFT_MSG_NEWRULE, NFT_MSG_DELRULE);
-  if (!isRule && !is(NFT_MSG_NEWCHAIN, NFT_MSG_DELCHAIN)) return false;
+// Returns a text attribute of an nftables message, or an empty string.
+std::string_view attributeOf(nlmsghdr* message, int type) {
+  const nlattr* found = nlmsg_find_attr(message, sizeof(nfgenmsg), type);
+  if (!found) return {};
+  const std::string_view value(static_cast<const char*>(nla_data(found)),
+                               static_cast<size_t>(nla_len(found)));
+  return value.substr(0, value.find('\0'));
+}
+
+bool hasType(const nlmsghdr* message, int one, int other) {
+  return message->nlmsg_type == (NFNL_SUBSYS_NFTABLES << 8 | one) ||
+         message->nlmsg_type == (NFNL_SUBSYS_NFTABLES << 8 | other);
+}
+
+bool isOfHostFirewall(nlmsghdr* message) {
+  const bool isRule = hasType(message, NFT_MSG_NEWRULE, NFT_MSG_DELRULE);
+  if (!isRule && !hasType(message, NFT_MSG_NEWCHAIN, NFT_MSG_DELCHAIN)) return false;
   const std::string_view table =
       isRule ? attributeOf(message, NFTA_RULE_TABLE) : attributeOf(message, NFTA_CHAIN_TABLE);
   const std::string_view chain =
@@ -77,26 +91,12 @@ bool takeNotices(int socket, NoticesAbout about) {
 }
 
 bool tellOfTables(std::string_view messages) {
-  nlmsghdr head{};
-  while (messages.size() >= sizeof head) {
-    std::memcpy(&head, messages.data(), sizeof head);
-    for (int change : {NFT_MSG_NEWTABLE, NFT_MSG_DELTABLE}) {
-      if (head.nlmsg_type == (NFNL_SUBSYS_NFTABLES << 8 | change)) return true;
-    }
-    size_t size = std::clamp(size_t{head.nlmsg_len}, sizeof head, messages.size());
-    messages.remove_prefix(std::min<size_t>(NLMSG_ALIGN(size), messages.size()));
-  }
-  return false;
+  return anyMessage(
+      messages, [](nlmsghdr* each) { return hasType(each, NFT_MSG_NEWTABLE, NFT_MSG_DELTABLE); });
 }
 
 bool tellOfHostFirewalls(std::string_view messages) {
-  for (nlmsghdr head{}; messages.size() >= sizeof head;) {
-    std::memcpy(&head, messages.data(), sizeof head);
-    const size_t size = std::clamp(size_t{head.nlmsg_len}, sizeof head, messages.size());
-    if (isOfHostFirewall(messages.substr(0, size), head.nlmsg_type)) return true;
-    messages.remove_prefix(std::min<size_t>(NLMSG_ALIGN(size), messages.size()));
-  }
-  return false;
+  return anyMessage(messages, isOfHostFirewall);
 }
 
 }  // namespace overlay
