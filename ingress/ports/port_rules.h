@@ -13,6 +13,7 @@
 #include "ingress/ports/client_sources.h"
 #include "ingress/ports/mesh_ports.h"
 #include "ingress/ports/published_ports.h"
+#include "overlay/kernel/firewall.h"
 #include "overlay/kernel/rule_table.h"
 #include "overlay/model/address.h"
 
@@ -40,8 +41,7 @@ struct OwnMeshPorts {
   bool operator==(const OwnMeshPorts&) const = default;
 };
 
-// Marks connections to tasks of services (conntrack's mark): "drvr".
-inline constexpr std::string_view taskMark = "0x64727672";
+using overlay::taskMark;
 
 // A statement that takes a share of the new connections.
 struct Share {

@@ -9,12 +9,16 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "overlay/kernel/rule_table.h"
 #include "overlay/model/address.h"
 
 namespace overlay {
+
+// Marks connections to tasks of services (conntrack's mark): "drvr".
+inline constexpr std::string_view taskMark = "0x64727672";
 
 constexpr const char* firewallTable = "drover";
 

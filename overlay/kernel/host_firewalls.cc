@@ -58,11 +58,23 @@ bool updateIptables(int bits, const std::string& backend, const ExceptionPlan& p
   return hasEngineRules(table);
 }
 
-void updateNftTable(const NftTableName& name, const ExceptionPlan& plan) {
-  const std::string listed =
-      outputOf({"nft", "--json", "--terse", "list", "table", name.family, name.name});
-  const std::string changes = nftChanges(name, parseNftTable(listed), plan);
+FilterTable listNftTable(const NftTableName& name) {
+  return parseNftTable(
+      outputOf({"nft", "--json", "--terse", "list", "table", name.family, name.name}));
+}
+
+void applyNft(const std::string& changes) {
   if (!changes.empty()) base::runOrThrow({"nft", "-f", "-"}, changes);
+}
+
+void updateEngineTables(const std::set<std::string>& tables, bool isWanted,
+                        std::vector<std::string>& faults) {
+  for (const char* family : {"ip", "ip6"}) {
+    const NftTableName name{family, "docker-bridges"};
+    if (!tables.contains(name.family + " " + name.name)) continue;
+    attempt("Docker Engine's nftables rules", faults,
+            [&] { applyNft(engineTableChanges(name, listNftTable(name), isWanted)); });
+  }
 }
 
 // Returns whether the engine's rules are there.
@@ -74,7 +86,8 @@ bool updateTables(const std::set<std::string>& tables, const ExceptionPlan& plan
     native = filteringTables(outputOf({"nft", "--json", "list", "chains"}));
   });
   for (const NftTableName& each : native)
-    attempt("table " + each.family + " " + each.name, faults, [&] { updateNftTable(each, plan); });
+    attempt("table " + each.family + " " + each.name, faults,
+            [&] { applyNft(nftChanges(each, listNftTable(each), plan)); });
   for (int bits : {32, 128}) {
     const std::string family = bits == 32 ? "ip" : "ip6";
     std::vector<std::string> backends;
@@ -103,6 +116,7 @@ void updateHostFirewalls(HostFirewalls& state, const ExceptionPlan& plan, bool h
   state.plan = plan;
   state.faults.clear();
   if (plan) attempt("firewalld", state.faults, [&] { trustMesh(tables); });
+  updateEngineTables(tables, true, state.faults);
   const bool hasEngine = updateTables(tables, plan, state.faults);
   state.hadEngineRules = state.hadEngineRules || hasEngine;
   state.lostEngineRules = state.hadEngineRules && !hasEngine && state.faults.empty();
@@ -112,6 +126,7 @@ std::vector<std::string> removeExceptions() {
   std::vector<std::string> faults;
   const std::set<std::string> tables = presentTables();
   attempt("firewalld", faults, [&] { forgetMesh(tables); });
+  updateEngineTables(tables, false, faults);
   updateTables(tables, std::nullopt, faults);
   return faults;
 }

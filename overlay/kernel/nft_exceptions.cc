@@ -7,6 +7,9 @@
 
 #include "base/hash.h"
 #include "base/json.h"
+#include "overlay/kernel/client_tunnel.h"
+#include "overlay/kernel/firewall.h"
+#include "overlay/kernel/mesh.h"
 #include "overlay/model/service_address.h"
 
 namespace overlay {
@@ -92,6 +95,10 @@ std::string chainChanges(const std::string& chain, const FilterChain* present,
   return lines.str();
 }
 
+std::string removalOf(const std::string& chain) {
+  return "flush chain " + chain + "\ndelete chain " + chain + "\n";
+}
+
 std::string jumpChanges(const std::string& prefix, const std::string& name, const FilterChain& base,
                         const std::string& own, std::optional<size_t> place) {
   std::ostringstream lines;
@@ -145,6 +152,22 @@ FilterTable parseNftTable(std::string_view json) {
   return table;
 }
 
+std::string engineTableChanges(const NftTableName& name, const FilterTable& table, bool isWanted) {
+  const std::string prefix = name.family + " " + name.name + " ", own = "drover_forward";
+  const auto forward = table.find("filter-FORWARD");
+  if (forward == table.end()) return {};
+  const FilterChain* present = table.contains(own) ? &table.at(own) : nullptr;
+  const std::string jumps = jumpChanges(prefix, forward->first, forward->second, own,
+                                        isWanted ? std::optional<size_t>(0) : std::nullopt);
+  if (!isWanted) return present ? jumps + removalOf(prefix + own) : jumps;
+  std::vector<std::string> rules{"ct mark " + std::string(taskMark) + " accept"};
+  for (const std::string device : {meshDevice, clientDevice}) {
+    for (const char* direction : {"iifname \"", "oifname \""})
+      rules.push_back(direction + device + "\" accept");
+  }
+  return chainChanges(prefix + own, present, rules) + jumps;
+}
+
 std::string nftChanges(const NftTableName& name, const FilterTable& table,
                        const std::optional<std::set<std::string>>& named) {
   std::string changes;
@@ -163,9 +186,7 @@ std::string nftChanges(const NftTableName& name, const FilterTable& table,
     if (isNeeded && named)
       changes += chainChanges(prefix + own, present, rulesFor(hook, name.family, *named));
     changes += jumps;
-    if (isNeeded || !present) continue;
-    for (const char* verb : {"flush chain ", "delete chain "})
-      changes.append(verb).append(prefix).append(own).append("\n");
+    if (!isNeeded && present) changes += removalOf(prefix + own);
   }
   if (!changes.empty()) identifier(name.name);
   return changes;

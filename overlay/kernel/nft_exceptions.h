@@ -27,4 +27,8 @@ FilterTable parseNftTable(std::string_view json);
 std::string nftChanges(const NftTableName& name, const FilterTable& table,
                        const std::optional<std::set<std::string>>& named);
 
+// The same for a table of Docker Engine's nftables backend, which has no chain for its users. It
+// admits what ingress/ports/port_rules.h admits in DOCKER-USER.
+std::string engineTableChanges(const NftTableName& name, const FilterTable& table, bool isWanted);
+
 }  // namespace overlay
