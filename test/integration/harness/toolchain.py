@@ -5,6 +5,8 @@ DROVER_TEST_DOCKER selects them:
 - `legacy`: Engine and CLI 20.10 of Debian 12, and Compose 2 of Debian 13.
 
 `docker-compose` is Debian 12's version 1.29 in both.
+
+DROVER_TEST_DOCKERD names another dockerd, such as Engine 29's, which then runs on every host with the current clients.
 """
 
 import os
@@ -19,6 +21,7 @@ NAME = os.environ.get("DROVER_TEST_DOCKER", "current")
 if NAME not in ("current", "legacy"):
     raise ValueError(f"DROVER_TEST_DOCKER={NAME}: use current or legacy")
 IS_CURRENT = NAME == "current"
+OTHER_DOCKERD = os.environ.get("DROVER_TEST_DOCKERD")
 
 # Debian's own programs, whatever else the machine has on its PATH.
 SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
@@ -48,12 +51,14 @@ def lab_options(containerd_store: bool = False) -> list[str]:
     """Returns the options of `contrib/lab up` that select the engines."""
     if not IS_CURRENT:
         return []
+    if OTHER_DOCKERD:
+        return ["--dockerd", OTHER_DOCKERD]
     return ["--dockerd", str(TOOLS / "engine" / ("dockerd-containerd" if containerd_store else "dockerd"))]
 
 
 def mixed_lab_options(hosts: int) -> list[str]:
     """Returns the options for hosts that differ: the classic store, the containerd store, and Engine 20.10."""
-    if not IS_CURRENT:
-        return []
+    if not IS_CURRENT or OTHER_DOCKERD:
+        return lab_options()
     programs = [TOOLS / "engine/dockerd", TOOLS / "engine/dockerd-containerd", LEGACY_DOCKERD]
     return [word for host in range(hosts) for word in ("--dockerd", f"{host + 1}={programs[host % len(programs)]}")]
