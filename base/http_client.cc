@@ -85,7 +85,8 @@ Task<std::unique_ptr<HttpConnection>> HttpClient::validatedIdle(bool isProbe) {
   if (validation_.empty() || idle_.empty()) co_return nullptr;
   std::unique_ptr<HttpConnection> connection = co_await connect(false, isProbe);
   Timer deadline(loop_);
-  deadline.start(validationTimeout_, [&connection] { connection->stream->cancel("stale"); });
+  deadline.start(validationTimeout_ + extraTime_,
+                 [&connection] { connection->stream->cancel("stale"); });
   try {
     co_await callOn(*connection, validation_, "", 0);
   } catch (const StreamError&) {
@@ -206,7 +207,7 @@ Task<HttpReply> HttpClient::call(HttpCall call) {
   Timer deadline(loop_);
   bool late = false;
   Stream* stream = nullptr;
-  deadline.start(call.timeout, [&stream, &late] {
+  deadline.start(call.timeout + extraTime_, [&stream, &late] {
     late = true;
     if (stream) stream->cancel("timed out waiting for a response");
   });

@@ -107,6 +107,8 @@ class HttpClient {
   // Calls that are not idempotent go by new connections. Where those are dear, an idle one will do
   // that has just answered a HEAD of `target` within `timeout`.
   void validateIdleBy(std::string_view target, milliseconds timeout);
+  // Adds this to the timeout of every further call and validation.
+  void allowExtraTime(milliseconds extra) { extraTime_ = extra; }
   // Called when the server closes an idle connection, which it does when it goes away.
   void onIdleClosed(std::function<void()> callback) { idleClosed_ = std::move(callback); }
   // Called when a server has not begun to answer for so long, once for each exchange. It may be
@@ -144,7 +146,7 @@ class HttpClient {
   HttpLimits limits_;
   size_t maxIdle_;
   std::string validation_;  // a request; empty: none
-  milliseconds validationTimeout_{0};
+  milliseconds validationTimeout_{0}, extraTime_{0};
   std::function<void()> idleClosed_;
   std::function<void()> silence_;
   milliseconds patience_{0};

@@ -40,6 +40,8 @@ struct NodeView {
   NodeRecord record;
   uint64_t version = 0;  // of the record
   std::optional<std::chrono::microseconds> roundTrip;
+  // It is up, but this node has been unable to connect to it for several seconds.
+  bool isUnreachable = false;
 };
 
 class Nodes {

@@ -75,6 +75,21 @@ class Agent : public Nodes,
 
   // The value of --data-path-addr, or an empty string.
   std::string dataPathAddress() const;
+  // What a request to the most distant node may take in addition to its timeout on a LAN.
+  Time extraTime() const;
+
+  // ---- changes of address, only while clustered(); throw ApiError
+  const NodeAddresses& addresses() const;
+  // Stores and announces them. The caller moves the TCP listener.
+  void setAddresses(const NodeAddresses& addresses);
+  // Reports why the addresses do not work, or that they do with an empty string.
+  void setAddressError(const std::string& why);
+  // Returns the node that listens at `address`. This node looks for it there from now on.
+  base::Task<NodeId> findNodeAt(std::string address);
+  // Asks other nodes to connect to this one at `address`, and throws if none of them can.
+  base::Task<> requireReachableAt(Endpoint address);
+  // The other node's side of that.
+  base::Task<> connectBack(NodeId sender, std::string request);
 
   // ---- forming the cluster; throw ApiError
   // A new cluster of just ourselves. Returns our id.

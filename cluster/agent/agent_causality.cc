@@ -35,7 +35,7 @@ base::Task<bool> Agent::catchUp(NodeId from, std::string seen) {
   std::function<bool()> isKnown = [this, &versions] {
     return running_ && running_->state.covers(*versions);
   };
-  bool caughtUp = co_await untilRecords(std::move(isKnown), catchUpLimit);
+  bool caughtUp = co_await untilRecords(std::move(isKnown), catchUpLimit + extraTime());
   co_return caughtUp;
 }
 

@@ -175,6 +175,7 @@ void Agent::keepFresh() {
     saving_.tryAgain();
     sayWhetherSaved();
     running_->compareClocks();
+    running_->checkLinks();
     if (conditions_.expire(running_->now())) publishNode();
     running_->runDeferred();
     keepFresh();

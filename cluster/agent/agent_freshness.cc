@@ -41,7 +41,7 @@ base::Task<bool> Agent::respondsToDatagram(NodeId node) {
   Questions::Question question(questions_, node);
   if (running_) running_->askFreshness(node, question.number(), "/", "");
   base::Timer deadline(loop_);
-  deadline.start(datagramTimeout, [&question] { question.answered().fire(); });
+  deadline.start(datagramTimeout + extraTime() / 4, [&question] { question.answered().fire(); });
   co_await question.answered().wait();
   co_await loop_.nextTurn();  // the response arrives from within the automata
   co_return question.answer().has_value();

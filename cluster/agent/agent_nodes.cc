@@ -7,6 +7,7 @@
 #include "cluster/agent/agent.h"
 #include "cluster/agent/environments.h"
 #include "cluster/agent/running.h"
+#include "cluster/slow_links.h"
 #include "cluster/transport/peer_call.h"
 #include "cluster/wire_version.h"
 
@@ -66,6 +67,10 @@ std::vector<std::string> Agent::nodesOlderThan(uint32_t version) const {
   return names;
 }
 
+Time Agent::extraTime() const {
+  return slowLinkAllowance(running_ ? running_->slowestRoundTrip : Time(0));
+}
+
 bool Agent::wasRemoved(const NodeId& id) const {
   return removed_.contains(id);
 }
@@ -108,6 +113,8 @@ std::vector<NodeView> Agent::nodeViews() const {
     view.api = {each->gossip.ip, each->apiPort};
     view.self = each->id == run.self;
     view.status = each->status;
+    const auto link = run.links.find(each->id);
+    view.isUnreachable = link != run.links.end() && link->second.isUnreachable;
     view.roundTrip = run.membership.roundTrip(each->id);
     if (const Running::DecodedNode* node = run.nodeRecord(each->id)) {
       view.version = node->version;

@@ -3,26 +3,15 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/connection_refused.h"
-#include "base/tcp.h"
 #include "cluster/ca/draw.h"
 #include "cluster/envelope.h"
 #include "cluster/environment_keys.h"
-#include "cluster/transport/handshake_timeout.h"
 #include "cluster/wire_version.h"
 
 namespace cluster {
 namespace {
 
-constexpr base::milliseconds connectTimeout(1'000);
-constexpr size_t idleConnections = 5;  // to a peer; as many come from there
-// An idle connection that takes longer over a ping is given up for a new one.
-constexpr base::milliseconds validationTimeout(250);
 constexpr base::milliseconds saveMembersAfter(1'000);
-// A call that a node has not begun to answer by then makes us see whether it is there. So what
-// hangs when a node vanishes is over within two seconds: this, a probe, the shortest suspicion.
-constexpr base::milliseconds answerPatience(200);
-constexpr Time tryDownEvery(1'000);
 // Who tells us of a clone, of our removal or of our certificate does so again every few seconds,
 // for as long as it is so.
 constexpr Time toldAgainWithin(30'000);
@@ -63,12 +52,6 @@ Agent::Running::Running(Agent& owner, ClusterConfig clusterConfig, NodeId id,
 // Ways to nodes live on in who uses them.
 Agent::Running::~Running() {
   for (auto& [id, link] : links) listenNoMore(link);
-}
-
-void Agent::Running::listenNoMore(PeerLink& link) {
-  if (!link.http) return;
-  link.http->onSilence(answerPatience, nullptr);
-  link.http->onIdleClosed(nullptr);
 }
 
 Member Agent::Running::ourselves(uint64_t session) const {
@@ -201,59 +184,6 @@ void Agent::Running::runDeferred() {
   }
 }
 
-// The client may outlive us, so it owns what it needs.
-base::Task<std::unique_ptr<base::Stream>> Agent::Running::connectPeer(
-    base::Loop& loop, std::shared_ptr<NodeTrust> trust, NodeId id, PeerLink link) {
-  Time now = loop.now().time_since_epoch();
-  if (link.reach->down && now < link.reach->tryAt) throw base::StreamError("the node is down");
-  link.reach->tryAt = now + tryDownEvery;
-  link.reach->refused = false;
-  std::unique_ptr<base::Stream> stream;
-  try {
-    stream =
-        co_await base::Stream::connectTcp(loop, link.api.host(), link.api.port, connectTimeout);
-  } catch (const base::ConnectionRefused&) {
-    link.reach->refused = true;
-    throw;
-  }
-  base::resendSoon(stream->fd());
-  try {
-    co_await stream->connectTls(trust->client(), std::string(id.text()),
-                                link.reach->handshakeTimeout);
-  } catch (const base::StreamError& refused) {
-    link.ageFault->note(loop.now().time_since_epoch(), refused.what());
-    throw;
-  }
-  co_return stream;
-}
-
-std::shared_ptr<base::HttpClient> Agent::Running::clientFor(const NodeId& id) {
-  const Member* member = membership.find(id);
-  if (!member || id == self) return nullptr;
-  Endpoint api{member->gossip.ip, member->apiPort};
-  PeerLink& link = links[id];
-  link.reach->handshakeTimeout = handshakeTimeout(membership.living());
-  if (!link.http || link.api != api) {
-    listenNoMore(link);
-    link.api = api;
-    link.http = std::make_shared<base::HttpClient>(
-        agent.loop_, "droverd of node " + member->name + " (" + api.text() + ")",
-        [&loop = agent.loop_, trust = trust, id, api, reach = link.reach, fault = link.ageFault] {
-          return connectPeer(loop, trust, id, {api, nullptr, reach, fault});
-        },
-        base::HttpLimits(), idleConnections);
-    link.http->validateIdleBy("/_ping", validationTimeout);
-    auto look = [this, id] {
-      membership.silent(now(), id);
-      runDeferred();
-    };
-    link.http->onSilence(answerPatience, look);
-    // Its host closes the connections of a process that ends.
-    link.http->onIdleClosed(look);
-  }
-  return link.http;
-}
-
 void Agent::Running::AgeFault::note(Time now, const std::string& reason) {
   constexpr std::string_view signs[] = {
       "check that the clocks are synchronized", "expired at",  // base/tls.cc about the other's
@@ -307,14 +237,7 @@ void Agent::Running::memberChanged(const Member& member, std::optional<Status> b
                                            {"address", member.gossip.text()},
                                            {"status", names[static_cast<int>(member.status)]}});
   }
-  if (auto link = links.find(member.id); link != links.end()) {
-    Reach& reach = *link->second.reach;
-    reach.down = member.status == Status::failed;
-    // Whoever waits for it now, and may ask again, need not wait for a connection as well.
-    if (reach.down) reach.tryAt = now() + tryDownEvery;
-    if (reach.down && link->second.http)
-      deferred.push_back([http = link->second.http] { http->cancelAll("the node is down"); });
-  }
+  updateLink(member);
   // One message can change every member.
   isMemberChangePending = true;
   deferred.push_back([this] {

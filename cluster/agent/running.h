@@ -57,7 +57,9 @@ struct Agent::Running : MembershipListener, StateListener, ClaimWorld, ObjectLis
     bool down = false;
     Time tryAt{0};
     bool refused = false;  // by its host, when we tried last
-    Time handshakeTimeout{0};
+    Time handshakeTimeout{0}, handshakeTook{0}, roundTrip{0};
+    std::optional<Time> failsSince;  // every connection has failed since then, although it is up
+    bool isRetrying = false;
   };
   struct DecodedNode {
     uint64_t version = 0;
@@ -68,6 +70,7 @@ struct Agent::Running : MembershipListener, StateListener, ClaimWorld, ObjectLis
     std::shared_ptr<base::HttpClient> http;
     std::shared_ptr<Reach> reach = std::make_shared<Reach>();
     std::shared_ptr<AgeFault> ageFault = std::make_shared<AgeFault>();
+    bool isUnreachable = false;  // see NodeView
   };
 
   Running(Agent& owner, ClusterConfig clusterConfig, NodeId id, const NodeAddresses& where,
@@ -91,8 +94,6 @@ struct Agent::Running : MembershipListener, StateListener, ClaimWorld, ObjectLis
   void nodesChanged();
   // Publishes a record of ours.
   void put(const std::string& key, std::string value, bool confidential = false);
-  // The way to a node; nothing for ourselves and those we do not know.
-  std::shared_ptr<base::HttpClient> clientFor(const NodeId& id);
   void membersChanged();
   // Sees whether our clock is the odd one.
   void compareClocks();
@@ -100,6 +101,12 @@ struct Agent::Running : MembershipListener, StateListener, ClaimWorld, ObjectLis
   void takeRemoval(const NodeId& id);
   // Copies the objects of a random peer, repeatedly until `firstSync` is over.
   void syncObjects();
+
+  // ---- peer_links.cc
+  // The way to a node; nothing for ourselves and those we do not know.
+  std::shared_ptr<base::HttpClient> clientFor(const NodeId& id);
+  // Adapts the timeouts to the round trips, and finds the unreachable nodes. Call it every second.
+  void checkLinks();
 
   // ---- agent_environments.cc
   // Returns the node's record `environment`. Without one, it returns what follows from the node's
@@ -155,11 +162,15 @@ struct Agent::Running : MembershipListener, StateListener, ClaimWorld, ObjectLis
   RememberedEnvironments remembered;
   bool hasRemembered = !remembered.stored().empty();
   bool isMemberChangePending = false;
-  std::set<NodeId> saved;  // members that were on disk at some time
-  LatelyChanged lately;    // owners of records
-  uint64_t toldHash = 0;   // of the state, when those who wait for records were last woken
+  std::set<NodeId> saved;    // members that were on disk at some time
+  LatelyChanged lately;      // owners of records
+  uint64_t toldHash = 0;     // of the state, when those who wait for records were last woken
+  Time slowestRoundTrip{0};  // to a node that is up
+  base::Scope retries{[](const std::exception_ptr&) {}};
 
  private:
+  void updateLink(const Member& member);
+  base::Task<> retryConnection(PeerLink link);
   // Of what becomes of it we do not want to hear any more.
   static void listenNoMore(PeerLink& link);
   static base::Task<std::unique_ptr<base::Stream>> connectPeer(base::Loop& loop,

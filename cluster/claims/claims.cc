@@ -193,6 +193,9 @@ Claims::~Claims() = default;
 void Claims::start(Time now, bool hadLife, GrantLog* log) {
   impl_->start(now, hadLife, log);
 }
+void Claims::setTimeouts(Time answerWithin, Time retryAfter) {
+  impl_->setTimeouts(answerWithin, retryAfter);
+}
 void Claims::setMembers(Time now, std::vector<NodeId> members) {
   impl_->setMembers(now, std::move(members));
 }

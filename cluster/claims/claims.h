@@ -60,6 +60,8 @@ class Claims {
   // twice keepFor after a change a claim also needs a majority of those responsible before, unless
   // the two majorities overlap anyway.
   void setMembers(Time now, std::vector<NodeId> members);
+  // Replaces the options of the same names.
+  void setTimeouts(Time answerWithin, Time retryAfter);
 
   // Asks for `key` in the name of `holder`; the same holder may ask again and is granted again.
   // `done` is called once, perhaps before this returns. A grant that a record will not stand for

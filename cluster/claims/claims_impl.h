@@ -38,6 +38,10 @@ class Claims::Impl {
   // So they are kept over a restart, or nothing is granted until all of them would be over.
   void start(Time now, bool hadLife, GrantLog* log) { grants_.start(now, hadLife, self_, log); }
   void setMembers(Time now, std::vector<NodeId> members);
+  void setTimeouts(Time answerWithin, Time retryAfter) {
+    options_.answerWithin = answerWithin;
+    options_.retryAfter = retryAfter;
+  }
   void claim(Time now, std::string key, std::string holder, Done done);
   void release(Time now, const std::string& key, const std::string& holder);
   void streamFailed(Time now, const NodeId& to);

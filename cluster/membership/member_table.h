@@ -3,12 +3,15 @@
 // Everyone that membership knows, ourselves included, with counts and a digest of the whole. Knows
 // no rules: those are in membership_updates.cc.
 
+#include <algorithm>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "cluster/id_index.h"
 #include "cluster/membership/membership.h"
 #include "cluster/membership/suspicion.h"
+#include "cluster/slow_links.h"
 
 namespace cluster {
 
@@ -17,9 +20,21 @@ struct MemberRow {
   uint64_t detailsIncarnation = 0;       // of the incarnation that name and addresses came with
   NodeId accuser;                        // who suspects it, as said last, or declared it failed
   std::unique_ptr<Suspicion> suspicion;  // while it is suspect
-  std::chrono::microseconds roundTrip{-1};
+  std::chrono::microseconds roundTrip{-1}, latestRoundTrip{0};
+  // The latest probe, until it is acknowledged. That may happen after the probe has timed out.
+  struct Ping {
+    uint32_t sequence;
+    std::chrono::microseconds sentAt;
+  };
+  std::optional<Ping> ping;
   uint64_t newsNumber = 0;  // UpdateQueue's; 0 if there is no news
 
+  // For timeouts. It rises slowly and falls at once, so one late response does not delay the
+  // detection of a failure.
+  Time usualRoundTrip() const {
+    const auto least = std::chrono::duration_cast<Time>(std::min(roundTrip, latestRoundTrip));
+    return std::clamp(least, Time(0), longestRoundTrip);
+  }
   bool isLiving() const {
     return member.status == Status::alive || member.status == Status::suspect;
   }

@@ -98,6 +98,21 @@ void Membership::Impl::updateSelf(Time now, std::string name, Endpoint gossip, u
   enqueue(now, self);
 }
 
+// The member may know this node's new address already, or ignore it as an old incarnation's.
+void Membership::Impl::foundAt(Time now, const NodeId& id, const Endpoint& api) {
+  MemberRow* row = table_.find(id);
+  if (!row || row == &table_.self()) return;
+  Member& member = row->member;
+  if (member.gossip.ip != api.ip || member.apiPort != api.port) {
+    member.gossip.ip = api.ip;
+    member.apiPort = api.port;
+    listener_.memberChanged(member, member.status);
+  }
+  refute(now, table_.self().member.incarnation);
+  network_.datagram(receiver(member), pingFor(*row, nextSequence_++));
+  sendTable(id, true, true);
+}
+
 // ---- messages
 
 bool Membership::Impl::receive(Time now, const NodeId& sender, std::optional<Endpoint> from,
@@ -400,6 +415,10 @@ void Membership::updateSelf(Time now, std::string name, Endpoint gossip, uint16_
   impl_->updateSelf(now, std::move(name), gossip, apiPort);
 }
 
+void Membership::foundAt(Time now, const NodeId& id, const Endpoint& api) {
+  impl_->foundAt(now, id, api);
+}
+
 bool Membership::receive(Time now, const NodeId& sender, std::optional<Endpoint> from,
                          const wire::Message& message) {
   return impl_->receive(now, sender, from, message);
@@ -456,6 +475,11 @@ std::optional<std::chrono::microseconds> Membership::roundTrip(const NodeId& id)
   const MemberRow* row = impl_->table().find(id);
   if (!row || row->roundTrip.count() < 0) return std::nullopt;
   return row->roundTrip;
+}
+
+Time Membership::usualRoundTrip(const NodeId& id) const {
+  const MemberRow* row = impl_->table().find(id);
+  return row ? row->usualRoundTrip() : Time(0);
 }
 
 }  // namespace cluster

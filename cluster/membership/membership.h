@@ -97,6 +97,9 @@ class Membership {
   void remove(Time now, const NodeId& id);
   // Name or address of ourselves changed.
   void updateSelf(Time now, std::string name, Endpoint gossip, uint16_t apiPort);
+  // This member was authenticated at another address than the known one. Both sides then exchange
+  // their tables.
+  void foundAt(Time now, const NodeId& id, const Endpoint& api);
 
   // A message for us, whatever its body: takes the piggybacked updates, and the body if it is one
   // of membership's. `from` is where the datagram came from; nothing for a stream. Says whether the
@@ -128,6 +131,8 @@ class Membership {
   int awareness() const;
   // Smoothed round-trip time of probes, nothing if none came back yet.
   std::optional<std::chrono::microseconds> roundTrip(const NodeId& id) const;
+  // The round-trip time that timeouts follow (slow_links.h); 0 if it is unknown.
+  Time usualRoundTrip(const NodeId& id) const;
 
  private:
   class Impl;

@@ -25,6 +25,7 @@ class Membership::Impl {
   void leave(Time now);
   void remove(Time now, const NodeId& id);
   void updateSelf(Time now, std::string name, Endpoint gossip, uint16_t apiPort);
+  void foundAt(Time now, const NodeId& id, const Endpoint& api);
   bool receive(Time now, const NodeId& sender, std::optional<Endpoint> from,
                const wire::Message& message);
   void streamFailed(Time now, const NodeId& to, bool isRefused);
@@ -42,7 +43,6 @@ class Membership::Impl {
   struct Probe {
     NodeId target;
     uint32_t sequence;
-    std::chrono::microseconds sentAt;
     Time othersAt;  // when others are asked to probe, too
     Time endsAt;
     bool othersAsked = false;
@@ -117,7 +117,7 @@ class Membership::Impl {
   void fail(Time now, MemberRow& row, const NodeId& accuser, uint64_t incarnation);
   void confirm(Time now, MemberRow& row, const NodeId& accuser);
   void followSuspicion(Time now, MemberRow& row);
-  Time dueOf(const Suspicion& suspicion) const;
+  Time dueOf(const MemberRow& suspect) const;
   void endSuspicions(Time now);
 
   // ---- membership_probes.cc
@@ -141,6 +141,9 @@ class Membership::Impl {
   void failAll(Time now);
   void makeUpFor(Time lateness);
   void beAware(int by);
+  Time probeTimeoutFor(const MemberRow& row) const {
+    return responseTimeout(options_.probeTimeout, row.usualRoundTrip());
+  }
   Time scaled(Time time) const { return time * (awareness_ + 1); }
 
   MembershipOptions options_;

@@ -26,8 +26,12 @@ void Membership::Impl::startProbe(Time now) {
   MemberRow* row = nextToProbe();
   if (!row) return;
   lastProbe_ = now;
-  probe_ = Probe{row->member.id, nextSequence_++, clock(now), now + scaled(options_.probeTimeout),
-                 now + scaled(options_.probeInterval)};
+  // An indirect probe takes two round trips after the direct one has timed out.
+  const Time timeout = probeTimeoutFor(*row);
+  probe_ =
+      Probe{row->member.id, nextSequence_++, now + std::max(scaled(options_.probeTimeout), timeout),
+            now + std::max(scaled(options_.probeInterval), timeout + 2 * row->usualRoundTrip())};
+  row->ping = {probe_->sequence, clock(now)};
   network_.datagram(receiver(row->member), pingFor(*row, probe_->sequence));
 }
 
@@ -116,7 +120,7 @@ void Membership::Impl::endProbe(Time now) {
   }
   if (!isRefused || !row.suspicion) return;
   row.suspicion->refused();
-  nextSuspicion_ = std::min(nextSuspicion_, dueOf(*row.suspicion));
+  nextSuspicion_ = std::min(nextSuspicion_, dueOf(row));
 }
 
 // Refused by the machine where it should run, and silent to everyone that we asked: no need to
@@ -186,24 +190,24 @@ void Membership::Impl::receivePingRequest(Time now, const NodeId& sender,
   if (!from || !row || row == &table_.self() || relays_.size() >= maxRelays) return;
   // The nack must be back before the asker's interval ends.
   Time wait = (options_.probeInterval - options_.probeTimeout) / 2;
-  relays_.push_back({{sender, *from},
-                     request.sequence(),
-                     *target,
-                     nextSequence_++,
-                     now + wait,
-                     now + options_.probeInterval});
+  const Time lasts = std::max(options_.probeInterval, probeTimeoutFor(*row));
+  relays_.push_back(
+      {{sender, *from}, request.sequence(), *target, nextSequence_++, now + wait, now + lasts});
   nextRelay_ = std::min(nextRelay_, relays_.back().nackAt);
   network_.datagram(receiver(row->member), pingFor(*row, relays_.back().sequence));
 }
 
 void Membership::Impl::receiveAck(Time now, const NodeId& sender, bool byStream,
                                   uint32_t sequence) {
+  MemberRow* row = byStream ? nullptr : table_.find(sender);
+  if (row && row->ping && row->ping->sequence == sequence) {
+    noteRoundTrip(*row, clock(now) - row->ping->sentAt);
+    row->ping.reset();
+  }
   if (probe_ && probe_->sequence == sequence) {
     bool isDirect = sender == probe_->target;
     const std::vector<NodeId>& helpers = probe_->helpers;
     if (!isDirect && std::find(helpers.begin(), helpers.end(), sender) == helpers.end()) return;
-    MemberRow* row = table_.find(sender);
-    if (row && isDirect && !byStream) noteRoundTrip(*row, clock(now) - probe_->sentAt);
     beAware(-1);
     probe_.reset();
     if (!probeSoon_.empty()) nextProbe_ = std::min(nextProbe_, now + probesApart);
@@ -222,6 +226,7 @@ void Membership::Impl::receiveAck(Time now, const NodeId& sender, bool byStream,
 
 // As TCP smooths it (RFC 6298, section 2).
 void Membership::Impl::noteRoundTrip(MemberRow& row, std::chrono::microseconds took) {
+  row.latestRoundTrip = took;
   row.roundTrip = row.roundTrip.count() < 0 ? took : (row.roundTrip * 7 + took) / 8;
 }
 

@@ -234,6 +234,8 @@ void Membership::Impl::suspect(Time now, MemberRow& row, const NodeId& accuser,
       options_.suspicionFactor * std::log10(living) * double(options_.probeInterval.count());
   Time least = std::max(options_.minSuspicion, Time(std::llround(lasting)));
   Time most{std::llround(options_.maxSuspicion * double(least.count()))};
+  // On a slow link, a lost suspicion or refutation must have the time to be repeated.
+  least = std::clamp(6 * row.usualRoundTrip(), least, std::max(least, most));
   // All but the suspect and the accuser may confirm.
   int confirmers = std::max(0, static_cast<int>(table_.living()) - 2);
   row.suspicion =
@@ -252,7 +254,7 @@ void Membership::Impl::confirm(Time now, MemberRow& row, const NodeId& accuser) 
 }
 
 void Membership::Impl::followSuspicion(Time now, MemberRow& row) {
-  nextSuspicion_ = std::min(nextSuspicion_, dueOf(*row.suspicion));
+  nextSuspicion_ = std::min(nextSuspicion_, dueOf(row));
   // Rather than leave it to chance who looks next, a few look at once; most others do not, so that
   // a large cluster does not fall upon one member. Their pings tell the suspect, too.
   if (row.accuser == table_.self().member.id || row.suspicion->isConfirmed()) return;
@@ -262,8 +264,9 @@ void Membership::Impl::followSuspicion(Time now, MemberRow& row) {
 }
 
 // When something is to be done about it.
-Time Membership::Impl::dueOf(const Suspicion& suspicion) const {
-  return suspicion.wasAsked() ? suspicion.deadline() : suspicion.deadline() - options_.probeTimeout;
+Time Membership::Impl::dueOf(const MemberRow& suspect) const {
+  const Suspicion& suspicion = *suspect.suspicion;
+  return suspicion.deadline() - (suspicion.wasAsked() ? Time(0) : probeTimeoutFor(suspect));
 }
 
 void Membership::Impl::fail(Time now, MemberRow& row, const NodeId& accuser, uint64_t incarnation) {
@@ -281,14 +284,14 @@ void Membership::Impl::endSuspicions(Time now) {
   for (const NodeId& id : suspects_) {
     MemberRow& row = *table_.find(id);
     Suspicion& suspicion = *row.suspicion;
-    if (!suspicion.wasAsked() && dueOf(suspicion) <= now) {
-      suspicion.ask(now, options_.probeTimeout);
+    if (!suspicion.wasAsked() && dueOf(row) <= now) {
+      suspicion.ask(now, probeTimeoutFor(row));
       network_.datagram(receiver(row.member), pingFor(row, nextSequence_++));
     }
-    if (dueOf(suspicion) <= now) {
+    if (dueOf(row) <= now) {
       ended.push_back(id);
     } else {
-      nextSuspicion_ = std::min(nextSuspicion_, dueOf(suspicion));
+      nextSuspicion_ = std::min(nextSuspicion_, dueOf(row));
     }
   }
   for (const NodeId& id : ended) {

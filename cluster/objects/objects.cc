@@ -243,6 +243,9 @@ void Objects::leave(Time now) {
 bool Objects::hasLeft() const {
   return impl_->hasLeft();
 }
+void Objects::setTimeouts(Time answerWithin, Time retryAfter) {
+  impl_->setTimeouts(answerWithin, retryAfter);
+}
 void Objects::setMembers(Time now, Members members) {
   impl_->setMembers(now, std::move(members));
 }

@@ -81,6 +81,8 @@ class Objects {
     bool operator==(const Members&) const = default;
   };
   void setMembers(Time now, Members members);
+  // Replaces the options of the same names.
+  void setTimeouts(Time answerWithin, Time retryAfter);
 
   // ---- `done` is called once, perhaps before this returns
   // A new object under a key that is used for no other, ever. Without a majority it is made all the

@@ -31,6 +31,10 @@ class Objects::Impl {
   void leave(Time now);
   bool hasLeft() const { return hasLeft_; }
   void setMembers(Time now, Members members);
+  void setTimeouts(Time answerWithin, Time retryAfter) {
+    options_.answerWithin = answerWithin;
+    options_.retryAfter = retryAfter;
+  }
   void create(Time now, const std::string& key, ObjectVersion first, Done done);
   // `next` without an index; `index` is the one that it replaces.
   void edit(Time now, const std::string& key, uint64_t index, ObjectVersion next, Done done);

@@ -1,5 +1,6 @@
 #include "orchestrator/failover/lost_hosts.h"
 
+#include <algorithm>
 #include <ctime>
 #include <memory>
 #include <utility>
@@ -8,6 +9,7 @@
 #include "base/fault.h"
 #include "base/stream.h"
 #include "catalog/leadership.h"
+#include "cluster/slow_links.h"
 
 namespace orchestrator {
 namespace {
@@ -60,12 +62,17 @@ void LostHosts::clear() {
 base::Task<> LostHosts::ask(cluster::Node node) {
   bool stands = true;
   uint16_t port = 0;
+  base::milliseconds timeout = answersWithin;
   for (const cluster::NodeView& each : nodes_.nodeViews()) {
-    if (each.id == node.id) port = each.api.port;
+    if (each.id != node.id) continue;
+    port = each.api.port;
+    const auto roundTrip = std::chrono::duration_cast<base::milliseconds>(
+        each.roundTrip.value_or(std::chrono::microseconds(0)));
+    timeout += cluster::slowLinkAllowance(std::min(roundTrip, cluster::longestRoundTrip));
   }
   try {
     std::unique_ptr<base::Stream> answered =
-        co_await base::Stream::connectTcp(loop_, node.address, port, answersWithin);
+        co_await base::Stream::connectTcp(loop_, node.address, port, timeout);
   } catch (const base::ConnectionRefused&) {
     stands = true;
   } catch (const base::StreamError&) {

@@ -11,8 +11,8 @@
 namespace proxy {
 namespace {
 
-// A write of an object takes at most two seconds, so none that began in the previous environment
-// is retried in the next one.
+// A write of an object takes at most two seconds on a LAN, so none that began in the previous
+// environment is retried in the next one.
 constexpr base::milliseconds pauseBetweenEnvironments(2'500);
 constexpr size_t maxEngineList = size_t{64} << 20;
 
@@ -76,7 +76,8 @@ base::Task<> NodeMoves::moveSelf(cluster::NodeRecord wanted) {
     between[std::string(cluster::environmentLabel)] = cluster::betweenEnvironments;
     co_await setLabels(before.record.availability, std::move(between));
     hasLeft = true;
-    co_await base::sleepFor(context_.loop, pauseBetweenEnvironments);
+    co_await base::sleepFor(context_.loop,
+                            pauseBetweenEnvironments + 2 * context_.agent.extraTime());
     co_await requireEmpty(action);
     co_await services::removeTasksAndNetworks(context_.nodeClient, context_.log);
     co_await setLabels(wanted.availability, wanted.labels);
