@@ -15,6 +15,7 @@ std::string fingerprintOf(const cluster::Nodes& nodes) {
   for (const cluster::Node& node : nodes.nodes()) text += node.complete ? '+' : '-';
   for (const cluster::NodeView& node : nodes.nodeViews()) {
     text.append(node.id.text()).append(node.name).append(node.record.availability);
+    text.append(node.api.text()).append(node.isUnreachable ? "!" : " ");
     text += std::to_string(static_cast<int>(node.status));
     for (const auto& [key, value] : node.record.labels)
       text.append("\n").append(key).append("=").append(value);

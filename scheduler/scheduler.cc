@@ -514,7 +514,7 @@ void Scheduler::takeNodes() {
   for (const cluster::NodeView& view : nodes_.nodeViews()) {
     if (view.status == cluster::Status::left) continue;
     present.insert(view.id);
-    std::pair<uint64_t, cluster::Status> fresh(view.version, view.status);
+    const std::tuple fresh(view.version, view.status, view.isUnreachable, view.api);
     auto [told, isNew] = told_.try_emplace(view.id);
     if (!isNew && told->second == fresh) continue;
     told->second = fresh;

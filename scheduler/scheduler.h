@@ -14,6 +14,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -245,7 +246,7 @@ class Scheduler {
   std::function<void()> onManaged_;
   docker::RemovedBinds removedBinds_;
   // What the World was told of the nodes: the record's version, and how membership has it.
-  std::map<cluster::NodeId, std::pair<uint64_t, cluster::Status>> told_;
+  std::map<cluster::NodeId, std::tuple<uint64_t, cluster::Status, bool, cluster::Endpoint>> told_;
   uint64_t toldRevision_ = 0;
   // Records of containers that came before we knew of their node.
   std::map<cluster::NodeId, std::map<std::string, catalog::ContainerFacts>> early_;

@@ -23,6 +23,7 @@ labels::Labels copied(const std::map<std::string, std::string>& from) {
 std::string troubleOf(const cluster::NodeView& view) {
   if (view.status == cluster::Status::failed) return "is down";
   if (view.status == cluster::Status::left) return "has left";
+  if (view.isUnreachable) return "accepts no connections";
   return view.record.engineError;
 }
 

@@ -166,7 +166,12 @@ void putNode(base::JsonWriter& json, const cluster::Agent& agent, const CommonNo
   json.raw("TLSInfo", common.tlsInfo);
   json.endObject();
 
-  json.object("Status").member("State", down ? "down" : "ready");
+  json.object("Status").member("State", down                 ? "down"
+                                        : view.isUnreachable ? "disconnected"
+                                                             : "ready");
+  if (view.isUnreachable)
+    message = "it accepts no connections at " + view.api.text() +
+              "; allow that port in its firewall, or run \"docker drover node set-address\" on it";
   if (!record.lastError.empty()) message = record.lastError;
   if (view.status == Status::left) message = "it left the cluster";
   if (view.status == Status::failed) message = "it is not responding";
@@ -175,7 +180,7 @@ void putNode(base::JsonWriter& json, const cluster::Agent& agent, const CommonNo
   if (!isWorker) {
     json.object("ManagerStatus");
     if (common.leaders.contains(view.id)) json.member("Leader", true);
-    json.member("Reachability", down ? "unreachable" : "reachable");
+    json.member("Reachability", down || view.isUnreachable ? "unreachable" : "reachable");
     json.member("Addr", view.api.text()).endObject();
   }
 

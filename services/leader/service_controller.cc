@@ -112,7 +112,7 @@ void ServiceController::compareNodes() {
   for (const cluster::NodeView& each : parts_.nodes.nodeViews()) {
     auto known = fleet.find(each.id);
     if (known == fleet.end()) continue;
-    known->second += each.record.availability;
+    known->second += each.record.availability + (each.isUnreachable ? "!" : "");
     for (const auto& [key, value] : each.record.labels) known->second += "\n" + key + "=" + value;
   }
   if (std::exchange(fleet_, fleet) != fleet) {

@@ -64,6 +64,7 @@ export function isUp(node: ClusterNode): boolean {
 }
 
 export function nodeState(node: ClusterNode): State {
+  if (node.Status.State === "disconnected") return { tone: "down", text: "Disconnected" };
   if (!isUp(node)) return { tone: "down", text: "Down" };
   if (node.Spec.Availability === "active") return { tone: "ok", text: "Ready" };
   return { tone: "off", text: node.Spec.Availability === "drain" ? "Drained" : "Paused" };
