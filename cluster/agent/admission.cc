@@ -82,8 +82,13 @@ std::string encode(const JoinRequest& request) {
   json.object().member("secret", request.secret.reveal());
   json.member("certificateRequest", request.certificateRequest);
   putMember(json, request.joiner);
+  if (request.answersCallback) json.member("callback", true);
   putVersions(json, wireVersion, wireOldestReader);
   return json.endObject().text();
+}
+
+bool answersCallback(std::string_view request) {
+  return base::isTrue(base::parseJson(request), "callback");
 }
 
 std::string encode(const Admission& admission) {

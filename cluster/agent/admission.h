@@ -29,6 +29,7 @@ struct JoinRequest {
   Secret secret;  // of the join token
   std::string certificateRequest;
   Member joiner;
+  bool answersCallback = false;  // see join_callback.h
 };
 std::string encode(const JoinRequest& request);
 
@@ -48,6 +49,7 @@ std::optional<Admission> decodeAdmission(std::string_view json, const std::strin
 
 // Returns the ID of the request's join token (limited_token.h).
 std::string presentedTokenId(std::string_view request);
+bool answersCallback(std::string_view request);
 // Returns the joining node if it may join, and throws ApiError otherwise. With `hasLimitedToken`,
 // the caller checks the token.
 Member joinerOf(std::string_view request, const ClusterConfig& config,

@@ -3,6 +3,7 @@
 #include "cluster/agent/admission.h"
 #include "cluster/agent/agent.h"
 #include "cluster/agent/environments.h"
+#include "cluster/agent/join_callback.h"
 #include "cluster/agent/limited_token.h"
 #include "cluster/agent/running.h"
 #include "cluster/ca/join_token.h"
@@ -16,6 +17,14 @@ constexpr base::milliseconds tokenRetryDelay(20);
 
 int64_t wallSeconds() {
   return std::chrono::duration_cast<std::chrono::seconds>(wallNow().time_since_epoch()).count();
+}
+
+// Throws base::ApiError unless the token admits a node now.
+LimitedToken usableToken(const ObjectVersion* stored) {
+  std::optional<LimitedToken> token = stored ? decodeLimitedToken(stored->value) : std::nullopt;
+  const std::string why = whyUnusable(token, wallSeconds());
+  if (!token || !why.empty()) throw base::ApiError(403, why);
+  return std::move(*token);
 }
 
 }  // namespace
@@ -37,12 +46,10 @@ void Agent::checkJoinToken(std::string_view id) const {
 base::Task<std::map<std::string, std::string>> Agent::useJoinToken(std::string id) {
   for (int attempt = 0; attempt < tokenAttempts; attempt++) {
     const ObjectVersion* stored = findObject(joinTokenKey(id));
-    std::optional<LimitedToken> token = stored ? decodeLimitedToken(stored->value) : std::nullopt;
-    const std::string why = whyUnusable(token, wallSeconds());
-    if (!stored || !why.empty()) throw base::ApiError(403, why);
-    token->usesLeft--;
-    const EditResult used = co_await editObject(joinTokenKey(id), stored->index, encode(*token));
-    if (used.verdict == EditResult::Verdict::done) co_return std::move(token->labels);
+    LimitedToken token = usableToken(stored);
+    token.usesLeft--;
+    const EditResult used = co_await editObject(joinTokenKey(id), stored->index, encode(token));
+    if (used.verdict == EditResult::Verdict::done) co_return std::move(token.labels);
     if (used.verdict != EditResult::Verdict::conflict) break;
     co_await base::sleepFor(loop_, tokenRetryDelay);
   }
@@ -65,6 +72,8 @@ base::Task<std::string> Agent::admit(std::string request) {
     throw base::ApiError(400,
                          "the cluster has users or environments, which the joining node's droverd "
                          "cannot enforce; install the same release on the joining node");
+  if (isLimited) usableToken(findObject(joinTokenKey(tokenId)));
+  if (answersCallback(request)) co_await callJoinerBack(loop_, joiner, options_.name);
   Admission admission;
   admission.certificate = certify(request, joiner, running().config, wallNow());
   if (isLimited) admission.labels = co_await useJoinToken(tokenId);

@@ -1,7 +1,9 @@
 #include "cluster/agent/joining.h"
 
+#include "base/acceptor.h"
 #include "base/api_error.h"
 #include "base/http_client.h"
+#include "cluster/agent/join_callback.h"
 #include "cluster/ca/certificates.h"
 #include "cluster/ca/draw.h"
 #include "cluster/ca/join_token.h"
@@ -58,6 +60,11 @@ base::Task<Joined> askToJoin(base::Loop& loop, JoinAttempt attempt) {
   request.joiner.name = attempt.name;
   request.joiner.gossip = {advertise.ip, attempt.gossipPort};
   request.joiner.apiPort = advertise.port;
+  request.answersCallback = true;
+  const base::Fd listener =
+      base::listenTcp(attempt.addresses.listen.host(), attempt.addresses.listen.port);
+  base::Scope callbacks([](const std::exception_ptr&) {});
+  callbacks.spawn(answerJoinCallbacks(loop, listener.get(), joined.self));
   base::HttpCall call;
   call.method = "POST";
   call.target = "/drover/v1/join";
