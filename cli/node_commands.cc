@@ -182,6 +182,22 @@ int revokeTokens(Context& context) {
   return exitSuccess;
 }
 
+int setAddress(Context& context) {
+  base::JsonWriter json;
+  json.object().member("Address", context.operands.empty() ? "" : context.operands[0]);
+  json.member("DataPathAddr", context.value("data-path-addr"));
+  json.members("Peers", context.values("peer")).member("Force", context.has("force"));
+  const rapidjson::Document set =
+      context.client.post("/drover/node/address", json.endObject().text());
+  context.out << textOf(set, "Address") << "\n";
+  for (const NodeEntry& each : listNodes(context.client)) {
+    if (!each.isReady)
+      context.err << "Warning: node " << printable(each.name) << " is not reachable at "
+                  << each.address << "; if it has moved, pass its new address with --peer\n";
+  }
+  return exitSuccess;
+}
+
 }  // namespace
 
 Commands nodeCommands() {
@@ -211,6 +227,13 @@ Commands nodeCommands() {
            "Upgrade drover over ssh, one node at a time, while containers keep running",
            {containerOption, packageOption, checksumOption, sshUserOption, versionOption},
            upgradeNodes},
+          {"node set-address",
+           "[ADDRESS]",
+           "Change the IP address or interface of the node that receives the command",
+           {{"--data-path-addr", "ADDRESS", "Also change the address for container traffic"},
+            {"--force", "", "Do not test whether the other nodes reach the address"},
+            {"--peer", "ADDRESS", "The new address of another node that has moved too", true}},
+           setAddress},
           {"node token ls", "", "List limited join tokens", listOptions(), listTokens},
           {"node token rm", "ID...", "Revoke limited join tokens", {}, revokeTokens}};
 }

@@ -14,7 +14,7 @@ namespace cluster {
 class NodeConditions {
  public:
   // The gravest first: that one is shown.
-  enum class Cause { removed, clone, configuration, clock, certificate, disk };
+  enum class Cause { removed, clone, address, configuration, clock, certificate, disk };
 
   // Says whether that is news. With `until` it goes by itself then, unless it is told again.
   bool begin(Cause cause, std::string why, std::optional<Time> until = {});

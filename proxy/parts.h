@@ -18,6 +18,7 @@
 #include "overlay/cloud_metadata.h"
 #include "pools/module.h"
 #include "proxy/api/module.h"
+#include "proxy/api/node_address.h"
 #include "proxy/module_settings.h"
 #include "signin/module.h"
 #include "zones/module.h"
@@ -46,7 +47,8 @@ struct Parts : Foundation {
       : Foundation(loop, log, given.enginePath, given.connectTimeout, given.maxBodyBytes,
                    given.agent),
         options(std::move(given)),
-        context(loop, log, metrics, state, lists, local, agent, daemon) {
+        context(loop, log, metrics, state, lists, local, agent, daemon),
+        nodeAddress(context, daemon, options.kernel) {
     pools.setDns([this] { return pools::Dns{zones.longestTtl(), zones.failingZone()}; });
   }
   ~Parts() {
@@ -76,6 +78,7 @@ struct Parts : Foundation {
 
   const Options options;
   catalog::Context context;
+  NodeAddress nodeAddress;
   audit::Module audit{context, options.settings, options.agent.stateDir};
   auth::Module auth{context, options.settings, options.listeners, options.settings.fenceAfter,
                     options.settings.networkPool};

@@ -109,10 +109,12 @@ void Server::servePeers(const std::string& host, uint16_t port, TlsNow tls, Addr
   addresses_ = std::move(addresses);
   Listening made;
   made.url = "peers://" + host + ":" + std::to_string(port);
-  made.fd = base::listenTcp(host, port);
+  made.fd = base::listenTcp(host, port, true);
   base::resendSoon(made.fd.get());
   made.tls = true;
   made.peersTls = std::move(tls);
+  peerAcceptor_.reset();
+  if (!peerListening_.empty()) peerListening_.back().fd = base::Fd();
   peerListening_.push_back(std::move(made));
   peerAcceptor_.emplace([this](std::exception_ptr fault) { faulted(fault); });
   acceptFrom(*peerAcceptor_, peerListening_.back());

@@ -237,6 +237,7 @@ class Agent : public Nodes,
                       const std::string& token, const std::string& availability);
   // Returns the token's labels.
   base::Task<std::map<std::string, std::string>> useJoinToken(std::string id);
+  base::Task<NodeId> identify(std::string host, uint16_t port);
   Running& running() const;
 
   base::Loop& loop_;

@@ -29,6 +29,7 @@ std::string encode(const NodeAddresses& addresses) {
       .member("advertisePort", addresses.advertise.port);
   json.member("joinedAt", addresses.joinedAt);
   if (!addresses.dataPath.empty()) json.member("dataPath", addresses.dataPath);
+  if (!addresses.interfaces.empty()) json.members("interfaces", addresses.interfaces);
   return json.endObject().text();
 }
 
@@ -38,7 +39,8 @@ std::optional<NodeAddresses> decodeNodeAddresses(std::string_view text) {
   std::optional<Endpoint> advertise = endpoint(json, "advertise", "advertisePort");
   if (!listen || !advertise) return std::nullopt;
   return NodeAddresses{*listen, *advertise, std::string(base::text(json, "joinedAt")),
-                       std::string(base::text(json, "dataPath"))};
+                       std::string(base::text(json, "dataPath")),
+                       base::textMap(json, "interfaces")};
 }
 
 bool isUnspecified(const Endpoint& endpoint) {

@@ -3,6 +3,7 @@
 // Where a node serves its peers, and under which address they find it. Values, but for
 // ownAddress().
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +18,10 @@ struct NodeAddresses {
   Endpoint advertise;         // with an address of zeros: to be found out
   std::string joinedAt;       // RFC 3339: when this node came there
   std::string dataPath = {};  // the IP address for container traffic; empty: the advertised one
+  // The addresses that the interfaces of the three above had last, each with its interface.
+  std::map<std::string, std::string> interfaces = {};
+
+  bool operator==(const NodeAddresses&) const = default;
 };
 
 // As it is kept on the disk: JSON, and back. Nothing for what is none.

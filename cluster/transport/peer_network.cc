@@ -39,6 +39,8 @@ base::Fd bindUdp(Endpoint endpoint) {
   ::setsockopt(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, &no, sizeof no);
   ::setsockopt(fd.get(), IPPROTO_IP, IP_RECVERR, &yes, sizeof yes);
   ::setsockopt(fd.get(), IPPROTO_IPV6, IPV6_RECVERR, &yes, sizeof yes);
+  // At boot, the interface may not have its address yet.
+  ::setsockopt(fd.get(), IPPROTO_IP, IP_FREEBIND, &yes, sizeof yes);
   if (endpoint.host() == "0.0.0.0") endpoint.ip = {};
   sockaddr_in6 address = socketAddress(endpoint);
   if (::bind(fd.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0)
@@ -52,12 +54,18 @@ PeerNetwork::PeerNetwork(base::Loop& loop, const Endpoint& address, PacketSeal& 
                          ClientFor clientFor, Hooks hooks)
     : loop_(loop),
       socket_(bindUdp(address)),
-      poll_(loop, socket_.get()),
       seal_(seal),
       clientFor_(std::move(clientFor)),
       hooks_(std::move(hooks)),
       tasks_([](std::exception_ptr) {}) {
-  tasks_.spawn(receiveAll());
+  receiver_.spawn(receiveAll());
+}
+
+void PeerNetwork::listenAt(const Endpoint& address) {
+  base::Fd socket = bindUdp(address);
+  receiver_.cancelAll();
+  socket_ = std::move(socket);
+  receiver_.spawn(receiveAll());
 }
 
 PeerNetwork::~PeerNetwork() = default;
@@ -100,8 +108,9 @@ void PeerNetwork::send(const NodeId& to, const Copy& copy, std::string_view cont
 }
 
 base::Task<> PeerNetwork::receiveAll() {
+  base::Poll poll(loop_, socket_.get());
   for (;;) {
-    co_await poll_.readable();
+    co_await poll.readable();
     bool isEmpty = true;  // then it is a refusal that woke us
     for (int i = 0; i < packetsPerTurn; i++) {
       std::span<char> buffer = loop_.scratch();

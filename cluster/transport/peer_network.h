@@ -56,6 +56,9 @@ class PeerNetwork : public Network {
               Hooks hooks);
   ~PeerNetwork() override;
 
+  // Moves the socket. Throws as the constructor does, and then keeps the old one.
+  void listenAt(const Endpoint& address);
+
   // To whom we have not heard of yet it goes when it has told its session, which we ask for.
   void datagram(const Receiver& to, wire::Message message) override;
   void datagramTo(const NodeId& to, const Copy& copy, const wire::Message& message);
@@ -103,7 +106,6 @@ class PeerNetwork : public Network {
 
   base::Loop& loop_;
   base::Fd socket_;
-  base::Poll poll_;
   PacketSeal& seal_;
   ClientFor clientFor_;
   Hooks hooks_;
@@ -114,6 +116,7 @@ class PeerNetwork : public Network {
   std::map<NodeId, std::deque<Waiting>> waiting_;
   std::map<NodeId, Queue> queues_;
   base::Scope tasks_;
+  base::Scope receiver_{[](const std::exception_ptr&) {}};
 };
 
 }  // namespace cluster

@@ -127,6 +127,7 @@ void DataPath::tellFacts() {
     if (!address) continue;
     try {
       MeshFacts found = parts_.kernel.describe(*address);
+      interfaceMtu_ = found.mtu;
       if (found.mtu > 0) own_.mtu = std::clamp<uint32_t>(found.mtu, leastMtuOfV6, UINT16_MAX);
       if (measuredMtu_ > 0) own_.mtu = std::min(own_.mtu, measuredMtu_);
       own_.routes = foreignRoutes(std::move(found.routes), parts_.directory);
@@ -193,7 +194,8 @@ base::Task<> DataPath::reconcile() {
   std::function<KernelReport()> job = parts_.kernel.removeAll;
   bool isPartial = false;
   if (isActive_) {
-    if (own_.addressV4 != addressV4()) tellFacts();
+    if (own_.addressV4 != addressV4() || own_.dataPath != Address::parse(parts_.dataPathAddress()))
+      tellFacts();
     KernelPlan wanted = plan();
     isPartial = wanted.isPartial;
     probe(wanted);
@@ -264,6 +266,11 @@ void DataPath::tell(const KernelReport& report) {
   done_ = report.done;
   bridged_ = report.bridged;
   tellParts(bridged_);
+  // A VPN's interface can appear after droverd has started, and the node can move to another one.
+  if (report.interfaceMtu != 0 && report.interfaceMtu != interfaceMtu_) {
+    measuredMtu_ = 0;
+    tellFacts();
+  }
   if (report.clients && std::exchange(own_.clients, *report.clients) != *report.clients)
     parts_.records.put(meshRecord, encode(own_));
   if (std::exchange(own_.acceptsRouted, report.acceptsRouted) != report.acceptsRouted)
@@ -399,6 +406,7 @@ KernelPlan DataPath::plan() const {
                                  [](const auto& each) { return each.second.encrypted; });
   plan.routes = hostRoutes(networks, self.id);
   plan.serviceAddress = serviceAddress;
+  plan.dataAddress = self.plain;
   plan.meshAddresses = {{self.mesh, meshPrefix}};
   if (own_.addressV4) plan.meshAddresses.push_back({*own_.addressV4, meshSubnetV4.prefix});
   plan.meshMtu =

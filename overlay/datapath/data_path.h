@@ -120,6 +120,7 @@ class DataPath {
   int meshPort_ = 0;                                 // UDP, by which its packets go
   uint32_t meshOverhead_ = 0;                        // bytes that a packet grows by
   uint32_t measuredMtu_ = 0;                         // less than the interfaces say; 0: it is not
+  uint32_t interfaceMtu_ = 0;                        // when the facts were published
   std::map<std::string, MeshPeerState> peers_;
   std::string fault_;                       // that was logged last
   std::optional<base::Time> failingSince_;  // every pass has failed since then

@@ -61,12 +61,13 @@ bool isOfHostFirewall(nlmsghdr* message) {
 }  // namespace
 
 base::Fd openNotices(NoticesAbout about) {
-  bool isOfDevices = about == NoticesAbout::devices;
+  const bool isOfDevices = about == NoticesAbout::devices || about == NoticesAbout::addresses;
   base::Fd socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK,
                            isOfDevices ? NETLINK_ROUTE : NETLINK_NETFILTER));
   sockaddr_nl address{};
   address.nl_family = AF_NETLINK;
   address.nl_groups = isOfDevices ? RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV4_RULE : 0;
+  if (about == NoticesAbout::addresses) address.nl_groups = RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR;
   if (!socket ||
       ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
     return {};
@@ -85,6 +86,7 @@ bool takeNotices(int socket, NoticesAbout about) {
     bool hasLost = size < 0 && errno == ENOBUFS;  // there were more than the socket holds
     std::string_view messages(buffer.data(), static_cast<size_t>(std::max<ssize_t>(size, 0)));
     isAbout = isAbout || hasLost || about == NoticesAbout::devices ||
+              about == NoticesAbout::addresses ||
               (about == NoticesAbout::ruleTables ? tellOfTables(messages)
                                                  : tellOfHostFirewalls(messages));
   }

@@ -10,6 +10,7 @@ namespace overlay {
 
 enum class NoticesAbout {
   devices,
+  addresses,
   ruleTables,     // of nftables: those that came or went. Engines change rules all the time.
   hostFirewalls,  // the chains and rules of nftables that are neither ours nor the engine's
 };

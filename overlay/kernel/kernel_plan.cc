@@ -246,6 +246,7 @@ KernelReport carryOut(const KernelPlan& plan, KernelDone before) {
     attempt([&] { hasTunnel = setUpClientTunnel(netlink, plan, report.done.tables); });
     attempt([&] { report.clients = clientFacts(netlink, hasTunnel); });
   }
+  attempt([&] { report.interfaceMtu = netlink.interfaceOf(plan.dataAddress).mtu; });
   if (plan.isEncrypted && plan.asksPeers) attempt([&] { report.peers = meshState().peers; });
   return report;
 }
@@ -314,7 +315,7 @@ std::optional<std::string> bundledWireguardGo() {
 }
 
 Kernel hostKernel() {
-  return {carryOut, speedUp, removeAll, describe, putTable};
+  return {carryOut, speedUp, removeAll, describe, putTable, hostAddresses};
 }
 
 }  // namespace overlay

@@ -12,6 +12,7 @@
 
 #include "overlay/kernel/bridge_ports.h"
 #include "overlay/kernel/client_tunnel.h"
+#include "overlay/kernel/host_addresses.h"
 #include "overlay/kernel/host_firewalls.h"
 #include "overlay/kernel/host_routes.h"
 #include "overlay/kernel/mesh.h"
@@ -33,6 +34,7 @@ struct KernelPlan {
   MacsBySandbox sandboxes;
   HostRoutes routes;                  // of networks whose bridge is here
   Address serviceAddress;             // at which this host serves its containers
+  Address dataAddress;                // at which this host receives container traffic
   bool isEncrypted = false;           // the mesh; else it is one of `tunnels`
   std::vector<Subnet> meshAddresses;  // of this host, each with the prefix of the mesh
   uint32_t meshMtu = 0;               // of the packets that pass without fragments
@@ -59,6 +61,7 @@ struct KernelReport {
   std::set<std::string> bridged;       // tunnels whose bridge is here
   std::optional<ClientFacts> clients;  // empty if the pass did not find out
   bool acceptsRouted = false;          // see routed_path.h
+  uint32_t interfaceMtu = 0;           // of the plan's dataAddress; 0 if no interface has it
 };
 
 // What is done in the kernel; tests have another one.
@@ -74,6 +77,8 @@ struct Kernel {
   std::function<MeshFacts(const Address& address)> describe;
   // Puts a table of its own in the place of the one of this name.
   std::function<void(const RuleTable& table)> putTable;
+  // See host_addresses.h. Without it, the node does not follow its interface.
+  std::function<std::vector<cluster::HostAddress>()> addresses = nullptr;
 };
 Kernel hostKernel();
 

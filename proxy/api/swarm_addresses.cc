@@ -1,5 +1,6 @@
 #include "proxy/api/swarm_addresses.h"
 
+#include "base/acceptor.h"
 #include "base/api_error.h"
 
 #include <ifaddrs.h>
@@ -49,6 +50,8 @@ std::vector<std::string> addressesOf(const std::string& interface) {
   return v4;
 }
 
+}  // namespace
+
 // "10.0.0.1", "10.0.0.1:2377", "eth0", "eth0:2377", ":2377", "[fd00::1]:2377". Throws ApiError.
 Endpoint parseAddress(std::string text, uint16_t port, const char* flag) {
   size_t colon = text.rfind(':');
@@ -73,22 +76,22 @@ Endpoint parseAddress(std::string text, uint16_t port, const char* flag) {
   return *Endpoint::parse(found.front(), port);
 }
 
-bool isAny(const Endpoint& endpoint) {
-  return endpoint.host() == "0.0.0.0" || endpoint.host() == "::";
-}
-
-}  // namespace
-
 cluster::NodeAddresses placeOf(const std::string& listen, const std::string& advertise,
                                bool mustKnow) {
   cluster::NodeAddresses place;
   place.listen = parseAddress(listen, usualPort, "--listen-addr");
+  try {
+    base::listenUdp(place.listen.host(), 0);
+  } catch (const std::exception&) {
+    throw ApiError(400,
+                   "--listen-addr: " + place.listen.host() + " is not an address of this host");
+  }
   if (!advertise.empty()) {
     place.advertise = parseAddress(advertise, place.listen.port, "--advertise-addr");
   } else {
     place.advertise = place.listen;
   }
-  if (!isAny(place.advertise) || !mustKnow) return place;
+  if (!cluster::isUnspecified(place.advertise) || !mustKnow) return place;
   std::vector<std::string> found = addressesOf({});
   if (found.size() == 1) {
     place.advertise = *Endpoint::parse(found.front(), place.advertise.port);
@@ -105,7 +108,8 @@ std::string dataPathAddressOf(const rapidjson::Value& request) {
   std::string given(base::text(request, "DataPathAddr"));
   if (given.empty()) return given;
   const Endpoint address = parseAddress(given, usualPort, "--data-path-addr");
-  if (isAny(address)) throw ApiError(400, "--data-path-addr must be a non-zero IP address");
+  if (cluster::isUnspecified(address))
+    throw ApiError(400, "--data-path-addr must be a non-zero IP address");
   return address.host();
 }
 

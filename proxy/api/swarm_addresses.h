@@ -15,6 +15,10 @@ namespace proxy {
 cluster::NodeAddresses placeOf(const std::string& listen, const std::string& advertise,
                                bool mustKnow);
 
+// Returns the address that `text` names: an IP address or an interface, with an optional port.
+// Throws ApiError, which names `flag`.
+cluster::Endpoint parseAddress(std::string text, uint16_t port, const char* flag);
+
 // Returns the IP address that DataPathAddr names, or an empty string. Throws ApiError.
 std::string dataPathAddressOf(const rapidjson::Value& request);
 
