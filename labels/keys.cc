@@ -467,6 +467,10 @@ constexpr Key keyTable[] = {
      nullptr, [](std::string_view, std::string_view, NodeRules&) {}},
     {drover, nodeLabel, "io.drover.slots", "number", "Maximum number of containers on the node.",
      nullptr, node::readSlots},
+    {drover, nodeLabel, "io.drover.lost-after", "duration of at most `24h`",
+     "How long the node must be down before its containers and volumes fail over. It waits as long "
+     "before it stops its own fenced containers.",
+     nullptr, node::readLostAfter},
     {drover, nodeLabel, "io.drover.overcommit", "number, such as `0.2`",
      "The fraction by which reservations of CPU, memory and PIDs may exceed the node's capacity. A "
      "negative value holds capacity back.",

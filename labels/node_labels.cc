@@ -1,5 +1,6 @@
 #include "labels/node_labels.h"
 
+#include "labels/quantity.h"
 #include "labels/words.h"
 
 #include <algorithm>
@@ -32,6 +33,13 @@ void readOvercommit(std::string_view, std::string_view value, NodeRules& rules) 
   if (!isWhole || !(share > -1 && share <= 1'000))
     throw BadValue{0, shown(value) + " is not a fraction between -1 and 1000, such as 0.2"};
   rules.overcommit = share;
+}
+
+void readLostAfter(std::string_view, std::string_view value, NodeRules& rules) {
+  const std::optional<std::chrono::milliseconds> delay = parseDuration(trimmed(value));
+  if (!delay || *delay > std::chrono::hours(24))
+    throw BadValue{0, shown(value) + " is not a duration of at most 24h, such as 5m"};
+  rules.lostAfter = *delay;
 }
 
 void readResource(std::string_view name, std::string_view value, NodeRules& rules) {

@@ -13,6 +13,7 @@ void readSlots(std::string_view rest, std::string_view value, NodeRules& rules);
 void readOvercommit(std::string_view rest, std::string_view value, NodeRules& rules);
 void readResource(std::string_view rest, std::string_view value, NodeRules& rules);
 void readRequireAny(std::string_view rest, std::string_view value, NodeRules& rules);
+void readLostAfter(std::string_view rest, std::string_view value, NodeRules& rules);
 void readIps(std::string_view rest, std::string_view value, NodeRules& rules);
 
 }  // namespace labels::node

@@ -6,6 +6,7 @@
 #include "labels/resources.h"
 #include "labels/rule.h"
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -23,6 +24,7 @@ struct NodeRules {
   std::vector<std::string> requireAny;  // `key` or `key=value`: containers need one of these labels
   std::vector<std::string> ips;         // ports are published on one of these
   Resources resources;                  // generic ones
+  std::chrono::milliseconds lostAfter{0};  // how long it must be down before it counts as lost
 
   bool operator==(const NodeRules&) const = default;
 };

@@ -56,11 +56,12 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Modul
                    relocation},
                   rebalance.rebalanceInterval),
       draining({c, c.records, c.index, placement.scheduler, moves, relocation, failover}),
-      lostHosts(c.loop, c.nodes, c.log),
+      lostAfter(c, c.store, c.records),
+      lostHosts(c.loop, c.nodes, lostAfter, c.log),
       healing({c, c.nodeClient, c.records, c.claims, c.store, c.index, c.locator,
                placement.scheduler, names, creation, moves, successors, lostHosts, failover,
                c.causality}),
-      fencing({c, c.nodeClient, c.store, c.index, placement.scheduler, failover}),
+      fencing({c, c.nodeClient, c.store, c.index, placement.scheduler, lostAfter, failover}),
       recovery({c, c.nodeClient, c.records, c.index, c.locator, relocation}) {
   if (overlay.isOn) placement.scheduler.enableRoutingMesh();
   placement.scheduler.setOverlayNetworks(

@@ -37,6 +37,7 @@ struct Module {
   Relocation relocation;
   Rebalancing rebalancing;
   Draining draining;
+  LostAfter lostAfter;
   LostHosts lostHosts;
   Healing healing;
   Fencing fencing;

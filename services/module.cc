@@ -44,7 +44,7 @@ class LostNodes {
     std::set<std::string> lost = unavailable_;
     if (!context_.leadership.isDegraded()) return lost;
     for (const cluster::Node& each : context_.nodes.nodes()) {
-      if (hosts_.isLost(each)) lost.emplace(each.id.text());
+      if (hosts_.isSilent(each)) lost.emplace(each.id.text());
     }
     return lost;
   }

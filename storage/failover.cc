@@ -253,8 +253,9 @@ base::Task<std::string> Failover::promote(std::string id, std::string node, Prog
   // Only the containers of a volume with failover are stopped by a node that is cut off.
   if (home && !isLostHere && volume.policy.failsOver()) {
     progress("Waiting until node " + home->name + " must have stopped the containers");
-    for (const base::Time until =
-             site_.context.loop.now() + orchestrator::fencedWithin(site_.healing);
+    for (const base::Time until = site_.context.loop.now() +
+                                  site_.orchestrator.lostAfter.of(home->id) +
+                                  orchestrator::fencedWithin(site_.healing);
          site_.context.loop.now() < until && !isFenced(volume, *home) &&
          site_.volumes.get(id).epoch == volume.epoch;)
       co_await base::sleepFor(site_.context.loop, checkLostEvery);

@@ -57,7 +57,7 @@ void Freezer::reconcile() {
   controller_.wakeAfter(checkCutOffEvery);
   if (!cutOffSince_)
     cutOffSince_ = std::max(now, site_.context.leadership.enteredAt() + heardFromOthersWithin);
-  if (now < *cutOffSince_ + freezeAfter(site_.healing)) return;
+  if (now < *cutOffSince_ + site_.orchestrator.lostAfter.own() + freezeAfter(site_.healing)) return;
   for (const auto& [id, entry] : site_.context.index.of(site_.context.nodes.self())) {
     const std::string& container = entry->first;
     if (entry->second.running && !isFrozen(container) &&

@@ -39,7 +39,7 @@ void Fencing::reconcile() {
   if (isOff && !cutOffSince_) cutOffSince_ = now;
   if (!isOff && !backSince_) backSince_ = now;
   if (isOff || !stopped_.empty() || controller_.hasTasks()) controller_.wakeAfter(fencingPoll);
-  if (isOff && now >= *cutOffSince_ + parts_.settings.fenceAfter) {
+  if (isOff && now >= *cutOffSince_ + parts_.lostAfter.own() + parts_.settings.fenceAfter) {
     stopAll();
   } else if (!isOff && !stopped_.empty() && !controller_.hasTasks() &&
              now >= *backSince_ + heardWithin) {

@@ -13,6 +13,7 @@
 #include "catalog/controller.h"
 #include "catalog/node_client.h"
 #include "catalog/object_store.h"
+#include "orchestrator/failover/lost_after.h"
 #include "orchestrator/model/healing_settings.h"
 #include "scheduler/scheduler.h"
 
@@ -38,6 +39,7 @@ class Fencing {
     catalog::ObjectStore& store;
     const catalog::ContainerIndex& index;
     const scheduler::Scheduler& scheduler;
+    const LostAfter& lostAfter;
     HealingSettings settings;
   };
   explicit Fencing(Parts parts);

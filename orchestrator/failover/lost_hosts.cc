@@ -25,10 +25,20 @@ bool hasJustBooted() {
   return ::clock_gettime(CLOCK_BOOTTIME, &sinceBoot) == 0 && sinceBoot.tv_sec < bootsWithin;
 }
 
-LostHosts::LostHosts(base::Loop& loop, const cluster::Nodes& nodes, base::Log& log)
-    : loop_(loop), nodes_(nodes), tasks_(base::tellFaults(log, "lost nodes")) {}
+LostHosts::LostHosts(base::Loop& loop, const cluster::Nodes& nodes, const LostAfter& lostAfter,
+                     base::Log& log)
+    : loop_(loop),
+      nodes_(nodes),
+      lostAfter_(lostAfter),
+      tasks_(base::tellFaults(log, "lost nodes")) {}
 
 bool LostHosts::isLost(const cluster::Node& node) {
+  if (!isSilent(node)) return false;
+  const base::Time downSince = hosts_[node.id].downSince.value_or(loop_.now());
+  return loop_.now() >= downSince + lostAfter_.of(node.id);
+}
+
+bool LostHosts::isSilent(const cluster::Node& node) {
   if (node.up && !node.isSuspect) {
     hosts_.erase(node.id);
     return false;
@@ -46,7 +56,9 @@ bool LostHosts::isLost(const cluster::Node& node) {
 base::milliseconds LostHosts::downFor(const cluster::NodeId& node) const {
   auto known = hosts_.find(node);
   bool isDown = known != hosts_.end() && known->second.downSince;
-  return isDown ? loop_.now() - *known->second.downSince : base::milliseconds(0);
+  if (!isDown) return {};
+  return std::max<base::milliseconds>(loop_.now() - *known->second.downSince - lostAfter_.of(node),
+                                      {});
 }
 
 void LostHosts::followMajority() {

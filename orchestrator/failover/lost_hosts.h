@@ -14,6 +14,7 @@
 #include "base/loop.h"
 #include "base/task.h"
 #include "cluster/nodes.h"
+#include "orchestrator/failover/lost_after.h"
 
 namespace orchestrator {
 
@@ -24,14 +25,17 @@ bool hasJustBooted();
 class LostHosts {
  public:
   // All must outlive it.
-  LostHosts(base::Loop& loop, const cluster::Nodes& nodes, base::Log& log);
+  LostHosts(base::Loop& loop, const cluster::Nodes& nodes, const LostAfter& lostAfter,
+            base::Log& log);
   LostHosts(const LostHosts&) = delete;
   LostHosts& operator=(const LostHosts&) = delete;
 
   // As its answer told last; it is asked every few seconds for as long as somebody wants to know.
-  // One that is up is not lost.
+  // One that is up is not silent.
+  bool isSilent(const cluster::Node& node);
+  // Whether it is silent, and has been down for as long as its label io.drover.lost-after asks.
   bool isLost(const cluster::Node& node);
-  // How long it has been down, since this was first asked; 0 for one that is up.
+  // How long it has been down beyond that delay, since this was first asked; 0 for one that is up.
   base::milliseconds downFor(const cluster::NodeId& node) const;
   // Forgets what was found while this node was cut off itself, once it is back. To be called now
   // and then.
@@ -51,6 +55,7 @@ class LostHosts {
 
   base::Loop& loop_;
   const cluster::Nodes& nodes_;
+  const LostAfter& lostAfter_;
   std::map<cluster::NodeId, Host> hosts_;
   std::vector<std::function<void()>> listeners_;
   bool hadMajority_ = true;

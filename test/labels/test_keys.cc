@@ -53,6 +53,13 @@ Test(keys, labels_of_nodes_are_read) {
   cr_expect_eq(rules.ips.size(), 1u);
 }
 
+Test(keys, lost_after_is_a_duration_of_at_most_a_day) {
+  cr_expect(labels::readNodeLabels({{"io.drover.lost-after", "5m"}}, {}).lostAfter ==
+            std::chrono::minutes(5));
+  for (const char* bad : {"", "5", "-1s", "25h", "soon"})
+    cr_expect(labels::problemOfNodeLabel("io.drover.lost-after", bad).has_value(), "%s", bad);
+}
+
 Test(keys, our_labels_win_over_those_of_others_and_nodes_over_engines) {
   cr_expect_eq(labels::readNodeLabels({{"zone", "a"}, {"io.drover.zone", "b"}}, {}).zone, "b");
   cr_expect_eq(labels::readNodeLabels({{"zone", "a"}}, {{"zone", "b"}}).zone, "a");
