@@ -152,7 +152,8 @@ Findings Doctor::checkDataPlane() const {
   const uint32_t path = parts_.dataPath.pathMtu();
   for (const auto& [id, network] : parts_.networks.all()) {
     if (overlay::meshMtu(path, false) < overlay::leastMtuOfV6 &&
-        network.mtu > overlay::containerMtu(path, network.encrypted, false))
+        network.mtu > std::max(overlay::containerMtu(path, network.encrypted, false),
+                               network.pool(128) ? overlay::leastMtuOfV6 : 0))
       found.push_back(warning("mtu",
                               "network " + network.name +
                                   " was created for larger packets than the MTU of " +

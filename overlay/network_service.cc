@@ -138,6 +138,10 @@ base::Task<NetworkService::Created> NetworkService::createNamed(Network network)
   parts_.log.info("network created", {{"network", network.id},
                                       {"name", network.name},
                                       {"subnet", network.pools.front().subnet.text()}});
+  if (network.mtu > containerMtu(parts_.dataPath.pathMtu(), network.encrypted, false))
+    created.warning =
+        "IPv6 needs an MTU of 1280, which is more than fits between the nodes; large "
+        "packets other than TCP are fragmented";
   created.id = std::move(network.id);
   co_return created;
 }
@@ -236,6 +240,7 @@ void NetworkService::chooseWay(Network& network) const {
     const std::string& text = asked->second;
     std::from_chars(text.data(), text.data() + text.size(), mtu);
   }
+  if (network.pool(128)) network.mtu = std::max(network.mtu, leastMtuOfV6);
   if (mtu > 0) network.mtu = std::min(network.mtu, mtu);
   uint32_t drawn = 0;
   auto isUsed = [&](const auto& each) { return each.second.vni == firstVni + drawn; };

@@ -45,6 +45,7 @@ class NetworkService {
   struct Created {
     base::Status refusal;
     std::string id;
+    std::string warning = {};
   };
   // Puts a container that asks for no network on the cluster's default one, which is made if it is
   // missing: if `isWanted` says so or, where that says nothing, the settings.

@@ -8,6 +8,7 @@
 #include "base/offload.h"
 #include "base/poll.h"
 #include "cluster/wall_clock.h"
+#include "overlay/datapath/narrow_path.h"
 #include "overlay/datapath/wanted_tunnels.h"
 #include "overlay/kernel/environment_rules.h"
 #include "overlay/kernel/exceptions.h"
@@ -411,7 +412,8 @@ KernelPlan DataPath::plan() const {
   if (own_.addressV4) plan.meshAddresses.push_back({*own_.addressV4, meshSubnetV4.prefix});
   plan.meshMtu =
       plan.isEncrypted ? meshMtu(pathMtu(), overV6) : containerMtu(pathMtu(), false, overV6);
-  plan.firewall.rules += segmentRules(plan.meshMtu);
+  sizeMesh(plan, networks);
+  if (plan.meshDeviceMtu > plan.meshMtu) plan.firewall.rules += segmentRules(plan.meshMtu);
   plan.mesh = {std::string(keys_->current().reveal()), port(settings.wireguardPort),
                std::move(peers)};
   plan.asksPeers = asksPeers_;
@@ -424,6 +426,7 @@ KernelPlan DataPath::plan() const {
   if (parts_.beingMade) sources.merge(parts_.beingMade());
   if (parts_.sandboxes) plan.sandboxes = parts_.sandboxes();
   plan.sources = sourceRules(networks, sources);
+  clampWideNetworks(plan, networks, containerMtu(pathMtu(), false, overV6));
   plan.own = std::move(sources);
   return plan;
 }

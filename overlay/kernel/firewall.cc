@@ -150,7 +150,7 @@ RuleTable firewallRules(const FirewallPlan& plan) {
 
 std::string segmentRules(uint32_t meshMtu) {
   constexpr uint32_t headersV6 = 60;
-  if (meshMtu >= leastMtuOfV6 || meshMtu <= headersV6) return {};
+  if (meshMtu <= headersV6) return {};
   return "chain segments {\ntype filter hook postrouting priority -10;\ntcp flags syn oifname " +
          hostDevices() + " tcp option maxseg size set " + std::to_string(meshMtu - headersV6) +
          "\n}\n";

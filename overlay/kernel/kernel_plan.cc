@@ -81,7 +81,7 @@ bool makeMesh(Netlink& netlink, const KernelPlan& plan, const Tunnels& bridged, 
   bool isNew = !hasDevice(meshDevice);
   if (isNew && plan.isPartial) removeFastPath();  // of an earlier run; it names the old device
   if (!netlink.makeWireguard(meshDevice)) startUserSpaceMesh();
-  netlink.setUpMesh(meshDevice, plan.meshAddresses, std::max(plan.meshMtu, leastMtuOfV6));
+  netlink.setUpMesh(meshDevice, plan.meshAddresses, std::max(plan.meshMtu, plan.meshDeviceMtu));
   const bool isUserSpace = netlink.isTun(meshDevice);
   const MeshConfig wanted = isUserSpace ? withRoutedBlocks(plan.mesh, bridged) : plan.mesh;
   if (done.mesh == wanted && !isNew) return isUserSpace;

@@ -38,6 +38,7 @@ struct KernelPlan {
   bool isEncrypted = false;           // the mesh; else it is one of `tunnels`
   std::vector<Subnet> meshAddresses;  // of this host, each with the prefix of the mesh
   uint32_t meshMtu = 0;               // of the packets that pass without fragments
+  uint32_t meshDeviceMtu = 0;         // of WireGuard; larger on a narrow path
   MeshConfig mesh;
   bool asksPeers = false;  // how the mesh's peers are
   // Of every network; of one whose bridge is not here there is no tunnel.

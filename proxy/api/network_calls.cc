@@ -261,7 +261,7 @@ base::Task<> NetworkCalls::create(Exchange& exchange, RouteMatch match) {
     co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(created.refusal));
     co_return;
   }
-  co_await sendCreated(exchange, std::move(created.id), std::string());
+  co_await sendCreated(exchange, std::move(created.id), std::move(created.warning));
 }
 
 base::Task<> NetworkCalls::sendCreated(Exchange& exchange, std::string id, std::string warning) {
