@@ -218,7 +218,8 @@ include(shipped_files)
 include(merge_image)
 drover_room(apps USES services hooks templates
             WITH PkgConfig::RE2 drover-shipped-files drover-merge-image LAYERS merge model tools .)
-drover_room(diagnosis USES services WITH PkgConfig::RE2)
+include(probe_image)
+drover_room(diagnosis USES services storage WITH PkgConfig::RE2 drover-probe-image)
 drover_room(proxy USES all
             WITH prometheus-cpp::core PkgConfig::NGHTTP2 PkgConfig::SYSTEMD OpenSSL::SSL wslay
             LAYERS "merge http" guard api .)

@@ -5,6 +5,7 @@
 #include "base/private_file.h"
 #include "cli/output.h"
 #include "cli/report.h"
+#include "docker/heads.h"
 
 namespace cli {
 namespace {
@@ -24,9 +25,20 @@ void writeBundle(Context& context, const Json& report) {
   context.err << "Wrote " << context.value("bundle") << "\n";
 }
 
+rapidjson::Document doctorReport(Context& context) {
+  const std::string target = "/drover/doctor?node=" + escaped(context.value("node"));
+  if (context.has("no-containers")) return context.client.get(target);
+  // An earlier droverd has only GET, which also explains any error.
+  const Response response = context.client.send({"POST", target});
+  if (response.head.status() == 200) return base::parseJson(response.body);
+  rapidjson::Document report = context.client.get(target);
+  context.err << "Warning: container traffic was not tested: "
+              << printable(docker::errorMessage(response.body)) << "\n";
+  return report;
+}
+
 int doctor(Context& context) {
-  const rapidjson::Document report =
-      context.client.get("/drover/doctor?node=" + escaped(context.value("node")));
+  const rapidjson::Document report = doctorReport(context);
   if (context.value("format") == "json") {
     for (const Json& each : base::elements(report, "Checks")) printedAsJson(context, each);
   } else {
@@ -94,6 +106,7 @@ Commands diagnosisCommands() {
            {{"--bundle", "FILE",
              "Also write the report, the settings and the cluster's state, without secrets"},
             formatOption,
+            {"--no-containers", "", "Skip the checks that start a test container on each node"},
             {"--node", "NODE", "Check only this node"}},
            doctor},
           {"why",

@@ -6,32 +6,25 @@
 #include "catalog/leadership.h"
 #include "catalog/locator.h"
 #include "cluster/agent/environments.h"
+#include "diagnosis/parallel.h"
 
 namespace diagnosis {
 namespace {
 
 constexpr base::milliseconds pathTimeout(1'500), nodeReportTimeout(5'000);
 
-// Runs tasks side by side. Unlike a plain Scope, it passes a task's exception on to the waiter.
-struct Parallel {
-  base::Task<> wait() {
-    while (!scope.empty()) co_await scope.taskEnded().wait();
-    if (fault) std::rethrow_exception(fault);
-  }
-  std::exception_ptr fault;
-  base::Scope scope{[this](std::exception_ptr thrown) { fault = std::move(thrown); }};
-};
-
 }  // namespace
 
-base::Task<std::string> Doctor::report(std::string only) {
+base::Task<std::string> Doctor::report(std::string only, bool startsContainers) {
   const cluster::Agent& agent = parts_.agent;
   const std::vector<cluster::Node> nodes = parts_.nodes.nodes();
   const std::optional<cluster::Node> wanted = catalog::nodeCalled(parts_.nodes, only);
   if (!only.empty() && !wanted) throw base::ApiError(404, "node " + only + " not found");
   std::vector<MemberFacts> members(nodes.size());
   std::vector<Findings> reported(nodes.size());
+  Findings traffic;
   Parallel collecting;
+  if (startsContainers) collecting.scope.spawn(checkTraffic(wanted, traffic));
   for (size_t i = 0; i < nodes.size(); i++) {
     members[i].name = nodes[i].self ? parts_.node.name : nodes[i].name;
     members[i].isUp = nodes[i].up;
@@ -45,6 +38,7 @@ base::Task<std::string> Doctor::report(std::string only) {
     for (Finding& each : reported[i]) each.node = members[i].name;
     append(all, std::move(reported[i]));
   }
+  append(all, std::move(traffic));
   if (!agent.clustered()) {
     all.push_back(warning("cluster", "this host is not in a cluster",
                           "run \"docker swarm init\" or \"docker swarm join\""));
@@ -69,6 +63,10 @@ base::Task<std::string> Doctor::report(std::string only) {
   append(all, checkCluster(members, pinnedServices(), othersUp));
   append(all, parts_.moduleFindings());
   co_return encodeReport(all, members, leader);
+}
+
+base::Task<> Doctor::checkTraffic(std::optional<cluster::Node> only, Findings& found) {
+  found = co_await parts_.traffic.check(std::move(only));
 }
 
 base::Task<> Doctor::collect(cluster::Node node, MemberFacts& member, Findings& found) {
@@ -124,7 +122,8 @@ base::Task<std::string> Doctor::nodeReport() {
 }
 
 base::Task<> Doctor::checkThisHost(Findings& found) {
-  const HostFacts facts = co_await measureHost(parts_.engine, parts_.node.stateDir);
+  const HostFacts facts =
+      co_await measureHost(parts_.engine, parts_.node.stateDir, parts_.settings);
   found = checkHost(facts, parts_.settings);
 }
 
@@ -136,6 +135,8 @@ Findings Doctor::checkDataPlane() const {
   }
   const cluster::Validity own = cluster::validityOf(parts_.agent.clientTrust()->certificate);
   Findings found = checkCertificates(own.until.time_since_epoch().count(), ends, base::unixTime());
+  if (const std::string error = parts_.agent.error(); !error.empty())
+    found.push_back(failure("node", error, "correct the cause that the message names"));
   if (parts_.dataPath.meshPort() == 0) return found;
 
   std::vector<std::pair<overlay::Subnet, std::string>> subnets;
@@ -200,7 +201,7 @@ base::Task<> Doctor::checkPaths(Findings& found) {
       probing.spawn(connectTo(node, peers[node.id]));
       probing.spawn(gossipWith(node.id, peers[node.id]));
     }
-    const base::Time deadline = parts_.loop.now() + pathTimeout;
+    const base::Time deadline = parts_.loop.now() + pathTimeout + parts_.agent.extraTime();
     while (!probing.empty() && parts_.loop.now() < deadline)
       co_await base::sleepFor(parts_.loop, base::milliseconds(5));
   }

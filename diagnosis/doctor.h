@@ -9,6 +9,7 @@
 #include "cluster/agent/agent.h"
 #include "diagnosis/cluster_checks.h"
 #include "diagnosis/peer_checks.h"
+#include "diagnosis/traffic.h"
 #include "ingress/balancer.h"
 #include "overlay/datapath/data_path.h"
 #include "services/leader/volume_homes.h"
@@ -28,6 +29,7 @@ class Doctor {
     const ingress::Balancer& balancer;
     const services::ServiceDirectory& services;
     const services::VolumeHomes& volumeHomes;
+    Traffic& traffic;
     cluster::AgentOptions node;
     overlay::Kernel kernel;
     Settings settings;
@@ -35,14 +37,15 @@ class Doctor {
   };
   explicit Doctor(Parts parts) : parts_(std::move(parts)) {}
 
-  // Returns the JSON for GET /drover/doctor. `only` is a node's name or ID, or empty for all nodes.
+  // Returns the JSON for /drover/doctor. `only` is a node's name or ID, or empty for all nodes.
   // Throws base::ApiError if there is no such node.
-  base::Task<std::string> report(std::string only);
+  base::Task<std::string> report(std::string only, bool startsContainers);
   // Returns this node's part of it, for the node that compares.
   base::Task<std::string> nodeReport();
 
  private:
   base::Task<> checkThisHost(Findings& found);
+  base::Task<> checkTraffic(std::optional<cluster::Node> only, Findings& found);
   base::Task<> checkPaths(Findings& found);
   base::Task<> connectTo(cluster::Node node, PeerFacts& peer);
   base::Task<> gossipWith(cluster::NodeId node, PeerFacts& peer);

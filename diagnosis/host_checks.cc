@@ -46,6 +46,10 @@ Findings checkPrograms(const HostFacts& facts, const Settings& settings) {
        Severity::warning},
       {"dehydrated", "dehydrated", "ACME certificates", isEnabled(settings, "acme_server"),
        Severity::failure},
+      {"restic", "restic, version 0.17.1 or later", "snapshots, replicas and backups", true,
+       Severity::warning},
+      {"git", "git", "stacks from Git", true, Severity::warning},
+      {"ssh", "openssh-client", "SFTP backup targets and Git over ssh", true, Severity::warning},
       {"curl", "curl", "notifications and registry checks", true, Severity::warning}};
   Findings found;
   for (const auto& each : needs) {

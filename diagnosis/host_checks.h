@@ -12,9 +12,6 @@
 
 namespace diagnosis {
 
-// The effective settings of a droverd by name, as text and without secrets.
-using Settings = std::map<std::string, std::string>;
-
 Findings checkHost(const HostFacts& facts, const Settings& settings);
 
 // `ends` has the expiry time of each certificate by name. Times are in seconds since 1970.

@@ -14,6 +14,7 @@
 #include "catalog/node_client.h"
 #include "docker/heads.h"
 #include "overlay/kernel/kernel_plan.h"
+#include "storage/worker/worker_image.h"
 
 namespace diagnosis {
 namespace {
@@ -48,11 +49,14 @@ std::string writeError(const std::filesystem::path& directory) {
   return error;
 }
 
-HostFacts withSystemFacts(HostFacts facts, const std::string& engineDir) {
-  for (const char* each : {"nft", "wg", "wireguard-go", "haproxy", "dehydrated", "curl"}) {
+HostFacts withSystemFacts(HostFacts facts, const std::string& engineDir,
+                          const std::string& restic) {
+  for (const char* each :
+       {"nft", "wg", "wireguard-go", "haproxy", "dehydrated", "curl", "git", "ssh"}) {
     if (isOnPath(each)) facts.programs.insert(each);
   }
   if (overlay::bundledWireguardGo()) facts.programs.insert("wireguard-go");
+  if (storage::findRestic(restic)) facts.programs.insert("restic");
   facts.forwardsPackets = kernelSetting("net/ipv4/ip_forward") == "1";
   facts.hasIpv6 = kernelSetting("net/ipv6/conf/default/disable_ipv6") == "0";
   facts.hasWireguardModule = ::access("/sys/module/wireguard", F_OK) == 0;
@@ -70,7 +74,7 @@ HostFacts withSystemFacts(HostFacts facts, const std::string& engineDir) {
 
 }  // namespace
 
-base::Task<HostFacts> measureHost(docker::Engine& engine, std::string stateDir) {
+base::Task<HostFacts> measureHost(docker::Engine& engine, std::string stateDir, Settings settings) {
   catalog::NodeReply reply;
   base::HttpCall call = base::httpGet("/info", catalog::lookupTimeout, catalog::maxAnswer);
   call.isProbe = true;
@@ -82,8 +86,9 @@ base::Task<HostFacts> measureHost(docker::Engine& engine, std::string stateDir) 
   if (!reply.done) facts.engineError = reply.why();
   facts.engineVersion = base::text(info, "ServerVersion");
   facts.isEngineInSwarmMode = !swarm.empty() && swarm != "inactive";
-  auto work = [facts, engineDir = std::string(base::text(info, "DockerRootDir"))] {
-    return withSystemFacts(facts, engineDir);
+  auto work = [facts, engineDir = std::string(base::text(info, "DockerRootDir")),
+               restic = settings["storage_restic"]] {
+    return withSystemFacts(facts, engineDir, restic);
   };
   co_return co_await base::offload(engine.loop(), std::move(work));
 }

@@ -3,6 +3,7 @@
 // What `doctor` measures on one host: its programs, its kernel, its disks and its engine.
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -11,6 +12,9 @@
 #include "docker/engine.h"
 
 namespace diagnosis {
+
+// The values of droverd's settings, by name.
+using Settings = std::map<std::string, std::string>;
 
 struct DiskUsage {
   std::string path;
@@ -35,6 +39,6 @@ struct HostFacts {
 };
 
 // `engine` must outlive the task.
-base::Task<HostFacts> measureHost(docker::Engine& engine, std::string stateDir);
+base::Task<HostFacts> measureHost(docker::Engine& engine, std::string stateDir, Settings settings);
 
 }  // namespace diagnosis

@@ -8,24 +8,35 @@
 namespace diagnosis {
 
 struct Module {
-  Module(catalog::Context& c, const overlay::Module& overlay, const ingress::Module& ingress,
+  Module(catalog::Context& c, overlay::Module& overlay, const ingress::Module& ingress,
          const services::Module& services, const cluster::AgentOptions& node,
          const overlay::Kernel& kernel, const Settings& settings,
          std::function<Findings()> moduleFindings)
-      : doctor({c.loop, c.engine, c.agent, c.nodes, overlay.networks, overlay.dataPath,
-                ingress.balancer, services.directory, services.volumeHomes, node, kernel, settings,
-                std::move(moduleFindings)}) {
+      : traffic(c, overlay),
+        doctor({c.loop, c.engine, c.agent, c.nodes, overlay.networks, overlay.dataPath,
+                ingress.balancer, services.directory, services.volumeHomes, traffic, node, kernel,
+                settings, std::move(moduleFindings)}) {
     c.routes.add(
         {.method = "GET",
          .pattern = "/drover/doctor",
          .action = "cluster.doctor",
-         .help = "Runs the checks of `docker drover doctor`. Query: `node`.",
+         .help =
+             "Runs the checks of `docker drover doctor` that start no containers. Query: `node`.",
          .needsCluster = false},
-        [this](const auto& request) { return doctor.report(request.query.value("node")); });
+        [this](const auto& request) { return doctor.report(request.query.value("node"), false); });
+    c.routes.add(
+        {.method = "POST",
+         .pattern = "/drover/doctor",
+         .action = "cluster.probe",
+         .help = "Runs all checks of `docker drover doctor`, with a test container on each node. "
+                 "Query: `node`.",
+         .needsCluster = false},
+        [this](const auto& request) { return doctor.report(request.query.value("node"), true); });
     c.routes.addForNodes("GET", "/drover/v1/doctor",
                          [this](const auto&) { return doctor.nodeReport(); });
   }
 
+  Traffic traffic;
   Doctor doctor;
 };
 

@@ -18,7 +18,8 @@ Findings checkPeer(const PeerFacts& peer, const PathSettings& settings) {
     found.push_back(failure("peer-api", "cannot connect to " + peer.name + ": " + peer.connectError,
                             "allow TCP port " + std::to_string(peer.apiPort) + " to " +
                                 peer.address +
-                                ", in the firewalls of that host and of the provider"));
+                                ", in the firewalls of that host and of the provider; if it has a "
+                                "new address, run \"docker drover node set-address\" on it"));
   if (!peer.respondsToGossip)
     found.push_back(failure("gossip", peer.name + " does not respond to gossip datagrams",
                             openUdpPort(settings.gossipPort, peer)));

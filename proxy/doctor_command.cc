@@ -8,10 +8,10 @@
 namespace proxy {
 namespace {
 
-base::Task<> measureAndStop(docker::Engine& engine, std::string stateDir,
+base::Task<> measureAndStop(docker::Engine& engine, const Config& config,
                             diagnosis::HostFacts& facts) {
   co_await engine.loop().nextTurn();
-  facts = co_await diagnosis::measureHost(engine, std::move(stateDir));
+  facts = co_await diagnosis::measureHost(engine, config.stateDir, shownSettings(config));
   engine.loop().stop();
 }
 
@@ -26,7 +26,7 @@ int doctorCommand(const Config& config, std::ostream& out) {
     fault = std::move(thrown);
     loop.stop();
   });
-  scope.spawn(measureAndStop(engine, config.stateDir, facts));
+  scope.spawn(measureAndStop(engine, config, facts));
   loop.run();
   if (fault) std::rethrow_exception(fault);
 

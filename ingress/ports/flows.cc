@@ -149,6 +149,18 @@ void dropFlows(const std::function<bool(const Flow& flow)>& isStale) {
   }
 }
 
+std::optional<overlay::Address> translatedSource(const overlay::Address& client,
+                                                 const MeshTarget& server) {
+  std::optional<overlay::Address> source;
+  eachNote([&](const Note& note) {
+    if (overlay::addressOf(nfnl_ct_get_src(note.get(), 0)) == client &&
+        overlay::addressOf(nfnl_ct_get_dst(note.get(), 0)) == server.address &&
+        nfnl_ct_get_dst_port(note.get(), 0) == server.port)
+      source = overlay::addressOf(nfnl_ct_get_dst(note.get(), 1));
+  });
+  return source;
+}
+
 void endConnections(const std::function<bool(const overlay::Address& server)>& isGone) {
   std::vector<Note> ending;
   const Socket socket = eachNote([&](Note note) {

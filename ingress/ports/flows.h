@@ -5,6 +5,7 @@
 // Without the note what comes next is passed on anew.
 
 #include <functional>
+#include <optional>
 
 #include "ingress/ports/port_rules.h"
 #include "ingress/ports/published_ports.h"
@@ -31,5 +32,10 @@ void dropFlows(const std::function<bool(const Flow& flow)>& isStale);
 // Ends the TCP connections that this host has opened or forwarded to a server for which `isGone`
 // returns true. Blocks. Throws overlay::KernelError.
 void endConnections(const std::function<bool(const overlay::Address& server)>& isGone);
+
+// Returns the source address with which the client's packets to the server have left this host, or
+// nothing if none has. Blocks. Throws overlay::KernelError.
+std::optional<overlay::Address> translatedSource(const overlay::Address& client,
+                                                 const MeshTarget& server);
 
 }  // namespace ingress

@@ -48,18 +48,6 @@ bool isRecentRestic(const std::string& program) {
   return name == "restic" && version >= std::array{0, 17, 1};
 }
 
-std::string findRestic(const std::string& setting) {
-  std::vector<std::string> candidates = programsInPath("restic");
-  candidates.insert(candidates.begin(),
-                    {"/usr/libexec/drover/restic", "/usr/local/libexec/drover/restic"});
-  if (!setting.empty()) candidates = {setting};
-  for (const std::string& each : candidates) {
-    if (isRecentRestic(each)) return each;
-  }
-  throw std::runtime_error(
-      "storage needs restic 0.17.1 or later; install it, or name it in the setting storage_restic");
-}
-
 void addProgram(ImageFiles& files, const std::string& name, const std::string& program) {
   files.paths[name] = program;
   std::istringstream output(base::runCommand({"ldd", program}).out);
@@ -95,9 +83,25 @@ void appendEntry(std::string& archive, std::string_view path, std::string_view c
 
 }  // namespace
 
+std::optional<std::string> findRestic(const std::string& setting) {
+  std::vector<std::string> candidates = programsInPath("restic");
+  candidates.insert(candidates.begin(),
+                    {"/usr/libexec/drover/restic", "/usr/local/libexec/drover/restic"});
+  if (!setting.empty()) candidates = {setting};
+  for (const std::string& each : candidates) {
+    if (isRecentRestic(each)) return each;
+  }
+  return std::nullopt;
+}
+
 ImageFiles findImageFiles(const std::string& restic) {
+  const std::optional<std::string> found = findRestic(restic);
+  if (!found)
+    throw std::runtime_error(
+        "storage needs restic 0.17.1 or later; install it, or name it in the setting "
+        "storage_restic");
   ImageFiles files;
-  addProgram(files, "/restic", findRestic(restic));
+  addProgram(files, "/restic", *found);
   if (const std::vector<std::string> ssh = programsInPath("ssh"); !ssh.empty())
     addProgram(files, "/usr/bin/ssh", ssh.front());
   for (const std::string& each : programsInPath("tar")) {

@@ -1,9 +1,10 @@
 #pragma once
 
 // The image of the workers, assembled from this host's programs: drover-volume, which droverd
-// embeds, restic, ssh, tar, their libraries, and the CA certificates. Both functions block.
+// embeds, restic, ssh, tar, their libraries, and the CA certificates. The functions block.
 
 #include <map>
+#include <optional>
 #include <string>
 
 namespace storage {
@@ -16,6 +17,8 @@ struct ImageFiles {
   std::map<std::string, std::string> paths;  // on the host, by path in the image
 };
 
+// Returns the path of a restic that is new enough. `setting` is storage_restic.
+std::optional<std::string> findRestic(const std::string& setting);
 // `restic` is the setting storage_restic. Throws if there is no restic that is new enough.
 ImageFiles findImageFiles(const std::string& restic);
 // Returns a tar archive.

@@ -21,7 +21,7 @@ std::string problemsIn(const diagnosis::Findings& findings) {
 std::string hostProblemsAfter(void (*change)(diagnosis::HostFacts&), const char* overlays = "on") {
   diagnosis::HostFacts facts;
   facts.engineVersion = "28.5.2";
-  facts.programs = {"nft", "wg", "curl"};
+  facts.programs = {"nft", "wg", "curl", "restic", "git", "ssh"};
   change(facts);
   return problemsIn(
       checkHost(facts, {{"overlay_networks", overlays}, {"network_encryption", "on"}}));
@@ -37,6 +37,7 @@ Test(host_checks, each_fault_is_one_finding) {
       {[](auto& host) { host.engineVersion = "19.03.15"; }, "engine:failure "},
       {[](auto& host) { host.isEngineInSwarmMode = true; }, "engine:failure "},
       {[](auto& host) { host.programs.erase("wg"); }, "programs:failure "},
+      {[](auto& host) { host.programs.erase("restic"); }, "programs:warning "},
       {[](auto& host) { host.hasIpv6 = false; }, "kernel:failure "},
       {[](auto& host) { host.hasWireguardModule = false; }, "kernel:warning "},
       {[](auto& host) {

@@ -1,8 +1,10 @@
-// What `why` and `doctor` read: a URL, a log, an inspection and another node's report.
+// What `why` and `doctor` read: a URL, a log, an inspection, another node's report, and a test
+// container's output.
 
 #include <string_view>
 
 #include "diagnosis/container_steps.h"
+#include "diagnosis/traffic_checks.h"
 #include "diagnosis/url_steps.h"
 #include "test/fuzz/feed.h"
 
@@ -15,5 +17,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   for (const diagnosis::Finding& step : diagnosis::containerSteps(text))
     fuzz::require(step.remedy.empty() == (step.severity == diagnosis::Severity::ok));
   diagnosis::readFindings(base::parseJson(text), "Checks");
+  diagnosis::checkTraffic(diagnosis::trafficTests({}, "", 1), diagnosis::readTrafficErrors(text));
   return 0;
 }

@@ -112,7 +112,7 @@ def test_the_documented_ports_are_enough(cluster, kind, tmp_path):
         for each in walls:
             each.reload()
         await_traffic(one, two)
-        assert "cannot admit" not in plugin.run(one, "doctor", status=None)[0]
+        assert "failure" not in plugin.run(one, "doctor", status=None)[0]
 
         # The host's other ports stay closed, also for containers.
         gateway = one.docker("inspect", "--format={{.NetworkSettings.Networks.app.Gateway}}", "client")
@@ -128,7 +128,7 @@ def test_doctor_notices_that_the_rules_of_the_engine_are_gone(cluster):
     saved = {each: inside(two, f"{each}-save") for each in ("iptables", "ip6tables")}
 
     def is_reported():
-        return "deleted Docker Engine's firewall rules" in plugin.run(one, "doctor", status=None)[0]
+        return "deleted Docker Engine's firewall rules" in plugin.run(one, "doctor", "--no-containers", status=None)[0]
 
     assert not is_reported()
     inside(two, "nft", "flush", "ruleset")

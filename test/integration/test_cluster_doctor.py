@@ -21,7 +21,7 @@ PATHS = {"peer-api", "gossip", "mesh", "mtu"}
 
 
 def problems(node, *checks):
-    return [each for each in rows(node, "doctor", status=None)
+    return [each for each in rows(node, "doctor", "--no-containers", status=None)
             if each["Status"] != "ok" and each["Check"] in checks]
 
 
@@ -33,7 +33,7 @@ def finding(node, check, status, about=None, text=""):
 
     found = wait_until(matching, 40, every=0.5, what=f"{check}: {status}")[0]
     assert found["Remedy"]
-    drover(node, "doctor", status=1 if status == "failure" else None)
+    drover(node, "doctor", "--no-containers", status=1 if status == "failure" else None)
     return found
 
 
@@ -105,6 +105,11 @@ def test_a_missing_program(three, tmp_path):
     finding(one, "programs", "failure", two, "nft")
 
 
+def test_a_missing_restic(start_node):
+    node = start_node(1, "--storage-restic", "/bin/false")
+    finding(node, "programs", "warning", node, "restic")
+
+
 def test_a_wrong_clock_is_attributed_to_its_node(three):
     one, two, _ = three
     library = glob.glob("/usr/lib/*/faketime/libfaketime.so.1")[0]
@@ -168,7 +173,8 @@ def test_a_healthy_cluster_passes(cluster, one, two):
     assert {each["Check"] for each in found if each["Status"] != "ok"} <= {"disk"}
     for node in cluster:
         assert {each["Check"] for each in found if each["Node"] == node.name} == PATHS | {
-            "engine", "programs", "kernel", "disk", "state", "certificates", "subnets"}
+            "engine", "programs", "kernel", "disk", "state", "certificates", "subnets",
+            "containers", "dns", "metadata", "ports"}
     assert drover(two, "doctor").split()[:4] == ["STATUS", "CHECK", "NODE", "DETAILS"]
     assert {each["Node"] for each in rows(one, "doctor", "--node", two.name)} == {"", two.name}
     assert "not found" in error(one, "doctor", "--node", "nothing")

@@ -1,0 +1,90 @@
+#include "diagnosis/traffic_checks.h"
+
+#include <algorithm>
+#include <sstream>
+
+#include "overlay/model/service_address.h"
+
+namespace diagnosis {
+namespace {
+
+constexpr uint16_t probePort = 7;
+
+Finding failureOf(const TrafficTest& test, const std::string& error) {
+  const std::string exceptions = "keep the setting firewall_exceptions on, and ";
+  const std::string service = overlay::serviceAddress.text();
+  if (test.check == "containers")
+    return failure(
+        test.check, "a container cannot reach one on " + test.node + ": " + error,
+        "if the mesh check passes, " + exceptions +
+            "remove the firewall rules of both hosts that drop traffic on drv-* devices");
+  if (test.check == "dns")
+    return failure(test.check, "a container cannot resolve the cluster's names: " + error,
+                   exceptions + "allow UDP port " + std::to_string(overlay::nameServerPort.served) +
+                       " from drv-b* devices to " + service);
+  if (test.check == "metadata")
+    return failure(test.check, "a container cannot reach the metadata service: " + error,
+                   exceptions + "allow TCP port " + std::to_string(overlay::metadataPort.served) +
+                       " from drv-b* devices to " + service);
+  if (test.check == "ports")
+    return failure(
+        test.check,
+        "this node does not forward a port that is published on " + test.node + ": " + error,
+        "if the mesh check passes, " + exceptions +
+            "allow forwarding to and from drv-wg and drv-clients on both hosts");
+  return failure(test.check, "a container cannot reach other machines: " + error,
+                 "allow forwarding from drv-b* devices, and run \"systemctl restart docker\" to "
+                 "restore Docker Engine's NAT rules");
+}
+
+}  // namespace
+
+std::vector<TrafficTest> trafficTests(const std::vector<Probe>& others, const std::string& gateway,
+                                      uint16_t outsidePort) {
+  // Only droverd resolves this name.
+  std::vector<TrafficTest> tests{
+      {"dns", "dns", "drover", overlay::nameServerPort.asked},
+      {"metadata", "http", overlay::serviceAddress.text(), overlay::metadataPort.asked}};
+  for (const Probe& each : others)
+    tests.push_back({"containers", "tcp", each.address, probePort, each.node});
+  const auto published =
+      std::ranges::find_if(others, [](const Probe& each) { return each.publishedPort != 0; });
+  // The gateway is an address of the container's own host.
+  if (published != others.end())
+    tests.push_back({"ports", "tcp", gateway, published->publishedPort, published->node});
+  if (outsidePort != 0) tests.push_back({"outbound", "hop", outsideAddress, outsidePort});
+  return tests;
+}
+
+TrafficErrors readTrafficErrors(std::string_view output) {
+  TrafficErrors errors;
+  std::istringstream lines{std::string(output)};
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream words(line);
+    size_t index = 0;
+    std::string result;
+    if (words >> index >> std::ws && std::getline(words, result, '\r') && !result.empty())
+      errors[index] = result == "ok" ? "" : result;
+  }
+  return errors;
+}
+
+Findings checkTraffic(const std::vector<TrafficTest>& tests, const TrafficErrors& errors) {
+  Findings found;
+  for (size_t i = 0; i < tests.size(); i++) {
+    const std::string error = errors.contains(i) ? errors.at(i) : "the test has no result";
+    if (!error.empty()) found.push_back(failureOf(tests[i], error));
+  }
+  for (const Finding& each : {ok("containers", "containers on different nodes reach each other"),
+                              ok("dns", "containers resolve the cluster's names"),
+                              ok("metadata", "containers reach the metadata service"),
+                              ok("ports", "published ports are forwarded to other nodes"),
+                              ok("outbound", "containers' traffic leaves through NAT")}) {
+    if (std::ranges::count(tests, each.check, &TrafficTest::check) > 0 &&
+        std::ranges::count(found, each.check, &Finding::check) == 0)
+      found.push_back(each);
+  }
+  return found;
+}
+
+}  // namespace diagnosis

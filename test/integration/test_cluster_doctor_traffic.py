@@ -1,0 +1,89 @@
+"""The checks of `docker drover doctor` that send traffic from a container. Each is tested by breaking it."""
+
+import contextlib
+import time
+
+import pytest
+
+from harness import timing
+from harness.engine import wait_until
+from harness.plugin import rows
+from harness.spanning import ways
+
+TRAFFIC = ("containers", "dns", "metadata", "ports", "outbound")
+
+
+def traffic(node, *options):
+    """Returns the status of each check, by check and node."""
+    found = rows(node, "doctor", *options, status=None)
+    return {(each["Check"], each["Node"]): each["Status"] for each in found if each["Check"] in TRAFFIC}
+
+
+def failed(node, *options):
+    return {key for key, status in traffic(node, *options).items() if status != "ok"}
+
+
+@pytest.fixture(autouse=True)
+def nothing_is_left(cluster):
+    for node in cluster:
+        wait_until(lambda: ways(node) == {"open"}, 30, what="the mesh")  # noqa: B023
+    yield
+    for node in cluster:
+        assert node.direct.get("/containers/json?all=1").json() == []
+        assert "drover-doctor" not in node.docker("network", "ls") + node.direct.docker("network", "ls")
+        assert "probe" not in node.docker("images")
+
+
+@contextlib.contextmanager
+def rule(node, hook, statement):
+    node.host.run("nft", f"table inet broken {{ chain c {{ type {hook}; {statement}; }}; }}")
+    try:
+        yield
+    finally:
+        node.host.run("nft", "delete table inet broken")
+
+
+@contextlib.contextmanager
+def default_route(node, router):
+    node.host.run("ip", "route", "add", "default", "via", router.host.address)
+    try:
+        yield
+    finally:
+        node.host.run("ip", "route", "del", "default")
+
+
+def test_containers_of_a_healthy_cluster_reach_everything(cluster, one, two, note):
+    with default_route(one, two):
+        expected = {(check, node.name): "ok" for check in TRAFFIC[:4] for node in cluster}
+        assert traffic(two) == expected | {("outbound", one.name): "ok"}
+    began = time.monotonic()
+    with timing.within(15):
+        assert traffic(one) == expected
+    note(f"doctor took {time.monotonic() - began:.1f} s on three nodes")
+    assert traffic(one, "--node", two.name) == {key: "ok" for key in expected if key[1] == two.name}
+    assert traffic(one, "--no-containers") == {}
+
+
+@pytest.mark.parametrize("check, hook, match", [
+    ("dns", "input", "udp dport 7950"),
+    ("metadata", "input", "tcp dport 7951"),
+    ("ports", "forward", 'oifname { "drv-wg", "drv-clients" } ct direction original'),
+])  # fmt: skip
+def test_a_firewall_that_drops_one_kind_of_traffic(one, two, check, hook, match):
+    with rule(two, f"filter hook {hook} priority 0", f"{match} drop"):
+        assert failed(one) == {(check, two.name)}
+
+
+def test_vxlan_that_is_dropped_inside_the_mesh(cluster, one, two):
+    with rule(two, "filter hook input priority 0", "udp dport 7947 drop"):
+        assert {("containers", each.name) for each in cluster} <= failed(one)
+        assert ways(one) == {"open"}
+
+
+@pytest.mark.parametrize("hook, statement", [
+    ("filter hook forward priority 0", "ip daddr 192.0.2.1 drop"),
+    ("nat hook postrouting priority 50", "ip daddr 192.0.2.1 snat ip to ip saddr"),
+])  # fmt: skip
+def test_outbound_traffic_that_is_dropped_or_not_translated(one, two, hook, statement):
+    with default_route(one, two), rule(one, hook, statement):
+        assert failed(two, "--node", one.name) == {("outbound", one.name)}
