@@ -39,6 +39,22 @@ stop_droverd() {
   while grep -qsE '^State:\s+[^Z[:space:]]' "/proc/$pid/status"; do sleep 0.05; done
 }
 
+# await_address HOST NUMBER: waits until the next host reaches it at the address with that number.
+await_address() {
+  local deadline=$((SECONDS + 15)) format='{{.Status.State}} {{.Status.Addr}}'
+  until [[ $(on $(($1 % 3 + 1)) docker node inspect --format "$format" "$LAB-$1") == "ready $subnet.$2" ]]; do
+    ((SECONDS < deadline)) || return 1
+    sleep 0.2
+  done
+}
+
+# load_firewall HOST: admits only the documented ports. An earlier table goes, with droverd's exceptions in it.
+load_firewall() {
+  lab exec "$1" nft 'table inet wall; delete table inet wall; table inet wall { chain input {
+    type filter hook input priority 0; policy drop; iif lo accept; ct state established,related accept;
+    tcp dport { 80, 443, 2377, 8000-9000 } accept; udp dport { 7946, 7949 } accept; }; }'
+}
+
 start_registry() {
   cat >"$WORK/registry.yml" <<END
 version: 0.1

@@ -60,3 +60,18 @@ def reboot(world, host):
 @action(weight=3, host=lambda model: [] if model.lost else live_host(model), signal=one_of("TERM", "KILL"))
 def restart_droverd(world, host, signal):
     world.shell.run(f"stop_droverd {host} {signal} && boot {host}")
+
+
+@action(host=host_of_whole_cluster)
+def change_address(world, host):
+    """The host gets another lease, and then its old one, at which the observer expects it."""
+    world.displaced |= world.applications_on(host)
+    world.rebooted = host
+    for number in (host + 50, host):
+        world.shell.run(f"lab renumber {host} {number} && await_address {host} {number}")
+
+
+@action(weight=2, host=live_host)
+def reload_firewall(world, host):
+    """The firewall denies by default, and stays until the host boots again."""
+    world.shell.run(f"load_firewall {host}")
