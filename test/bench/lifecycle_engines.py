@@ -3,9 +3,9 @@ Every operation completes immediately."""
 
 import itertools
 import json
-import time
 import urllib.parse
 
+import node_clock
 from scripted_engines import CREATED, ScriptedEngines
 from simulated_container import IMAGES, Container, compose_request, digest, image_id
 
@@ -41,7 +41,7 @@ class LifecycleEngines(ScriptedEngines):
         self.loop.call_soon_threadsafe(self.add_projects, number, containers)
 
     def add_projects(self, number, containers):
-        since = time.time() - UPTIME_SECONDS
+        since = node_clock.unix_time() - UPTIME_SECONDS
         for each in range(containers):
             project, service = f"shop{number}x{each // PROJECT_SIZE}", f"part{each % PROJECT_SIZE}"
             request = compose_request(project, service, is_rescheduled=each % PROJECT_SIZE == 0)
@@ -76,7 +76,7 @@ class LifecycleEngines(ScriptedEngines):
             case ["containers", "json"]:
                 return "200 OK", dump([each.entry() for each in self.select(number, query)]) + "\n"
             case ["containers", "create"]:
-                container = self.add(number, query["name"], json.loads(body), time.time())
+                container = self.add(number, query["name"], json.loads(body), node_clock.unix_time())
                 self.tell(number, "create", container.id)
                 return "201 Created", dump({"Id": container.id, "Warnings": []})
             case ["containers", reference, *action]:
@@ -95,10 +95,10 @@ class LifecycleEngines(ScriptedEngines):
             case ("GET", "json"):
                 return "200 OK", dump(container.inspection())
             case ("POST", "start") if not container.running:
-                container.start(time.time())
+                container.start(node_clock.unix_time())
                 events = ["start"]
             case ("POST", "stop") if container.running:
-                container.stop(time.time())
+                container.stop(node_clock.unix_time())
                 events = ["kill", "die", "stop"]
             case ("POST", "start" | "stop"):
                 return "304 Not Modified", ""

@@ -2,7 +2,8 @@
 
 import datetime
 import hashlib
-import time
+
+import node_clock
 
 IMAGES = [f"registry.example/team/application:{version}" for version in ("1.2.3", "1.2.4")]
 RESCHEDULE_LABEL = "io.drover.reschedule"
@@ -39,7 +40,7 @@ def timestamp(seconds):
 
 def age(since):
     """Docker's wording, up to two days. droverd caches a list entry only if it can reproduce its status."""
-    seconds = int(time.time() - since)
+    seconds = int(node_clock.unix_time() - since)
     for limit, text in ((1, "Less than a second"), (2, "1 second"), (60, f"{seconds} seconds"),
                         (120, "About a minute"), (3600, f"{seconds // 60} minutes"), (5400, "About an hour")):
         if seconds < limit:

@@ -1,6 +1,7 @@
-// A library for LD_PRELOAD that makes the monotonic clock of an event loop run DROVER_SLOWDOWN
-// times slower. Nodes that share a few CPUs would otherwise miss each other's deadlines. The time
-// of day is unchanged.
+// A library for LD_PRELOAD that makes the clocks of an event loop run DROVER_SLOWDOWN times slower.
+// Nodes that share a few CPUs would otherwise miss each other's deadlines. The time of day slows
+// down from the Unix time DROVER_SLOW_SINCE on: if it ran ahead of the monotonic clock, the service
+// leader would see a jump and resign.
 
 #include <dlfcn.h>
 #include <sys/epoll.h>
@@ -18,6 +19,12 @@ int64_t slowdown() {
   return factor;
 }
 
+int64_t slowSince() {
+  static const char* text = std::getenv("DROVER_SLOW_SINCE");
+  static const int64_t seconds = text ? std::strtol(text, nullptr, 10) : 0;
+  return seconds;
+}
+
 template <class Function>
 Function* original(Function*, const char* name) {
   return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
@@ -29,9 +36,11 @@ int clock_gettime(clockid_t clock, timespec* time) noexcept {
   constexpr int64_t second = 1'000'000'000;
   static const auto real = original(clock_gettime, "clock_gettime");
   const int result = real(clock, time);
-  if (result == 0 && (clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE)) {
-    const int64_t slowed = (time->tv_sec * second + time->tv_nsec) / slowdown();
-    *time = {slowed / second, slowed % second};
+  const bool isTimeOfDay = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
+  if (result == 0 && (isTimeOfDay || clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE)) {
+    const int64_t origin = isTimeOfDay ? slowSince() : 0;
+    const int64_t slowed = ((time->tv_sec - origin) * second + time->tv_nsec) / slowdown();
+    *time = {origin + slowed / second, slowed % second};
   }
   return result;
 }
