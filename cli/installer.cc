@@ -11,15 +11,17 @@ namespace cli {
 namespace {
 
 // Providers limit user data, some to 16 KiB, so comments, indentation and the help are dropped,
-// and so are the lines between "# BEGIN `unused`" and "# END".
-std::string compactInstaller(const std::string& margin, const std::string& unused) {
+// and so are the lines between "# BEGIN NAME" and "# END" for each name in `unused`.
+std::string compactInstaller(const std::string& margin, const Words& unused) {
   std::istringstream lines(droverInstaller);
   std::string text;
   bool isHelp = false, isUnused = false;
   for (std::string line; std::getline(lines, line);) {
     line.erase(0, line.find_first_not_of(' '));
     isHelp = isHelp && line != "END";
-    isUnused = isUnused ? line != "# END" : line == "# BEGIN " + unused;
+    isUnused = isUnused ? line != "# END" : std::ranges::any_of(unused, [&line](const auto& each) {
+      return line == "# BEGIN " + each;
+    });
     if (!isHelp && !isUnused && !line.empty() && !line.starts_with('#'))
       text.append(margin).append(line).append("\n");
     isHelp = isHelp || line == "cat <<'END'";
@@ -65,7 +67,7 @@ std::string joinScript(const Words& arguments, const std::string& token) {
          shellQuoted(token) +
          " >\"$directory/token\"\n"
          "cat >\"$directory/install.sh\" <<'END_OF_INSTALLER'\n" +
-         compactInstaller("", "") +
+         compactInstaller("", {}) +
          "END_OF_INSTALLER\nsh \"$directory/install.sh\" --token-file \"$directory/token\" " +
          shellCommand(arguments) + " </dev/null\n";
 }
@@ -75,6 +77,8 @@ std::string joinUserData(Words arguments, const std::string& token) {
   arguments.insert(arguments.begin(),
                    {"sh", "/run/drover-install.sh", "--token-file", "/run/drover-token"});
   const bool isContainer = std::ranges::count(arguments, "--container") > 0;
+  Words unused{isContainer ? "package" : "image"};
+  if (std::ranges::count(arguments, "--open-ports") == 0) unused.emplace_back("ports");
   base::JsonWriter command;
   command.list();
   for (const std::string& each : arguments) command.value(std::string_view(each));
@@ -82,8 +86,7 @@ std::string joinUserData(Words arguments, const std::string& token) {
          "\n- [rm, /run/drover-token]\n"
          "write_files:\n- path: /run/drover-token\n  permissions: '0600'\n  content: " +
          base::JsonWriter().value(std::string_view(token)).text() +
-         "\n- path: /run/drover-install.sh\n  content: |\n" +
-         compactInstaller("   ", isContainer ? "package" : "image");
+         "\n- path: /run/drover-install.sh\n  content: |\n" + compactInstaller("   ", unused);
 }
 
 }  // namespace cli

@@ -47,6 +47,8 @@ std::vector<Option> installOptions(std::initializer_list<Option> more) {
       containerOption,
       {"--label", "KEY=VALUE", "Add a label to the node", true},
       {"--no-docker", "", "Install neither Docker Engine nor Compose"},
+      {"--open-ports", "SUBNET", "Open the cluster's ports to this subnet in ufw or firewalld",
+       true},
       packageOption,
       {"--set", "KEY=VALUE", "Write a setting to /etc/drover/droverd.yml", true},
       checksumOption,
@@ -78,8 +80,10 @@ Package packageOf(const Context& context) {
 Words installerArguments(const Context& context) {
   Words arguments;
   if (context.has("advertise")) arguments = {"--advertise", context.value("advertise")};
-  for (const std::string& each : context.values("set"))
-    arguments.insert(arguments.end(), {"--set", each});
+  for (const std::string option : {"set", "open-ports"}) {
+    for (const std::string& each : context.values(option))
+      arguments.insert(arguments.end(), {"--" + option, each});
+  }
   if (context.has("container")) arguments.emplace_back("--container");
   if (context.has("no-docker")) arguments.emplace_back("--no-docker");
   return arguments;

@@ -39,7 +39,7 @@ inline constexpr Option sshUserOption{
 std::vector<Option> installOptions(std::initializer_list<Option> more = {});
 
 Package packageOf(const Context& context);
-// Returns --advertise, --set, --container and --no-docker for the installer.
+// Returns --advertise, --set, --open-ports, --container and --no-docker for the installer.
 Words installerArguments(const Context& context);
 
 // Creates a limited join token.

@@ -15,6 +15,7 @@ usage: sudo sh install.sh [OPTION]...
 --join HOST[:PORT]      join the cluster of this node (repeatable)
 --token-file FILE       the file with the join token
 --advertise ADDRESS     the IP address or interface on which other nodes reach this one
+--open-ports SUBNET     open the cluster's ports to this subnet in ufw or firewalld (repeatable)
 --label KEY=VALUE       a label for this node (repeatable)
 --set KEY=VALUE         a setting for /etc/drover/droverd.yml, in YAML (repeatable)
 --unlock-key-file FILE  the file with the unlock key, if the cluster uses autolock
@@ -71,13 +72,14 @@ parse() {
       --unlock-key-file) unlock_file=$value ;;
       --advertise) advertise=$value ;;
       --join) case $value in *\]:* | [!\[]*:*) joins="$joins $value" ;; *) joins="$joins $value:2377" ;; esac ;;
+      --open-ports) sources="$sources $value" ;;
       --label) labels=$labels$value$nl ;;
       --set) settings=$settings$value$nl ;;
       *) fail "unknown option $option; see --help" ;;
     esac
     case $option:$value in
       *:) [ -n "$value" ] || fail "$option needs a value" ;;
-      --advertise:*[!]A-Za-z0-9._:[-]* | --join:*[!]A-Za-z0-9._:[-]*) fail "$option: invalid address $value" ;;
+      --advertise:*[!]A-Za-z0-9._:[-]* | --open-ports:*[!0-9A-Fa-f.:/]* | --join:*[!]A-Za-z0-9._:[-]*) fail "$option: invalid address $value" ;;
       --label:[!=]*=* | --set:[a-z]*=*) ;;
       --label:* | --set:*) fail "$option must have the form KEY=VALUE" ;;
     esac
@@ -325,6 +327,29 @@ start_droverd() {
   cluster swarm unlock <"$unlock_file" >/dev/null || fail "cannot unlock this node"
 }
 
+# BEGIN ports
+allow_in_ufw() { ufw allow proto tcp from "$1" to any port 2377 && ufw allow proto udp from "$1" to any port 7946,7948,7949; }
+
+allow_in_firewalld() {
+  case $1 in *:*) family=ipv6 ;; *) family=ipv4 ;; esac
+  for port in 2377/tcp 7946/udp 7948-7949/udp; do
+    rule="rule family=$family source address=$1 port port=${port%/*} protocol=${port#*/} accept"
+    firewall-cmd --add-rich-rule "$rule" && firewall-cmd --permanent --add-rich-rule "$rule" || return
+  done
+}
+
+firewall_rules() { LC_ALL=C ufw status 2>/dev/null | grep -v inactive || { firewall-cmd -q --state && firewall-cmd --list-all-zones; } 2>/dev/null; }
+
+open_ports() {
+  rules=$(firewall_rules) || [ -z "$sources" ] || say "warning: neither ufw nor firewalld is on; no port was opened"
+  case $rules in '') return ;; Status:*) firewall=ufw ;; *) firewall=firewalld ;; esac
+  for each in $sources; do quietly "cannot open the ports to $each in $firewall" "allow_in_$firewall" "$each"; done
+  [ "$rules" = "$(firewall_rules)" ] || changed "opening the cluster's ports in $firewall"
+  [ -n "$sources" ] || [ -z "$init$joins" ] || echo "$rules" | grep -qw 2377 ||
+    say "warning: $firewall has no rule for the cluster's ports; to open them, run this again with --open-ports SUBNET"
+}
+# END
+
 enter_cluster() {
   [ "$(swarm_state)" != active ] || return 0
   if [ -n "$init" ]; then
@@ -389,7 +414,7 @@ main() {
   backup=$state/before-upgrade cache=/var/cache/drover home=/usr/local/lib/drover kind=package host=$(uname -n) nl='
 '
   package='' sha256='' version='' init='' joins='' seed='' token_file='' unlock_file='' advertise='' labels=''
-  settings='' no_docker='' dry_run='' uninstall='' has_changed='' has_lists='' is_new=''
+  sources='' settings='' no_docker='' dry_run='' uninstall='' has_changed='' has_lists='' is_new=''
   PATH=$PATH:/usr/sbin:/sbin:/usr/local/bin
   unset DOCKER_HOST DOCKER_CONTEXT DOCKER_CONFIG
   parse "$@"
@@ -410,6 +435,7 @@ main() {
   [ -z "$is_new" ] || install_drover
   write_settings
   start_droverd
+  ! has open_ports || open_ports
   enter_cluster
   [ -z "$labels" ] || add_labels
   for user in root ${SUDO_USER:-}; do create_context "$user"; done

@@ -9,6 +9,8 @@ drover_sha256: ""
 drover_first_host: "{{ ansible_play_hosts_all[0] }}"
 # The IP address or interface on which the other nodes reach this one.
 drover_advertise: ""
+# The subnets to which the cluster's ports are opened in ufw or firewalld.
+drover_open_ports: []
 drover_labels: {}
 # Keys of /etc/drover/droverd.yml.
 drover_settings: {}

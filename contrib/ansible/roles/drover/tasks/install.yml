@@ -17,6 +17,9 @@
       {%- for option, value in [('--package', package), ('--sha256', drover_sha256), ('--advertise', drover_advertise)] if value -%}
       {{- words.extend([option, value]) or '' -}}
       {%- endfor -%}
+      {%- for subnet in drover_open_ports -%}
+      {{- words.extend(['--open-ports', subnet]) or '' -}}
+      {%- endfor -%}
       {%- for key, value in drover_labels.items() -%}
       {{- words.extend(['--label', key ~ '=' ~ value]) or '' -}}
       {%- endfor -%}
