@@ -159,8 +159,12 @@ base::Task<> Traffic::removeLeftovers() {
   for (const auto& [id, network] : overlay_.networks.all()) {
     if (network.name.starts_with(probePrefix) && network.created < before) left.push_back(id);
   }
-  for (const std::string& each : left)
-    co_await base::statusOf(removeNetwork(each, context_.nodes.nodes()));
+  for (const std::string& each : left) {
+    const base::Status removed =
+        co_await base::statusOf(removeNetwork(each, context_.nodes.nodes()));
+    if (!removed.ok())
+      context_.log.warn("cannot remove an earlier test network", {{"reason", removed.why()}});
+  }
 }
 
 base::Task<std::string> Traffic::call(cluster::Node node, std::string step, std::string request) {

@@ -54,7 +54,7 @@ Test(host_checks, each_fault_is_one_finding) {
        "disk:failure "}};
   for (const auto& [change, expected] : cases)
     cr_expect_eq(hostProblemsAfter(change), expected, "%s", expected);
-  cr_expect_eq(hostProblemsAfter([](auto& host) { host.programs = {"curl"}; }, "off"), "");
+  cr_expect_eq(hostProblemsAfter([](auto& host) { host.programs.erase("nft"); }, "off"), "");
 }
 
 Test(host_checks, certificates_warn_two_weeks_before_they_expire) {
