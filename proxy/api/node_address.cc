@@ -15,6 +15,11 @@ namespace {
 constexpr base::milliseconds addressesSettleIn(1'000);
 constexpr base::milliseconds nodesReturnWithin(10'000), checkNodesEvery(100);
 constexpr size_t maxAddressRequest = 16 * 1024;
+constexpr base::milliseconds checkOriginalEvery(10'000);
+
+bool hasAddress(const std::vector<cluster::HostAddress>& host, const std::string& ip) {
+  return std::ranges::any_of(host, [&ip](const auto& each) { return each.ip.host() == ip; });
+}
 
 }  // namespace
 
@@ -62,10 +67,32 @@ base::Task<std::vector<cluster::HostAddress>> NodeAddress::hostAddresses() {
   co_return co_await base::offload(context_.loop, kernel_.addresses);
 }
 
+// A clone of a virtual machine has a new address too, and must not take the original's traffic.
+base::Task<bool> NodeAddress::isOriginalAt(cluster::Endpoint address) {
+  try {
+    const cluster::NodeId found = co_await context_.agent.findNodeAt(address.text());
+    co_return found == context_.agent.self();
+  } catch (const base::ApiError&) {
+    co_return false;
+  }
+}
+
 base::Task<> NodeAddress::reconcile() {
   if (!controller_.hasTasks()) controller_.spawn(watch());
   const std::vector<cluster::HostAddress> host = co_await hostAddresses();
   const cluster::FollowedAddresses followed = followInterfaces(context_.agent.addresses(), host);
+  const cluster::Endpoint old = context_.agent.addresses().advertise;
+  if (followed.addresses.advertise != old && !hasAddress(host, old.host())) {
+    const bool isCopy = co_await isOriginalAt(old);
+    if (isCopy) {
+      context_.agent.setAddressError(
+          "another host uses this node's ID at " + old.host() +
+          ", so this one has a copy of its "
+          "state directory; run \"docker swarm leave --force\" here, and join again");
+      co_return controller_.wakeAfter(checkOriginalEvery);
+    }
+    if (context_.agent.addresses().advertise != old) co_return;  // a user has set one meanwhile
+  }
   apply(followed.addresses);
   context_.agent.setAddressError(followed.error);
 }
@@ -132,9 +159,6 @@ base::Task<std::string> NodeAddress::set(std::string request) {
   if (address.empty() && dataPath.empty() && peers.empty())
     throw base::ApiError(400, "name an address, an interface, or a peer");
   const std::vector<cluster::HostAddress> host = co_await hostAddresses();
-  const auto isOnHost = [&host](const std::string& ip) {
-    return std::ranges::any_of(host, [&ip](const auto& each) { return each.ip.host() == ip; });
-  };
   cluster::NodeAddresses wanted = context_.agent.addresses();
   const bool isForced = base::isTrue(json, "Force");
   const std::vector<cluster::Node> nodes = context_.agent.nodes();
@@ -142,14 +166,14 @@ base::Task<std::string> NodeAddress::set(std::string request) {
     const cluster::Endpoint next = parseAddress(address, wanted.advertise.port, "address");
     if (isUnspecified(next)) throw base::ApiError(400, "the address must not be " + next.host());
     const bool hasWitness = std::ranges::count(nodes, true, &cluster::Node::up) > 1;
-    if (!isOnHost(next.host()) && !hasWitness && !isForced)
+    if (!hasAddress(host, next.host()) && !hasWitness && !isForced)
       throw base::ApiError(409, next.host() +
                                     " is not an address of this host, and no other node "
                                     "is up to test it; if a router forwards it here, pass --force");
-    if (!isUnspecified(wanted.listen) && isOnHost(next.host())) wanted.listen.ip = next.ip;
+    if (!isUnspecified(wanted.listen) && hasAddress(host, next.host())) wanted.listen.ip = next.ip;
     wanted.advertise = next;
   }
-  if (!dataPath.empty() && !isOnHost(dataPath) && !isForced)
+  if (!dataPath.empty() && !hasAddress(host, dataPath) && !isForced)
     throw base::ApiError(409,
                          "--data-path-addr: " + dataPath +
                              " is not an address of this host; to use it anyway, pass --force");

@@ -18,6 +18,7 @@ class NodeAddress {
  private:
   base::Task<> watch();
   base::Task<> reconcile();
+  base::Task<bool> isOriginalAt(cluster::Endpoint address);
   base::Task<std::string> set(std::string request);
   base::Task<> moveTo(cluster::NodeAddresses wanted, bool isChecked);
   base::Task<> awaitNodes(std::vector<cluster::NodeId> nodes);

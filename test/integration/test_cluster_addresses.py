@@ -1,6 +1,7 @@
 """Nodes whose addresses change, and nodes that the others cannot reach."""
 
 import contextlib
+import shutil
 import time
 
 import pytest
@@ -76,6 +77,20 @@ def test_a_node_follows_its_interface_with_its_containers(three, note):
         await_agreement(three, timing.limit(10))
     finally:
         tidy(three)
+
+
+def test_a_clone_does_not_take_the_address_of_its_original(start_node):
+    one, original, clone = (start_node(number) for number in (1, 2, 3))
+    form([one, original])
+    for each in (original, clone):
+        each.stop()
+    shutil.copytree(original.state, clone.state, dirs_exist_ok=True, ignore=shutil.ignore_patterns("*.sock"))
+    original.start()
+    clone.start()
+    wait_until(lambda: any("a copy of its state directory" in each.get("reason", "") for each in clone.log_records()),
+               30, what="the clone's error")  # fmt: skip
+    assert "node address changed" not in clone.log_path.read_text()
+    assert one.api.get(f"/nodes/{original.id()}").json()["Status"]["Addr"] == original.host.address
 
 
 def test_one_command_repairs_a_cluster_whose_addresses_all_changed(three):
