@@ -22,9 +22,7 @@ base::Task<std::string> Doctor::report(std::string only, bool startsContainers) 
   if (!only.empty() && !wanted) throw base::ApiError(404, "node " + only + " not found");
   std::vector<MemberFacts> members(nodes.size());
   std::vector<Findings> reported(nodes.size());
-  Findings traffic;
   Parallel collecting;
-  if (startsContainers) collecting.scope.spawn(checkTraffic(wanted, traffic));
   for (size_t i = 0; i < nodes.size(); i++) {
     members[i].name = nodes[i].self ? parts_.node.name : nodes[i].name;
     members[i].isUp = nodes[i].up;
@@ -38,7 +36,11 @@ base::Task<std::string> Doctor::report(std::string only, bool startsContainers) 
     for (Finding& each : reported[i]) each.node = members[i].name;
     append(all, std::move(reported[i]));
   }
-  append(all, std::move(traffic));
+  // Not beside the other checks, because on a slow host these containers would delay the engine.
+  if (startsContainers) {
+    Findings traffic = co_await parts_.traffic.check(wanted);
+    append(all, std::move(traffic));
+  }
   if (!agent.clustered()) {
     all.push_back(warning("cluster", "this host is not in a cluster",
                           "run \"docker swarm init\" or \"docker swarm join\""));
@@ -63,10 +65,6 @@ base::Task<std::string> Doctor::report(std::string only, bool startsContainers) 
   append(all, checkCluster(members, pinnedServices(), othersUp));
   append(all, parts_.moduleFindings());
   co_return encodeReport(all, members, leader);
-}
-
-base::Task<> Doctor::checkTraffic(std::optional<cluster::Node> only, Findings& found) {
-  found = co_await parts_.traffic.check(std::move(only));
 }
 
 base::Task<> Doctor::collect(cluster::Node node, MemberFacts& member, Findings& found) {

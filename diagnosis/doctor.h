@@ -45,7 +45,6 @@ class Doctor {
 
  private:
   base::Task<> checkThisHost(Findings& found);
-  base::Task<> checkTraffic(std::optional<cluster::Node> only, Findings& found);
   base::Task<> checkPaths(Findings& found);
   base::Task<> connectTo(cluster::Node node, PeerFacts& peer);
   base::Task<> gossipWith(cluster::NodeId node, PeerFacts& peer);
