@@ -153,7 +153,7 @@ FilterTable parseNftTable(std::string_view json) {
 }
 
 std::string engineTableChanges(const NftTableName& name, const FilterTable& table, bool isWanted) {
-  const std::string prefix = name.family + " " + name.name + " ", own = "drover_forward";
+  const std::string prefix = name.family + " " + name.name + " ", own = "drover_ports";
   const auto forward = table.find("filter-FORWARD");
   if (forward == table.end()) return {};
   const FilterChain* present = table.contains(own) ? &table.at(own) : nullptr;
