@@ -28,6 +28,13 @@ def build_package():
     return Path(os.environ.get("DROVER_TEST_PACKAGE") or output_of([ROOT / "contrib/package"]))
 
 
+def build_package_on(servers, number):
+    """Builds the package from a clone on that server. Returns its path on this machine."""
+    output_of(["git", "-c", f"safe.directory={ROOT}", "clone", f"file://{ROOT}", servers.root(number) / "root/drover"])
+    built = servers.shell(number, "cd /root/drover; contrib/install-deps build >&2; contrib/package")
+    return Path(f"{servers.root(number)}{built}")
+
+
 def repack(package, target, droverd=None, **fields):
     """Returns a copy of the package with other control fields, and perhaps another program."""
     tree = target.with_suffix(".tree")

@@ -4,16 +4,15 @@ import shutil
 
 import pytest
 
-from servers import ROOT, Servers, output_of
+from servers import ROOT, Servers, build_package_on
 
 
 @pytest.mark.parametrize("release", ["bookworm", "trixie"])
 def test_the_package_runs_a_container_under_systemd(release, tmp_path):
     with Servers("packages", 2, tmp_path, release) as servers:
-        output_of(["git", "-c", f"safe.directory={ROOT}", "clone", f"file://{ROOT}", servers.root(1) / "root/drover"])
-        built = servers.shell(1, "cd /root/drover; contrib/install-deps build >&2; contrib/package")
+        built = build_package_on(servers, 1)
         for suffix in ("", ".sha256"):
-            shutil.copy(f"{servers.root(1)}{built}{suffix}", servers.root(2) / f"root/drover.deb{suffix}")
+            shutil.copy(f"{built}{suffix}", servers.root(2) / f"root/drover.deb{suffix}")
         shutil.copy(ROOT / "contrib/install.sh", servers.root(2) / "root")
 
         servers.shell(2, "cd /root; sh install.sh --package drover.deb --init --advertise eth0")
