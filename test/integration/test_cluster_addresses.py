@@ -2,7 +2,6 @@
 
 import contextlib
 import shutil
-import time
 
 import pytest
 
@@ -51,7 +50,7 @@ def closed_port(node):
         node.host.run("nft", "delete table inet closed")
 
 
-def test_a_node_follows_its_interface_with_its_containers(three, note):
+def test_a_node_follows_its_interface_with_its_containers(three):
     one, _, moves = three
     identity = moves.id()
     one.docker("network", "create", "app")
@@ -62,12 +61,10 @@ def test_a_node_follows_its_interface_with_its_containers(three, note):
             networked(one, moves, f"{network}-server", network)
         before = {name: each[0] for name, each in one.containers().items()}
         with timing.within(15):
-            began = time.monotonic()
             await_address(three, moves, renumber(moves, 53))
             for network in ("app", "plain"):
                 server = address(one, f"{network}-server", network)
                 wait_until(lambda: reaches(one, f"{network}-client", server), 30, what=network)  # noqa: B023
-        note(f"containers were reachable {time.monotonic() - began:.1f} s after their host's address changed")
         assert one.docker("exec", "app-server", "echo", "here") == "here"
         assert (moves.id(), {name: each[0] for name, each in one.containers().items()}) == (identity, before)
 

@@ -1,7 +1,6 @@
 """The checks of `docker drover doctor` that send traffic from a container. Each is tested by breaking it."""
 
 import contextlib
-import time
 
 import pytest
 
@@ -52,14 +51,12 @@ def default_route(node, router):
         node.host.run("ip", "route", "del", "default")
 
 
-def test_containers_of_a_healthy_cluster_reach_everything(cluster, one, two, note):
+def test_containers_of_a_healthy_cluster_reach_everything(cluster, one, two):
     with default_route(one, two):
         expected = {(check, node.name): "ok" for check in TRAFFIC[:4] for node in cluster}
         assert traffic(two) == expected | {("outbound", one.name): "ok"}
-    began = time.monotonic()
     with timing.within(15):
         assert traffic(one) == expected
-    note(f"doctor took {time.monotonic() - began:.1f} s on three nodes")
     assert traffic(one, "--node", two.name) == {key: "ok" for key in expected if key[1] == two.name}
     assert traffic(one, "--no-containers") == {}
 
