@@ -5,8 +5,8 @@
 // lost the volume, does the same itself.
 
 #include <map>
-#include <string>
 #include <set>
+#include <string>
 #include <utility>
 
 #include "storage/jobs/moves.h"
