@@ -14,7 +14,7 @@ namespace cluster {
 // Runs until it is cancelled. `listener` must outlive the task.
 base::Task<> answerJoinCallbacks(base::Loop& loop, int listener, NodeId self);
 
-// Throws base::ApiError with the remedy unless the joiner answers. `name` is this node's.
+// Throws base::ApiError with the remedy unless the joiner responds. `name` is this node's.
 base::Task<> callJoinerBack(base::Loop& loop, Member joiner, std::string name);
 
 }  // namespace cluster

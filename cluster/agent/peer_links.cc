@@ -12,8 +12,8 @@ constexpr Time connectTimeout(1'000);
 constexpr size_t idleConnections = 5;  // to a peer; as many come from there
 // An idle connection that takes longer over a ping is given up for a new one.
 constexpr base::milliseconds validationTimeout(250);
-// A call that a node has not begun to answer by then makes us see whether it is there. So what
-// hangs when a node vanishes is over within two seconds: this, a probe, the shortest suspicion.
+// A node that has not begun to respond after this time is probed. A request to a lost node thus
+// fails within two seconds: this delay, one probe, and the shortest suspicion.
 constexpr base::milliseconds answerPatience(200);
 constexpr Time tryDownEvery(1'000);
 // Longer than it takes to declare a node down.
@@ -27,7 +27,7 @@ void Agent::Running::listenNoMore(PeerLink& link) {
   link.http->onIdleClosed(nullptr);
 }
 
-// The client may outlive us, so it owns what it needs.
+// The client may outlive the agent, so it owns what it needs.
 base::Task<std::unique_ptr<base::Stream>> Agent::Running::connectPeer(
     base::Loop& loop, std::shared_ptr<NodeTrust> trust, NodeId id, PeerLink link) {
   Reach& reach = *link.reach;
@@ -98,7 +98,7 @@ void Agent::Running::updateLink(const Member& member) {
   Reach& reach = *links.at(member.id).reach;
   reach.down = member.status == Status::failed;
   if (!reach.down) return;
-  // Whoever waits for it now, and may ask again, need not wait for a connection as well.
+  // A request that is retried now fails at once, without a connection attempt.
   reach.tryAt = now() + tryDownEvery;
   reach.failsSince.reset();
   reach.handshakeTook = Time(0);

@@ -103,7 +103,7 @@ struct Agent::Running : MembershipListener, StateListener, ClaimWorld, ObjectLis
   void syncObjects();
 
   // ---- peer_links.cc
-  // The way to a node; nothing for ourselves and those we do not know.
+  // Returns the client for a node, or nullptr for this node and for an unknown one.
   std::shared_ptr<base::HttpClient> clientFor(const NodeId& id);
   // Adapts the timeouts to the round trips, and finds the unreachable nodes. Call it every second.
   void checkLinks();
