@@ -61,7 +61,7 @@ base::Task<> LostAfter::reconcile() {
       label.count() > 0 && !hasOlderNode() ? label : base::milliseconds(0);
   if (wanted != label)
     runtime_.log.warn("io.drover.lost-after has no effect until all nodes are upgraded");
-  if (wanted != of(self) || unconfirmed_ != base::milliseconds::max()) {
+  if (wanted != of(self) || wanted > unconfirmed_) {
     unconfirmed_ = std::min(unconfirmed_, wanted);
     const auto set = [wanted](std::optional<std::string>& stored) {
       stored = std::to_string(wanted.count());

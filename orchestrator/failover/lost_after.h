@@ -31,7 +31,8 @@ class LostAfter {
   catalog::ObjectStore& store_;
   cluster::Records& records_;
   // A write that timed out may still take effect, so own() is at most the lowest that was tried.
-  base::milliseconds unconfirmed_ = base::milliseconds::max();
+  // A process that has just started may have been cut off for long, so its first write counts too.
+  base::milliseconds unconfirmed_{0};
   catalog::Controller controller_;
 };
 

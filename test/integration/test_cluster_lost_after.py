@@ -44,6 +44,10 @@ def test_both_sides_wait_and_never_run_two_copies(start_node):
         began = time.monotonic()
         # The others cannot learn of this, so it must not delay the fencing.
         assert set_delay(home, home, "1h").returncode == 0
+        # Nor must a restart begin the delay again.
+        time.sleep(DELAY - 5)
+        home.stop()
+        home.start()
         copies = []
         wait_until(lambda: copies.append(sum(map(runs, three))) or runs(one) or runs(two), 90, every=0.1,
                    what="it runs elsewhere")  # fmt: skip
