@@ -252,10 +252,14 @@ base::Task<std::string> Failover::promote(std::string id, std::string node, Prog
                                   volume.name + " --to NEW\", and mount that volume instead");
   // Only the containers of a volume with failover are stopped by a node that is cut off.
   if (home && !isLostHere && volume.policy.failsOver()) {
+    const milliseconds delay = site_.orchestrator.lostAfter.of(home->id);
     progress("Waiting until node " + home->name + " must have stopped the containers");
-    for (const base::Time until = site_.context.loop.now() +
-                                  site_.orchestrator.lostAfter.of(home->id) +
-                                  orchestrator::fencedWithin(site_.healing);
+    if (delay.count() > 0)
+      progress("Its label io.drover.lost-after lets them run for " + shortDuration(delay) +
+               "; if the host is off for good, \"docker node rm --force " + home->name +
+               "\" ends the wait");
+    for (const base::Time until =
+             site_.context.loop.now() + delay + orchestrator::fencedWithin(site_.healing);
          site_.context.loop.now() < until && !isFenced(volume, *home) &&
          site_.volumes.get(id).epoch == volume.epoch;)
       co_await base::sleepFor(site_.context.loop, checkLostEvery);

@@ -8,6 +8,7 @@
 #include "storage/jobs/targets.h"
 #include "storage/model/loss.h"
 #include "storage/model/pause_record.h"
+#include "storage/model/plan.h"
 #include "storage/restarts.h"
 
 namespace storage {
@@ -42,6 +43,19 @@ std::string lastErrorOf(const Volume& volume, const VolumeStatus& status) {
   return volume.removed ? "" : all;
 }
 
+// The home goes on writing during its delay, and a failover loses those writes.
+std::string whyDelayPreventsFailover(const Site& site, const Volume& volume) {
+  const std::optional<cluster::Node> home = site.peers.find(volume.home);
+  const milliseconds delay = home ? site.orchestrator.lostAfter.of(home->id) : milliseconds(0);
+  const milliseconds needed =
+      delay + volume.policy.syncInterval + orchestrator::fencedWithin(site.healing);
+  if (!home || delay.count() == 0 || !volume.policy.failsOver() || volume.policy.maxLoss >= needed)
+    return {};
+  return "its failover may be refused, because io.drover.lost-after of node " + home->name +
+         " counts towards the loss; set io.drover.failover.max-loss to at least " +
+         shortDuration(needed);
+}
+
 std::vector<std::string> warningsOf(const Site& site, const Volume& volume,
                                     const VolumeStatus& status) {
   std::vector<std::string> all;
@@ -65,6 +79,8 @@ std::vector<std::string> warningsOf(const Site& site, const Volume& volume,
         "; they are not paused, and their data is missing unless it is on shared storage");
   if (volume.policy.failsOver() && site.context.nodes.nodes().size() < 3)
     all.emplace_back("failover needs at least three nodes");
+  if (std::string why = whyDelayPreventsFailover(site, volume); !why.empty())
+    all.push_back(std::move(why));
   for (const std::string& node : volume.nodesWith(Role::diverged))
     all.push_back("node " + site.peers.nameOf(node) +
                   " has a copy from before the failover, which is not saved yet");
