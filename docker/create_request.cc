@@ -370,6 +370,10 @@ void CreateRequest::dropLinks() {
   document_.put(host(), "Links", "null");
 }
 
+void CreateRequest::dropMacAddress() {
+  document_.put(document_.root(), "MacAddress", R"("")");
+}
+
 void CreateRequest::setRestartPolicy(const std::string& name) {
   Node policy = ofHost("RestartPolicy");
   if (document_.isOf(policy, Kind::object)) document_.put(policy, "Name", jsonString(name));

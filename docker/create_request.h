@@ -126,6 +126,7 @@ class CreateRequest {
   void setNameServers(const NameServers& asked);
   void setSearchDomains(const std::vector<std::string>& domains);
   void dropLinks();
+  void dropMacAddress();
   void dropPortBindings();
   // If it has one.
   void setRestartPolicy(const std::string& name);

@@ -62,6 +62,13 @@ std::string withMac(std::string_view endpoint, const std::string& mac) {
   return json->text();
 }
 
+std::string withoutMac(std::string_view endpoint) {
+  std::optional<JsonObject> json = parseEndpoint(endpoint);
+  if (!json) return std::string(endpoint);
+  json->set("MacAddress", jsonString(""));
+  return json->text();
+}
+
 std::string withoutDrawnAddress(std::string_view endpoint) {
   bool mayHave = endpoint.find(mark) != endpoint.npos;
   std::optional<JsonObject> json = mayHave ? JsonObject::parse(endpoint) : std::nullopt;

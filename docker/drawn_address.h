@@ -19,7 +19,8 @@ std::string withDrawnAddress(std::string_view endpoint, const std::string& v4,
 std::string withDrawnV6(std::string_view endpoint, const std::string& v4, const std::string& v6);
 // With this MAC, if it has none.
 std::string withMac(std::string_view endpoint, const std::string& mac);
-// Undoes the first; a MAC is shown in any case.
+std::string withoutMac(std::string_view endpoint);
+// Undoes withDrawnAddress(); a MAC is shown in any case.
 std::string withoutDrawnAddress(std::string_view endpoint);
 
 }  // namespace docker

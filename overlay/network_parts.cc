@@ -34,6 +34,17 @@ bool isOtherHost(const std::string& nameServer) {
   return Address::parse(nameServer) && !nameServer.starts_with("127.") && nameServer != "::1";
 }
 
+// A container that is created from the inspection of another one carries the MAC that was derived
+// from that one's address. With a new address, it would share the MAC with the old address's next
+// holder.
+bool isDerivedMac(const std::string& text, const Network& network) {
+  const std::optional<Mac> mac = parseMac(text);
+  if (!mac) return false;
+  Address address;
+  for (size_t i = 2; i < mac->size(); i++) address.number = address.number << 8 | mac->at(i);
+  return macOf(address) == *mac && network.pools.front().subnet.contains(address);
+}
+
 }  // namespace
 
 NetworkParts::NetworkParts(Parts parts)
@@ -232,6 +243,9 @@ base::Task<base::Status> NetworkParts::prepare(docker::CreateRequest& request, s
     const Network* network = find(reference);
     if (!network) continue;
     reference = network->name;
+    if (network == main && !askedAddresses(endpoint).v4 &&
+        isDerivedMac(request.macAddress(), *network))
+      request.dropMacAddress();
     // Which the client has chosen for the container.
     std::string mac = network == main ? request.macAddress() : std::string();
     if (!mac.empty() && takesMacs()) endpoint = docker::withMac(endpoint, mac);
@@ -384,6 +398,8 @@ base::Task<base::Status> NetworkParts::address(std::string id, std::string& endp
     base::Result<uint64_t> place = co_await parts_.addresses.takeAny(id, wanted, inherited);
     const Network* network = parts_.directory.find(id);
     if (!place.ok() || !network) co_return base::Status{409, place.why()};
+    if (isDerivedMac(std::string(base::text(base::parseJson(endpoint), "MacAddress")), *network))
+      endpoint = docker::withoutMac(endpoint);
     const Pool* pool = network->pool(128);
     std::string v6 = pool && !asked.v6 ? pool->subnet.at(place.value()).text() : "";
     if (!v6.empty()) parts_.addresses.hold(*network, pool->subnet.at(place.value()));

@@ -83,6 +83,16 @@ def test_a_loopback_port_is_on_the_node_that_received_the_request(cluster, one, 
     assert home(cluster, "reader") is one
 
 
+def test_a_container_that_is_created_from_an_inspection_gets_its_own_mac_address(one):
+    """Failover, Watchtower and Portainer create containers in this way."""
+    one.docker("network", "create", "app")
+    networked(one, one, "first")
+    mac = one.api.get("/containers/first/json").json()["NetworkSettings"]["Networks"]["app"]["MacAddress"]
+    for name, given, is_kept in (("copy", mac, False), ("chosen", "02:42:ac:11:00:09", True)):
+        networked(one, one, name, MacAddress=given, NetworkingConfig={"EndpointsConfig": {"app": {"MacAddress": given}}})
+        assert (one.docker("exec", name, "cat", "/sys/class/net/eth0/address") == given) == is_kept
+
+
 def test_a_recreated_container_keeps_its_node_and_its_addresses(cluster, one, two, third, project):
     text = f"""
 services:
