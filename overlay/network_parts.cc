@@ -24,6 +24,8 @@ constexpr base::milliseconds makeTimeout(60'000);
 constexpr size_t maxLeft = 1'000;
 // A part that no container is on, be it a stopped one, is removed after so long.
 constexpr base::milliseconds keptUnused(10 * 60'000), tidyEvery(5 * 60'000);
+// Longer than a test container of `doctor` lives.
+constexpr base::milliseconds retryRemovalFor(150'000), retryRemovalEvery(5'000);
 // The API from which on a container has a MAC for each network.
 constexpr std::string_view endpointMacs = "1.44";
 // The API version of Engine 29, the first that can use nftables instead of iptables.
@@ -68,6 +70,13 @@ base::Task<> NetworkParts::removeLeft(Network network) {
   base::Status refusal = co_await remove(network);
   unused_.erase(network.id);
   parts_.addresses.forget(network.id);
+  // A part that stays blocks the next network with that subnet.
+  for (const base::Time until = parts_.loop.now() + retryRemovalFor;
+       !refusal.ok() && parts_.nodes.clustered() && parts_.loop.now() < until;) {
+    co_await base::sleepFor(parts_.loop, retryRemovalEvery);
+    if (!parts_.nodes.clustered() || parts_.directory.find(network.id)) co_return;
+    refusal = co_await remove(network);
+  }
   // After this node has left the cluster, its containers may still use the part.
   if (!refusal.ok() && parts_.nodes.clustered())
     parts_.log.warn("failed to remove the local bridge of a deleted network",
