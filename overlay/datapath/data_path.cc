@@ -1,6 +1,7 @@
 #include "overlay/datapath/data_path.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <set>
 #include <utility>
 
@@ -38,6 +39,7 @@ constexpr base::milliseconds learnWithin(10'000), learnEvery(500);
 // reported only if every pass has failed for `faultLasts`.
 constexpr base::milliseconds faultLasts(2'000), retryFaultAfter(250);
 constexpr uint32_t usualMtu = 1500;
+constexpr const char* keyFile = "/wireguard.key";
 
 bool isV6(const std::string& address) {
   return address.find(':') != address.npos;
@@ -95,7 +97,7 @@ void DataPath::follow(catalog::RecordFeed& feed) {
 }
 
 void DataPath::entered(const cluster::Endpoint& listen) {
-  keys_.emplace(parts_.stateDir + "/wireguard.key", issuer(), cluster::wallNow());
+  keys_.emplace(parts_.stateDir + keyFile, issuer(), cluster::wallNow());
   clusterPort_ = listen.port;
   isActive_ = true;
   tellFacts();
@@ -106,6 +108,10 @@ void DataPath::entered(const cluster::Endpoint& listen) {
 
 void DataPath::exited() {
   isActive_ = false;
+  // The next membership needs a key of its own: after a clone has left, its original has this one.
+  std::error_code error;
+  std::filesystem::remove(parts_.stateDir + keyFile, error);
+  if (error) parts_.log.warn("cannot delete the WireGuard key", {{"reason", error.message()}});
   watches_.cancelAll();
   hosts_.clear();
   peers_.clear();
