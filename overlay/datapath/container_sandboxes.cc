@@ -13,8 +13,12 @@ namespace overlay {
 
 ContainerSandboxes::ContainerSandboxes(Parts parts)
     : parts_(std::move(parts)), tasks_(base::tellFaults(parts_.log, "container sandboxes")) {
+  // An engine restarts its containers before it sends events again.
+  const auto askAll = [this] {
+    for (const auto& each : known_) ask(each.first);
+  };
   if (parts_.isOn)
-    parts_.state.listen({nullptr, [this](std::string_view json) { event(json); }, nullptr});
+    parts_.state.listen({askAll, [this](std::string_view json) { event(json); }, nullptr});
 }
 
 void ContainerSandboxes::follow(catalog::RecordFeed& feed) {
