@@ -86,23 +86,34 @@ std::set<std::string> namedBridges(std::set<std::string> bridges) {
   return bridges;
 }
 
-std::vector<FirewallException> exceptionsFor(Hook hook, const std::set<std::string>& named) {
+std::vector<FirewallException> meshExceptions() {
+  std::vector<FirewallException> all{{true, "", Traffic::tasks}};
+  for (const char* each : {meshDevice, clientDevice}) {
+    all.push_back({true, each});
+    all.push_back({false, each});
+  }
+  return all;
+}
+
+std::vector<FirewallException> exceptionsFor(Hook hook, const std::set<std::string>& named,
+                                             bool admitsClients) {
   std::set<std::string> bridges = named;
   bridges.insert("drv-b*");
-  std::vector<FirewallException> all;
-  for (const char* each : {meshDevice, clientDevice}) {
-    if (hook != Hook::output) all.push_back({true, each});
-    if (hook != Hook::input) all.push_back({false, each});
-  }
   if (hook == Hook::input) {
+    std::vector<FirewallException> all{{true, meshDevice}, {true, clientDevice}};
     std::ranges::move(inputExceptions(bridges), std::back_inserter(all));
     return all;
   }
+  std::vector<FirewallException> all;
+  if (hook == Hook::forward && admitsClients) {
+    all = meshExceptions();
+    for (const std::string& each : bridges) all.push_back({false, each, Traffic::published});
+  } else {
+    bridges.insert({meshDevice, clientDevice});
+  }
   for (const std::string& each : bridges) {
     all.push_back({hook == Hook::forward, each});
-    if (hook == Hook::output) continue;
-    all.push_back({false, each, Traffic::replies});
-    all.push_back({false, each, Traffic::published});
+    if (hook == Hook::forward) all.push_back({false, each, Traffic::replies});
   }
   return all;
 }

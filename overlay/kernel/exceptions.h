@@ -19,9 +19,9 @@ inline constexpr std::array allHooks{Hook::input, Hook::forward, Hook::output};
 std::string nameOf(Hook hook);
 
 struct FirewallException {
-  enum class Traffic : uint8_t { all, replies, published, icmpV6, service };
+  enum class Traffic : uint8_t { all, replies, published, icmpV6, service, tasks };
   bool isIncoming = true;  // through the device
-  std::string device;      // a final '*' stands for any rest
+  std::string device;      // a final '*' stands for any rest; `tasks` has none
   Traffic traffic = Traffic::all;
   const char* protocol = "";  // of a service at serviceAddress
   uint16_t port = 0;
@@ -29,17 +29,22 @@ struct FirewallException {
 
 // Returns those whose name a user has chosen, unless a firewall could misread it.
 std::set<std::string> namedBridges(std::set<std::string> bridges);
-// firewall.h limits what passes through the mesh's devices and between bridges.
-std::vector<FirewallException> exceptionsFor(Hook hook, const std::set<std::string>& named);
+// firewall.h limits what passes through the mesh's devices and between bridges. Without
+// `admitsClients`, the firewall's own rules decide on connections from other machines.
+std::vector<FirewallException> exceptionsFor(Hook hook, const std::set<std::string>& named,
+                                             bool admitsClients = true);
+// The forwarded packets that the engine's own rules do not admit.
+std::vector<FirewallException> meshExceptions();
 
 // A table of iptables or nftables, as far as it matters here.
 struct FilterRule {
   enum class Verdict : uint8_t { none, accept, deny, leave, jump };
   Verdict verdict = Verdict::none;  // none if it only counts or logs
   bool isUnconditional = true;
-  std::string target = {};  // of a jump
-  std::string text = {};    // iptables: the rule after its chain's name; nftables: its comment
-  uint64_t handle = 0;      // nftables
+  std::string target = {};     // of a jump
+  std::string text = {};       // iptables: the rule after its chain's name; nftables: its comment
+  uint64_t handle = 0;         // nftables
+  bool admitsClients = false;  // nftables: it accepts connections to published ports
 };
 struct FilterChain {
   std::optional<Hook> hook;

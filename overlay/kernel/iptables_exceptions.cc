@@ -4,6 +4,7 @@
 #include <iomanip>
 #include <sstream>
 
+#include "overlay/kernel/firewall.h"
 #include "overlay/model/service_address.h"
 
 namespace overlay {
@@ -15,6 +16,14 @@ using Verdict = FilterRule::Verdict;
 std::string builtinOf(Hook hook) {
   constexpr std::array names{"INPUT", "FORWARD", "OUTPUT"};
   return names.at(static_cast<size_t>(hook));
+}
+
+bool matchesNewConnections(const std::string& rule) {
+  std::istringstream words(rule);
+  std::string load, module, option, states, next;
+  words >> load >> module >> option >> states >> next;
+  return (option == "--ctstate" || option == "--state") && states.find("NEW") != states.npos &&
+         next == "-j";
 }
 
 FilterRule parseRule(const std::string& text) {
@@ -35,19 +44,21 @@ FilterRule parseRule(const std::string& text) {
       {"RETURN", Verdict::leave}};
   const auto known = verdicts.find(rule.target);
   rule.verdict = known == verdicts.end() ? Verdict::jump : known->second;
+  if (rule.verdict == Verdict::deny && matchesNewConnections(text)) rule.isUnconditional = true;
   return rule;
 }
 
 // Returns the rules exactly as iptables lists them.
-std::vector<std::string> rulesFor(Hook hook, int bits, const std::set<std::string>& named) {
+std::vector<std::string> rulesFor(const std::vector<FirewallException>& exceptions, int bits) {
   std::vector<std::string> rules;
-  for (const FirewallException& each : exceptionsFor(hook, named)) {
+  for (const FirewallException& each : exceptions) {
     if (each.traffic == (bits == 32 ? Traffic::icmpV6 : Traffic::service)) continue;
     std::ostringstream rule;
     if (each.traffic == Traffic::service) rule << "-d " << serviceAddress.text() << "/32 ";
     std::string device = each.device;
     if (device.ends_with('*')) device.back() = '+';
-    rule << (each.isIncoming ? "-i " : "-o ") << device;
+    if (each.traffic == Traffic::tasks) rule << "-m connmark --mark " << taskMark;
+    if (!device.empty()) rule << (each.isIncoming ? "-i " : "-o ") << device;
     if (each.traffic == Traffic::service)
       rule << " -p " << each.protocol << " -m " << each.protocol << " --dport " << each.port;
     if (each.traffic == Traffic::icmpV6) rule << " -p ipv6-icmp";
@@ -71,6 +82,17 @@ std::string jumpChanges(const FilterChain& base, const std::string& name, const 
   const auto removed = std::count_if(base.rules.begin(), base.rules.begin() + before, isJump);
   lines << "-I " << name << " " << before - removed + 1 << " -j " << own << "\n";
   return lines.str();
+}
+
+// ingress/ admits the mesh in DOCKER-USER, but an administrator's rule may return from that chain
+// earlier, and a reload may empty it. Engine 28 drops a task's packets in DOCKER-FORWARD.
+size_t placeAfterUserChain(const FilterChain& forward, const std::string& own) {
+  auto find = [&forward](const std::string& chain, size_t from) {
+    while (from < forward.rules.size() && !jumpsTo(forward.rules[from], chain)) from++;
+    return from;
+  };
+  const size_t after = find("DOCKER-USER", 0) + 1, present = find(own, after);
+  return present < find("DOCKER-FORWARD", after) ? present : after;
 }
 
 }  // namespace
@@ -106,16 +128,20 @@ std::string iptablesChanges(const FilterTable& table, int bits,
   for (Hook hook : allHooks) {
     const std::string name = builtinOf(hook), own = "DROVER-" + name;
     if (!table.contains(name)) continue;
-    // The engine admits its bridges itself, and ingress/ adds the mesh to DOCKER-USER.
-    const bool isWanted = named && !(hook == Hook::forward && hasEngineRules(table));
-    const std::optional<size_t> place = isWanted ? placeOfJump(table, name, own) : std::nullopt;
+    // The engine admits its bridges itself.
+    const bool isBesideEngine = hook == Hook::forward && hasEngineRules(table);
+    std::optional<size_t> place;
+    if (named)
+      place =
+          isBesideEngine ? placeAfterUserChain(table.at(name), own) : placeOfJump(table, name, own);
     const auto present = table.find(own);
     rules << jumpChanges(table.at(name), name, own, place);
     if (!place || !named) {
       if (present != table.end()) rules << "-F " << own << "\n-X " << own << "\n";
       continue;
     }
-    const std::vector<std::string> wanted = rulesFor(hook, bits, *named);
+    const std::vector<std::string> wanted =
+        rulesFor(isBesideEngine ? meshExceptions() : exceptionsFor(hook, *named), bits);
     if (present != table.end() &&
         std::ranges::equal(present->second.rules, wanted, {}, &FilterRule::text))
       continue;

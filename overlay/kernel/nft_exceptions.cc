@@ -7,9 +7,7 @@
 
 #include "base/hash.h"
 #include "base/json.h"
-#include "overlay/kernel/client_tunnel.h"
 #include "overlay/kernel/firewall.h"
-#include "overlay/kernel/mesh.h"
 #include "overlay/model/service_address.h"
 
 namespace overlay {
@@ -26,6 +24,29 @@ std::optional<Hook> hookOf(const rapidjson::Value& chain) {
   return std::nullopt;
 }
 
+// A rule that also names the destination forwards a port to some other machine.
+bool selectsPublishedPorts(const rapidjson::Value& rule) {
+  bool isTranslated = false;
+  for (const rapidjson::Value& statement : base::elements(rule, "expr")) {
+    const rapidjson::Value& match = base::child(statement, "match");
+    const rapidjson::Value& left = base::child(match, "left");
+    if (base::text(base::child(left, "meta"), "key").starts_with("oif") ||
+        base::text(base::child(left, "payload"), "field") == "daddr")
+      return false;
+    isTranslated = isTranslated || base::text(base::child(left, "ct"), "dir") == "original" ||
+                   (base::text(match, "right") == "dnat" && base::text(match, "op") != "!=");
+  }
+  return isTranslated;
+}
+
+// An exception for published ports would defeat the administrator's list of their clients.
+bool listsClients(const FilterTable& table) {
+  return std::ranges::any_of(table, [](const auto& each) {
+    return each.second.hook.value_or(Hook::forward) == Hook::forward &&
+           std::ranges::any_of(each.second.rules, &FilterRule::admitsClients);
+  });
+}
+
 FilterRule parseRule(const rapidjson::Value& json) {
   FilterRule rule{.text = std::string(base::text(json, "comment")),
                   .handle = base::number(json, "handle")};
@@ -33,6 +54,7 @@ FilterRule parseRule(const rapidjson::Value& json) {
       {"accept", Verdict::accept}, {"drop", Verdict::deny}, {"reject", Verdict::deny},
       {"return", Verdict::leave},  {"jump", Verdict::jump}, {"goto", Verdict::jump},
       {"vmap", Verdict::jump}};
+  bool isForNewConnections = false;
   for (const rapidjson::Value& statement : base::elements(json, "expr")) {
     if (!statement.IsObject() || statement.ObjectEmpty()) continue;
     const std::string_view kind = base::asText(statement.MemberBegin()->name);
@@ -41,9 +63,16 @@ FilterRule parseRule(const rapidjson::Value& json) {
       rule.verdict = known->second;
       rule.target = base::text(statement.MemberBegin()->value, "target");
     }
+    const rapidjson::Value& match = base::child(statement, "match");
+    if (base::text(match, "right") == "new" && base::text(match, "op") == "in") {
+      isForNewConnections = true;
+      continue;
+    }
     if (kind == "vmap" || (known == verdicts.end() && kind != "counter" && kind != "log"))
       rule.isUnconditional = false;
   }
+  if (isForNewConnections && rule.verdict != Verdict::deny) rule.isUnconditional = false;
+  rule.admitsClients = rule.verdict == Verdict::accept && selectsPublishedPorts(json);
   return rule;
 }
 
@@ -57,15 +86,17 @@ const std::string& identifier(const std::string& name) {
   return name;
 }
 
-std::vector<std::string> rulesFor(Hook hook, const std::string& family,
-                                  const std::set<std::string>& named) {
+std::vector<std::string> rulesFor(const std::vector<FirewallException>& exceptions,
+                                  const std::string& family) {
   std::vector<std::string> rules;
-  for (const FirewallException& each : exceptionsFor(hook, named)) {
+  for (const FirewallException& each : exceptions) {
     if ((family == "ip" && each.traffic == Traffic::icmpV6) ||
         (family == "ip6" && each.traffic == Traffic::service))
       continue;
     std::ostringstream rule;
-    rule << (each.isIncoming ? "iifname \"" : "oifname \"") << each.device << '"';
+    if (each.traffic == Traffic::tasks) rule << "ct mark " << taskMark;
+    if (!each.device.empty())
+      rule << (each.isIncoming ? "iifname \"" : "oifname \"") << each.device << '"';
     if (each.traffic == Traffic::service)
       rule << " ip daddr " << serviceAddress.text() << " " << each.protocol << " dport "
            << each.port;
@@ -129,7 +160,9 @@ std::set<NftTableName> filteringTables(std::string_view json) {
     const std::string_view family = base::text(chain, "family"), table = base::text(chain, "table"),
                            name = base::text(chain, "name");
     const bool isIp = family == "ip" || family == "ip6";
-    const bool isOfIptables = isIp && (name == "INPUT" || name == "FORWARD" || name == "OUTPUT");
+    const bool isOfIptables =
+        isIp && (table == "filter" || table == "mangle" || table == "raw" || table == "security") &&
+        (name == "INPUT" || name == "FORWARD" || name == "OUTPUT");
     if (hookOf(chain) && (isIp || family == "inet") && !isOfIptables && !isContainerTable(table) &&
         table != "firewalld")
       tables.insert({std::string(family), std::string(table)});
@@ -160,12 +193,7 @@ std::string engineTableChanges(const NftTableName& name, const FilterTable& tabl
   const std::string jumps = jumpChanges(prefix, forward->first, forward->second, own,
                                         isWanted ? std::optional<size_t>(0) : std::nullopt);
   if (!isWanted) return present ? jumps + removalOf(prefix + own) : jumps;
-  std::vector<std::string> rules{"ct mark " + std::string(taskMark) + " accept"};
-  for (const std::string device : {meshDevice, clientDevice}) {
-    for (const char* direction : {"iifname \"", "oifname \""})
-      rules.push_back(direction + device + "\" accept");
-  }
-  return chainChanges(prefix + own, present, rules) + jumps;
+  return chainChanges(prefix + own, present, rulesFor(meshExceptions(), name.family)) + jumps;
 }
 
 std::string nftChanges(const NftTableName& name, const FilterTable& table,
@@ -184,7 +212,9 @@ std::string nftChanges(const NftTableName& name, const FilterTable& table,
     }
     const FilterChain* present = table.contains(own) ? &table.at(own) : nullptr;
     if (isNeeded && named)
-      changes += chainChanges(prefix + own, present, rulesFor(hook, name.family, *named));
+      changes +=
+          chainChanges(prefix + own, present,
+                       rulesFor(exceptionsFor(hook, *named, !listsClients(table)), name.family));
     changes += jumps;
     if (!isNeeded && present) changes += removalOf(prefix + own);
   }

@@ -43,6 +43,7 @@ Test(firewall_exceptions, a_policy_or_a_final_rule_denies_by_default) {
        {"-P INPUT DROP\n",
         "-P INPUT ACCEPT\n-A INPUT -j REJECT --reject-with icmp-host-prohibited\n",
         "-P INPUT ACCEPT\n-A INPUT -m comment --comment \"999 drop -j all\" -j DROP\n",
+        "-P INPUT ACCEPT\n-A INPUT -m conntrack --ctstate INVALID,NEW -j DROP\n",
         "-P INPUT ACCEPT\n-N wall\n-A INPUT -j wall\n-A wall -j LOG\n-A wall -j DROP\n"})
     cr_expect(hasText(iptablesChangesFor(each), "-I INPUT 1 -j DROVER-INPUT\n"), "%s", each);
   const std::string reject =
@@ -50,6 +51,11 @@ Test(firewall_exceptions, a_policy_or_a_final_rule_denies_by_default) {
   cr_expect(hasText(
       nftChanges({"inet", "filter"}, parseNftTable(nftInput("accept", reject)), noNamedBridges),
       "insert rule inet filter input position 7 jump drover_input\n"));
+  const std::string dropNew = R"(, {"rule": {"chain": "input", "handle": 7, "expr": [{"match":
+      {"op": "in", "left": {"ct": {"key": "state"}}, "right": "new"}}, {"drop": null}]}})";
+  cr_expect_not(
+      nftChanges({"inet", "filter"}, parseNftTable(nftInput("accept", dropNew)), noNamedBridges)
+          .empty());
 }
 
 Test(firewall_exceptions, forwarded_packets_pass_the_rules_of_the_administrator_but_not_its_log) {
@@ -60,8 +66,31 @@ Test(firewall_exceptions, forwarded_packets_pass_the_rules_of_the_administrator_
   cr_expect(hasText(iptablesChangesFor(chains + rules, 128), "-I FORWARD 2 -j DROVER-FORWARD\n"));
   cr_expect(hasText(iptablesChangesFor(chains + "-A FORWARD -j DROVER-FORWARD\n" + rules, 128),
                     "-D FORWARD -j DROVER-FORWARD\n-I FORWARD 2 -j DROVER-FORWARD\n"));
-  cr_expect(
-      iptablesChangesFor(chains + "-N DOCKER-USER\n-A FORWARD -j DOCKER-USER\n" + rules).empty());
+}
+
+Test(firewall_exceptions, the_mesh_is_admitted_between_the_users_chain_and_the_engines_drops) {
+  const std::string user = "-P FORWARD DROP\n-A FORWARD -j DOCKER-USER\n",
+                    engine = "-A FORWARD -j DOCKER-FORWARD\n",
+                    jump = "-A FORWARD -j DROVER-FORWARD\n";
+  for (const std::string& each : {user, user + engine, user + engine + jump}) {
+    const std::string changes = iptablesChangesFor(each);
+    cr_expect(hasText(changes, "-I FORWARD 2 -j DROVER-FORWARD\n") && !hasText(changes, "drv-b"),
+              "%s", changes.c_str());
+  }
+  // Older engines insert rules above the jump for each network.
+  const std::string older = user + "-A FORWARD -o br-1 -j DOCKER\n" + jump;
+  cr_expect(!hasText(iptablesChangesFor(older), "-I FORWARD"));
+}
+
+Test(firewall_exceptions, only_the_tables_of_iptables_are_left_to_it) {
+  auto tablesWith = [](const std::string& table) {
+    return filteringTables(R"({"nftables": [{"chain": {"family": "ip", "name": "INPUT",
+        "type": "filter", "hook": "input", "table": ")" +
+                           table + "\"}}]}")
+        .size();
+  };
+  cr_expect_eq(tablesWith("filter") + tablesWith("mangle"), 0);
+  cr_expect_eq(tablesWith("fw"), 1);
 }
 
 Test(firewall_exceptions, a_jump_moves_only_if_it_is_never_reached) {
