@@ -170,6 +170,14 @@ Findings Doctor::checkDataPlane() const {
         "another program has deleted Docker Engine's firewall rules, so containers cannot reach "
         "other machines",
         "run \"systemctl restart docker\", and remove \"flush ruleset\" from /etc/nftables.conf"));
+  std::set<std::string> taken;  // once for both address families
+  for (const ingress::Port& each : parts_.ports.taken())
+    taken.insert(std::to_string(each.number) + "/" + each.protocol);
+  for (const std::string& each : taken)
+    found.push_back(warning(
+        "published-ports",
+        "another program listens on " + each + ", so this node does not serve the published port",
+        "find it with \"ss -lntup\", and stop it or move it to 127.0.0.1"));
   if (!balancer.fault.empty())
     found.push_back(
         failure("load-balancer", "cannot configure HAProxy: " + balancer.fault, readLog));

@@ -11,6 +11,7 @@
 #include "diagnosis/peer_checks.h"
 #include "diagnosis/traffic.h"
 #include "ingress/balancer.h"
+#include "ingress/ports/port_service.h"
 #include "overlay/datapath/data_path.h"
 #include "services/leader/volume_homes.h"
 
@@ -27,6 +28,7 @@ class Doctor {
     const overlay::NetworkDirectory& networks;
     const overlay::DataPath& dataPath;
     const ingress::Balancer& balancer;
+    const ingress::PortService& ports;
     const services::ServiceDirectory& services;
     const services::VolumeHomes& volumeHomes;
     Traffic& traffic;

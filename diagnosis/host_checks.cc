@@ -81,6 +81,26 @@ Findings checkKernel(const HostFacts& facts, const Settings& settings) {
   return orPassed(std::move(found), "kernel", "forwarding, IPv6 and tunnels are available");
 }
 
+Findings checkFirewall(const HostFacts& facts) {
+  Findings found;
+  std::string names;
+  for (const std::string& each : facts.networksWithoutNat)
+    names.append(names.empty() ? "" : ", ").append(each);
+  if (!names.empty())
+    found.push_back(failure("firewall",
+                            "another program has deleted the NAT rules of these networks, so their "
+                            "containers cannot reach other machines: " +
+                                names,
+                            "run \"systemctl restart docker\", and do not restore saved iptables "
+                            "rules while Docker runs"));
+  for (const std::string& each : facts.savedRulesets)
+    found.push_back(warning("firewall",
+                            each + " has a copy of drover's tables, which cannot load at boot, so "
+                                   "the host will start without its firewall",
+                            "keep only your own tables in that file"));
+  return found;
+}
+
 // A share alone would flag a large disk that still has room for many images.
 Findings checkDisks(const HostFacts& facts) {
   Findings found;
@@ -112,6 +132,7 @@ Findings checkHost(const HostFacts& facts, const Settings& settings) {
   Findings all{checkEngine(facts)};
   append(all, checkPrograms(facts, settings));
   append(all, checkKernel(facts, settings));
+  append(all, checkFirewall(facts));
   append(all, checkDisks(facts));
   all.push_back(checkState(facts));
   return all;

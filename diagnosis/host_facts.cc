@@ -3,15 +3,18 @@
 #include <fcntl.h>
 #include <sys/statvfs.h>
 
+#include <algorithm>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 
+#include "base/command.h"
 #include "base/fd.h"
 #include "base/json.h"
 #include "base/offload.h"
 #include "catalog/node_client.h"
+#include "diagnosis/nat_rules.h"
 #include "docker/heads.h"
 #include "overlay/kernel/kernel_plan.h"
 #include "storage/worker/worker_image.h"
@@ -49,6 +52,51 @@ std::string writeError(const std::filesystem::path& directory) {
   return error;
 }
 
+// In a container, the host's /etc is at /etc/host.
+std::vector<std::string> savedRulesets() {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  const fs::path etc = fs::exists("/etc/host/passwd", ignored) ? "/etc/host" : "/etc";
+  std::vector<fs::path> files{etc / "nftables.conf", etc / "sysconfig/nftables.conf"};
+  for (const char* directory : {"nftables", "nftables.d"}) {
+    for (const fs::directory_entry& each : fs::directory_iterator(etc / directory, ignored))
+      files.push_back(each.path());
+  }
+  std::vector<std::string> found;
+  for (const fs::path& each : files) {
+    if (!fs::is_regular_file(each, ignored)) continue;
+    std::ifstream file(each);
+    std::string line;
+    while (std::getline(file, line) && !line.starts_with("table netdev drover")) continue;
+    if (file) found.push_back("/etc" / each.lexically_relative(etc));
+  }
+  return found;
+}
+
+std::string natRules() {
+  return isOnPath("iptables") ? base::runCommand({"iptables", "-w", "2", "-t", "nat", "-S"}).out
+                              : "";
+}
+
+base::Task<std::vector<std::string>> findNetworksWithoutNat(docker::Engine& engine) {
+  catalog::NodeReply reply;
+  base::HttpCall call = base::httpGet("/networks", catalog::lookupTimeout, catalog::maxAnswer);
+  co_await catalog::receive(reply, engine.call(std::move(call)));
+  const std::string rules = co_await base::offload(engine.loop(), natRules);
+  co_return networksWithoutNat(reply.body, rules);
+}
+
+// The engine deletes the rules of a network before it stops listing it.
+base::Task<std::vector<std::string>> confirmNetworksWithoutNat(docker::Engine& engine) {
+  std::vector<std::string> first = co_await findNetworksWithoutNat(engine);
+  if (first.empty()) co_return first;
+  co_await base::sleepFor(engine.loop(), base::milliseconds(1'000));
+  const std::vector<std::string> second = co_await findNetworksWithoutNat(engine);
+  std::erase_if(first,
+                [&second](const auto& each) { return std::ranges::count(second, each) == 0; });
+  co_return first;
+}
+
 HostFacts withSystemFacts(HostFacts facts, const std::string& engineDir,
                           const std::string& restic) {
   for (const char* each :
@@ -57,6 +105,7 @@ HostFacts withSystemFacts(HostFacts facts, const std::string& engineDir,
   }
   if (overlay::bundledWireguardGo()) facts.programs.insert("wireguard-go");
   if (storage::findRestic(restic)) facts.programs.insert("restic");
+  facts.savedRulesets = savedRulesets();
   facts.forwardsPackets = kernelSetting("net/ipv4/ip_forward") == "1";
   facts.hasIpv6 = kernelSetting("net/ipv6/conf/default/disable_ipv6") == "0";
   facts.hasWireguardModule = ::access("/sys/module/wireguard", F_OK) == 0;
@@ -86,6 +135,8 @@ base::Task<HostFacts> measureHost(docker::Engine& engine, std::string stateDir, 
   if (!reply.done) facts.engineError = reply.why();
   facts.engineVersion = base::text(info, "ServerVersion");
   facts.isEngineInSwarmMode = !swarm.empty() && swarm != "inactive";
+  if (reply.done && !base::text(base::child(info, "FirewallBackend"), "Driver").starts_with("nft"))
+    facts.networksWithoutNat = co_await confirmNetworksWithoutNat(engine);
   auto work = [facts, engineDir = std::string(base::text(info, "DockerRootDir")),
                restic = settings["storage_restic"]] {
     return withSystemFacts(facts, engineDir, restic);

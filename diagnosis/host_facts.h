@@ -33,6 +33,9 @@ struct HostFacts {
   bool hasWireguardModule = true;
   bool hasTunDevice = true;
 
+  std::vector<std::string> networksWithoutNat;
+  std::vector<std::string> savedRulesets;  // files that have drover's tables for its devices
+
   std::vector<DiskUsage> disks;  // of the state directory and of the engine's data
   std::string stateDir;
   std::string stateError;  // empty if the state directory is writable

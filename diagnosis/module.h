@@ -14,8 +14,8 @@ struct Module {
          std::function<Findings()> moduleFindings)
       : traffic(c, overlay),
         doctor({c.loop, c.engine, c.agent, c.nodes, overlay.networks, overlay.dataPath,
-                ingress.balancer, services.directory, services.volumeHomes, traffic, node, kernel,
-                settings, std::move(moduleFindings)}) {
+                ingress.balancer, ingress.ports, services.directory, services.volumeHomes, traffic,
+                node, kernel, settings, std::move(moduleFindings)}) {
     c.routes.add(
         {.method = "GET",
          .pattern = "/drover/doctor",

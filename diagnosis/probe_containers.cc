@@ -97,7 +97,7 @@ base::Task<std::string> ProbeContainers::start(overlay::Network network, uint64_
   docker::CreateRequest request(probeContainer(image, network.name, port));
   const base::Status prepared =
       co_await overlay_.localNetworks.prepare(request, name, std::vector<std::string>(), "");
-  prepared.throwIfFailed();
+  if (!prepared.ok()) throw base::ApiError(500, prepared.why());
   base::HttpCall create =
       catalog::changeCall("POST", "/containers/create?name=" + name, request.body());
   const catalog::NodeReply created =

@@ -50,7 +50,27 @@ base::Task<Findings> Traffic::check(std::optional<cluster::Node> only) {
         !only || (each.id != only->id && state->participants.size() <= publishers);
     if (each.up && isNeeded) state->participants.push_back({each, !only});
   }
+  const auto plain = std::make_shared<Run>();
+  plain->participants = state->participants;
+  plain->isUnencrypted = true;
+  const bool testsPlain = state->participants.size() > 1 && hasNetworkBesideMesh();
   runs_.spawn(run(state));
+  if (testsPlain) runs_.spawn(run(plain));
+  Findings all = co_await findingsOf(state);
+  if (!testsPlain) co_return all;
+  const Findings unencrypted = co_await findingsOf(plain);
+  co_return withUnencrypted(std::move(all), unencrypted, overlay_.settings.vxlanPort + 1);
+}
+
+// Such a network's traffic has a port of its own, and does not roam as WireGuard's does.
+bool Traffic::hasNetworkBesideMesh() const {
+  return overlay_.settings.networkEncryption &&
+         std::ranges::any_of(overlay_.networks.all(), [](const auto& each) {
+           return !each.second.encrypted && !each.second.name.starts_with(probePrefix);
+         });
+}
+
+base::Task<Findings> Traffic::findingsOf(std::shared_ptr<Run> state) {
   while (!state->isDone) co_await state->done.wait();
   Findings all = state->found;
   for (Participant& each : state->participants) {
@@ -63,13 +83,14 @@ base::Task<Findings> Traffic::check(std::optional<cluster::Node> only) {
 base::Task<> Traffic::run(std::shared_ptr<Run> state) {
   base::JsonWriter json;
   json.object().member("Name", std::string(probePrefix) + catalog::randomId().substr(0, 8));
+  if (state->isUnencrypted) json.object("Options").member("encrypted", "false").endObject();
   json.member("Driver", "overlay").member("Attachable", true).endObject();
   try {
     overlay::Network asked = overlay::askedNetwork(json.text()).value_or(overlay::Network());
     const overlay::NetworkService::Created created =
         co_await overlay_.service.create(std::move(asked));
     created.refusal.throwIfFailed();
-    co_await runOn(created.id, state->participants);
+    co_await runOn(created.id, state->participants, !state->isUnencrypted);
     std::vector<cluster::Node> nodes;
     nodes.reserve(state->participants.size());
     for (const Participant& each : state->participants) nodes.push_back(each.node);
@@ -87,11 +108,12 @@ base::Task<> Traffic::run(std::shared_ptr<Run> state) {
   co_await removeLeftovers();
 }
 
-base::Task<> Traffic::runOn(std::string network, std::vector<Participant>& participants) {
+base::Task<> Traffic::runOn(std::string network, std::vector<Participant>& participants,
+                            bool publishesPorts) {
   Parallel steps;
   const uint16_t port = unusedPort();
   for (size_t i = 0; i < participants.size(); i++) {
-    if (i < publishers && participants.size() > 1)
+    if (publishesPorts && i < publishers && participants.size() > 1)
       participants[i].probe.publishedPort = static_cast<uint16_t>(port + i);
     steps.scope.spawn(start(network, participants[i]));
   }
@@ -148,7 +170,10 @@ base::Task<> Traffic::removeNetwork(std::string network, std::vector<cluster::No
   Parallel removals;
   for (const cluster::Node& each : nodes) removals.scope.spawn(removeContainer(network, each));
   co_await removals.wait();
-  const base::Status removed = co_await overlay_.service.remove(network);
+  base::Status removed = co_await overlay_.service.remove(network);
+  // Otherwise each check would leave a network for as long as one engine is down.
+  if (const overlay::Network* left = overlay_.networks.find(network); left && removed.code() >= 500)
+    removed = co_await overlay_.service.discard(*left);
   removed.throwIfFailed();
 }
 

@@ -30,11 +30,15 @@ class Traffic {
   struct Run {
     std::vector<Participant> participants;
     Findings found;  // about the whole cluster
+    bool isUnencrypted = false;
     bool isDone = false;
     base::Event done;
   };
+  bool hasNetworkBesideMesh() const;
+  static base::Task<Findings> findingsOf(std::shared_ptr<Run> state);
   base::Task<> run(std::shared_ptr<Run> state);
-  base::Task<> runOn(std::string network, std::vector<Participant>& participants);
+  base::Task<> runOn(std::string network, std::vector<Participant>& participants,
+                     bool publishesPorts);
   base::Task<> start(std::string network, Participant& each);
   base::Task<> test(std::string network, Participant& each, const std::vector<Participant>& all);
   base::Task<> removeNetwork(std::string network, std::vector<cluster::Node> nodes);

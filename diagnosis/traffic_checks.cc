@@ -72,8 +72,10 @@ TrafficErrors readTrafficErrors(std::string_view output) {
 Findings checkTraffic(const std::vector<TrafficTest>& tests, const TrafficErrors& errors) {
   Findings found;
   for (size_t i = 0; i < tests.size(); i++) {
-    const std::string error = errors.contains(i) ? errors.at(i) : "the test has no result";
-    if (!error.empty()) found.push_back(failureOf(tests[i], error));
+    if (!errors.contains(i))
+      return {warning("containers", "container traffic was not tested: the test container ended",
+                      "check that Docker Engine runs on that node, and run doctor again")};
+    if (!errors.at(i).empty()) found.push_back(failureOf(tests[i], errors.at(i)));
   }
   for (const Finding& each : {ok("containers", "containers on different nodes reach each other"),
                               ok("dns", "containers resolve the cluster's names"),
@@ -83,6 +85,24 @@ Findings checkTraffic(const std::vector<TrafficTest>& tests, const TrafficErrors
     if (std::ranges::count(tests, each.check, &TrafficTest::check) > 0 &&
         std::ranges::count(found, each.check, &Finding::check) == 0)
       found.push_back(each);
+  }
+  return found;
+}
+
+Findings withUnencrypted(Findings found, const Findings& unencrypted, int port) {
+  for (Finding each : unencrypted) {
+    if (each.check != "containers" || each.severity == Severity::ok) continue;
+    const auto isOfNode = [&each](const Finding& other) {
+      return other.check == each.check && other.node == each.node;
+    };
+    std::erase_if(found, [&isOfNode](const Finding& other) {
+      return isOfNode(other) && other.severity == Severity::ok;
+    });
+    each.message.insert(0, "on an unencrypted network, ");
+    if (each.severity == Severity::failure)
+      each.remedy = "allow UDP port " + std::to_string(port) +
+                    " between the nodes, and check their --data-path-addr";
+    found.push_back(std::move(each));
   }
   return found;
 }

@@ -40,7 +40,10 @@ using TrafficErrors = std::map<size_t, std::string>;
 // Reads the output of drover-probe.
 TrafficErrors readTrafficErrors(std::string_view output);
 
-// A test without a result has failed.
+// If a test has no result, the program did not run to its end, and nothing is claimed.
 Findings checkTraffic(const std::vector<TrafficTest>& tests, const TrafficErrors& errors);
+
+// Adds the failures between the containers of an unencrypted network, whose traffic uses `port`.
+Findings withUnencrypted(Findings found, const Findings& unencrypted, int port);
 
 }  // namespace diagnosis

@@ -22,9 +22,10 @@ base::Task<std::string> meshReport(catalog::Context& c, DataPath& dataPath, std:
 
 }  // namespace
 
-Module::Module(catalog::Context& c, const NetworkSettings& settings,
-               const cluster::AgentOptions& node, const Kernel& kernel)
-    : isOn(settings.spanningNetworks),
+Module::Module(catalog::Context& c, const NetworkSettings& given, const cluster::AgentOptions& node,
+               const Kernel& kernel)
+    : settings(given),
+      isOn(settings.spanningNetworks),
       networks(c.store),
       hostNetworks(c.nodes, c.records, networks),
       addresses({c, c.causality, c.index, networks}),

@@ -28,9 +28,10 @@ class ContainerDns {
 };
 
 struct Module {
-  Module(catalog::Context& c, const NetworkSettings& settings, const cluster::AgentOptions& node,
+  Module(catalog::Context& c, const NetworkSettings& given, const cluster::AgentOptions& node,
          const Kernel& kernel);
 
+  const NetworkSettings settings;
   const bool isOn;              // networks and published ports span nodes
   ContainerDns* dns = nullptr;  // set by dns::Module before the node enters a cluster
   NetworkDirectory networks;

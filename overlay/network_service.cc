@@ -289,11 +289,15 @@ base::Task<base::Status> NetworkService::remove(std::string id) {
                    removed.name + ": " + each.fault};
     co_return base::Status{each.status, docker::errorMessage(each.body)};
   }
-  refusal = co_await base::statusOf(
-      parts_.store.erase(networkKind, id, catalog::Wait::allNodes, removed.name));
-  if (!refusal.ok()) co_return refusal;
-  parts_.log.info("network removed", {{"network", removed.id}, {"name", removed.name}});
-  co_return refusal;
+  co_return co_await discard(std::move(removed));
+}
+
+base::Task<base::Status> NetworkService::discard(Network network) {
+  const base::Status erased = co_await base::statusOf(
+      parts_.store.erase(networkKind, network.id, catalog::Wait::allNodes, network.name));
+  if (erased.ok())
+    parts_.log.info("network removed", {{"network", network.id}, {"name", network.name}});
+  co_return erased;
 }
 
 base::Task<> NetworkService::removePart(std::string request) {

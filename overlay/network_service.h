@@ -55,6 +55,8 @@ class NetworkService {
   base::Task<Created> create(Network network);
   // The refusal is an engine's on which a container uses it.
   base::Task<base::Status> remove(std::string id);
+  // Removes it without asking the engines whether containers use it.
+  base::Task<base::Status> discard(Network network);
 
   // ---- what nodes ask of each other; throw ApiError
   // {"network":<id>}: removes our engine's part.

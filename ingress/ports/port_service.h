@@ -51,6 +51,7 @@ class PortService {
                                                              uint16_t port) const;
   // Returns whether a process of this host has the TCP port, so that it is not published here.
   bool isTaken(uint16_t port) const { return taken_.contains({32, "tcp", port}); }
+  const std::set<Port>& taken() const { return taken_; }
   bool isOn() const { return parts_.isOn; }
   // At how many ports others answer for this host.
   size_t shared() const { return shared_; }

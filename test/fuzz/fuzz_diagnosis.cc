@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "diagnosis/container_steps.h"
+#include "diagnosis/nat_rules.h"
 #include "diagnosis/traffic_checks.h"
 #include "diagnosis/url_steps.h"
 #include "test/fuzz/feed.h"
@@ -18,5 +19,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     fuzz::require(step.remedy.empty() == (step.severity == diagnosis::Severity::ok));
   diagnosis::readFindings(base::parseJson(text), "Checks");
   diagnosis::checkTraffic(diagnosis::trafficTests({}, "", 1), diagnosis::readTrafficErrors(text));
+  diagnosis::networksWithoutNat(text, text);
   return 0;
 }

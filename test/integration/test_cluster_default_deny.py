@@ -1,13 +1,15 @@
 """Hosts whose firewall denies by default, and admits only the ports of docs/install.md."""
 
 import contextlib
+import re
 import shutil
+import subprocess
 
 import pytest
 
 from harness import plugin
 from harness.engine import wait_until
-from harness.spanning import inside, tidy
+from harness.spanning import inside, networked, tidy
 
 SERVE = ("sh", "-c", "echo here >/tmp/index.html; exec httpd -f -h /tmp")
 TCP, UDP = (2377, 8080), (7946, 7949)
@@ -123,6 +125,93 @@ def test_the_documented_ports_are_enough(cluster, kind, tmp_path):
     wait_until(lambda: not exceptions(one), 30, what="the exceptions go with the firewall")
 
 
+def serves(client, server, port):
+    return inside(client, "curl", "-sm2", f"http://{server.host.address}:{port}/", check=False) == "here\n"
+
+
+@contextlib.contextmanager
+def published_ports(cluster):
+    """The second node has a container with port 8080, and a task on the default bridge with port 8081."""
+    one, two, third = cluster
+    one.docker("network", "create", "app")
+    one.docker("run", "-d", "--init", "--network=app", f"--label=io.drover.node={two.name}", "-p", "8080:80", "busybox",
+               *SERVE)  # fmt: skip
+    one.docker("service", "create", "--detach", "--no-resolve-image", "--init", "--name=web", "-p", "8081:80",
+               f"--constraint=node.hostname=={two.name}", "busybox", *SERVE)  # fmt: skip
+    try:
+        await_ports(third, one, two)
+        yield
+    finally:
+        one.docker("service", "rm", "web")
+        wait_until(lambda: len(one.containers()) == 1, 30, what="the task is removed")
+        tidy(cluster)
+
+
+def await_ports(client, *servers):
+    wait_until(lambda: all(serves(client, each, port) for each in servers for port in (8080, 8081)), 30,
+               what="the ports are served")  # fmt: skip
+
+
+def test_a_rule_that_returns_from_dockers_user_chain_stops_no_port(cluster):
+    one, two, third = cluster
+    with published_ports(cluster), contextlib.ExitStack() as stack:
+        for node in (one, two):
+            policy = inside(node, "iptables", "-S", "FORWARD").split()[2]
+            stack.callback(inside, node, "iptables", "-P", "FORWARD", policy)
+            stack.callback(inside, node, "iptables", "-D", "DOCKER-USER", "-s", "10.0.0.0/8", "-j", "RETURN")
+            inside(node, "sh", "-ec", "iptables -P FORWARD DROP; iptables -I DOCKER-USER -s 10.0.0.0/8 -j RETURN")
+        await_ports(third, one, two)
+
+
+def test_a_list_of_clients_in_nftables_stays_in_force(cluster):
+    one, two, third = cluster
+
+    def forward_only(rules):
+        inside(two, "nft", f"""table inet wall; delete table inet wall; table inet wall {{ chain forward {{
+            type filter hook forward priority 0; policy drop; ct state established,related accept; {rules} }}; }}""")
+        wait_until(lambda: "drover_forward" in exceptions(two), what="the exceptions")
+
+    with published_ports(cluster):
+        try:
+            forward_only("")
+            await_ports(third, one, two)
+            forward_only(f"ip saddr {one.host.address} ct status dnat accept;")
+            await_ports(one, two)
+            await_ports(third, one)
+            assert not serves(third, two, 8080) and not serves(third, two, 8081)
+        finally:
+            inside(two, "nft", "delete table inet wall")
+
+
+def firewall_findings(node):
+    return [each for each in plugin.rows(node, "doctor", "--no-containers", status=None) if each["Check"] == "firewall"]
+
+
+def test_doctor_notices_that_restored_rules_lack_a_network(cluster):
+    one, two, _ = cluster
+    saved = inside(two, "iptables-save")
+    if "MASQUERADE" not in saved:
+        pytest.skip("the engine does not use iptables")
+    with published_ports(cluster):
+        assert firewall_findings(one) == []
+        inside(two, "sh", "-c", 'printf %s "$0" | iptables-restore', saved)
+        (found,) = firewall_findings(one)
+        assert (found["Status"], found["Node"]) == ("failure", two.name) and found["Message"].endswith(": app")
+
+
+def test_doctor_notices_a_saved_ruleset_that_cannot_load_at_boot(cluster, tmp_path):
+    one, two, _ = cluster
+    with published_ports(cluster):
+        wait_until(lambda: "table netdev drover" in inside(two, "nft", "list", "tables"), what="the fast path")
+        (tmp_path / "saved").write_text(inside(two, "nft", "list", "ruleset"))
+    inside(two, "mount", "--bind", tmp_path / "saved", "/etc/nftables.conf")
+    try:
+        (found,) = firewall_findings(one)
+        assert found["Node"] == two.name and found["Message"].startswith("/etc/nftables.conf has a copy")
+    finally:
+        subprocess.run([*two.host.inside("mount", "pid"), "umount", "/etc/nftables.conf"], check=True)
+
+
 def test_doctor_notices_that_the_rules_of_the_engine_are_gone(cluster):
     one, two, _ = cluster
     saved = {each: inside(two, f"{each}-save") for each in ("iptables", "ip6tables")}
@@ -138,3 +227,23 @@ def test_doctor_notices_that_the_rules_of_the_engine_are_gone(cluster):
         for program, rules in saved.items():
             inside(two, "sh", "-c", f'printf %s "$0" | {program}-restore', rules)
     wait_until(lambda: not is_reported(), 30, what="the finding ends")
+
+
+def test_a_container_that_the_engine_restarts_keeps_its_fast_path(cluster):
+    one, two, _ = cluster
+
+    def fast_path():
+        return inside(two, "nft", "list", "table", "netdev", "drover", check=False)
+
+    def is_current():
+        devices = re.findall(r"veth\w+", inside(two, "ip", "-brief", "link"))
+        return devices and all(each in fast_path() for each in devices)
+
+    one.docker("network", "create", "app")
+    for node in (one, two):
+        networked(one, node, node.name, HostConfig={"RestartPolicy": {"Name": "always"}})
+    wait_until(is_current, 30, what=fast_path)
+    two.host.stop()
+    two.host.up()
+    wait_until(is_current, 30, what=fast_path)
+    tidy(cluster)

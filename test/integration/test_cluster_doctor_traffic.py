@@ -84,3 +84,23 @@ def test_vxlan_that_is_dropped_inside_the_mesh(cluster, one, two):
 def test_outbound_traffic_that_is_dropped_or_not_translated(one, two, hook, statement):
     with default_route(one, two), rule(one, hook, statement):
         assert failed(two, "--node", one.name) == {("outbound", one.name)}
+
+
+def test_the_port_of_unencrypted_networks_counts_once_there_is_one(cluster, one, two):
+    with rule(two, "filter hook input priority 0", "udp dport 7948 drop"):
+        assert failed(one) == set()
+        one.docker("network", "create", "--opt=encrypted=false", "plain")
+        assert failed(one) == {("containers", each.name) for each in cluster}
+    assert failed(one) == set()
+    one.docker("network", "rm", "plain")
+
+
+def test_an_engine_that_is_down_leaves_no_test_network(cluster, one, two):
+    two.host.stop()
+    try:
+        assert failed(one) == {("containers", two.name)}
+        assert "drover-doctor" not in one.docker("network", "ls")
+    finally:
+        two.host.up()
+        # Until the nodes know that engine's version again, a client may negotiate a later one.
+        wait_until(lambda: all(each.cli("network", "ls").returncode == 0 for each in cluster), 30, what="the engine")

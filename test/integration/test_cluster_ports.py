@@ -7,6 +7,7 @@ import time
 
 import pytest
 
+from harness import plugin
 from harness.cluster import lose, run_on
 from harness.compose import Project
 from harness.engine import at_once, wait_until
@@ -213,6 +214,17 @@ def test_a_listener_on_loopback_keeps_only_loopback(cluster):
         web = serve(one, three, "web", "53:80/tcp")
         wait_until(lambda: page(one, f"http://{two.host.address}:53") == web, 5, what="served at its address")
         assert inside(two, "socat", "-", "TCP:127.0.0.53:53").strip() == "own"
+
+
+def test_doctor_reports_a_port_that_a_process_of_the_host_keeps(cluster):
+    one, two, three = cluster
+    with contextlib.ExitStack() as stack:
+        own = subprocess.Popen([*two.host.inside("net"), "socat", "TCP-LISTEN:8080,fork,reuseaddr", "SYSTEM:echo own"])
+        stack.callback(own.wait)
+        stack.callback(own.kill)
+        serve(one, three, "web", "8080:80/tcp")
+        wait_until(lambda: "another program listens on 8080/tcp" in plugin.drover(one, "doctor", "--no-containers"), 20,
+                   what="the warning")  # fmt: skip
 
 
 def test_ports_of_one_address_stay_there(cluster):

@@ -1,0 +1,60 @@
+#include "diagnosis/nat_rules.h"
+
+#include <algorithm>
+#include <set>
+#include <sstream>
+
+#include "base/json.h"
+#include "overlay/model/address.h"
+
+namespace diagnosis {
+namespace {
+
+bool needsNat(const rapidjson::Value& network) {
+  const auto option = [&network](const std::string& name) {
+    const std::string key = "com.docker.network.bridge." + name;
+    return base::text(base::child(network, "Options"), key.c_str());
+  };
+  // The engine reads a flag with Go's ParseBool, and refuses any other word.
+  const bool isTurnedOff = option("enable_ip_masquerade").find_first_of("0fF") == 0;
+  const std::string_view mode = option("gateway_mode_ipv4");
+  return base::text(network, "Driver") == "bridge" && !base::isTrue(network, "Internal") &&
+         !isTurnedOff && option("inhibit_ipv4").empty() &&
+         (mode.empty() || mode.starts_with("nat"));
+}
+
+std::set<std::string> translatedSubnets(std::string_view rules) {
+  std::set<std::string> subnets;
+  std::istringstream lines{std::string(rules)};
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream words(line);
+    std::string command, chain, option, subnet;
+    words >> command >> chain >> option >> subnet;
+    if (option == "-s" &&
+        (line.find("-j MASQUERADE") != line.npos || line.find("-j SNAT") != line.npos))
+      subnets.insert(subnet);
+  }
+  return subnets;
+}
+
+}  // namespace
+
+std::vector<std::string> networksWithoutNat(std::string_view networks, std::string_view rules) {
+  std::vector<std::string> names;
+  const rapidjson::Document listed = base::parseJson(networks);
+  if (rules.find("-N DOCKER\n") == rules.npos || !listed.IsArray()) return names;
+  const std::set<std::string> translated = translatedSubnets(rules);
+  for (const rapidjson::Value& network : listed.GetArray()) {
+    for (const rapidjson::Value& pool : base::elements(base::child(network, "IPAM"), "Config")) {
+      const std::optional<overlay::Subnet> subnet =
+          overlay::Subnet::parse(base::text(pool, "Subnet"));
+      if (needsNat(network) && subnet && subnet->first.bits == 32 &&
+          !translated.contains(subnet->text()))
+        names.emplace_back(base::text(network, "Name"));
+    }
+  }
+  std::ranges::sort(names);
+  return names;
+}
+
+}  // namespace diagnosis
