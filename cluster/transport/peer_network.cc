@@ -217,8 +217,9 @@ void PeerNetwork::heardFrom(const NodeId& sender, const Copy& from) {
   auto [found, first] = heard_.try_emplace(sender);
   Heard& heard = found->second;
   if (first) heard.last = from;
-  if (heard.last.at == from.at) {
-    heard.last.session = from.session;
+  // One process sends from several addresses if its host has several routes to this one.
+  if (heard.last.at == from.at || heard.last.session == from.session) {
+    heard.last = from;
     return;
   }
   base::Time now = loop_.now();
