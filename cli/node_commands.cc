@@ -190,6 +190,8 @@ int setAddress(Context& context) {
   const rapidjson::Document set =
       context.client.post("/drover/node/address", json.endObject().text());
   context.out << textOf(set, "Address") << "\n";
+  if (!textOf(set, "DataPathAddr").empty())
+    context.err << "Container traffic uses " << textOf(set, "DataPathAddr") << "\n";
   for (const NodeEntry& each : listNodes(context.client)) {
     if (!each.isReady)
       context.err << "Warning: node " << printable(each.name) << " is not reachable at "

@@ -48,7 +48,7 @@ struct Parts : Foundation {
                    given.agent),
         options(std::move(given)),
         context(loop, log, metrics, state, lists, local, agent, daemon),
-        nodeAddress(context, daemon, options.kernel) {
+        nodeAddress(context, daemon, options.kernel, options.agent.stateDir) {
     pools.setDns([this] { return pools::Dns{zones.longestTtl(), zones.failingZone()}; });
   }
   ~Parts() {

@@ -29,9 +29,17 @@ bool canSucceed(const HostAddress& candidate, const Endpoint& old, bool isNew) {
          commonBits(candidate.ip, old) >= candidate.prefix + (isIpv4(old) ? 96 : 0);
 }
 
-// `known` is NodeAddresses::interfaces before this change.
-void follow(Endpoint& address, const std::map<std::string, std::string>& known,
-            const std::vector<HostAddress>& host, FollowedAddresses& result) {
+void follow(Endpoint& address, const NodeAddresses& earlier, const std::vector<HostAddress>& host,
+            FollowedAddresses& result) {
+  const std::map<std::string, std::string>& known = earlier.interfaces;
+  if (const auto former = earlier.replaced.find(address.host()); former != earlier.replaced.end()) {
+    const auto back = std::ranges::find_if(host, [&former](const HostAddress& each) {
+      return each.ip.host() == former->second && !each.isDeprecated;
+    });
+    // The address that the node has taken meanwhile may be a fallback, or a floating one.
+    if (back != host.end()) address.ip = back->ip.ip;
+    if (back == host.end()) result.addresses.replaced.insert(*former);
+  }
   const auto present =
       std::ranges::find(host, address.ip, [](const HostAddress& each) { return each.ip.ip; });
   const auto before = known.find(address.host());
@@ -46,7 +54,11 @@ void follow(Endpoint& address, const std::map<std::string, std::string>& known,
         (!successor || commonBits(each.ip, address) > commonBits(successor->ip, address)))
       successor = &each;
   }
-  if (successor) address.ip = successor->ip.ip;
+  if (successor) {
+    result.addresses.replaced.erase(address.host());
+    result.addresses.replaced[successor->ip.host()] = address.host();
+    address.ip = successor->ip.ip;
+  }
   std::map<std::string, std::string>& interfaces = result.addresses.interfaces;
   if (successor || present != host.end()) {
     interfaces[address.host()] = interface;
@@ -67,14 +79,16 @@ void follow(Endpoint& address, const std::map<std::string, std::string>& known,
 }  // namespace
 
 FollowedAddresses followInterfaces(NodeAddresses addresses, const std::vector<HostAddress>& host) {
-  const std::map<std::string, std::string> known = std::exchange(addresses.interfaces, {});
+  const NodeAddresses earlier = addresses;
+  addresses.interfaces.clear();
+  addresses.replaced.clear();
   FollowedAddresses result{std::move(addresses), {}};
   if (std::optional<Endpoint> dataPath = Endpoint::parse(result.addresses.dataPath, 0)) {
-    follow(*dataPath, known, host, result);
+    follow(*dataPath, earlier, host, result);
     result.addresses.dataPath = dataPath->host();
   }
-  follow(result.addresses.listen, known, host, result);
-  follow(result.addresses.advertise, known, host, result);
+  follow(result.addresses.listen, earlier, host, result);
+  follow(result.addresses.advertise, earlier, host, result);
   return result;
 }
 

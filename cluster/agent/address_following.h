@@ -23,7 +23,8 @@ struct FollowedAddresses {
 };
 
 // Replaces each address that its interface has lost with the one that it has got instead. An
-// address that was never on this host, such as that of a NAT router, stays.
+// address that was never on this host, such as that of a NAT router, stays. If a replaced address
+// returns, the node goes back to it.
 FollowedAddresses followInterfaces(NodeAddresses addresses, const std::vector<HostAddress>& host);
 
 }  // namespace cluster

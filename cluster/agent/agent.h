@@ -86,7 +86,7 @@ class Agent : public Nodes,
   void setAddressError(const std::string& why);
   // Returns the node that listens at `address`. This node looks for it there from now on.
   base::Task<NodeId> findNodeAt(std::string address);
-  // Asks other nodes to connect to this one at `address`, and throws if none of them can.
+  // Asks the nodes that are up to connect to this one at `address`, and throws if one cannot.
   base::Task<> requireReachableAt(Endpoint address);
   // The other node's side of that.
   base::Task<> connectBack(NodeId sender, std::string request);

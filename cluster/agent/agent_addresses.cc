@@ -8,8 +8,20 @@
 namespace cluster {
 namespace {
 
-constexpr base::milliseconds identifyTimeout(4'000);
-constexpr size_t maxNodesAsked = 2;
+constexpr base::milliseconds identifyTimeout(4'000), checkAnswersEvery(20);
+
+// A node of an earlier release cannot test the address, and does not object.
+base::Task<> askToConnect(Node peer, std::string request, std::string& objection) {
+  base::HttpCall call{"POST", "/drover/v1/node/connect-back", "", std::move(request)};
+  try {
+    const base::HttpReply reply = co_await peer.http->call(std::move(call));
+    if (reply.status == 409) objection = refusalOf(reply);
+  } catch (const std::exception& error) {
+    if (objection.empty())
+      objection = "node " + peer.name + " cannot test the address: " + error.what() +
+                  "; skip the test with --force";
+  }
+}
 
 }  // namespace
 
@@ -77,30 +89,23 @@ base::Task<NodeId> Agent::findNodeAt(std::string address) {
         503, "no node of this cluster responds at " + endpoint->text() + ": " + error.what());
   }
   Running& run = running();
-  run.membership.foundAt(run.now(), id, *endpoint);
+  // A node that is up may have several addresses, and decides itself which one the others use.
+  const Member* member = run.membership.find(id);
+  if (!member || member->status != Status::alive) run.membership.foundAt(run.now(), id, *endpoint);
   run.runDeferred();
   co_return id;
 }
 
 base::Task<> Agent::requireReachableAt(Endpoint address) {
-  std::vector<Node> peers = nodes();
-  std::erase_if(peers, [](const Node& each) { return each.self || !each.up; });
-  if (peers.size() > maxNodesAsked) peers.resize(maxNodesAsked);
-  std::string why;
-  for (const Node& peer : peers) {
-    base::JsonWriter json;
-    json.object().member("address", address.text()).endObject();
-    base::HttpCall call{"POST", "/drover/v1/node/connect-back", "", json.text()};
-    try {
-      const base::HttpReply reply = co_await peer.http->call(std::move(call));
-      if (reply.status == 200) co_return;
-      // An earlier release responds with another status.
-      if (reply.status == 409) why = refusalOf(reply);
-    } catch (const std::exception& error) {
-      log_.debug("a node cannot test the new address", {{"reason", error.what()}});
-    }
+  base::JsonWriter json;
+  json.object().member("address", address.text()).endObject();
+  std::string objection;
+  base::Scope asking([](std::exception_ptr) {});
+  for (const Node& each : nodes()) {
+    if (!each.self && each.up) asking.spawn(askToConnect(each, json.text(), objection));
   }
-  if (!why.empty()) throw base::ApiError(409, why);
+  while (!asking.empty()) co_await base::sleepFor(loop_, checkAnswersEvery);
+  if (!objection.empty()) throw base::ApiError(409, objection);
 }
 
 base::Task<> Agent::connectBack(NodeId sender, std::string request) {

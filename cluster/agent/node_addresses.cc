@@ -30,6 +30,7 @@ std::string encode(const NodeAddresses& addresses) {
   json.member("joinedAt", addresses.joinedAt);
   if (!addresses.dataPath.empty()) json.member("dataPath", addresses.dataPath);
   if (!addresses.interfaces.empty()) json.members("interfaces", addresses.interfaces);
+  if (!addresses.replaced.empty()) json.members("replaced", addresses.replaced);
   return json.endObject().text();
 }
 
@@ -38,9 +39,12 @@ std::optional<NodeAddresses> decodeNodeAddresses(std::string_view text) {
   std::optional<Endpoint> listen = endpoint(json, "listen", "listenPort");
   std::optional<Endpoint> advertise = endpoint(json, "advertise", "advertisePort");
   if (!listen || !advertise) return std::nullopt;
-  return NodeAddresses{*listen, *advertise, std::string(base::text(json, "joinedAt")),
+  return NodeAddresses{*listen,
+                       *advertise,
+                       std::string(base::text(json, "joinedAt")),
                        std::string(base::text(json, "dataPath")),
-                       base::textMap(json, "interfaces")};
+                       base::textMap(json, "interfaces"),
+                       base::textMap(json, "replaced")};
 }
 
 bool isUnspecified(const Endpoint& endpoint) {

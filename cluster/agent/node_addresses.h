@@ -20,6 +20,8 @@ struct NodeAddresses {
   std::string dataPath = {};  // the IP address for container traffic; empty: the advertised one
   // The addresses that the interfaces of the three above had last, each with its interface.
   std::map<std::string, std::string> interfaces = {};
+  // For an address that the node has taken by itself, the one that it had before.
+  std::map<std::string, std::string> replaced = {};
 
   bool operator==(const NodeAddresses&) const = default;
 };

@@ -1,33 +1,54 @@
 #include "proxy/api/node_address.h"
 
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
 
 #include "base/json.h"
 #include "base/offload.h"
 #include "base/poll.h"
+#include "base/private_file.h"
+#include "base/status.h"
 #include "overlay/kernel/kernel_notices.h"
 #include "proxy/api/swarm_addresses.h"
 
 namespace proxy {
 namespace {
 
-// A network manager removes and adds the addresses of an interface one by one.
-constexpr base::milliseconds addressesSettleIn(1'000);
+// A network manager removes and adds the addresses of an interface one by one. A node that listens
+// on one address cannot send meanwhile, so this is much shorter than the detection of a failure.
+constexpr base::milliseconds addressesSettleIn(250);
 constexpr base::milliseconds nodesReturnWithin(10'000), checkNodesEvery(100);
 constexpr size_t maxAddressRequest = 16 * 1024;
-constexpr base::milliseconds checkOriginalEvery(10'000);
+constexpr const char* copyError =
+    "this host has a copy of another node's state directory; run \"docker swarm leave --force\" "
+    "here, and join again. If it replaces that host, run \"docker drover node set-address --force "
+    "ADDRESS\" instead";
 
 bool hasAddress(const std::vector<cluster::HostAddress>& host, const std::string& ip) {
   return std::ranges::any_of(host, [&ip](const auto& each) { return each.ip.host() == ip; });
 }
 
+// `address` is one of this host. Throws unless the listener has it, or can move to it.
+cluster::Endpoint listenerFor(const cluster::Endpoint& address, const cluster::Endpoint& listen) {
+  const auto isIpv6 = [](const cluster::Endpoint& each) {
+    return each.host().find(':') != std::string::npos;
+  };
+  if (address.port != listen.port || (listen.host() != "::" && isIpv6(address) != isIpv6(listen)))
+    throw base::ApiError(409, "this node listens on " + listen.text() +
+                                  "; to change the port or the address family, leave the cluster "
+                                  "and join it again with --listen-addr");
+  return isUnspecified(listen) ? listen : address;
+}
+
 }  // namespace
 
 NodeAddress::NodeAddress(catalog::Context& context, catalog::Daemon& daemon,
-                         const overlay::Kernel& kernel)
+                         const overlay::Kernel& kernel, const std::string& stateDir)
     : context_(context),
       daemon_(daemon),
       kernel_(kernel),
+      copyFile_(stateDir + "/copy-of"),
       controller_(
           context.whole,
           {.name = "node-address",
@@ -77,23 +98,34 @@ base::Task<bool> NodeAddress::isOriginalAt(cluster::Endpoint address) {
   }
 }
 
+bool NodeAddress::isKnownCopy() const {
+  std::string id;
+  return std::ifstream(copyFile_) >> id && id == context_.agent.self().text();
+}
+
+void NodeAddress::forgetCopy() const {
+  std::filesystem::remove(copyFile_);
+}
+
 base::Task<> NodeAddress::reconcile() {
   if (!controller_.hasTasks()) controller_.spawn(watch());
   const std::vector<cluster::HostAddress> host = co_await hostAddresses();
   const cluster::FollowedAddresses followed = followInterfaces(context_.agent.addresses(), host);
   const cluster::Endpoint old = context_.agent.addresses().advertise;
-  if (followed.addresses.advertise != old && !hasAddress(host, old.host())) {
+  if (hasAddress(host, old.host())) {
+    if (std::exchange(heldAddress_, old.host()) != old.host()) forgetCopy();
+  } else if (isKnownCopy()) {
+    co_return context_.agent.setAddressError(copyError);
+  } else if (followed.addresses.advertise != old && heldAddress_ != old.host()) {
     const bool isCopy = co_await isOriginalAt(old);
     if (isCopy) {
-      context_.agent.setAddressError(
-          "another host uses this node's ID at " + old.host() +
-          ", so this one has a copy of its "
-          "state directory; run \"docker swarm leave --force\" here, and join again");
-      co_return controller_.wakeAfter(checkOriginalEvery);
+      context_.agent.setAddressError(copyError);
+      co_return base::writePrivateFile(copyFile_, context_.agent.self().text());
     }
     if (context_.agent.addresses().advertise != old) co_return;  // a user has set one meanwhile
   }
   apply(followed.addresses);
+  if (followed.addresses.advertise != old) heldAddress_ = followed.addresses.advertise.host();
   context_.agent.setAddressError(followed.error);
 }
 
@@ -110,31 +142,41 @@ void NodeAddress::apply(const cluster::NodeAddresses& addresses) {
   }
 }
 
-// Only the listener moves before the check, and it returns if the check fails.
-base::Task<> NodeAddress::moveTo(cluster::NodeAddresses wanted, bool isChecked) {
-  const cluster::NodeAddresses before = context_.agent.addresses();
-  if (isChecked && wanted.advertise != before.advertise) {
-    struct Listener {
-      ~Listener() {
-        try {
-          if (moved) daemon.servePeers(old);
-        } catch (const std::exception& error) {
-          log.error("cannot listen for other nodes", {{"reason", error.what()}});
-        }
+// The listener moves to `listen` for the time of the test.
+base::Task<> NodeAddress::requireReachableAt(cluster::Endpoint address, cluster::Endpoint listen) {
+  struct Listener {
+    ~Listener() {
+      try {
+        if (moved) daemon.servePeers(old);
+      } catch (const std::exception& error) {
+        log.error("cannot listen for other nodes", {{"reason", error.what()}});
       }
-      catalog::Daemon& daemon;
-      base::Log& log;
-      cluster::Endpoint old;
-      bool moved = false;
-    } listener{daemon_, context_.log, before.listen};
-    if (wanted.listen != before.listen) {
-      daemon_.servePeers(wanted.listen);
-      listener.moved = true;
     }
-    co_await context_.agent.requireReachableAt(wanted.advertise);
+    catalog::Daemon& daemon;
+    base::Log& log;
+    cluster::Endpoint old;
+    bool moved = false;
+  } listener{daemon_, context_.log, context_.agent.addresses().listen};
+  if (listen != listener.old) {
+    daemon_.servePeers(listen);
+    listener.moved = true;
   }
-  apply(wanted);
-  controller_.wake();
+  co_await context_.agent.requireReachableAt(address);
+}
+
+base::Task<> NodeAddress::requireReachable(cluster::NodeAddresses wanted) {
+  const cluster::NodeAddresses before = context_.agent.addresses();
+  if (wanted.advertise != before.advertise)
+    co_await requireReachableAt(wanted.advertise, wanted.listen);
+  const std::optional<cluster::Endpoint> dataPath =
+      cluster::Endpoint::parse(wanted.dataPath, wanted.listen.port);
+  if (!dataPath || wanted.dataPath == before.dataPath || dataPath->ip == wanted.advertise.ip)
+    co_return;
+  const cluster::Endpoint listen = isUnspecified(wanted.listen) ? wanted.listen : *dataPath;
+  const base::Status tested = co_await base::statusOf(requireReachableAt(*dataPath, listen));
+  if (!tested.ok())
+    throw base::ApiError(tested.code(),
+                         "--data-path-addr: " + tested.why() + ", or skip this test with --force");
 }
 
 base::Task<> NodeAddress::awaitNodes(std::vector<cluster::NodeId> nodes) {
@@ -161,6 +203,7 @@ base::Task<std::string> NodeAddress::set(std::string request) {
   const std::vector<cluster::HostAddress> host = co_await hostAddresses();
   cluster::NodeAddresses wanted = context_.agent.addresses();
   const bool isForced = base::isTrue(json, "Force");
+  if (isKnownCopy() && (!isForced || address.empty())) throw base::ApiError(409, copyError);
   const std::vector<cluster::Node> nodes = context_.agent.nodes();
   if (!address.empty()) {
     const cluster::Endpoint next = parseAddress(address, wanted.advertise.port, "address");
@@ -170,7 +213,7 @@ base::Task<std::string> NodeAddress::set(std::string request) {
       throw base::ApiError(409, next.host() +
                                     " is not an address of this host, and no other node "
                                     "is up to test it; if a router forwards it here, pass --force");
-    if (!isUnspecified(wanted.listen) && hasAddress(host, next.host())) wanted.listen.ip = next.ip;
+    if (hasAddress(host, next.host())) wanted.listen = listenerFor(next, wanted.listen);
     wanted.advertise = next;
   }
   if (!dataPath.empty() && !hasAddress(host, dataPath) && !isForced)
@@ -178,7 +221,11 @@ base::Task<std::string> NodeAddress::set(std::string request) {
                          "--data-path-addr: " + dataPath +
                              " is not an address of this host; to use it anyway, pass --force");
   if (!dataPath.empty()) wanted.dataPath = dataPath;
-  co_await moveTo(wanted, !isForced);
+  if (!isForced) co_await requireReachable(wanted);
+  if (!address.empty() || !dataPath.empty()) wanted.replaced.clear();
+  apply(wanted);
+  forgetCopy();
+  controller_.wake();
 
   std::vector<cluster::NodeId> found;
   for (const std::string& each : peers) {
@@ -187,7 +234,8 @@ base::Task<std::string> NodeAddress::set(std::string request) {
   }
   co_await awaitNodes(std::move(found));
   base::JsonWriter response;
-  co_return response.object().member("Address", wanted.advertise.text()).endObject().text();
+  response.object().member("Address", wanted.advertise.text());
+  co_return response.member("DataPathAddr", wanted.dataPath).endObject().text();
 }
 
 }  // namespace proxy

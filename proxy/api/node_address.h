@@ -13,14 +13,18 @@ namespace proxy {
 class NodeAddress {
  public:
   // All must outlive it.
-  NodeAddress(catalog::Context& context, catalog::Daemon& daemon, const overlay::Kernel& kernel);
+  NodeAddress(catalog::Context& context, catalog::Daemon& daemon, const overlay::Kernel& kernel,
+              const std::string& stateDir);
 
  private:
   base::Task<> watch();
   base::Task<> reconcile();
   base::Task<bool> isOriginalAt(cluster::Endpoint address);
+  bool isKnownCopy() const;
+  void forgetCopy() const;
   base::Task<std::string> set(std::string request);
-  base::Task<> moveTo(cluster::NodeAddresses wanted, bool isChecked);
+  base::Task<> requireReachable(cluster::NodeAddresses wanted);
+  base::Task<> requireReachableAt(cluster::Endpoint address, cluster::Endpoint listen);
   base::Task<> awaitNodes(std::vector<cluster::NodeId> nodes);
   base::Task<std::vector<cluster::HostAddress>> hostAddresses();
   void apply(const cluster::NodeAddresses& addresses);
@@ -28,6 +32,9 @@ class NodeAddress {
   catalog::Context& context_;
   catalog::Daemon& daemon_;
   const overlay::Kernel& kernel_;
+  // Has this node's ID once another host has responded with it. That host may be down at times.
+  std::string copyFile_;
+  std::string heldAddress_;  // the advertised one, if this process has seen it on this host
   catalog::Controller controller_;
 };
 

@@ -2,13 +2,14 @@
 
 import contextlib
 import shutil
+import time
 
 import pytest
 
 from harness import plugin, timing
-from harness.cluster import await_agreement, form, run_on
+from harness.cluster import await_agreement, await_voters, form, run_on
 from harness.engine import wait_until
-from harness.spanning import address, inside, networked, reaches, tidy
+from harness.spanning import address, inside, networked, reaches, tidy, ways
 
 pytestmark = pytest.mark.usefixtures("original_addresses")
 
@@ -84,10 +85,60 @@ def test_a_clone_does_not_take_the_address_of_its_original(start_node):
     shutil.copytree(original.state, clone.state, dirs_exist_ok=True, ignore=shutil.ignore_patterns("*.sock"))
     original.start()
     clone.start()
-    wait_until(lambda: any("a copy of its state directory" in each.get("reason", "") for each in clone.log_records()),
+    wait_until(lambda: any("a copy of another node" in each.get("reason", "") for each in clone.log_records()),
                30, what="the clone's error")  # fmt: skip
     assert "node address changed" not in clone.log_path.read_text()
     assert one.api.get(f"/nodes/{original.id()}").json()["Status"]["Addr"] == original.host.address
+
+    # The clone stays one while the original is down.
+    original.stop()
+    clone.stop()
+    clone.start()
+    assert "copy of another node" in plugin.error(clone, "node", "set-address", "eth0")
+    clone.docker("swarm", "leave", "--force")
+    assert "node address changed" not in clone.log_path.read_text()
+    original.start()
+    clone.joined(one)
+    for each in (one, original, clone):
+        wait_until(lambda: ways(each) == {"open"}, 30, what="the mesh")  # noqa: B023
+    assert len({inside(each, "wg", "show", "drv-wg", "public-key") for each in (original, clone)}) == 2
+
+
+@pytest.mark.alone
+def test_a_node_that_listens_on_one_address_stays_up_when_it_changes(start_node):
+    one, two = start_node(1), start_node(2)
+    one.init()
+    two.joined(one, None, "--listen-addr", "eth0")
+    await_agreement([one, two])
+    await_address([one, two], two, renumber(two, 55))
+    assert not [each for each in one.log_records() if each.get("status") == "failed"]
+
+
+def test_containers_fail_over_from_a_node_whose_address_another_one_has_taken(three):
+    one, two, dead = three
+    await_voters(three)
+    one.docker("run", "-d", "--init", "--name=web", "--label=io.drover.reschedule=on-node-failure",
+               f"--label=io.drover.constraint.soft=node.name=={dead.name}", "busybox", "sleep", "1d")  # fmt: skip
+    for each in (one, two):
+        wait_until(lambda: plugin.rows(each, "heal")[0]["To"], what="it can fail over")  # noqa: B023
+    dead.stop()  # its host still responds, so nothing fails over yet
+    wait_until(lambda: status(one, dead)["State"] == "down", 30, what="it is down")
+    renumber(dead, 59)
+    await_address([one], two, renumber(two, dead.host.number))
+    wait_until(lambda: one.has("web") or two.has("web"), 30, what="it runs elsewhere")
+
+
+def test_nodes_move_to_another_network_one_by_one(three):
+    one, two, third = three
+    for each in (one, two):
+        inside(each, "ip", "address", "add", f"10.97.0.{each.host.number}/24", "dev", "eth0")
+    for option in ([], ["--data-path-addr"]):
+        assert f"node {third.name} cannot reach" in plugin.error(two, "node", "set-address", *option, "10.97.0.2")
+    inside(third, "ip", "address", "add", "10.97.0.3/24", "dev", "eth0")
+    plugin.drover(two, "node", "set-address", "10.97.0.2")
+    await_address(three, two, "10.97.0.2")
+    time.sleep(12)  # a node that sends from two addresses was taken for two hosts after this time
+    assert not [status(one, each) for each in three if "Message" in status(one, each)]
 
 
 def test_one_command_repairs_a_cluster_whose_addresses_all_changed(three):
@@ -114,7 +165,8 @@ def test_an_address_is_tested_before_it_is_set(start_node, listens_on_one_addres
     await_agreement([one, two])
     inside(two, "ip", "address", "add", "10.98.0.2/24", "dev", "eth0")  # the other host has no route to it
     for wrong, cause in [("10.98.0.2", "cannot reach this node"), (one.host.address, "another node has that address"),
-                         ("nowhere0", "neither an IP address nor"), ("0.0.0.0", "must not be")]:  # fmt: skip
+                         ("nowhere0", "neither an IP address nor"), ("0.0.0.0", "must not be"),
+                         (f"{two.host.address}:2378", "to change the port")]:  # fmt: skip
         assert cause in plugin.error(two, "node", "set-address", wrong)
     assert "name an address" in plugin.error(two, "node", "set-address")
     assert not [each for each in plugin.rows(one, "doctor", "--no-containers", status=None)

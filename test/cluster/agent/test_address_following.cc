@@ -46,6 +46,16 @@ Test(address_following, a_new_lease_is_followed_also_after_a_time_without_an_add
   cr_expect_eq(later.error, "");
 }
 
+Test(address_following, the_node_goes_back_to_an_address_that_returns) {
+  const HostAddress own = onEth0("192.168.1.5"), fallback = onEth0("192.168.100.10");
+  cr_expect_eq(advertisedAfter("192.168.1.5", {{own}, {fallback}, {fallback}, {fallback, own}}),
+               "192.168.1.5");
+  const HostAddress floating = onEth0("192.168.1.200");
+  const cluster::FollowedAddresses back =
+      afterSteps("192.168.1.5", {{own, floating}, {floating}, {floating, own}, {floating, own}});
+  cr_expect(back.addresses.advertise.host() == "192.168.1.5" && back.addresses.replaced.empty());
+}
+
 Test(address_following, a_second_address_is_taken_only_in_the_same_subnet) {
   const HostAddress old = onEth0("203.0.113.5"), inner = onEth0("10.10.0.5"),
                     near = onEth0("203.0.113.6");
