@@ -328,13 +328,22 @@ start_droverd() {
 }
 
 # BEGIN ports
-allow_in_ufw() { ufw allow proto tcp from "$1" to any port 2377 && ufw allow proto udp from "$1" to any port 7946,7948,7949; }
+allow_in_ufw() {
+  for port in 2377/tcp 7946,7948,7949/udp; do
+    ufw allow proto "${port#*/}" from "$1" to any port "${port%/*}" &&
+      ufw allow out proto "${port#*/}" to "$1" port "${port%/*}" || return
+  done
+}
 
+# Any zone may have the other nodes, by their interface or by their addresses.
 allow_in_firewalld() {
   case $1 in *:*) family=ipv6 ;; *) family=ipv4 ;; esac
   for port in 2377/tcp 7946/udp 7948-7949/udp; do
     rule="rule family=$family source address=$1 port port=${port%/*} protocol=${port#*/} accept"
-    firewall-cmd --add-rich-rule "$rule" && firewall-cmd --permanent --add-rich-rule "$rule" || return
+    for zone in $(firewall-cmd --get-default-zone) $(firewall-cmd --get-active-zones | sed '/^ /d; /^docker$/d; s/ .*//'); do
+      firewall-cmd --zone "$zone" --add-rich-rule "$rule" &&
+        firewall-cmd --zone "$zone" --permanent --add-rich-rule "$rule" || return
+    done
   done
 }
 
@@ -343,6 +352,7 @@ firewall_rules() { LC_ALL=C ufw status 2>/dev/null | grep -v inactive || { firew
 open_ports() {
   rules=$(firewall_rules) || [ -z "$sources" ] || say "warning: neither ufw nor firewalld is on; no port was opened"
   case $rules in '') return ;; Status:*) firewall=ufw ;; *) firewall=firewalld ;; esac
+  case $sources:$settings in ?*:*_port=*) say "warning: --open-ports opens only the default ports" ;; esac
   for each in $sources; do quietly "cannot open the ports to $each in $firewall" "allow_in_$firewall" "$each"; done
   [ "$rules" = "$(firewall_rules)" ] || changed "opening the cluster's ports in $firewall"
   [ -n "$sources" ] || [ -z "$init$joins" ] || echo "$rules" | grep -qw 2377 ||
