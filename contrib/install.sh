@@ -395,7 +395,7 @@ create_context() {
 
 # Findings about other nodes do not fail this one.
 is_healthy() {
-  DOCKER_HOST=$socket drover doctor >"$work/doctor" 2>&1 || true
+  DOCKER_HOST=$socket drover doctor --node "$name" >"$work/doctor" 2>&1 || true
   grep -q '^STATUS' "$work/doctor" &&
     ! grep -E '^(failure|warning +mesh) ' "$work/doctor" | grep -qwF -e "$name" -e all
 }
