@@ -18,6 +18,15 @@ constexpr base::milliseconds answersWithin(1'000), askAgainAfter(3'000);
 
 constexpr time_t bootsWithin = 120;  // seconds
 
+// A host that has joined again under a new ID keeps its name, and may still run the containers.
+bool isAddressOfAnotherHost(const cluster::NodeView& node,
+                            const std::vector<cluster::NodeView>& all) {
+  return std::ranges::any_of(all, [&node](const cluster::NodeView& other) {
+    return other.status == cluster::Status::alive && other.api == node.api &&
+           other.name != node.name && other.record.engineId != node.record.engineId;
+  });
+}
+
 }  // namespace
 
 bool hasJustBooted() {
@@ -75,8 +84,11 @@ base::Task<> LostHosts::ask(cluster::Node node) {
   bool stands = true;
   uint16_t port = 0;
   base::milliseconds timeout = answersWithin;
-  for (const cluster::NodeView& each : nodes_.nodeViews()) {
+  bool isElsewhere = false;
+  const std::vector<cluster::NodeView> views = nodes_.nodeViews();
+  for (const cluster::NodeView& each : views) {
     if (each.id != node.id) continue;
+    isElsewhere = isAddressOfAnotherHost(each, views);
     port = each.api.port;
     const auto roundTrip = std::chrono::duration_cast<base::milliseconds>(
         each.roundTrip.value_or(std::chrono::microseconds(0)));
@@ -90,6 +102,7 @@ base::Task<> LostHosts::ask(cluster::Node node) {
   } catch (const base::StreamError&) {
     stands = false;
   }
+  stands = stands && !isElsewhere;
   auto known = hosts_.find(node.id);
   if (known == hosts_.end()) co_return;
   known->second.isLost = !stands;
