@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <set>
 #include <utility>
 
 #include "base/fault.h"
 #include "base/offload.h"
 #include "base/poll.h"
+#include "base/private_file.h"
 #include "cluster/wall_clock.h"
 #include "overlay/datapath/narrow_path.h"
 #include "overlay/datapath/wanted_tunnels.h"
@@ -39,10 +41,20 @@ constexpr base::milliseconds learnWithin(10'000), learnEvery(500);
 // reported only if every pass has failed for `faultLasts`.
 constexpr base::milliseconds faultLasts(2'000), retryFaultAfter(250);
 constexpr uint32_t usualMtu = 1500;
-constexpr const char* keyFile = "/wireguard.key";
 
 bool isV6(const std::string& address) {
   return address.find(':') != address.npos;
+}
+
+// A node with a new ID needs a new key: if its host is a clone, the original has the old one.
+void dropKeyOfOtherNode(const std::string& keyFile, const cluster::NodeId& self) {
+  const std::string ownerFile = keyFile + ".owner";
+  std::string owner;
+  std::ifstream(ownerFile) >> owner;
+  if (owner == self.text()) return;
+  // An earlier release has not written the owner.
+  if (!owner.empty()) std::filesystem::remove(keyFile);
+  base::writePrivateFile(ownerFile, self.text());
 }
 
 }  // namespace
@@ -97,7 +109,9 @@ void DataPath::follow(catalog::RecordFeed& feed) {
 }
 
 void DataPath::entered(const cluster::Endpoint& listen) {
-  keys_.emplace(parts_.stateDir + keyFile, issuer(), cluster::wallNow());
+  const std::string keyFile = parts_.stateDir + "/wireguard.key";
+  dropKeyOfOtherNode(keyFile, parts_.nodes.self());
+  keys_.emplace(keyFile, issuer(), cluster::wallNow());
   clusterPort_ = listen.port;
   isActive_ = true;
   tellFacts();
@@ -108,10 +122,6 @@ void DataPath::entered(const cluster::Endpoint& listen) {
 
 void DataPath::exited() {
   isActive_ = false;
-  // The next membership needs a key of its own: after a clone has left, its original has this one.
-  std::error_code error;
-  std::filesystem::remove(parts_.stateDir + keyFile, error);
-  if (error) parts_.log.warn("cannot delete the WireGuard key", {{"reason", error.message()}});
   watches_.cancelAll();
   hosts_.clear();
   peers_.clear();
