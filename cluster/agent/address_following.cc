@@ -32,14 +32,16 @@ bool canSucceed(const HostAddress& candidate, const Endpoint& old, bool isNew) {
 void follow(Endpoint& address, const NodeAddresses& earlier, const std::vector<HostAddress>& host,
             FollowedAddresses& result) {
   const std::map<std::string, std::string>& known = earlier.interfaces;
-  if (const auto former = earlier.replaced.find(address.host()); former != earlier.replaced.end()) {
-    const auto back = std::ranges::find_if(host, [&former](const HostAddress& each) {
-      return each.ip.host() == former->second && !each.isDeprecated;
-    });
-    // The address that the node has taken meanwhile may be a fallback, or a floating one.
-    if (back != host.end()) address.ip = back->ip.ip;
-    if (back == host.end()) result.addresses.replaced.insert(*former);
-  }
+  const auto replaced = earlier.replaced.find(address.host());
+  const Endpoint former = replaced == earlier.replaced.end()
+                              ? address
+                              : Endpoint::parse(replaced->second, address.port).value_or(address);
+  // The address that the node has taken meanwhile may be a fallback, or a floating one.
+  if (const auto its = known.find(address.host());
+      its != known.end() && std::ranges::any_of(host, [&](const HostAddress& each) {
+        return each.ip.ip == former.ip && each.interface == its->second && !each.isDeprecated;
+      }))
+    address = former;
   const auto present =
       std::ranges::find(host, address.ip, [](const HostAddress& each) { return each.ip.ip; });
   const auto before = known.find(address.host());
@@ -50,15 +52,13 @@ void follow(Endpoint& address, const NodeAddresses& earlier, const std::vector<H
   for (const HostAddress& each : host) {
     if (each.interface != interface || (present != host.end() && !present->isDeprecated)) continue;
     others += (others.empty() ? "" : ", ") + each.ip.host();
-    if (canSucceed(each, address, !known.contains(each.ip.host())) &&
+    if ((canSucceed(each, address, !known.contains(each.ip.host())) ||
+         canSucceed(each, former, false)) &&
         (!successor || commonBits(each.ip, address) > commonBits(successor->ip, address)))
       successor = &each;
   }
-  if (successor) {
-    result.addresses.replaced.erase(address.host());
-    result.addresses.replaced[successor->ip.host()] = address.host();
-    address.ip = successor->ip.ip;
-  }
+  if (successor) address.ip = successor->ip.ip;
+  if (address != former) result.addresses.replaced[address.host()] = former.host();
   std::map<std::string, std::string>& interfaces = result.addresses.interfaces;
   if (successor || present != host.end()) {
     interfaces[address.host()] = interface;

@@ -20,6 +20,8 @@ namespace {
 constexpr base::milliseconds addressesSettleIn(250);
 constexpr base::milliseconds nodesReturnWithin(10'000), checkNodesEvery(100);
 constexpr size_t maxAddressRequest = 16 * 1024;
+// Until then, the node goes back to its former address if that returns.
+constexpr base::milliseconds moveIsFinalAfter(10 * 60'000), checkMoveEvery(5'000);
 constexpr const char* copyError =
     "this host has a copy of another node's state directory; run \"docker swarm leave --force\" "
     "here, and join again. If it replaces that host, run \"docker drover node set-address --force "
@@ -49,6 +51,7 @@ NodeAddress::NodeAddress(catalog::Context& context, catalog::Daemon& daemon,
       daemon_(daemon),
       kernel_(kernel),
       copyFile_(stateDir + "/copy-of"),
+      movedAt_(context.loop.now()),
       controller_(
           context.whole,
           {.name = "node-address",
@@ -98,6 +101,11 @@ base::Task<bool> NodeAddress::isOriginalAt(cluster::Endpoint address) {
   }
 }
 
+void NodeAddress::recordCopy() {
+  context_.agent.setAddressError(copyError);
+  base::writePrivateFile(copyFile_, context_.agent.self().text());
+}
+
 bool NodeAddress::isKnownCopy() const {
   std::string id;
   return std::ifstream(copyFile_) >> id && id == context_.agent.self().text();
@@ -118,15 +126,50 @@ base::Task<> NodeAddress::reconcile() {
     co_return context_.agent.setAddressError(copyError);
   } else if (followed.addresses.advertise != old && heldAddress_ != old.host()) {
     const bool isCopy = co_await isOriginalAt(old);
-    if (isCopy) {
-      context_.agent.setAddressError(copyError);
-      co_return base::writePrivateFile(copyFile_, context_.agent.self().text());
-    }
+    if (isCopy) co_return recordCopy();
     if (context_.agent.addresses().advertise != old) co_return;  // a user has set one meanwhile
   }
   apply(followed.addresses);
-  if (followed.addresses.advertise != old) heldAddress_ = followed.addresses.advertise.host();
+  if (followed.addresses.advertise != old) {
+    heldAddress_ = followed.addresses.advertise.host();
+    movedAt_ = context_.loop.now();
+    isOriginalRuledOut_ = false;
+    controller_.wakeAfter(checkMoveEvery);
+  }
   context_.agent.setAddressError(followed.error);
+  if (followed.addresses.advertise == old) co_await confirmMove();
+}
+
+// A clone may have got its new address while it ran, or while it was unplugged.
+base::Task<> NodeAddress::confirmMove() {
+  const cluster::NodeAddresses moved = context_.agent.addresses();
+  const auto replaced = moved.replaced.find(moved.advertise.host());
+  const std::optional<cluster::Endpoint> former =
+      replaced == moved.replaced.end()
+          ? std::nullopt
+          : cluster::Endpoint::parse(replaced->second, moved.advertise.port);
+  if (!former) co_return;
+  if (std::ranges::count(context_.agent.nodes(), true, &cluster::Node::up) < 2) {
+    isOriginalRuledOut_ = false;
+    co_return controller_.wakeAfter(checkMoveEvery);
+  }
+  cluster::NodeAddresses settled = moved;
+  settled.replaced.clear();
+  if (!isOriginalRuledOut_) {
+    const bool isCopy = co_await isOriginalAt(*former);
+    if (context_.agent.addresses() != moved) co_return;
+    if (isCopy) {
+      recordCopy();
+      settled.advertise = *former;  // the other nodes return to the original
+      co_return apply(settled);
+    }
+    isOriginalRuledOut_ = true;
+  }
+  if (context_.loop.now() < movedAt_ + moveIsFinalAfter)
+    co_return controller_.wakeAfter(checkMoveEvery);
+  const base::Status reached =
+      co_await base::statusOf(context_.agent.requireReachableAt(moved.advertise));
+  if (reached.ok() && context_.agent.addresses() == moved) apply(settled);
 }
 
 void NodeAddress::apply(const cluster::NodeAddresses& addresses) {

@@ -20,6 +20,8 @@ class NodeAddress {
   base::Task<> watch();
   base::Task<> reconcile();
   base::Task<bool> isOriginalAt(cluster::Endpoint address);
+  base::Task<> confirmMove();
+  void recordCopy();
   bool isKnownCopy() const;
   void forgetCopy() const;
   base::Task<std::string> set(std::string request);
@@ -35,6 +37,8 @@ class NodeAddress {
   // Has this node's ID once another host has responded with it. That host may be down at times.
   std::string copyFile_;
   std::string heldAddress_;  // the advertised one, if this process has seen it on this host
+  base::Time movedAt_;
+  bool isOriginalRuledOut_ = false;  // since the move, and since the other nodes were last down
   catalog::Controller controller_;
 };
 

@@ -104,6 +104,25 @@ def test_a_clone_does_not_take_the_address_of_its_original(start_node):
     assert len({inside(each, "wg", "show", "drv-wg", "public-key") for each in (original, clone)}) == 2
 
 
+def test_a_clone_that_gets_its_address_while_it_runs_gives_way(start_node):
+    one, original, clone = (start_node(number) for number in (1, 2, 3))
+    form([one, original])
+    identity = original.id()
+    for each in (original, clone):
+        each.stop()
+    shutil.copytree(original.state, clone.state, dirs_exist_ok=True, ignore=shutil.ignore_patterns("*.sock"))
+    original.start()
+    clone.host.cut()
+    renumber(clone, original.host.number)
+    clone.start()
+    renumber(clone, clone.host.number)
+    wait_until(lambda: "node address changed" in clone.log_path.read_text(), what="it follows")
+    clone.host.mend()
+    wait_until(lambda: "a copy of another node" in clone.log_path.read_text(), 40, what="the clone's error")
+    wait_until(lambda: one.api.get(f"/nodes/{identity}").json()["Status"]["Addr"] == original.host.address, 20,
+               what="the original's address")  # fmt: skip
+
+
 @pytest.mark.alone
 def test_a_node_that_listens_on_one_address_stays_up_when_it_changes(start_node):
     one, two = start_node(1), start_node(2)

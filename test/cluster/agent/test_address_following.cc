@@ -50,6 +50,12 @@ Test(address_following, the_node_goes_back_to_an_address_that_returns) {
   const HostAddress own = onEth0("192.168.1.5"), fallback = onEth0("192.168.100.10");
   cr_expect_eq(advertisedAfter("192.168.1.5", {{own}, {fallback}, {fallback}, {fallback, own}}),
                "192.168.1.5");
+  const HostAddress next = onEth0("192.168.1.33"), elsewhere{"br9", own.ip, 24};
+  for (const std::vector<HostAddress>& last :
+       {std::vector{next}, std::vector{next, fallback}, std::vector{next, elsewhere}})
+    cr_expect_eq(
+        advertisedAfter("192.168.1.5", {{own}, {fallback}, {fallback, next}, {next}, last}),
+        "192.168.1.33");
   const HostAddress floating = onEth0("192.168.1.200");
   const cluster::FollowedAddresses back =
       afterSteps("192.168.1.5", {{own, floating}, {floating}, {floating, own}, {floating, own}});
