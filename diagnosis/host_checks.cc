@@ -93,6 +93,10 @@ Findings checkFirewall(const HostFacts& facts) {
                                 names,
                             "run \"systemctl restart docker\", and do not restore saved iptables "
                             "rules while Docker runs"));
+  for (const std::string& each : facts.tablesThatListClients)
+    found.push_back(ok("firewall", "table " + each +
+                                       " lists the clients of published ports, so droverd admits "
+                                       "no others to any of them"));
   for (const std::string& each : facts.savedRulesets)
     found.push_back(warning("firewall",
                             each + " has a copy of drover's tables, which cannot load at boot, so "

@@ -17,6 +17,7 @@
 #include "diagnosis/nat_rules.h"
 #include "docker/heads.h"
 #include "overlay/kernel/kernel_plan.h"
+#include "overlay/kernel/nft_exceptions.h"
 #include "storage/worker/worker_image.h"
 
 namespace diagnosis {
@@ -73,6 +74,19 @@ std::vector<std::string> savedRulesets() {
   return found;
 }
 
+std::vector<std::string> tablesThatListClients() {
+  std::vector<std::string> names;
+  if (!isOnPath("nft")) return names;
+  for (const overlay::NftTableName& each :
+       overlay::filteringTables(base::runCommand({"nft", "--json", "list", "chains"}).out)) {
+    const base::CommandResult table =
+        base::runCommand({"nft", "--json", "--terse", "list", "table", each.family, each.name});
+    if (overlay::listsClients(overlay::parseNftTable(table.out)))
+      names.push_back(each.family + " " + each.name);
+  }
+  return names;
+}
+
 std::string natRules() {
   return isOnPath("iptables") ? base::runCommand({"iptables", "-w", "2", "-t", "nat", "-S"}).out
                               : "";
@@ -105,6 +119,7 @@ HostFacts withSystemFacts(HostFacts facts, const std::string& engineDir,
   }
   if (overlay::bundledWireguardGo()) facts.programs.insert("wireguard-go");
   if (storage::findRestic(restic)) facts.programs.insert("restic");
+  facts.tablesThatListClients = tablesThatListClients();
   facts.savedRulesets = savedRulesets();
   facts.forwardsPackets = kernelSetting("net/ipv4/ip_forward") == "1";
   facts.hasIpv6 = kernelSetting("net/ipv6/conf/default/disable_ipv6") == "0";

@@ -34,6 +34,7 @@ struct HostFacts {
   bool hasTunDevice = true;
 
   std::vector<std::string> networksWithoutNat;
+  std::vector<std::string> tablesThatListClients;  // of published ports
   std::vector<std::string> savedRulesets;  // files that have drover's tables for its devices
 
   std::vector<DiskUsage> disks;  // of the state directory and of the engine's data

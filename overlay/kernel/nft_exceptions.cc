@@ -24,27 +24,29 @@ std::optional<Hook> hookOf(const rapidjson::Value& chain) {
   return std::nullopt;
 }
 
-// A rule that also names the destination forwards a port to some other machine.
-bool selectsPublishedPorts(const rapidjson::Value& rule) {
-  bool isTranslated = false;
-  for (const rapidjson::Value& statement : base::elements(rule, "expr")) {
-    const rapidjson::Value& match = base::child(statement, "match");
-    const rapidjson::Value& left = base::child(match, "left");
-    if (base::text(base::child(left, "meta"), "key").starts_with("oif") ||
-        base::text(base::child(left, "payload"), "field") == "daddr")
-      return false;
-    isTranslated = isTranslated || base::text(base::child(left, "ct"), "dir") == "original" ||
-                   (base::text(match, "right") == "dnat" && base::text(match, "op") != "!=");
-  }
-  return isTranslated;
+bool includesWord(const rapidjson::Value& value, std::string_view word) {
+  const auto isWord = [word](const rapidjson::Value& each) { return base::asText(each) == word; };
+  return isWord(value) || std::ranges::any_of(base::elements(value), isWord) ||
+         std::ranges::any_of(base::elements(value, "set"), isWord);
 }
 
-// An exception for published ports would defeat the administrator's list of their clients.
-bool listsClients(const FilterTable& table) {
-  return std::ranges::any_of(table, [](const auto& each) {
-    return each.second.hook.value_or(Hook::forward) == Hook::forward &&
-           std::ranges::any_of(each.second.rules, &FilterRule::admitsClients);
-  });
+// A rule that names one destination, or another device, forwards a port to some other machine.
+bool selectsClients(const rapidjson::Value& rule) {
+  bool isTranslated = false, namesSource = false;
+  for (const rapidjson::Value& statement : base::elements(rule, "expr")) {
+    const rapidjson::Value& match = base::child(statement, "match");
+    const rapidjson::Value &left = base::child(match, "left"), &right = base::child(match, "right");
+    const std::string_view field = base::text(base::child(left, "payload"), "field");
+    const rapidjson::Value& tracked = base::child(left, "ct");
+    if (right.IsString() &&
+        (field == "daddr" || (base::text(base::child(left, "meta"), "key").starts_with("oif") &&
+                              !base::asText(right).starts_with("drv"))))
+      return false;
+    namesSource = namesSource || field == "saddr" || base::text(tracked, "key").ends_with("saddr");
+    isTranslated = isTranslated || base::text(tracked, "dir") == "original" ||
+                   (includesWord(right, "dnat") && base::text(match, "op") != "!=");
+  }
+  return isTranslated && namesSource;
 }
 
 FilterRule parseRule(const rapidjson::Value& json) {
@@ -72,7 +74,7 @@ FilterRule parseRule(const rapidjson::Value& json) {
       rule.isUnconditional = false;
   }
   if (isForNewConnections && rule.verdict != Verdict::deny) rule.isUnconditional = false;
-  rule.admitsClients = rule.verdict == Verdict::accept && selectsPublishedPorts(json);
+  rule.admitsClients = rule.verdict == Verdict::accept && selectsClients(json);
   return rule;
 }
 
@@ -183,6 +185,13 @@ FilterTable parseNftTable(std::string_view json) {
       table[std::string(base::text(*rule, "chain"))].rules.push_back(parseRule(*rule));
   }
   return table;
+}
+
+bool listsClients(const FilterTable& table) {
+  return std::ranges::any_of(table, [](const auto& each) {
+    return each.second.hook.value_or(Hook::forward) == Hook::forward &&
+           std::ranges::any_of(each.second.rules, &FilterRule::admitsClients);
+  });
 }
 
 std::string engineTableChanges(const NftTableName& name, const FilterTable& table, bool isWanted) {

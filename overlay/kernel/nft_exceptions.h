@@ -21,6 +21,9 @@ bool isContainerTable(std::string_view name);
 std::set<NftTableName> filteringTables(std::string_view json);
 // Reads the output of `nft --json list table`.
 FilterTable parseNftTable(std::string_view json);
+// Whether the table admits certain addresses to published ports. It then gets no exception for
+// other clients, which would defeat that list.
+bool listsClients(const FilterTable& table);
 
 // Returns input for `nft -f`, or an empty string if nothing has to change. Without `named`,
 // it removes the exceptions. Throws std::runtime_error for a name that nft cannot read.
