@@ -23,16 +23,24 @@ bool needsNat(const rapidjson::Value& network) {
          (mode.empty() || mode.starts_with("nat"));
 }
 
-std::set<std::string> translatedSubnets(std::string_view rules) {
-  std::set<std::string> subnets;
+std::string bridgeOf(const rapidjson::Value& network) {
+  const std::string_view named =
+      base::text(base::child(network, "Options"), "com.docker.network.bridge.name");
+  return named.empty() ? "br-" + std::string(base::text(network, "Id").substr(0, 12))
+                       : std::string(named);
+}
+
+// Returns each subnet with its bridge. A network that is created again has a new bridge.
+std::set<std::pair<std::string, std::string>> translatedSubnets(std::string_view rules) {
+  std::set<std::pair<std::string, std::string>> subnets;
   std::istringstream lines{std::string(rules)};
   for (std::string line; std::getline(lines, line);) {
     std::istringstream words(line);
-    std::string command, chain, option, subnet;
-    words >> command >> chain >> option >> subnet;
-    if (option == "-s" &&
+    std::string command, chain, source, subnet, negation, output, bridge;
+    words >> command >> chain >> source >> subnet >> negation >> output >> bridge;
+    if (source == "-s" && output == "-o" &&
         (line.find("-j MASQUERADE") != line.npos || line.find("-j SNAT") != line.npos))
-      subnets.insert(subnet);
+      subnets.emplace(subnet, bridge);
   }
   return subnets;
 }
@@ -43,13 +51,13 @@ std::vector<std::string> networksWithoutNat(std::string_view networks, std::stri
   std::vector<std::string> names;
   const rapidjson::Document listed = base::parseJson(networks);
   if (rules.find("-N DOCKER\n") == rules.npos || !listed.IsArray()) return names;
-  const std::set<std::string> translated = translatedSubnets(rules);
+  const auto translated = translatedSubnets(rules);
   for (const rapidjson::Value& network : listed.GetArray()) {
     for (const rapidjson::Value& pool : base::elements(base::child(network, "IPAM"), "Config")) {
       const std::optional<overlay::Subnet> subnet =
           overlay::Subnet::parse(base::text(pool, "Subnet"));
       if (needsNat(network) && subnet && subnet->first.bits == 32 &&
-          !translated.contains(subnet->text()))
+          !translated.contains({subnet->text(), bridgeOf(network)}))
         names.emplace_back(base::text(network, "Name"));
     }
   }

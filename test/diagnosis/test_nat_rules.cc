@@ -7,20 +7,24 @@
 namespace {
 
 size_t countWithoutNat(const std::string& members, const std::string& rules) {
-  return diagnosis::networksWithoutNat(R"([{"Name": "shop", "Driver": "bridge", "IPAM": {"Config":
+  return diagnosis::networksWithoutNat(
+             R"([{"Name": "shop", "Id": "1", "Driver": "bridge", "IPAM": {"Config":
       [{"Subnet": "172.18.0.0/16"}, {"Subnet": "fd00::/64"}]})" +
-                                           members + "}]",
-                                       rules)
+                 members + "}]",
+             rules)
       .size();
 }
 
 }  // namespace
 
-Test(nat_rules, a_network_needs_the_rule_for_its_own_subnet) {
+Test(nat_rules, a_network_needs_the_rule_for_its_own_subnet_and_bridge) {
   const std::string other =
       "-N DOCKER\n-A POSTROUTING -s 172.17.0.0/16 ! -o docker0 -j MASQUERADE\n";
   const std::string own = other + "-A POSTROUTING -s 172.18.0.0/16 ! -o br-1 -j ";
   cr_expect_eq(countWithoutNat("", other), 1);
+  cr_expect_eq(countWithoutNat(R"(, "Options": {"com.docker.network.bridge.name": "drv-b2"})",
+                               own + "MASQUERADE\n"),
+               1);
   cr_expect_eq(countWithoutNat("", own + "MASQUERADE\n"), 0);
   cr_expect_eq(countWithoutNat("", own + "SNAT --to-source 192.0.2.1\n"), 0);
 }

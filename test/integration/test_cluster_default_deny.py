@@ -190,7 +190,8 @@ def firewall_findings(node):
 
 def test_doctor_notices_that_restored_rules_lack_a_network(cluster):
     one, two, _ = cluster
-    saved = inside(two, "iptables-save")
+    with published_ports(cluster):
+        saved = inside(two, "iptables-save")  # the next network has the same subnet
     if "MASQUERADE" not in saved:
         pytest.skip("the engine does not use iptables")
     with published_ports(cluster):
