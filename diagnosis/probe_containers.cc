@@ -7,6 +7,7 @@
 #include "base/hash.h"
 #include "base/json.h"
 #include "base/offload.h"
+#include "base/url.h"
 #include "ingress/ports/flows.h"
 
 // See cmake/probe_image.cmake.
@@ -58,7 +59,35 @@ std::string whyNotSentOut(const std::string& source, uint16_t port) {
 ProbeContainers::ProbeContainers(catalog::Context& context, overlay::Module& overlay)
     : context_(context),
       overlay_(overlay),
-      image_(context.nodeClient, "probe", {droverProbeImage, droverProbeImageEnd}) {}
+      image_(context.nodeClient, "probe", {droverProbeImage, droverProbeImageEnd}),
+      orphans_(context,
+               {.name = "doctor-orphans",
+                .runsOn = overlay.isOn ? catalog::RunsOn::everyNode : catalog::RunsOn::demand,
+                .resync = std::chrono::hours(1),
+                .wakesOnNodes = false},
+               [this] { return removeOrphans(); }) {
+  if (overlay.isOn) context.state.listen({[this] { orphans_.wake(); }, nullptr, nullptr});
+}
+
+// The engine was down when a test network was removed. Its bridge would block that subnet.
+base::Task<> ProbeContainers::removeOrphans() {
+  const cluster::Node here = catalog::NodeClient::here();
+  const std::string filters = R"({"name":[")" + std::string(probePrefix) + R"("]})";
+  const catalog::NodeReply listed = co_await context_.nodeClient.get(
+      here, "/networks?filters=" + base::encodeQueryValue(filters));
+  const rapidjson::Document parts = base::parseJson(listed.body);
+  for (const rapidjson::Value& each : base::elements(parts)) {
+    overlay::Network network;
+    network.name = base::text(each, "Name");
+    network.id = base::text(base::child(each, "Labels"), catalog::networkPartLabel.data());
+    if (!network.name.starts_with(probePrefix) || network.id.empty() ||
+        overlay_.networks.find(network.id))
+      continue;
+    co_await remove(network);
+    const base::Status removed = co_await overlay_.localNetworks.remove(network);
+    removed.throwIfFailed();
+  }
+}
 
 std::string ProbeContainers::nameIn(const overlay::Network& network) const {
   return network.name + "-" + std::string(context_.nodes.self().text().substr(0, 12));

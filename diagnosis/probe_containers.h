@@ -6,6 +6,7 @@
 #include <string>
 
 #include "catalog/context.h"
+#include "catalog/controller.h"
 #include "diagnosis/traffic_checks.h"
 #include "orchestrator/images/embedded_image.h"
 #include "overlay/module.h"
@@ -32,11 +33,13 @@ class ProbeContainers {
   base::Task<std::string> execute(std::string container, std::vector<std::string> command);
   base::Task<std::string> addressOf(overlay::Network network);
   base::Task<> remove(overlay::Network network);
+  base::Task<> removeOrphans();
   std::string nameIn(const overlay::Network& network) const;
 
   catalog::Context& context_;
   overlay::Module& overlay_;
   orchestrator::EmbeddedImage image_;
+  catalog::Controller orphans_;
 };
 
 }  // namespace diagnosis

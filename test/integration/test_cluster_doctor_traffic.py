@@ -96,6 +96,8 @@ def test_the_port_of_unencrypted_networks_counts_once_there_is_one(cluster, one,
 
 
 def test_an_engine_that_is_down_leaves_no_test_network(cluster, one, two):
+    # As if the engine had died during an earlier check.
+    two.direct.docker("network", "create", "--label=io.drover.network.id=gone", "drover-doctor-earlier")
     two.host.stop()
     try:
         assert failed(one) == {("containers", two.name)}
@@ -104,3 +106,4 @@ def test_an_engine_that_is_down_leaves_no_test_network(cluster, one, two):
         two.host.up()
         # Until the nodes know that engine's version again, a client may negotiate a later one.
         wait_until(lambda: all(each.cli("network", "ls").returncode == 0 for each in cluster), 30, what="the engine")
+    wait_until(lambda: "drover-doctor" not in two.direct.docker("network", "ls"), what="the bridge is removed")
