@@ -69,9 +69,10 @@ base::Task<std::string> Doctor::report(std::string only, bool startsContainers) 
 
 base::Task<> Doctor::collect(cluster::Node node, MemberFacts& member, Findings& found) {
   if (!node.up) {
-    found.push_back(
-        failure("node", "the node is down",
-                "start the host and droverd, or run \"docker node rm " + node.name + "\""));
+    found.push_back(failure(
+        "node", "the node is down",
+        "start the host and droverd, or run \"docker node rm " + node.name +
+            "\"; if it has a new address, run \"docker drover node set-address --peer ADDRESS\""));
     co_return;
   }
   catalog::NodeReply reply;
@@ -177,7 +178,8 @@ Findings Doctor::checkDataPlane() const {
     found.push_back(warning(
         "published-ports",
         "another program listens on " + each + ", so this node does not serve the published port",
-        "find it with \"ss -lntup\", and stop it or move it to 127.0.0.1"));
+        "find it with \"ss -lntup\", and stop it or move it to 127.0.0.1; docker-proxy stands for "
+        "a container that publishes the port on one address"));
   if (!balancer.fault.empty())
     found.push_back(
         failure("load-balancer", "cannot configure HAProxy: " + balancer.fault, readLog));
