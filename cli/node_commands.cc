@@ -151,8 +151,12 @@ int printJoinCommand(Context& context) {
       createJoinToken(context.client, context.value("valid-for", "1h"),
                       numberOption(context, "uses", 1), context.values("label"));
   for (std::string& each : joinArguments(token)) arguments.push_back(std::move(each));
-  context.out << (format == "sh" ? joinScript(arguments, textOf(token, "Token"))
-                                 : joinUserData(arguments, textOf(token, "Token")));
+  const std::string text = format == "sh" ? joinScript(arguments, textOf(token, "Token"))
+                                          : joinUserData(arguments, textOf(token, "Token"));
+  context.out << text;
+  if (format != "sh" && text.size() > 16 * 1024)
+    context.err << "Warning: some providers accept only 16 KiB of user data. If yours does, "
+                   "compress it with gzip, which cloud-init reads too.\n";
   context.err << "The join token in this output expires at "
               << dateOf(base::number(token, "Expires")) << ".\n";
   return exitSuccess;
