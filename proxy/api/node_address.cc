@@ -156,7 +156,10 @@ base::Task<> NodeAddress::confirmMove() {
   cluster::NodeAddresses settled = moved;
   settled.replaced.clear();
   if (!isOriginalRuledOut_) {
-    const bool isCopy = co_await isOriginalAt(*former);
+    // A deprecated IPv6 address stays on this host, and this node then responds there itself.
+    const std::vector<cluster::HostAddress> host = co_await hostAddresses();
+    bool isCopy = false;
+    if (!hasAddress(host, former->host())) isCopy = co_await isOriginalAt(*former);
     if (context_.agent.addresses() != moved) co_return;
     if (isCopy) {
       recordCopy();

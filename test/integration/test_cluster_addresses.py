@@ -123,6 +123,28 @@ def test_a_clone_that_gets_its_address_while_it_runs_gives_way(start_node):
                what="the original's address")  # fmt: skip
 
 
+def test_a_node_leaves_a_deprecated_ipv6_address_for_good(start_node):
+    one, two = start_node(1), start_node(2)
+    listen = ("--listen-addr", "[::]:2377")
+
+    def set_address(node, action, text, *options):
+        inside(node, "ip", "address", action, f"2001:db8::{text}/64", "dev", "eth0", "nodad", *options)
+
+    try:
+        set_address(one, "add", 1)
+        set_address(two, "add", 2)
+        one.docker("swarm", "init", *listen, "--advertise-addr", "2001:db8::1")
+        two.docker("swarm", "join", *listen, "--advertise-addr", "2001:db8::2", "--token", one.token(), "[2001:db8::1]")
+        set_address(two, "add", 22)
+        set_address(two, "change", 2, "preferred_lft", "0")
+        await_address([one, two], two, "2001:db8::22")
+        time.sleep(8)  # the test for a clone follows after five seconds
+        assert status(one, two)["Addr"] == "2001:db8::22" and "Message" not in status(two, two)
+    finally:
+        for each in (one, two):
+            inside(each, "ip", "address", "flush", "dev", "eth0", "to", "2001:db8::/64")
+
+
 @pytest.mark.alone
 def test_a_node_that_listens_on_one_address_stays_up_when_it_changes(start_node):
     one, two = start_node(1), start_node(2)
