@@ -95,7 +95,8 @@ Findings checkFirewall(const HostFacts& facts) {
                             "rules while Docker runs"));
   for (const std::string& each : facts.tablesThatListClients)
     found.push_back(ok("firewall", "table " + each +
-                                       " lists the clients of published ports, so droverd admits "
+                                       " lists the clients of published ports in its rules for "
+                                       "translated connections, so droverd admits "
                                        "no others to any of them"));
   for (const std::string& each : facts.savedRulesets)
     found.push_back(warning("firewall",

@@ -30,23 +30,25 @@ bool includesWord(const rapidjson::Value& value, std::string_view word) {
          std::ranges::any_of(base::elements(value, "set"), isWord);
 }
 
-// A rule that names one destination, or another device, forwards a port to some other machine.
+bool isContainerDevice(std::string_view name) {
+  return name.starts_with("drv") || name.starts_with("br-") || name.starts_with("docker");
+}
+
+// A rule that names one destination, or another device, forwards a port to some other machine. Any
+// other rule for translated connections may be meant to limit them, by source, device or port.
 bool selectsClients(const rapidjson::Value& rule) {
-  bool isTranslated = false, namesSource = false;
+  bool isTranslated = false;
   for (const rapidjson::Value& statement : base::elements(rule, "expr")) {
     const rapidjson::Value& match = base::child(statement, "match");
     const rapidjson::Value &left = base::child(match, "left"), &right = base::child(match, "right");
-    const std::string_view field = base::text(base::child(left, "payload"), "field");
-    const rapidjson::Value& tracked = base::child(left, "ct");
-    if (right.IsString() &&
-        (field == "daddr" || (base::text(base::child(left, "meta"), "key").starts_with("oif") &&
-                              !base::asText(right).starts_with("drv"))))
+    const bool isOutput = base::text(base::child(left, "meta"), "key").starts_with("oif");
+    if (right.IsString() && (base::text(base::child(left, "payload"), "field") == "daddr" ||
+                             (isOutput && !isContainerDevice(base::asText(right)))))
       return false;
-    namesSource = namesSource || field == "saddr" || base::text(tracked, "key").ends_with("saddr");
-    isTranslated = isTranslated || base::text(tracked, "dir") == "original" ||
+    isTranslated = isTranslated || base::text(base::child(left, "ct"), "dir") == "original" ||
                    (includesWord(right, "dnat") && base::text(match, "op") != "!=");
   }
-  return isTranslated && namesSource;
+  return isTranslated;
 }
 
 FilterRule parseRule(const rapidjson::Value& json) {

@@ -173,12 +173,14 @@ def test_a_list_of_clients_in_nftables_stays_in_force(cluster):
 
     with published_ports(cluster):
         try:
-            forward_only('iifname "eth0" tcp dport 25565 ct status dnat accept;')  # for some other machine
+            forward_only("ip daddr 192.168.122.5 ct status dnat accept;")  # for some other machine
             await_ports(third, one, two)
             forward_only(f"ip saddr {one.host.address} ct status dnat accept;")
             await_ports(one, two)
             await_ports(third, one)
             assert not serves(third, two, 8080) and not serves(third, two, 8081)
+            forward_only('iifname "tailscale0" ct status dnat accept;')
+            assert not serves(third, two, 8080)
             assert "inet wall lists the clients" in firewall_findings(one)[0]["Message"]
         finally:
             inside(two, "nft", "delete table inet wall")
