@@ -84,6 +84,9 @@ def test_info_has_the_engines_head(client, direct):
 @pytest.mark.parametrize("path", ["/_ping", "/v1.41/_ping", "/v1.24/_ping"])
 def test_ping_is_the_engines(client, direct, method, path):
     got = same_answer(direct, client, method, path)
+    if "1.24" in path and direct.get("/version").json()["MinAPIVersion"] > "1.24":
+        assert got.status == 400  # Engine 29 no longer serves that version
+        return
     assert got.status == 200
     assert "no-cache" in got.header("Cache-Control")
 

@@ -41,6 +41,7 @@ def cli(request, cluster):
     tidy(cluster)
 
 
+@pytest.mark.skipif(bool(toolchain.OTHER_DOCKERD), reason="all hosts run DROVER_TEST_DOCKERD")
 def test_the_tests_use_the_intended_versions(cluster):
     def major(client, part):
         return int(client.docker("version", "--format", f"{{{{.{part}.Version}}}}").split(".")[0])

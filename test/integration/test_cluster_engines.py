@@ -16,12 +16,14 @@ from harness.spanning import address, networked, tidy
 pytestmark = pytest.mark.current_docker
 
 LEGACY_API = "1.41"
+needs_legacy_engine = pytest.mark.skipif(bool(toolchain.OTHER_DOCKERD), reason="all hosts run DROVER_TEST_DOCKERD")
 
 
 def announced(client):
     return client.get("/_ping").header("Api-Version")
 
 
+@needs_legacy_engine
 def test_every_node_announces_the_version_that_all_engines_serve(cluster):
     assert [announced(node.direct) == LEGACY_API for node in cluster] == [False, False, True]
     for node in cluster:
@@ -29,6 +31,7 @@ def test_every_node_announces_the_version_that_all_engines_serve(cluster):
         assert node.api.get("/version").json()["ApiVersion"] == LEGACY_API
 
 
+@needs_legacy_engine
 def test_a_container_on_the_old_engine_works_through_a_new_one(one, third):
     run_on(one, third, "old", "sh", "-c", "echo hello; exec sleep 1d")
     assert one.docker("ps", "--format", "{{.Names}}") == "old"
