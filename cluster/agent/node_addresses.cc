@@ -54,7 +54,8 @@ bool isUnspecified(const Endpoint& endpoint) {
 std::pair<std::string, uint16_t> splitHostPort(const std::string& text) {
   constexpr uint16_t usual = 2377;
   size_t colon = text.rfind(':');
-  bool bare = colon == std::string::npos || (text.find(':') != colon && text.front() != '[');
+  bool bare = colon == std::string::npos || text.ends_with(']') ||
+              (text.find(':') != colon && text.front() != '[');
   std::string host = bare ? text : text.substr(0, colon);
   uint16_t port = usual;
   if (!bare) {
