@@ -155,7 +155,8 @@ base::Task<> NodeAddress::confirmMove() {
   }
   cluster::NodeAddresses settled = moved;
   settled.replaced.clear();
-  if (!isOriginalRuledOut_) {
+  // An original that starts later causes the error that two hosts use this ID.
+  if (!isOriginalRuledOut_ || !context_.agent.error().empty()) {
     // A deprecated IPv6 address stays on this host, and this node then responds there itself.
     const std::vector<cluster::HostAddress> host = co_await hostAddresses();
     bool isCopy = false;
