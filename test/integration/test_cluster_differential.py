@@ -48,7 +48,8 @@ def on_drover(lab, workdir, config_dir, certs):
 @pytest.fixture(scope="module")
 def on_swarm(lab, config_dir, certs):
     """Returns the results of a scenario on two new engines."""
-    if lab.hosts[0].get("/info").json().get("FirewallBackend", {}).get("Driver") == "nftables":
+    info = Endpoint(f"unix://{lab.hosts[0].socket}", config_dir).get("/info").json()
+    if info.get("FirewallBackend", {}).get("Driver") == "nftables":
         pytest.skip("swarm mode does not run on Docker Engine's nftables backend")
 
     @functools.cache
