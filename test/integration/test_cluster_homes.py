@@ -89,7 +89,8 @@ def test_a_container_that_is_created_from_an_inspection_gets_its_own_mac_address
     networked(one, one, "first")
     mac = one.api.get("/containers/first/json").json()["NetworkSettings"]["Networks"]["app"]["MacAddress"]
     for name, given, is_kept in (("copy", mac, False), ("chosen", "02:42:ac:11:00:09", True)):
-        networked(one, one, name, MacAddress=given, NetworkingConfig={"EndpointsConfig": {"app": {"MacAddress": given}}})
+        endpoints = {"EndpointsConfig": {"app": {"MacAddress": given}}}
+        networked(one, one, name, MacAddress=given, NetworkingConfig=endpoints)
         assert (one.docker("exec", name, "cat", "/sys/class/net/eth0/address") == given) == is_kept
 
 

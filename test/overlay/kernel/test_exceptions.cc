@@ -72,7 +72,8 @@ Test(firewall_exceptions, the_mesh_is_admitted_between_the_users_chain_and_the_e
   const std::string user = "-P FORWARD DROP\n-A FORWARD -j DOCKER-USER\n",
                     engine = "-A FORWARD -j DOCKER-FORWARD\n",
                     jump = "-A FORWARD -j DROVER-FORWARD\n";
-  for (const std::string& each : {user, user + engine, user + engine + jump}) {
+  const std::vector<std::string> tables{user, user + engine, user + engine + jump};
+  for (const std::string& each : tables) {
     const std::string changes = iptablesChangesFor(each);
     cr_expect(hasText(changes, "-I FORWARD 2 -j DROVER-FORWARD\n") && !hasText(changes, "drv-b"),
               "%s", changes.c_str());
