@@ -191,7 +191,8 @@ FilterTable parseNftTable(std::string_view json) {
 
 bool listsClients(const FilterTable& table) {
   return std::ranges::any_of(table, [](const auto& each) {
-    return each.second.hook.value_or(Hook::forward) == Hook::forward &&
+    return !each.first.starts_with("drover_") &&
+           each.second.hook.value_or(Hook::forward) == Hook::forward &&
            std::ranges::any_of(each.second.rules, &FilterRule::admitsClients);
   });
 }

@@ -175,6 +175,10 @@ def test_a_list_of_clients_in_nftables_stays_in_force(cluster):
         try:
             forward_only("ip daddr 192.168.122.5 ct status dnat accept;")  # for some other machine
             await_ports(third, one, two)
+            # A rule that droverd writes again gets a new handle.
+            settled = inside(two, "nft", "--handle", "list", "table", "inet", "wall")
+            assert firewall_findings(one) == []
+            assert inside(two, "nft", "--handle", "list", "table", "inet", "wall") == settled
             forward_only(f"ip saddr {one.host.address} ct status dnat accept;")
             await_ports(one, two)
             await_ports(third, one)

@@ -83,6 +83,17 @@ Test(firewall_exceptions, the_mesh_is_admitted_between_the_users_chain_and_the_e
   cr_expect(!hasText(iptablesChangesFor(older), "-I FORWARD"));
 }
 
+Test(firewall_exceptions, droverds_own_rule_is_not_a_list_of_clients) {
+  const auto listsIn = [](const std::string& chain) {
+    return listsClients(parseNftTable(R"({"nftables": [{"rule": {"chain": ")" + chain + R"(",
+        "expr": [{"match": {"op": "==", "left": {"meta": {"key": "oifname"}}, "right": "drv-b*"}},
+        {"match": {"op": "in", "left": {"ct": {"key": "status"}}, "right": "dnat"}},
+        {"accept": null}]}}]})"));
+  };
+  cr_expect(listsIn("admins"));
+  cr_expect_not(listsIn("drover_forward"));
+}
+
 Test(firewall_exceptions, only_the_tables_of_iptables_are_left_to_it) {
   auto tablesWith = [](const std::string& table) {
     return filteringTables(R"({"nftables": [{"chain": {"family": "ip", "name": "INPUT",
