@@ -140,7 +140,10 @@ constexpr GoMember resource[] = {{"NanoCPUs", &go::number},
                                  {"Pids", &go::number},
                                  {"GenericResources", &go::any}};
 constexpr GoType resourceType = go::pointerTo(resource);
-constexpr GoMember resources[] = {{"Limits", &resourceType}, {"Reservations", &resourceType}};
+constexpr GoMember resources[] = {{"Limits", &resourceType},
+                                  {"Reservations", &resourceType},
+                                  {"SwapBytes", &go::number},
+                                  {"MemorySwappiness", &go::number}};
 constexpr GoType resourcesType = go::pointerTo(resources);
 constexpr GoMember taskRestart[] = {{"Condition", &go::text},
                                     {"Delay", &go::number},

@@ -30,7 +30,7 @@ const std::map<std::string_view, std::string_view>& listedSpecMembers() {
        "ContainerSpec Resources RestartPolicy Placement Networks LogDriver ForceUpdate Runtime"},
       {"TaskTemplate.Networks", "Target Aliases"},
       {"TaskTemplate.LogDriver", "Name Options"},
-      {"TaskTemplate.Resources", "Limits Reservations"},
+      {"TaskTemplate.Resources", "Limits Reservations SwapBytes MemorySwappiness"},
       {"TaskTemplate.ContainerSpec",
        "Image Labels Command Args Hostname Env Dir User Groups Privileges Init StopSignal TTY "
        "OpenStdin ReadOnly Mounts StopGracePeriod Healthcheck Hosts DNSConfig Secrets Configs "

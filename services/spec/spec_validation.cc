@@ -46,6 +46,9 @@ std::string resourcesFault(const Value& resources) {
     if (memory != 0 && memory < leastMemory)
       return "invalid memory value " + std::to_string(memory) + ": Must be at least 4MiB";
   }
+  if (base::child(resources, "SwapBytes").IsNumber() &&
+      whole(part(resources, "Limits"), "MemoryBytes") == 0)
+    return "memory swap provided, but no memory-limit was set";
   return {};
 }
 

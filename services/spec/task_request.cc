@@ -185,6 +185,11 @@ void writeResources(JsonWriter& json, const Value& task, const Value& container)
   const Value& limits = part(resources, "Limits");
   copy(json, limits, "NanoCPUs", "NanoCpus");
   copy(json, limits, "MemoryBytes", "Memory");
+  // The engine's limit is on memory and swap together. -1 means unlimited in both APIs.
+  const int64_t memory = whole(limits, "MemoryBytes"), swap = whole(resources, "SwapBytes", -2);
+  if (memory > 0 && swap >= -1)
+    json.member("MemorySwap", swap == -1 || swap > INT64_MAX - memory ? -1 : memory + swap);
+  copy(json, resources, "MemorySwappiness");
   const Value* pids =
       member(limits, "Pids") ? member(limits, "Pids") : member(container, "PidsLimit");
   if (pids && pids->IsInt64() && pids->GetInt64() > 0) json.member("PidsLimit", *pids);

@@ -66,6 +66,7 @@ Test(service_spec, what_makes_no_sense_is_refused_in_dockerds_words) {
       {R"({"Name":"a","TaskTemplate":{"ContainerSpec":{}}})", "image reference must be provided"},
       {R"({"Name":"a","TaskTemplate":{"ContainerSpec":{"Image":"A B"}}})", "not a valid"},
       {spec(R"(,"Resources":{"Limits":{"MemoryBytes":1024}})"), "at least 4MiB"},
+      {spec(R"(,"Resources":{"SwapBytes":0})"), "no memory-limit was set"},
       {spec(R"(,"Resources":{"Limits":{"NanoCPUs":1}})"), "at least 0.001"},
       {spec(R"(,"Placement":{"Constraints":["node.colour==red"]})"), "node.colour"},
       {spec(R"(,"Placement":{"Constraints":["red"]})"), "expected one operator"},

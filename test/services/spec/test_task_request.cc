@@ -44,6 +44,19 @@ Test(task_request, its_container_keeps_the_reservations) {
   cr_expect(asked("").body.find("io.drover.reserve") == std::string::npos);
 }
 
+Test(task_request, swap_is_added_to_the_memory_limit) {
+  const auto has = [](const std::string& members, const char* expected) {
+    const std::string resources = R"(,"Resources":{"Limits":{"MemoryBytes":8388608})" + members;
+    return asked("", resources + "}").body.find(expected) != std::string::npos;
+  };
+  cr_expect(has(R"(,"SwapBytes":1000)", R"("MemorySwap":8389608)"));
+  cr_expect(has(R"(,"SwapBytes":0)", R"("MemorySwap":8388608)"));
+  cr_expect(has(R"(,"SwapBytes":-1)", R"("MemorySwap":-1)"));
+  cr_expect(has(R"(,"SwapBytes":9223372036854775807)", R"("MemorySwap":-1)"));
+  cr_expect(has(R"(,"MemorySwappiness":0)", R"("MemorySwappiness":0)"));
+  cr_expect_not(has("", "MemorySwap"));
+}
+
 Test(task_request, has_the_containers_settings) {
   TaskRequest made = asked(
       R"(,"Command":["sh"],"Args":["-c"],"Env":["A=1"],"Dir":"/w","User":"1:2","TTY":true,)"
