@@ -96,15 +96,16 @@ def test_drover_behaves_as_swarm_mode(name, on_swarm, on_drover, versions, reque
     if recorded:
         fail_on(compare(steps, expected, recorded), "the recording is outdated (swarm mode -> recording):")
 
-    known = known_differences()
+    known = known_differences(versions["engine"])
     new = [each for each in compare(steps, expected, on_drover(name)) if not any(k.covers(each) for k in known)]
     source = "recorded swarm mode" if expected is recorded else "swarm mode"
     fail_on(new, f"not listed in differential/differences.yml ({source} -> drover):")
 
 
-def test_every_known_difference_still_exists(on_swarm, on_drover):
+def test_every_known_difference_still_exists(on_swarm, on_drover, versions):
     found = [each for name, steps in SCENARIOS.items() for each in compare(steps, on_swarm(name), on_drover(name))]
-    gone = [known for known in known_differences() if not any(known.covers(each) for each in found)]
+    listed = known_differences(versions["engine"])
+    gone = [known for known in listed if not any(known.covers(each) for each in found)]
     assert not gone, "remove from differences.yml:\n" + "\n".join(known.text for known in gone)
 
 

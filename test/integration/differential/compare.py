@@ -34,10 +34,12 @@ def matches(text: str, pattern: str) -> bool:
     return fnmatch.fnmatchcase(text, pattern.replace("[", "[[]").replace("?", "[?]"))
 
 
-def known_differences() -> list[Known]:
+def known_differences(engine_version: str) -> list[Known]:
     sections = yaml.safe_load((FOLDER / "differences.yml").read_text())
     entries = [*sections["intended"], *sections["defects"]]
     assert all(entry["reason"] for entry in entries)
+    major = int(engine_version.split(".")[0])
+    entries = [entry for entry in entries if entry.get("since_engine", 0) <= major]
     return [Known(tuple(entry["commands"]), text) for entry in entries for text in entry["differences"]]
 
 

@@ -52,12 +52,23 @@ intended:
     differences:
       - 'stderr: Error response from daemon: invalid join token -> (none)'
       - 'stderr: (none) -> Error response from daemon: invalid join token: *'
+  - reason: The error has the same prefix as all other errors in a service's spec.
+    since_engine: 29
+    commands: ["service create * --memory-swap *"]
+    differences:
+      - 'stderr: Error response from daemon: memory swap provided* -> (none)'
+      - 'stderr: (none) -> * InvalidArgument desc = memory swap provided, but no memory-limit was set'
   - reason: Every network spans all nodes, and each node takes addresses from it in blocks. The default subnet is a /22.
     commands: ["network *", "stack *", "service inspect *", "run *"]
     differences:
       - '*.IPPrefixLen: * -> 22'
       - '*.IPAM.Config.*.Subnet: "IP/*" -> "IP/22"'
       - '*.Addr: "IP/24" -> "IP/22"'
+  - reason: The same, in the counts of addresses.
+    since_engine: 29
+    commands: ["network *", "stack *"]
+    differences:
+      - '*.Status.IPAM.Subnets.IP/*'
   - reason: Containers reach the outside through the network's own bridge, so there is no docker_gwbridge.
     commands: ["network ls*", "network connect *", "run *"]
     differences:
