@@ -55,7 +55,11 @@ map sources6 { type mark : ipv6_addr; }
   // Requests carry the mark too, so that the reverse-path filter finds the route to the client.
   rules += "chain prerouting {\ntype filter hook prerouting priority -150;\n";
   rules += "iifname " + device + "ct state new ct mark set ether saddr map @marks\n";
-  rules += isMarked + "meta mark set ct mark\n}\n";
+  rules += isMarked + "ct direction original meta mark set ct mark\n}\n";
+  // A reply gets the mark after firewalld's reverse-path filter, which would look for the container
+  // in the mark's routing table.
+  rules += "chain replies {\ntype filter hook prerouting priority 100;\n";
+  rules += isMarked + "ct direction reply meta mark set ct mark\n}\n";
   rules += "chain output {\ntype route hook output priority -150;\n";
   rules += isMarked + "ct direction reply meta mark set ct mark\n}\n";
   // The engine's userland proxy hides the client anyway, and this host may have no route to it.

@@ -163,6 +163,18 @@ def test_a_rule_that_returns_from_dockers_user_chain_stops_no_port(cluster):
         await_ports(third, one, two)
 
 
+def test_a_forwarded_port_passes_a_reverse_path_filter(cluster):
+    """firewalld has this rule for IPv6 by default."""
+    one, two, third = cluster
+    with published_ports(cluster):
+        inside(two, "nft", """table inet wall { chain prerouting { type filter hook prerouting priority 10;
+            fib saddr . mark . iif oif missing drop; }; }""")
+        try:
+            await_ports(third, one, two)
+        finally:
+            inside(two, "nft", "delete table inet wall")
+
+
 def test_a_list_of_clients_in_nftables_stays_in_force(cluster):
     one, two, third = cluster
 
