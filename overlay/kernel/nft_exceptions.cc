@@ -42,8 +42,11 @@ bool selectsClients(const rapidjson::Value& rule) {
     const rapidjson::Value& match = base::child(statement, "match");
     const rapidjson::Value &left = base::child(match, "left"), &right = base::child(match, "right");
     const bool isOutput = base::text(base::child(left, "meta"), "key").starts_with("oif");
-    if (right.IsString() && (base::text(base::child(left, "payload"), "field") == "daddr" ||
-                             (isOutput && !isContainerDevice(base::asText(right)))))
+    // "@name" is a set.
+    const bool namesOne = base::text(match, "op") == "==" && right.IsString() &&
+                          !base::asText(right).starts_with('@');
+    if (namesOne && (base::text(base::child(left, "payload"), "field") == "daddr" ||
+                     (isOutput && !isContainerDevice(base::asText(right)))))
       return false;
     isTranslated = isTranslated || base::text(base::child(left, "ct"), "dir") == "original" ||
                    (includesWord(right, "dnat") && base::text(match, "op") != "!=");
@@ -76,7 +79,8 @@ FilterRule parseRule(const rapidjson::Value& json) {
       rule.isUnconditional = false;
   }
   if (isForNewConnections && rule.verdict != Verdict::deny) rule.isUnconditional = false;
-  rule.admitsClients = rule.verdict == Verdict::accept && selectsClients(json);
+  rule.admitsClients =
+      (rule.verdict == Verdict::accept || rule.verdict == Verdict::jump) && selectsClients(json);
   return rule;
 }
 
@@ -190,11 +194,26 @@ FilterTable parseNftTable(std::string_view json) {
 }
 
 bool listsClients(const FilterTable& table) {
-  return std::ranges::any_of(table, [](const auto& each) {
-    return !each.first.starts_with("drover_") &&
-           each.second.hook.value_or(Hook::forward) == Hook::forward &&
-           std::ranges::any_of(each.second.rules, &FilterRule::admitsClients);
-  });
+  const std::string own = "drover_forward";
+  std::vector<std::string> waiting;
+  for (const auto& [name, chain] : table) {
+    if (chain.hook == Hook::forward && placeOfJump(table, name, own)) waiting.push_back(name);
+  }
+  for (std::set<std::string> seen{own}; !waiting.empty();) {
+    const auto chain = table.find(waiting.back());
+    waiting.pop_back();
+    if (chain == table.end() || !seen.insert(chain->first).second) continue;
+    for (const FilterRule& rule : chain->second.rules) {
+      if (rule.admitsClients) return true;
+      if (rule.verdict != Verdict::jump) continue;
+      if (!rule.target.empty()) waiting.push_back(rule.target);
+      // A verdict map can lead to any chain without a hook.
+      for (const auto& [name, other] : table) {
+        if (rule.target.empty() && !other.hook && !seen.contains(name)) waiting.push_back(name);
+      }
+    }
+  }
+  return false;
 }
 
 std::string engineTableChanges(const NftTableName& name, const FilterTable& table, bool isWanted) {

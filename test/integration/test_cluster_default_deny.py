@@ -179,7 +179,9 @@ def test_a_list_of_clients_in_nftables_stays_in_force(cluster):
     one, two, third = cluster
 
     def forward_only(rules):
-        inside(two, "nft", f"""table inet wall; delete table inet wall; table inet wall {{ chain forward {{
+        inside(two, "nft", f"""table inet wall; delete table inet wall; table inet wall {{
+            set nets {{ type ipv4_addr; flags interval; elements = {{ 0.0.0.0/1 }}; }};
+            chain admins {{ ip saddr 192.0.2.1 accept; }}; chain forward {{
             type filter hook forward priority 0; policy drop; ct state established,related accept; {rules} }}; }}""")
         wait_until(lambda: "drover_forward" in exceptions(two), what="the exceptions")
 
@@ -195,8 +197,12 @@ def test_a_list_of_clients_in_nftables_stays_in_force(cluster):
             await_ports(one, two)
             await_ports(third, one)
             assert not serves(third, two, 8080) and not serves(third, two, 8081)
-            forward_only('iifname "tailscale0" ct status dnat accept;')
-            assert not serves(third, two, 8080)
+            for rule in ('iifname "tailscale0" ct status dnat accept', "ct status dnat jump admins",
+                         "ct status dnat ip saddr vmap { 192.0.2.1 : accept }",
+                         "ip saddr 192.0.2.1 ip daddr @nets ct status dnat accept",
+                         'ip saddr 192.0.2.1 oifname != "eth0" ct status dnat accept'):  # fmt: skip
+                forward_only(f"{rule};")
+                assert not serves(third, two, 8080), rule
             assert "inet wall lists the clients" in firewall_findings(one)[0]["Message"]
         finally:
             inside(two, "nft", "delete table inet wall")

@@ -83,15 +83,23 @@ Test(firewall_exceptions, the_mesh_is_admitted_between_the_users_chain_and_the_e
   cr_expect(!hasText(iptablesChangesFor(older), "-I FORWARD"));
 }
 
-Test(firewall_exceptions, droverds_own_rule_is_not_a_list_of_clients) {
-  const auto listsIn = [](const std::string& chain) {
-    return listsClients(parseNftTable(R"({"nftables": [{"rule": {"chain": ")" + chain + R"(",
+Test(firewall_exceptions, a_list_of_clients_is_in_a_forward_chain_that_denies) {
+  const auto lists =
+      [](const char* hook, const char* policy, const std::string& chain) {
+        return listsClients(parseNftTable(std::string(R"({"nftables": [{"chain": {"name": "base",
+        "type": "filter", "hook": ")") + hook +
+                                          R"(", "policy": ")" + policy + R"("}},
+        {"rule": {"chain": "base", "expr": [{"jump": {"target": ")" +
+                                          chain + R"("}}]}},
+        {"rule": {"chain": ")" + chain + R"(",
         "expr": [{"match": {"op": "==", "left": {"meta": {"key": "oifname"}}, "right": "drv-b*"}},
         {"match": {"op": "in", "left": {"ct": {"key": "status"}}, "right": "dnat"}},
         {"accept": null}]}}]})"));
-  };
-  cr_expect(listsIn("admins"));
-  cr_expect_not(listsIn("drover_forward"));
+      };
+  cr_expect(lists("forward", "drop", "admins"));
+  cr_expect_not(lists("forward", "drop", "drover_forward"));
+  cr_expect_not(lists("forward", "accept", "admins"));
+  cr_expect_not(lists("input", "drop", "admins"));
 }
 
 Test(firewall_exceptions, only_the_tables_of_iptables_are_left_to_it) {
