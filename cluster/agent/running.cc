@@ -150,7 +150,8 @@ void Agent::Running::isCloned(const std::string& other) {
   std::string why = "another host uses this node's ID " + std::string(self.text()) + ", from " +
                     other +
                     "; one of the two has a copy of the other's state directory: run \"docker "
-                    "swarm leave --force\" on it and join again";
+                    "swarm leave --force\" on it and join again. If this error then remains on the "
+                    "original, restart droverd there, as often as it has started on the copy";
   agent.trouble(NodeConditions::Cause::clone, std::move(why), now() + toldAgainWithin);
 }
 
