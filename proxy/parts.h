@@ -48,7 +48,7 @@ struct Parts : Foundation {
                    given.agent),
         options(std::move(given)),
         context(loop, log, metrics, state, lists, local, agent, daemon),
-        nodeAddress(context, daemon, options.kernel, options.agent.stateDir) {
+        nodeAddress(context, daemon, options.kernel, overlay.dataPath, options.agent.stateDir) {
     pools.setDns([this] { return pools::Dns{zones.longestTtl(), zones.failingZone()}; });
   }
   ~Parts() {
@@ -78,7 +78,6 @@ struct Parts : Foundation {
 
   const Options options;
   catalog::Context context;
-  NodeAddress nodeAddress;
   audit::Module audit{context, options.settings, options.agent.stateDir};
   auth::Module auth{context, options.settings, options.listeners, options.settings.fenceAfter,
                     options.settings.networkPool};
@@ -86,6 +85,7 @@ struct Parts : Foundation {
   scheduler::Module scheduler{context, options.settings};
   volumes::Module volumes{context, scheduler};
   overlay::Module overlay{context, options.settings, options.agent, options.kernel};
+  NodeAddress nodeAddress;
   overlay::CloudMetadata cloudMetadata{context, overlay.dataPath, options.kernel};
   dns::Module dns{context, overlay, options.settings, options.namePort, options.kernel};
   metadata::Module metadata{context, overlay, dns, options.metadataPort};

@@ -383,7 +383,7 @@ KernelPlan DataPath::plan() const {
     if (facts != hosts_.end()) host.meshV4 = facts->second.addressV4;
     host.acceptsRouted = node.up && facts != hosts_.end() && facts->second.acceptsRouted;
     others.push_back(std::move(host));
-    if (facts == hosts_.end() || facts->second.publicKey.empty()) continue;
+    if (facts == hosts_.end() || facts->second.publicKey.empty() || isCopy_) continue;
     std::optional<cluster::Endpoint> endpoint =
         cluster::Endpoint::parse(address->text(), facts->second.port);
     if (!endpoint) continue;

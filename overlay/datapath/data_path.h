@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "catalog/container_index.h"
@@ -58,6 +59,10 @@ class DataPath {
   void onWay(WayListener listener) { wayListeners_.push_back(std::move(listener)); }
   // Something that the kernel is to know of has changed outside.
   void changed() { work_.wake(); }
+  // A copy of another node's host has that node's WireGuard key, and would attract its traffic.
+  void setCopy(bool isCopy) {
+    if (std::exchange(isCopy_, isCopy) != isCopy) changed();
+  }
   // Called when somebody has removed our rules from the kernel, and probably not ours alone.
   void onFlush(std::function<void()> listener) { flushed_.push_back(std::move(listener)); }
   // Returns the nodes that are down and whose host does not respond through the mesh either.
@@ -127,6 +132,7 @@ class DataPath {
   std::set<std::string> warned_;
   bool doubtsFirewall_ = false, doubtsHostFirewalls_ = false;
   bool asksPeers_ = false;
+  bool isCopy_ = false;
   Probes probes_;
   std::string fastPath_;           // as Kernel::speedUp told
   std::set<Mac> tunneled_;         // the containers whose frames the fast path sends to other hosts

@@ -46,10 +46,12 @@ cluster::Endpoint listenerFor(const cluster::Endpoint& address, const cluster::E
 }  // namespace
 
 NodeAddress::NodeAddress(catalog::Context& context, catalog::Daemon& daemon,
-                         const overlay::Kernel& kernel, const std::string& stateDir)
+                         const overlay::Kernel& kernel, overlay::DataPath& dataPath,
+                         const std::string& stateDir)
     : context_(context),
       daemon_(daemon),
       kernel_(kernel),
+      dataPath_(dataPath),
       copyFile_(stateDir + "/copy-of"),
       movedAt_(context.loop.now()),
       controller_(
@@ -103,6 +105,7 @@ base::Task<bool> NodeAddress::isOriginalAt(cluster::Endpoint address) {
 
 void NodeAddress::recordCopy() {
   context_.agent.setAddressError(copyError);
+  dataPath_.setCopy(true);
   base::writePrivateFile(copyFile_, context_.agent.self().text());
 }
 
@@ -113,10 +116,12 @@ bool NodeAddress::isKnownCopy() const {
 
 void NodeAddress::forgetCopy() const {
   std::filesystem::remove(copyFile_);
+  dataPath_.setCopy(false);
 }
 
 base::Task<> NodeAddress::reconcile() {
   if (!controller_.hasTasks()) controller_.spawn(watch());
+  dataPath_.setCopy(isKnownCopy());
   const std::vector<cluster::HostAddress> host = co_await hostAddresses();
   const cluster::FollowedAddresses followed = followInterfaces(context_.agent.addresses(), host);
   const cluster::Endpoint old = context_.agent.addresses().advertise;

@@ -6,6 +6,7 @@
 
 #include "catalog/context.h"
 #include "catalog/controller.h"
+#include "overlay/datapath/data_path.h"
 #include "overlay/kernel/kernel_plan.h"
 
 namespace proxy {
@@ -14,7 +15,7 @@ class NodeAddress {
  public:
   // All must outlive it.
   NodeAddress(catalog::Context& context, catalog::Daemon& daemon, const overlay::Kernel& kernel,
-              const std::string& stateDir);
+              overlay::DataPath& dataPath, const std::string& stateDir);
 
  private:
   base::Task<> watch();
@@ -34,6 +35,7 @@ class NodeAddress {
   catalog::Context& context_;
   catalog::Daemon& daemon_;
   const overlay::Kernel& kernel_;
+  overlay::DataPath& dataPath_;
   // Has this node's ID once another host has responded with it. That host may be down at times.
   std::string copyFile_;
   std::string heldAddress_;  // the advertised one, if this process has seen it on this host

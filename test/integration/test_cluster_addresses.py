@@ -121,6 +121,7 @@ def test_a_clone_that_gets_its_address_while_it_runs_gives_way(start_node):
     wait_until(lambda: "a copy of another node" in clone.log_path.read_text(), 40, what="the clone's error")
     wait_until(lambda: one.api.get(f"/nodes/{identity}").json()["Status"]["Addr"] == original.host.address, 20,
                what="the original's address")  # fmt: skip
+    wait_until(lambda: not inside(clone, "wg", "show", "drv-wg", "peers").strip(), what="the clone stops using the key")
 
 
 def test_a_node_leaves_a_deprecated_ipv6_address_for_good(start_node):
