@@ -273,7 +273,8 @@ def test_an_error_about_a_copy_goes_when_the_other_is_gone(three):
     time.sleep(35)  # as long as it is so, it is said
     assert "another host uses this node's ID" in third.swarm()["Error"]
     two.kill_hard()
-    wait_until(lambda: third.swarm()["Error"] == "", timeout=45, what="it is forgotten")
+    # The copy remembers what it is, because its original may only be rebooting.
+    wait_until(lambda: third.swarm()["Error"].startswith("this host has a copy"), timeout=45, what="the new error")
     third.docker("swarm", "leave", "--force")
     third.joined(one)
     two.start()
