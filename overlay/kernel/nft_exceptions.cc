@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <functional>
 #include <sstream>
 #include <stdexcept>
 
@@ -34,6 +35,29 @@ bool isContainerDevice(std::string_view name) {
   return name.starts_with("drv") || name.starts_with("br-") || name.starts_with("docker");
 }
 
+// Whether the expression, or a part of a concatenation, reads an address or a port before NAT.
+bool readsOriginal(const rapidjson::Value& expression) {
+  const auto isOriginal = [](const rapidjson::Value& each) {
+    return base::text(base::child(each, "ct"), "dir") == "original";
+  };
+  return isOriginal(expression) ||
+         std::ranges::any_of(base::elements(expression, "concat"), isOriginal);
+}
+
+// A named map, whose elements the rule does not show, may have any verdict.
+FilterRule::Verdict verdictOfMap(const rapidjson::Value& map) {
+  const rapidjson::Value& data = base::child(map, "data");
+  if (!data.IsObject()) return Verdict::jump;
+  Verdict found = Verdict::deny;
+  for (const rapidjson::Value& pair : base::elements(data, "set")) {
+    for (const rapidjson::Value& each : base::elements(pair)) {
+      if (base::member(each, "jump") || base::member(each, "goto")) return Verdict::jump;
+      if (base::member(each, "accept")) found = Verdict::accept;
+    }
+  }
+  return found;
+}
+
 // A rule that names one destination, or another device, forwards a port to some other machine. Any
 // other rule for translated connections may be meant to limit them, by source, device or port.
 bool selectsClients(const rapidjson::Value& rule) {
@@ -48,7 +72,9 @@ bool selectsClients(const rapidjson::Value& rule) {
     if (namesOne && (base::text(base::child(left, "payload"), "field") == "daddr" ||
                      (isOutput && !isContainerDevice(base::asText(right)))))
       return false;
-    isTranslated = isTranslated || base::text(base::child(left, "ct"), "dir") == "original" ||
+    const rapidjson::Value& key = base::child(base::child(statement, "vmap"), "key");
+    isTranslated = isTranslated || readsOriginal(left) || readsOriginal(key) ||
+                   base::text(base::child(key, "ct"), "key") == "status" ||
                    (includesWord(right, "dnat") && base::text(match, "op") != "!=");
   }
   return isTranslated;
@@ -67,7 +93,7 @@ FilterRule parseRule(const rapidjson::Value& json) {
     const std::string_view kind = base::asText(statement.MemberBegin()->name);
     const auto known = verdicts.find(kind);
     if (known != verdicts.end()) {
-      rule.verdict = known->second;
+      rule.verdict = kind == "vmap" ? verdictOfMap(statement.MemberBegin()->value) : known->second;
       rule.target = base::text(statement.MemberBegin()->value, "target");
     }
     const rapidjson::Value& match = base::child(statement, "match");
@@ -154,6 +180,34 @@ std::string jumpChanges(const std::string& prefix, const std::string& name, cons
   return lines.str();
 }
 
+constexpr const char* ownForwardChain = "drover_forward";
+
+// A verdict map can lead to any chain without a hook.
+std::vector<std::string> targetsOf(const FilterTable& table, const FilterRule& rule) {
+  if (rule.verdict != Verdict::jump) return {};
+  if (!rule.target.empty()) return {rule.target};
+  std::vector<std::string> names;
+  for (const auto& [name, chain] : table) {
+    if (!chain.hook) names.push_back(name);
+  }
+  return names;
+}
+
+// Searches these chains and those that they jump to, except droverd's own.
+bool reachesRule(const FilterTable& table, std::vector<std::string> waiting,
+                 const std::function<bool(const FilterRule&)>& matches) {
+  for (std::set<std::string> seen{ownForwardChain}; !waiting.empty();) {
+    const auto chain = table.find(waiting.back());
+    waiting.pop_back();
+    if (chain == table.end() || !seen.insert(chain->first).second) continue;
+    for (const FilterRule& rule : chain->second.rules) {
+      if (matches(rule)) return true;
+      std::ranges::move(targetsOf(table, rule), std::back_inserter(waiting));
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 bool isContainerTable(std::string_view name) {
@@ -194,26 +248,16 @@ FilterTable parseNftTable(std::string_view json) {
 }
 
 bool listsClients(const FilterTable& table) {
-  const std::string own = "drover_forward";
-  std::vector<std::string> waiting;
+  std::vector<std::string> denying;
   for (const auto& [name, chain] : table) {
-    if (chain.hook == Hook::forward && placeOfJump(table, name, own)) waiting.push_back(name);
+    if (chain.hook == Hook::forward && placeOfJump(table, name, ownForwardChain))
+      denying.push_back(name);
   }
-  for (std::set<std::string> seen{own}; !waiting.empty();) {
-    const auto chain = table.find(waiting.back());
-    waiting.pop_back();
-    if (chain == table.end() || !seen.insert(chain->first).second) continue;
-    for (const FilterRule& rule : chain->second.rules) {
-      if (rule.admitsClients) return true;
-      if (rule.verdict != Verdict::jump) continue;
-      if (!rule.target.empty()) waiting.push_back(rule.target);
-      // A verdict map can lead to any chain without a hook.
-      for (const auto& [name, other] : table) {
-        if (rule.target.empty() && !other.hook && !seen.contains(name)) waiting.push_back(name);
-      }
-    }
-  }
-  return false;
+  const auto accepts = [](const FilterRule& rule) { return rule.verdict == Verdict::accept; };
+  return reachesRule(table, std::move(denying), [&](const FilterRule& rule) {
+    return rule.admitsClients &&
+           (accepts(rule) || reachesRule(table, targetsOf(table, rule), accepts));
+  });
 }
 
 std::string engineTableChanges(const NftTableName& name, const FilterTable& table, bool isWanted) {

@@ -181,7 +181,8 @@ def test_a_list_of_clients_in_nftables_stays_in_force(cluster):
     def forward_only(rules):
         inside(two, "nft", f"""table inet wall; delete table inet wall; table inet wall {{
             set nets {{ type ipv4_addr; flags interval; elements = {{ 0.0.0.0/1 }}; }};
-            chain admins {{ ip saddr 192.0.2.1 accept; }}; chain forward {{
+            chain admins {{ ip saddr 192.0.2.1 accept; }}; chain banned {{ ip saddr 192.0.2.7 drop; }};
+            chain unused {{ ct status dnat accept; }}; chain forward {{
             type filter hook forward priority 0; policy drop; ct state established,related accept; {rules} }}; }}""")
         wait_until(lambda: "drover_forward" in exceptions(two), what="the exceptions")
 
@@ -193,12 +194,16 @@ def test_a_list_of_clients_in_nftables_stays_in_force(cluster):
             settled = inside(two, "nft", "--handle", "list", "table", "inet", "wall")
             assert firewall_findings(one) == []
             assert inside(two, "nft", "--handle", "list", "table", "inet", "wall") == settled
+            forward_only("ct state vmap { related : accept, invalid : drop }; ct status dnat jump banned;")
+            await_ports(third, one, two)
             forward_only(f"ip saddr {one.host.address} ct status dnat accept;")
             await_ports(one, two)
             await_ports(third, one)
             assert not serves(third, two, 8080) and not serves(third, two, 8081)
             for rule in ('iifname "tailscale0" ct status dnat accept', "ct status dnat jump admins",
                          "ct status dnat ip saddr vmap { 192.0.2.1 : accept }",
+                         "ct status vmap { dnat : jump admins }",
+                         "meta l4proto tcp ip saddr . ct original proto-dst { 192.0.2.1 . 8080 } accept",
                          "ip saddr 192.0.2.1 ip daddr @nets ct status dnat accept",
                          'ip saddr 192.0.2.1 oifname != "eth0" ct status dnat accept'):  # fmt: skip
                 forward_only(f"{rule};")
