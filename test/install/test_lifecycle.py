@@ -195,6 +195,21 @@ def test_a_closed_port_is_named_and_the_command_can_be_repeated(servers):
     succeeds(node(servers, "remove", "server-3", "--force"))
 
 
+def test_the_ports_are_opened_in_the_zone_of_firewalld_that_has_the_nodes(servers):
+    servers.shell(3, "apt-get -qq -y --no-install-recommends install firewalld dbus; systemctl start dbus firewalld; "
+                     "firewall-cmd --permanent --zone work --add-source 10.98.0.0/24; firewall-cmd --reload; "
+                     "systemctl restart docker")
+    try:
+        fails(node(servers, "add", "root@server-3"), "--open-ports")
+        succeeds(node(servers, "add", "root@server-3", "--open-ports", "10.98.0.0/24"))
+        servers.shell(3, "firewall-cmd --reload")
+        wait_until(lambda: servers.attempt("docker", "drover", "doctor").returncode == 0, 60, what="doctor")
+        assert servers.states() == READY
+        succeeds(node(servers, "remove", "server-3", "--force"))
+    finally:
+        servers.shell(3, "systemctl disable --now firewalld; systemctl restart docker")
+
+
 def test_a_join_script_works_once_and_expires(servers):
     def run(script):
         return servers.attempt("ssh", "admin@server-3", "sudo sh", input=script)
