@@ -8,13 +8,13 @@
 
 #include "base/json.h"
 #include "catalog/moving_name.h"
-#include "docker/internal_objects.h"
 #include "docker/joined_ports.h"
 #include "docker/query.h"
 #include "docker/version.h"
 #include "labels/protection_labels.h"
 #include "labels/rancher_balancer.h"
 #include "orchestrator/names/name_claims.h"
+#include "orchestrator/names/reserved_names.h"
 
 namespace orchestrator {
 namespace {
@@ -150,9 +150,10 @@ base::Status malformed(const CreateOrder& order) {
   base::Status refusal;
   if (!order.request.fault().empty()) refusal = {400, order.request.fault()};
   if (order.asked.problem) refusal = {400, order.asked.problem->message()};
-  if (docker::isInternalName(order.name) ||
-      std::ranges::any_of(order.asked.policy.volumes, docker::isInternalName))
-    refusal = {400, "names that start with drover.storage. are reserved for drover's own use"};
+  if (base::Status reserved = checkUnreserved(order.name); !reserved.ok()) refusal = reserved;
+  for (const std::string& each : order.asked.policy.volumes) {
+    if (base::Status reserved = checkUnreserved(each); !reserved.ok()) refusal = reserved;
+  }
   const auto isReserved = [](const labels::PortRequest& each) {
     return docker::joinedPortOf(each.ip).has_value();
   };

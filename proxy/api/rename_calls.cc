@@ -6,6 +6,7 @@
 
 #include "base/url.h"
 #include "docker/query.h"
+#include "orchestrator/names/reserved_names.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/http/respond.h"
 
@@ -18,6 +19,7 @@ base::Task<> RenameCalls::rename(Exchange& exchange, RouteMatch match) {
   guardContainer(exchange, match, owner.inspection, parts_.index, parts_.nodes);
   cluster::Node node = std::move(*owner.node);
   std::string name(orchestrator::withoutSlash(docker::parseQuery(match.query).value("name")));
+  orchestrator::checkUnreserved(name).throwIfFailed();
   std::string object = name;
   std::vector<std::string> before;
   if (const catalog::ContainerIndex::Entry* entry = parts_.index.find(match.object).entry) {

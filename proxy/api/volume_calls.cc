@@ -10,6 +10,7 @@
 #include "docker/heads.h"
 #include "labels/protection_labels.h"
 #include "orchestrator/names/node_name.h"
+#include "orchestrator/names/reserved_names.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
@@ -73,6 +74,7 @@ base::Task<> VolumeCalls::create(Exchange& exchange, RouteMatch) {
     body = orchestrator::withText(body, "Name", name);
     node = std::move(named->node);
   }
+  orchestrator::checkUnreserved(name).throwIfFailed();
   volumes::VolumeClaims::Found found;
   if (!node) found.refusal = {409, "there is no node " + wanted + " for this volume"};
   // One without a name gets its own, and what is no name the engine refuses.
