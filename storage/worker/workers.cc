@@ -39,6 +39,18 @@ std::string mountsKey(const WorkerSpec& spec) {
   return spec.image + " " + std::to_string(spec.mounts.size());
 }
 
+// Any container can have a worker's label and image, but droverd lets no client mount a store.
+bool isWorker(const rapidjson::Value& container, const WorkerSpec& spec) {
+  const rapidjson::Value& config = base::child(container, "Config");
+  const auto hasSource = [](const rapidjson::Value& found, const WorkerMount& wanted) {
+    return base::text(found, "Source") == wanted.source;
+  };
+  return base::text(config, "Image") == spec.image &&
+         base::text(base::child(config, "Labels"), mountsLabel) == mountsKey(spec) &&
+         std::ranges::equal(base::elements(base::child(container, "HostConfig"), "Mounts"),
+                            spec.mounts, hasSource);
+}
+
 // Returns whether the image consists of this archive and has no settings, as after an import.
 bool isImportOf(const rapidjson::Value& image, const std::string& archiveDigest) {
   const rapidjson::Value& config = base::child(image, "Config");
@@ -132,10 +144,7 @@ base::Task<std::string> Workers::ensureHere(std::string request) {
   const std::string startedAt(base::text(state, "StartedAt"));
   const std::string seen = std::exchange(startedAt_[id], startedAt);
   if (!seen.empty() && seen != startedAt) checked_.erase(id);
-  if (base::text(state, "Status") == "running" &&
-      base::text(base::child(base::child(json, "Config"), "Labels"), mountsLabel) ==
-          mountsKey(spec))
-    co_return "{}";
+  if (base::text(state, "Status") == "running" && isWorker(json, spec)) co_return "{}";
   if (found.status != 404) co_await remove(name);
   checked_.erase(id);
   startedAt_.erase(id);
