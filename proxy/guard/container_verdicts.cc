@@ -73,9 +73,13 @@ ContainerVerdicts::ContainerVerdicts(catalog::Context& c,
   });
   auto changed = [this](const catalog::FedRecord<catalog::ContainerFacts>& record) {
     if (groupsOf_.contains(record.name)) return;
-    std::vector<std::string> groups =
-        allowlist::groupsOf({record.value.labels.begin(), record.value.labels.end()});
-    for (const std::string& each : groups) members_[each].insert(record.name);
+    std::vector<Dependency> groups;
+    for (std::string& each :
+         allowlist::groupsOf({record.value.labels.begin(), record.value.labels.end()}))
+      groups.push_back({Dependency::Kind::group, std::move(each)});
+    for (const std::string& each : record.value.volumes)
+      groups.push_back({Dependency::Kind::volume, each});
+    for (const Dependency& each : groups) members_[each].insert(record.name);
     if (!groups.empty()) groupsOf_.emplace(record.name, std::move(groups));
   };
   auto erased = [this](const cluster::NodeId&, const std::string& id) { forget(id); };
@@ -93,14 +97,14 @@ void ContainerVerdicts::forget(const std::string& id) {
   judged_.erase(id);
   const auto groups = groupsOf_.extract(id);
   if (!groups) return;
-  for (const std::string& each : groups.mapped()) {
+  for (const Dependency& each : groups.mapped()) {
     members_[each].erase(id);
     if (members_[each].empty()) members_.erase(each);
   }
 }
 
-std::vector<std::string> ContainerVerdicts::inGroup(const std::string& group) const {
-  const auto found = members_.find(group);
+std::vector<std::string> ContainerVerdicts::containersOf(const Dependency& object) const {
+  const auto found = members_.find(object);
   if (found == members_.end()) return {};
   return {found->second.begin(), found->second.end()};
 }

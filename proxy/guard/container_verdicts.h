@@ -65,7 +65,8 @@ class ContainerVerdicts {
   base::Task<std::vector<std::string>> readings(std::string name);
   // Uses the container's published spec if its node is down. The finding is empty if it is gone.
   base::Task<Judged> byId(std::string id);
-  std::vector<std::string> inGroup(const std::string& group) const;
+  // Returns the IDs of the containers in a group, or of those that mount a volume.
+  std::vector<std::string> containersOf(const Dependency& object) const;
 
  private:
   const Judged* cached(const std::string& id, bool mustBeCurrent) const;
@@ -80,9 +81,9 @@ class ContainerVerdicts {
   std::map<std::string, Judged> judged_;  // by ID
   std::map<cluster::NodeId, allowlist::EngineDefaults> defaults_;
   uint64_t rulesRevision_ = 0;
-  allowlist::Rules rules_;                                    // by which those were judged
-  std::map<std::string, std::set<std::string>> members_;      // container IDs, by group
-  std::map<std::string, std::vector<std::string>> groupsOf_;  // the reverse
+  allowlist::Rules rules_;                                   // by which those were judged
+  std::map<Dependency, std::set<std::string>> members_;      // container IDs, by group or volume
+  std::map<std::string, std::vector<Dependency>> groupsOf_;  // the reverse
 };
 
 }  // namespace proxy

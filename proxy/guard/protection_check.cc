@@ -125,6 +125,7 @@ base::Task<Finding> ProtectionCheck::examine(Dependency object, bool asksEngines
         finding = co_await examineVolume(name, asksEngines);
       if (finding.why.empty())
         finding.why = services_.access.whyProtected({allowlist::Reference::Kind::volume, name, ""});
+      addContainers(finding, {DependencyKind::volume, name});
       break;
     }
     case DependencyKind::service:
@@ -135,7 +136,8 @@ base::Task<Finding> ProtectionCheck::examine(Dependency object, bool asksEngines
       finding = examineData(object);
       break;
     case DependencyKind::group:
-      finding = examineGroup(object.name);
+      finding.why = services_.access.whyStackProtected(object.name);
+      addContainers(finding, object);
       break;
   }
   co_return finding;
@@ -230,9 +232,8 @@ base::Task<Finding> ProtectionCheck::examineVolume(std::string name, bool asksEn
   co_return finding;
 }
 
-Finding ProtectionCheck::examineGroup(const std::string& name) const {
-  Finding finding{services_.access.whyStackProtected(name)};
-  for (std::string& id : containers_.inGroup(name)) {
+void ProtectionCheck::addContainers(Finding& finding, const Dependency& object) const {
+  for (std::string& id : containers_.containersOf(object)) {
     // A service stands for its tasks, which saves inspecting each of them.
     const auto* entry = c_.index.find(id).entry;
     const std::string* service =
@@ -243,7 +244,6 @@ Finding ProtectionCheck::examineGroup(const std::string& name) const {
       finding.dependencies.push_back({DependencyKind::containerId, std::move(id)});
     }
   }
-  return finding;
 }
 
 Finding ProtectionCheck::examineService(const std::string& id) {
