@@ -17,6 +17,7 @@
 #include "overlay/shown_networks.h"
 #include "proxy/api/commit_target.h"
 #include "proxy/api/protection_guard.h"
+#include "proxy/api/removal_rights.h"
 #include "proxy/api/routes.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/image_ids.h"
@@ -147,6 +148,9 @@ base::Task<> ContainerCalls::removeWith(labels::VolumeCleanup cleanup, Exchange&
   if (reply.status == 204) {
     for (const std::string& each : volumes) {
       if (catalog::volumeFactsOn(parts_.records, node.id, each).isLocked) continue;
+      const bool isAllowed = co_await mayRemove(exchange, parts_.restrictions,
+                                                allowlist::Reference::Kind::volume, each);
+      if (!isAllowed) continue;
       base::HttpCall call =
           catalog::changeCall("DELETE", "/volumes/" + base::encodeQueryValue(each));
       co_await server.call(std::move(call));

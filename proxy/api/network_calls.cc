@@ -19,6 +19,8 @@
 #include "overlay/model/network_status.h"
 #include "proxy/api/compose_client.h"
 #include "proxy/api/network_namesakes.h"
+#include "proxy/api/network_prune.h"
+#include "proxy/api/removal_rights.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/merge_lists.h"
@@ -179,6 +181,9 @@ bool NetworkCalls::isUsed(const overlay::Network& network) const {
 base::Task<> NetworkCalls::prune(Exchange& exchange, RouteMatch match) {
   std::optional<docker::FilteredQuery> query = docker::parseFilteredQuery(match.query);
   std::vector<std::string> unused, removed;
+  if (!exchange.principal.isAdmin())
+    removed = co_await pruneUnprotectedNetworks(exchange, parts_, std::string(match.query),
+                                                nodesWithPreparedTasks(parts_.services));
   for (const auto& [id, network] : parts_.here.directory().all()) {
     bool isMeant = query && isPruned(network, *query) && !isUsed(network) &&
                    serviceOn(id, parts_.services).empty();
@@ -186,9 +191,16 @@ base::Task<> NetworkCalls::prune(Exchange& exchange, RouteMatch match) {
   }
   for (const std::string& id : unused) {
     const overlay::Network* network = parts_.here.directory().find(id);
-    std::string name = network ? docker::jsonString(network->name) : std::string();
+    const std::string name = network ? network->name : std::string();
+    const bool isAllowed = co_await mayRemove(exchange, parts_.restrictions,
+                                              allowlist::Reference::Kind::network, name);
+    if (!isAllowed) continue;
     base::Status refusal = co_await parts_.networks.remove(id);
-    if (refusal.ok()) removed.push_back(std::move(name));
+    if (refusal.ok()) removed.push_back(docker::jsonString(name));
+  }
+  if (!exchange.principal.isAdmin()) {
+    const std::string body = withPruned(R"({"NetworksDeleted":null})", std::move(removed));
+    co_return co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
   }
   AllNodes::Options options;
   options.walksDisk = true;

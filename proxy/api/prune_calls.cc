@@ -9,11 +9,20 @@
 #include "catalog/volume_record.h"
 #include "docker/protection.h"
 #include "proxy/api/protection_guard.h"
+#include "proxy/api/removal_rights.h"
 #include "proxy/http/respond.h"
 #include "services/plan/plan.h"
 #include "services/spec/task_volumes.h"
 
 namespace proxy {
+namespace {
+
+// An engine knows neither locks nor protected objects.
+bool isLeftToEngines(const Exchange& exchange, bool hasLocked) {
+  return exchange.principal.isAdmin() && (!hasLocked || liftsProtection(exchange));
+}
+
+}  // namespace
 
 // An update prepares a container long before it starts it. After a restart of all nodes, only its
 // container shows that a global job must not run again.
@@ -36,8 +45,8 @@ base::Task<> PruneCalls::containers(Exchange& exchange, RouteMatch match) {
       hasLocked =
           hasLocked || catalog::findLabel(entry->second.labels, docker::protectionMarkLabel);
   }
-  return hasLocked && !liftsProtection(exchange) ? pruneUnlocked(exchange, match, "containers")
-                                                 : parts_.all.prune(exchange, match, "containers");
+  return isLeftToEngines(exchange, hasLocked) ? parts_.all.prune(exchange, match, "containers")
+                                              : pruneUnlocked(exchange, match, "containers");
 }
 
 std::set<std::string> PruneCalls::volumesOfServices() const {
@@ -56,8 +65,8 @@ base::Task<> PruneCalls::volumes(Exchange& exchange, RouteMatch match) {
                             hasLocked = hasLocked || (facts && facts->isLocked);
                           });
   }
-  return hasLocked && !liftsProtection(exchange) ? pruneUnlocked(exchange, match, "volumes")
-                                                 : parts_.all.prune(exchange, match, "volumes");
+  return isLeftToEngines(exchange, hasLocked) ? parts_.all.prune(exchange, match, "volumes")
+                                              : pruneUnlocked(exchange, match, "volumes");
 }
 
 base::Task<> PruneCalls::pruneUnlocked(Exchange& exchange, RouteMatch match,
@@ -78,7 +87,7 @@ base::Task<> PruneCalls::pruneUnlocked(Exchange& exchange, RouteMatch match,
   base::Scope pruning(base::tellFaults(parts_.log, "prune"));
   for (const cluster::Node& node : parts_.nodes.nodes()) {
     if (node.up && docker::wantsNode(wanted, node.id.text(), node.name))
-      pruning.spawn(pruneNode(node, kind, rules.value(), removed));
+      pruning.spawn(pruneNode(exchange, node, kind, rules.value(), removed));
   }
   while (!pruning.empty()) co_await pruning.taskEnded().wait();
 
@@ -95,8 +104,9 @@ base::Task<> PruneCalls::pruneUnlocked(Exchange& exchange, RouteMatch match,
 }
 
 // The engine rejects the removal of an object that has come into use meanwhile.
-base::Task<> PruneCalls::pruneNode(cluster::Node node, std::string_view kind,
-                                   const PruneRules& rules, std::vector<Prunable>& removed) {
+base::Task<> PruneCalls::pruneNode(const Exchange& exchange, cluster::Node node,
+                                   std::string_view kind, const PruneRules& rules,
+                                   std::vector<Prunable>& removed) {
   const bool isVolumes = kind == "volumes";
   base::HttpCall listing = base::httpGet(
       isVolumes ? "/system/df?type=volume&verbose=1" : "/containers/json?all=1&size=1", diskTimeout,
@@ -109,7 +119,11 @@ base::Task<> PruneCalls::pruneNode(cluster::Node node, std::string_view kind,
   const std::vector<Prunable> candidates =
       isVolumes ? prunableVolumes(listed.body, rules) : prunableContainers(listed.body, rules);
   const docker::Effect effect = isVolumes ? docker::Effect::none : docker::Effect::stop;
+  using Kind = allowlist::Reference::Kind;
+  const Kind judged = isVolumes ? Kind::volume : Kind::container;
   for (const Prunable& each : candidates) {
+    const bool isAllowed = co_await mayRemove(exchange, parts_.restrictions, judged, each.id);
+    if (!isAllowed) continue;
     base::HttpCall removal = catalog::changeCall(
         "DELETE", "/" + std::string(kind) + "/" + base::encodeQueryValue(each.id));
     const catalog::NodeReply reply =

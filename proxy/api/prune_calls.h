@@ -1,7 +1,8 @@
 #pragma once
 
-// Prunes containers and volumes. If nothing is locked, and no service needs an unused object, the
-// engines do it. Otherwise droverd lists and removes the objects itself (proxy/merge/prune_plan.h).
+// Prunes containers and volumes. If an admin asks, nothing is locked, and no service needs an
+// unused object, the engines do it. Otherwise droverd lists and removes the objects itself
+// (proxy/merge/prune_plan.h).
 
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/api_context.h"
@@ -26,8 +27,8 @@ class PruneCalls {
   std::set<std::string> tasksThatNeedContainers() const;
   std::set<std::string> volumesOfServices() const;
   base::Task<> pruneUnlocked(Exchange& exchange, RouteMatch match, std::string_view kind);
-  base::Task<> pruneNode(cluster::Node node, std::string_view kind, const PruneRules& rules,
-                         std::vector<Prunable>& removed);
+  base::Task<> pruneNode(const Exchange& exchange, cluster::Node node, std::string_view kind,
+                         const PruneRules& rules, std::vector<Prunable>& removed);
 
   Parts parts_;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/json.h"
+#include "catalog/network_record.h"
 #include "docker/version.h"
 #include "labels/protection_labels.h"
 #include "labels/quantity.h"
@@ -37,7 +38,7 @@ base::Result<PruneRules> pruneRules(const docker::FilteredQuery& query, std::str
       rules.required = filter.values;
     } else if (filter.name == "label!") {
       rules.excluded = filter.values;
-    } else if (filter.name == "until" && kind == "containers" && isSingle && until) {
+    } else if (filter.name == "until" && kind != "volumes" && isSingle && until) {
       rules.until = *until;
     } else if (filter.name == "all" && kind == "volumes" && isSingle &&
                labels::parseBoolean(value)) {
@@ -85,6 +86,22 @@ std::vector<Prunable> prunableVolumes(std::string_view usage, const PruneRules& 
     if (isCandidate && labels::protectionOf(each) == docker::Protection::none &&
         !rules.keptVolumes.contains(std::string(base::text(each, "Name"))))
       found.push_back({std::string(base::text(each, "Name")), base::number(*data, "Size")});
+  }
+  return found;
+}
+
+std::map<std::string, std::string> prunableNetworks(std::string_view list,
+                                                    const PruneRules& rules) {
+  std::map<std::string, std::string> found;
+  const rapidjson::Document json = base::parseJson(list);
+  for (const rapidjson::Value& each : base::elements(json)) {
+    const std::map<std::string, std::string> given = base::textMap(each, "Labels");
+    const std::string_view name = base::text(each, "Name");
+    const int64_t created =
+        labels::parseTime(std::string(base::text(each, "Created")), 0).value_or(INT64_MAX);
+    if (name != "bridge" && name != "host" && name != "none" && created <= rules.until &&
+        !given.contains(std::string(catalog::networkPartLabel)) && passesPruneLabels(given, rules))
+      found.emplace(base::text(each, "Id"), name);
   }
   return found;
 }

@@ -1,10 +1,11 @@
 #pragma once
 
-// Chooses the containers and volumes that a prune removes, by the engine's rules, but without those
-// that are locked. An engine cannot do that, because it combines several `label!` filters with AND.
-// Pure.
+// Chooses the containers, volumes and networks that a prune removes, by the engine's rules, but
+// without those that are locked. An engine cannot do that, because it combines several `label!`
+// filters with AND. Pure.
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -25,7 +26,7 @@ struct PruneRules {
   std::set<std::string> keptTasks;    // by ID; their containers stay
 };
 
-// `kind` is "containers" or "volumes". Fails for a filter that the engine rejects.
+// `kind` is "containers", "volumes" or "networks". Fails for a filter that the engine rejects.
 base::Result<PruneRules> pruneRules(const docker::FilteredQuery& query, std::string_view kind,
                                     std::string_view apiVersion, int64_t now);
 
@@ -38,5 +39,8 @@ struct Prunable {
 std::vector<Prunable> prunableContainers(std::string_view list, const PruneRules& rules);
 // `usage` is an engine's response to GET /system/df.
 std::vector<Prunable> prunableVolumes(std::string_view usage, const PruneRules& rules);
+// Returns the names by ID. `list` is an engine's response to GET /networks, which does not show
+// whether a network is in use. The node's parts of cluster networks are left out.
+std::map<std::string, std::string> prunableNetworks(std::string_view list, const PruneRules& rules);
 
 }  // namespace proxy
