@@ -7,8 +7,13 @@
 
 namespace allowlist {
 
-// Empties the values of each Env, the Data of a config, and the options of volume and log drivers.
-// Names stay. Throws base::ApiError if the text is not a JSON object or list.
+// Empties every string that is not in a field listed as public, so a new field of an engine is
+// hidden. Keys, numbers and the names in Env stay. Throws base::ApiError if the text is not a JSON
+// object or list.
 std::string blanked(std::string_view json);
+
+// Blanks only the requests in the labels io.drover.host-config and io.drover.task.sidekicks,
+// anywhere in compact JSON, such as a list or lines of events.
+std::string withBlankedLabels(std::string json);
 
 }  // namespace allowlist

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <optional>
 
+#include "allowlist/blanking.h"
 #include "base/fault.h"
 #include "base/http_heads.h"
 #include "base/wall_clock.h"
@@ -242,6 +243,7 @@ base::Task<> EventStream::run(Exchange& exchange, std::string_view common, std::
     bool waits = awaitsMore && now() < until && !merger_.isFull();
     std::string lines = waits ? std::string() : merger_.take(now());
     if (nodes_.clustered()) lines = storage::withoutStorageEvents(std::move(lines), records_);
+    if (!exchange.principal.isAdmin()) lines = allowlist::withBlankedLabels(std::move(lines));
     if (!lines.empty())
       lines = encodeEvents(overlay::shownEvents(docker::withoutProtectionMarks(std::move(lines)),
                                                 networks_, hostNetworks_),

@@ -44,7 +44,7 @@ constexpr GuardedRoute table[] = {
     {"POST", "/session"},
     {"POST", "/grpc"},
 
-    {"GET", "/containers/json", "all before filters limit since size"},
+    blanked("/containers/json", "all before filters limit since size", Secrets::inLabels),
     {"POST", "/containers/create", "name platform", Target::none, Body::container},
     {"POST", "/containers/prune", "filters"},
     blanked("/containers/{id}/json", "size", Secrets::ofContainer),

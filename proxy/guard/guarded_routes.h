@@ -18,7 +18,7 @@ struct GuardedRoute {
   // The object in the path that must not be protected.
   enum class Target { none, container, exec, network, volume, service, task };
   // When the response is blanked for members and owners. It always is for the other roles.
-  enum class Secrets { none, ofImage, ofContainer, ofServices, ofConfigs, ofVolumes };
+  enum class Secrets { none, inLabels, ofImage, ofContainer, ofServices, ofConfigs, ofVolumes };
 
   std::string_view method;
   std::string_view pattern;

@@ -100,6 +100,11 @@ RequestGuard::~RequestGuard() {
 }
 
 base::Task<> RequestGuard::pass(Exchange& exchange, RouteMatch match, Handle handle) {
+  const FilterReset reset{exchange};
+  if (match.route().pattern == "/drover/history/events" && !exchange.principal.isAdmin())
+    exchange.filterResponse =
+        std::bind_front(blankedResponse, std::ref(members_->protection), exchange.principal.role,
+                        GuardedRoute::Secrets::inLabels);
   if (match.route().registered) co_return co_await handle(exchange, match);
   const GuardedRoute* route = findGuardedRoute(match.route().method, match.route().pattern);
   if (route && route->pattern == "/images/create") notePull(exchange.audited, match.query);
@@ -111,7 +116,6 @@ base::Task<> RequestGuard::pass(Exchange& exchange, RouteMatch match, Handle han
   }
   members_->checkRoute(exchange, match, route);
   match = co_await members_->admit(exchange, match, *route);
-  const FilterReset reset{exchange};
   if (route->secrets != GuardedRoute::Secrets::none)
     exchange.filterResponse = std::bind_front(blankedResponse, std::ref(members_->protection),
                                               exchange.principal.role, route->secrets);

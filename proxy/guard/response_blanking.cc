@@ -43,8 +43,9 @@ base::Task<std::string> blankedIfProtected(ProtectionCheck& protection,
 base::Task<std::string> blankedResponse(ProtectionCheck& protection, catalog::Role role,
                                         GuardedRoute::Secrets secrets, std::string body) {
   // Only an admin can create a volume with options, and those may hold a password.
-  if (secrets == GuardedRoute::Secrets::ofVolumes && body.find(R"("Options":{")") == body.npos)
-    co_return body;
+  if (secrets == GuardedRoute::Secrets::inLabels ||
+      (secrets == GuardedRoute::Secrets::ofVolumes && body.find(R"("Options":{")") == body.npos))
+    co_return allowlist::withBlankedLabels(std::move(body));
   if (secrets == GuardedRoute::Secrets::ofVolumes || role < catalog::Role::member)
     co_return allowlist::blanked(body) + "\n";
   if (secrets == GuardedRoute::Secrets::ofImage) co_return body;

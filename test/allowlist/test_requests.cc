@@ -89,6 +89,15 @@ Test(requests, exceptions_have_a_fixed_form) {
   cr_expect(allowlist::hasException(devRules({"cap=cap_net_admin"}), "cap=NET_ADMIN"));
 }
 
+Test(requests, labels_with_requests_are_blanked_in_any_json) {
+  cr_expect(
+      allowlist::withBlankedLabels(
+          R"([{"io.drover.host-config":"{\"LogConfig\":{\"Config\":{\"a\":\"x\"}}}","b":"c"}])") ==
+      R"([{"io.drover.host-config":"{\"LogConfig\":{\"Config\":{\"a\":\"\"}}}","b":"c"}])");
+  cr_expect(allowlist::withBlankedLabels(R"({"io.drover.host-config":"{\)") ==
+            R"({"io.drover.host-config":"")");
+}
+
 Test(requests, blanking_keeps_names_labels_and_commands) {
   const std::pair<std::string, std::string> cases[] = {
       {R"({"Config":{"Env":["A=b=c","B"],"Cmd":["x"],"Labels":{"Data":"d"}},"Size":9007199254740993})",
@@ -97,8 +106,12 @@ Test(requests, blanking_keeps_names_labels_and_commands) {
        R"([{"PreviousSpec":{"ContainerSpec":{"Env":["A="]}}},{"Spec":{"Data":""}}])"},
       {R"({"Driver":"local","Options":{"o":"password=x"}})",
        R"({"Driver":"local","Options":{"o":""}})"},
-      {R"({"LogConfig":{"Type":"splunk","Config":{"splunk-token":"x"}}})",
-       R"({"LogConfig":{"Type":"splunk","Config":{"splunk-token":""}}})"},
+      {R"({"HostConfig":{"LogConfig":{"Type":"splunk","Config":{"Name":"x"}}}})",
+       R"({"HostConfig":{"LogConfig":{"Type":"splunk","Config":{"Name":""}}}})"},
+      {R"({"Name":"a","NewField":{"Name":"x","Count":1}})",
+       R"({"Name":"a","NewField":{"Name":"","Count":1}})"},
+      {R"({"Labels":{"io.drover.task.sidekicks":"{\"s\":{\"Image\":\"i\",\"Env\":[\"A=b\"]}}"}})",
+       R"({"Labels":{"io.drover.task.sidekicks":"{\"s\":{\"Image\":\"i\",\"Env\":[\"A=\"]}}"}})"},
   };
   for (const auto& [given, shown] : cases)
     cr_expect(allowlist::blanked(given) == shown, "%s", given.c_str());
