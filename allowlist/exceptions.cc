@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "allowlist/fields.h"
+#include "docker/root_exceptions.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
 
@@ -92,6 +93,19 @@ bool covers(std::string_view granted, std::string_view asked) {
          granted == asked.substr(0, asked.size() - 3);
 }
 
+// Returns how a member reaches the same goal without the exception, if there is a way.
+std::string_view safeWayFor(std::string_view exception) {
+  if (exception.starts_with("bind=") && !exception.ends_with(".sock") &&
+      !exception.ends_with(".sock:ro"))
+    return "use a named volume for data, and for the files of a Compose project \"docker drover "
+           "stack deploy\", which uploads them";
+  if (exception == "build")
+    return "build on your own machine, and push the image to a registry or send it with \"docker "
+           "save\" and \"docker load\"";
+  if (exception == "network=host") return "publish the ports instead";
+  return {};
+}
+
 }  // namespace
 
 std::string whyNoException(std::string_view text) {
@@ -125,10 +139,13 @@ bool isInSubnet(std::string_view inner, std::string_view outer) {
 }
 
 std::string refusalText(const Rules& rules, std::string_view action, std::string_view exception) {
-  const std::string text = "members of " + rules.environment + " may not " + printable(action);
-  if (exception.empty() || !whyNoException(exception).empty())
-    return text + "; remove it from the request, or ask an admin to make the request";
-  return text + "; an admin can allow it with \"docker drover env update " + rules.environment +
+  std::string text = "members of " + rules.environment + " may not " + printable(action) + "; ";
+  const std::string_view safeWay = safeWayFor(exception);
+  if (exception.empty() || !whyNoException(exception).empty() || docker::leadsToRoot(exception))
+    return text.append(safeWay.empty() ? "remove it from the request" : safeWay)
+        .append(", or ask an admin to make the request");
+  if (!safeWay.empty()) text.append(safeWay).append("; ");
+  return text + "an admin can allow it with \"docker drover env update " + rules.environment +
          " --allow " + printable(exception) + "\"";
 }
 

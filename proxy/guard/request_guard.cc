@@ -143,7 +143,12 @@ void RequestGuard::Members::checkRoute(const Exchange& exchange, const RouteMatc
                                        const GuardedRoute* route) const {
   if (!route || (!swarmApi && isOfSwarmApi(route->pattern)))
     throw base::ApiError(403, allowlist::refusalText(rules, "use this endpoint"));
-  if (match.route().action == "image.build" && !allowlist::hasException(rules, "build"))
+  // After a refusal, buildx pulls a builder, and its user would see only why that has failed.
+  const bool pullsBuilder =
+      route->pattern == "/images/create" &&
+      docker::parseQuery(match.query).value("fromImage").ends_with("moby/buildkit");
+  if ((match.route().action == "image.build" || pullsBuilder) &&
+      !allowlist::hasException(rules, "build"))
     throw base::ApiError(403, whyNoBuilds(rules));
   // The engine would take parameters from such a body.
   const std::string type = labels::lowered(exchange.request().find("Content-Type").value_or(""));

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <ctime>
 
+#include "docker/root_exceptions.h"
 #include "test/allowlist/checks.h"
 
 using allowlist::checkContainer;
@@ -107,15 +108,17 @@ Test(containers, each_refused_value_is_refused_in_requests_labels_and_sidekicks)
 Test(containers, a_refusal_names_the_exception_that_lifts_it) {
   for (const HostCase& each : refusedHosts) {
     const std::string refusal = checkContainer(withHost(each.members), devRules()).refusal;
-    cr_expect_eq(refusal.ends_with("--allow " + each.exception + "\""), !each.exception.empty(),
-                 "%s", refusal.c_str());
+    cr_expect_eq(refusal.ends_with("--allow " + each.exception + "\""),
+                 !each.exception.empty() && !docker::leadsToRoot(each.exception), "%s",
+                 refusal.c_str());
     if (!each.exception.empty())
       expectAllowed(checkContainer(withHost(each.members), devRules({each.exception})),
                     each.members);
   }
   cr_expect(checkContainer(withHost(R"("Binds":["/srv:/d"])"), devRules()).refusal ==
-            "HostConfig.Binds[0]: members of dev may not mount /srv; an admin can allow it with "
-            "\"docker drover env update dev --allow bind=/srv\"");
+            "HostConfig.Binds[0]: members of dev may not mount /srv; use a named volume for data, "
+            "and for the files of a Compose project \"docker drover stack deploy\", which uploads "
+            "them; an admin can allow it with \"docker drover env update dev --allow bind=/srv\"");
 }
 
 Test(containers, a_bind_must_match_its_exception_exactly) {

@@ -168,9 +168,9 @@ def test_other_bodies_and_queries_are_checked(cluster, member):
         ("/containers/create", SLEEP | {"Labels": {"io.drover.lb.a.url": "http://a"}}, "--allow external"),
         ("/containers/web/start?checkpoint-dir=/etc", None, "checkpoint-dir"),
         ("/images/create?fromSrc=http://127.0.0.1:9/a.tar", None, "fromSrc"),
-        ("/build", None, "--allow build"),
-        ("/session", None, "--allow build"),
-        ("/containers/create?name=buildx_buildkit_a", {"HostConfig": {"Privileged": True}}, "--allow build"),
+        ("/build", None, "docker load"),
+        ("/session", None, "docker load"),
+        ("/containers/create?name=buildx_buildkit_a", {"HostConfig": {"Privileged": True}}, "docker load"),
     ):
         refused(member.post(path, body), words)
     refused(member.get("/containers/web/top?ps_args=axe"), "ps_args")

@@ -347,7 +347,7 @@ networks: {{default: {{ipam: {{config: [{{subnet: 192.0.2.0/24}}]}}}}}}
     assert [each.split()[1] for each in refusals] == ["bad_default:", "bad_host:", "bad_root:"]
     write(tmp_path, {"compose.yaml": text})
     for options in ((), ("--dry-run",)):
-        assert "--allow bind=/etc" in deploy(member, "bad", *options, cwd=tmp_path, status=1)[1]
+        assert "may not mount /etc" in deploy(member, "bad", *options, cwd=tmp_path, status=1)[1]
     assert one.api.get("/drover/stacks").json() == [] and one.api.get("/services").json() == []
 
 
