@@ -4,6 +4,7 @@
 #include <ostream>
 
 #include "cli/access.h"
+#include "docker/root_exceptions.h"
 
 namespace cli {
 namespace {
@@ -39,7 +40,18 @@ std::string limitsText(const Json& environment) {
   return joined(parts);
 }
 
+void confirmRootExceptions(Context& context) {
+  Words exceptions = context.values("allow");
+  std::erase_if(exceptions, [](const std::string& each) { return !docker::leadsToRoot(each); });
+  if (!exceptions.empty())
+    confirm(context,
+            "With " + printable(joined(exceptions)) + ", every member of " +
+                printable(context.operands[0]) +
+                " can become root on a host, and so an admin of all environments. Continue?");
+}
+
 int createEnvironment(Context& context) {
+  confirmRootExceptions(context);
   base::JsonWriter json;
   json.object().member("Name", context.operands[0]).members("Allow", context.values("allow"));
   writeLimits(context, json);
@@ -54,12 +66,13 @@ int createEnvironment(Context& context) {
 }
 
 int updateEnvironment(Context& context) {
-  if (context.options.size() == context.options.count("format"))
+  if (context.options.size() == context.options.count("format") + context.options.count("force"))
     throw UsageError("there is nothing to change; give at least one option");
   const bool turnsOn = context.has("require-majority"),
              turnsOff = context.has("no-require-majority");
   if (turnsOn && turnsOff)
     throw UsageError("--require-majority and --no-require-majority exclude each other");
+  confirmRootExceptions(context);
   base::JsonWriter json;
   json.object().members("Allow", context.values("allow"));
   json.members("Disallow", context.values("disallow"));
@@ -103,7 +116,7 @@ int removeEnvironments(Context& context) {
 
 Commands environmentCommands() {
   constexpr Option allow{"--allow", "EXCEPTION",
-                         "Allow non-admins more, such as build or bind=/srv:ro", true};
+                         "Allow non-admins more, such as gpus or bind=/srv:ro", true};
   constexpr Option limit{"--limit", "KEY=VALUE",
                          "Limit containers, networks, services or data (such as data=64MiB)", true};
   constexpr Option majority{"--require-majority", "",
@@ -111,13 +124,14 @@ Commands environmentCommands() {
   return {{"env create",
            "NAME",
            "Create an environment",
-           {allow, formatOption, limit, majority},
+           {allow, forceOption, formatOption, limit, majority},
            createEnvironment},
           {"env update",
            "ENV",
            "Change an environment's exceptions and limits",
            {allow,
             {"--disallow", "EXCEPTION", "Remove an exception", true},
+            forceOption,
             formatOption,
             limit,
             {"--no-require-majority", "", "Undo --require-majority"},

@@ -327,7 +327,8 @@ def test_an_admin_certificate_is_revoked_by_its_file(nodes, root, laptop):
 
 
 def test_environments_are_changed_and_removed(root):
-    root.drover("env", "create", "stage", "--allow", "build", "--limit", "data=8MiB", "--require-majority")
+    assert "can become root" in root.error("env", "create", "stage", "--allow", "build")
+    root.drover("env", "create", "stage", "-f", "--allow", "build", "--limit", "data=8MiB", "--require-majority")
     root.drover("env", "update", "stage", "--allow", "bind=/srv:ro", "--disallow", "build", "--limit", "services=3")
     details = root.drover("env", "inspect", "stage")
     assert re.search("Allowed: +bind=/srv:ro\nLimits: .*services=3, data=8MiB\nRequires majority: +yes", details)
