@@ -5,6 +5,7 @@
 #include "auth/model/subject.h"
 #include "auth/request_body.h"
 #include "auth/routes.h"
+#include "base/http.h"
 
 namespace auth {
 namespace {
@@ -94,6 +95,19 @@ base::Task<> replaceBinding(Site& site, const catalog::ApiRequest& request, Bind
     for (const Binding* each : site.directory().bindingsOf(*subject)) {
       if (each->environment == binding.environment) replaced.insert(each->id);
     }
+  }
+  // The ID behind a name is unknown once its last user is gone, but a binding is still pinned to
+  // it.
+  const Directory& directory = site.directory();
+  const std::string name = directory.displayName(binding.subject);
+  const Provider* provider = directory.provider(binding.subject.provider);
+  for (const auto& [id, each] : directory.bindings()) {
+    if (!provider || !binding.subject.pinned.empty()) break;
+    const std::string other = directory.displayName(each.subject);
+    const bool isSame =
+        provider->type == "oidc" ? other == name : base::equalsIgnoreCase(other, name);
+    if (isSame && each.environment == binding.environment && !directory.isRemoved(each))
+      replaced.insert(id);
   }
   binding = co_await site.createBinding(binding);
   for (const std::string& id : replaced)
