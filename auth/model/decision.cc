@@ -47,6 +47,9 @@ std::string whyDenied(const Directory& directory, const Credential& credential,
   why += role == Role::none ? " has no role" : " has the role " + std::string(nameOf(role));
   why += " in " + environment;
   if (permission == Permission::admin) return why + "; ask an admin";
+  const User* user = directory.user(credential.user);
+  if (user && user->isServiceAccount() && roleFor(permission) > Role::member)
+    return why + "; a service account cannot have that role, so ask an owner";
   const std::string subject =
       credential.kind == CredentialKind::unixAccount ? holder : "user:" + holder;
   return why + "; an owner can run \"docker drover member add " + subject + " --env " +
