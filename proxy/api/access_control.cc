@@ -88,6 +88,10 @@ auth::Decision AccessControl::decide(Exchange& exchange, const RouteMatch& match
   principal.credential = credential.id;
   principal.environment = decision.environment;
   if (decision.status == 0) return decision;
+  // "docker inspect" tries each kind of object, and stops at any error other than 404.
+  if (decision.status == 403 && decision.role != catalog::Role::none &&
+      match.route().pattern == "/plugins/{name...}/json")
+    throw base::ApiError(404, "plugin not found; only admins can see plugins");
   // Docker clients would take 401 for a registry's response, but they send no sessions.
   const bool isBrowser = principal.sender == Sender::web &&
                          credential.kind != CredentialKind::token &&
