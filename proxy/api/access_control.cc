@@ -242,7 +242,9 @@ audit::Entry AccessControl::entryFor(Exchange& exchange, const Route& route) con
       .action = std::string(route.action),
       .details = exchange.audited};
   if (auto target = entry.details.extract("Target")) entry.target = std::move(target.mapped());
-  // An admin can change the members of any environment, whose owners should see that.
+  // What an admin does to the whole cluster belongs to no environment. If the handler names one,
+  // its owners should see the entry.
+  if (principal.isAdmin() && route.reach == Reach::cluster) entry.environment.clear();
   if (auto environment = entry.details.extract("Environment"); environment && principal.isAdmin())
     entry.environment = std::move(environment.mapped());
   return entry;

@@ -369,6 +369,17 @@ def test_an_owner_sees_only_the_own_environment(cluster, anna):
     assert "user:in-dev" in plugin.with_plugin(owner).docker("drover", "audit", "--env", "dev", "--no-trunc")
 
 
+def test_an_owner_of_default_does_not_see_what_admins_do_to_the_cluster(cluster):
+    one = cluster[0]
+    owner = access.user(one, "dora", "owner")
+    plugin.drover(one, "env", "create", "elsewhere")
+    plugin.drover(one, "env", "update", "elsewhere", "--allow", "gpus")
+    access.create(one.api, "users", Name="second-admin", Admin=True)
+    for client, expected in ((one.api, True), (owner, False)):
+        seen = json.dumps(query(client, "limit=1000")[0])
+        assert "user:dora" in seen and ("elsewhere" in seen, "second-admin" in seen) == (expected, expected)
+
+
 def test_queries_and_witnesses_span_environments(cluster):
     """Runs last, because it moves a node."""
     one, _, third = cluster
