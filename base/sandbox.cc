@@ -13,10 +13,12 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <csignal>
 #include <filesystem>
 #include <system_error>
 
+#include "base/api_error.h"
 #include "base/fd.h"
 #include "base/poll.h"
 
@@ -24,7 +26,6 @@ namespace base {
 namespace {
 
 constexpr rlim_t maxSandboxMemory = rlim_t{1} << 30;
-constexpr size_t maxSandboxed = 8;  // programs at a time
 constexpr int cannotStartStatus = 126;
 
 [[noreturn]] void throwSandboxError(const std::string& what) {
@@ -124,7 +125,6 @@ class SandboxedChild {
   explicit SandboxedChild(const ChildSetup& setup) : pid_(::fork()) {
     if (pid_ < 0) throwSandboxError("fork");
     if (pid_ == 0) becomeSandboxed(setup);
-    running++;
   }
   SandboxedChild(const SandboxedChild&) = delete;
   SandboxedChild& operator=(const SandboxedChild&) = delete;
@@ -143,14 +143,43 @@ class SandboxedChild {
     while (::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
     }
     pid_ = 0;
-    running--;
     return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
   }
 
-  static inline size_t running = 0;  // a limit of the process, like that on descriptors
-
  private:
   pid_t pid_;
+};
+
+struct SandboxQuota {
+  const char* programs;
+  ptrdiff_t atOnce;
+};
+// By SandboxQueue.
+constexpr std::array<SandboxQuota, 5> sandboxQuotas{{{"Compose commands", 4},
+                                                     {"Git commands", 4},
+                                                     {"sign-ins", 2},
+                                                     {"provider calls", 4},
+                                                     {"slow provider calls", 4}}};
+
+// A place in a queue. The first places are those of the programs that run.
+class SandboxPlace {
+ public:
+  explicit SandboxPlace(SandboxQueue queue) : index_(static_cast<size_t>(queue)) {
+    queues[index_].push_back(this);
+  }
+  SandboxPlace(const SandboxPlace&) = delete;
+  SandboxPlace& operator=(const SandboxPlace&) = delete;
+  ~SandboxPlace() { std::erase(queues[index_], this); }
+
+  const SandboxQuota& quota() const { return sandboxQuotas[index_]; }
+  bool mayRun() const {
+    return std::ranges::find(queues[index_], this) - queues[index_].begin() < quota().atOnce;
+  }
+
+ private:
+  // A limit of the process, like that on descriptors.
+  static inline std::array<std::vector<const SandboxPlace*>, sandboxQuotas.size()> queues;
+  size_t index_;
 };
 
 }  // namespace
@@ -186,7 +215,13 @@ std::string SandboxDirectory::write(const std::string& name, std::string_view co
 
 Task<CommandResult> runSandboxed(Loop& loop, const SandboxDirectory& directory,
                                  SandboxedCommand command) {
-  while (SandboxedChild::running >= maxSandboxed) co_await sleepFor(loop, milliseconds(20));
+  const SandboxPlace place(command.queue);
+  for (const Time until = loop.now() + 4 * command.timeout; !place.mayRun();) {
+    if (loop.now() >= until)
+      throw ApiError(503, std::string("too many other ") + place.quota().programs +
+                              " are running on this node; try again later");
+    co_await sleepFor(loop, milliseconds(20));
+  }
   const Fd program(::open(command.words.front().c_str(), O_PATH | O_CLOEXEC));
   if (!program) throwSandboxError("cannot run " + command.words.front());
   const Fd in = memoryFile(command.input), out = memoryFile({}), err = memoryFile({});

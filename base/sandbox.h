@@ -6,6 +6,7 @@
 #include <sys/types.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +39,9 @@ class SandboxDirectory {
   uid_t user_;
 };
 
+// Each has its own quota of programs, so that one that hangs delays no other.
+enum class SandboxQueue : uint8_t { compose, git, signIn, provider, slowProvider };
+
 struct SandboxedCommand {
   std::vector<std::string> words;             // the first is the absolute path of the program
   std::vector<std::string> environment = {};  // all of it, as NAME=VALUE
@@ -49,12 +53,15 @@ struct SandboxedCommand {
   std::string input = {};
   milliseconds timeout{10'000};
   size_t maxFileBytes = size_t{16} << 20;  // for its output, and for each file that it writes
+  SandboxQueue queue = SandboxQueue::compose;
 };
 
 // The exit status of a program that has run out of time.
 inline constexpr int timedOutStatus = -1;
 
-// Cancelling the task kills the program and its children. Throws std::system_error.
+// Programs of one queue start in the order of their arrival. Throws ApiError (503) after a wait of
+// four times the timeout, and std::system_error. Cancelling the task kills the program and its
+// children.
 Task<CommandResult> runSandboxed(Loop& loop, const SandboxDirectory& directory,
                                  SandboxedCommand command);
 

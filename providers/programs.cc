@@ -15,23 +15,9 @@ namespace {
 
 // Reserved like base::sandboxUser. It is another ID, because that one reads files of non-admins.
 constexpr uid_t providerUser = 65531;
-// The sandbox runs eight programs at a time, and sign-in needs some of them. Calls that take
-// minutes leave room for the others.
-constexpr size_t maxRunning = 6, maxRunningLong = 4;
-constexpr base::milliseconds longCall(120'000), queuePoll(50), statePoll(250);
+// Calls that may take longer have a queue of their own.
+constexpr base::milliseconds longCall(120'000), statePoll(250);
 constexpr off_t maxStateBytes = off_t{256} * 1024;
-
-class Counted {
- public:
-  Counted(size_t& count, size_t amount) : count_(count), amount_(amount) { count_ += amount_; }
-  Counted(const Counted&) = delete;
-  Counted& operator=(const Counted&) = delete;
-  ~Counted() { count_ -= amount_; }
-
- private:
-  size_t& count_;
-  size_t amount_;
-};
 
 // Passes each new content of a provider's file `state` to the call's listener.
 class StateWatch {
@@ -124,11 +110,6 @@ std::string Programs::requestOf(const Call& call, const std::string& secret) con
 }
 
 base::Task<rapidjson::Document> Programs::run(Call call) {
-  const bool isLong = call.timeout > longCall;
-  while (running_ >= maxRunning || (isLong && runningLong_ >= maxRunningLong))
-    co_await base::sleepFor(deps_.loop, queuePoll);
-  const Counted place(running_, 1), longPlace(runningLong_, isLong ? 1 : 0);
-
   const std::string subject = "provider " + call.account.provider;
   const std::string path = paths()[call.account.provider];
   if (path.empty())
@@ -144,11 +125,16 @@ base::Task<rapidjson::Document> Programs::run(Call call) {
                                    .writesFiles = true,
                                    .usesNetwork = true,
                                    .input = requestOf(call, secret),
-                                   .timeout = call.timeout};
+                                   .timeout = call.timeout,
+                                   .queue = call.timeout > longCall
+                                                ? base::SandboxQueue::slowProvider
+                                                : base::SandboxQueue::provider};
     StateWatch state(deps_.loop, directory.path(), call);
     result = co_await base::runSandboxed(deps_.loop, directory, std::move(command));
     state.read();
   } catch (const std::system_error& error) {
+    throw ProviderError(subject + ": " + error.what());
+  } catch (const base::ApiError& error) {
     throw ProviderError(subject + ": " + error.what());
   }
   rapidjson::Document response = base::parseJson(result.out);

@@ -72,7 +72,6 @@ class Programs {
 
   Deps deps_;
   std::vector<Description> builtIn_;
-  size_t running_ = 0, runningLong_ = 0;
 };
 
 // Returns the directory of the providers that were built or installed with this droverd.

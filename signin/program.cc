@@ -38,7 +38,8 @@ base::SandboxedCommand commandFor(const Call& call) {
       .readable = {"/usr", "/lib", "/etc", "/etc/resolv.conf", "/dev/urandom"},
       .usesNetwork = call.provider.has_value(),
       .input = requestOf(call),
-      .timeout = programTimeout};
+      .timeout = programTimeout,
+      .queue = base::SandboxQueue::signIn};
   for (const char* name : {"https_proxy", "HTTPS_PROXY", "no_proxy", "NO_PROXY"}) {
     if (const char* value = std::getenv(name))
       command.environment.push_back(std::string(name).append("=").append(value));

@@ -129,7 +129,8 @@ class GitSession {
         .usesNetwork = true,
         .input = std::move(input),
         .timeout = timeout,
-        .maxFileBytes = maxGitPack};
+        .maxFileBytes = maxGitPack,
+        .queue = base::SandboxQueue::git};
     command.words.insert(command.words.begin(), gitProgram);
     return command;
   }
