@@ -12,23 +12,31 @@ std::string gitHubIdOf(const rapidjson::Value& object) {
   return std::to_string(id);
 }
 
-Group organizationOf(const rapidjson::Value& organization) {
-  return {"org:" + gitHubIdOf(organization), std::string(base::text(organization, "login"))};
+void addOrganization(const rapidjson::Value& organization, std::vector<Group>& groups) {
+  groups.push_back(
+      {"org:" + gitHubIdOf(organization), std::string(base::text(organization, "login"))});
 }
 
-Group teamOf(const rapidjson::Value& team) {
-  std::string name(base::text(base::child(team, "organization"), "login"));
-  return {"team:" + gitHubIdOf(team), name.append("/").append(base::text(team, "slug"))};
+// The members of a team are members of its parent too.
+void addTeam(const rapidjson::Value& team, std::vector<Group>& groups) {
+  const std::string prefix =
+      std::string(base::text(base::child(team, "organization"), "login")) + "/";
+  const auto add = [&](const rapidjson::Value& each) {
+    groups.push_back({"team:" + gitHubIdOf(each), prefix + std::string(base::text(each, "slug"))});
+  };
+  add(team);
+  if (const rapidjson::Value& parent = base::child(team, "parent"); parent.IsObject()) add(parent);
 }
 
 // Counts the pages itself, so that a Link header cannot lead the token to another server.
 void addPages(Https& https, const std::string& url, const std::string& authorization,
-              Group (*groupOf)(const rapidjson::Value&), std::vector<Group>& groups) {
+              void (*add)(const rapidjson::Value&, std::vector<Group>&),
+              std::vector<Group>& groups) {
   const std::string prefix = url + "?per_page=" + std::to_string(gitHubPageSize) + "&page=";
   for (int page = 1; groups.size() <= maxGroups; page++) {
     const rapidjson::Document list = https.get(prefix + std::to_string(page), {authorization});
     if (!list.IsArray()) throw std::runtime_error(url + ": the response is not a list");
-    for (const rapidjson::Value& each : base::elements(list)) groups.push_back(groupOf(each));
+    for (const rapidjson::Value& each : base::elements(list)) add(each, groups);
     if (list.Size() < gitHubPageSize) return;
   }
 }
@@ -56,8 +64,8 @@ Identity signInWithGitHub(const rapidjson::Value& settings, const Grant& grant) 
   const std::string api(base::text(settings, "api_url")), authorization = bearerHeader(tokens.json);
   const rapidjson::Document user = https.get(api + "/user", {authorization});
   Identity identity{gitHubIdOf(user), std::string(base::text(user, "login"))};
-  addPages(https, api + "/user/orgs", authorization, organizationOf, identity.groups);
-  addPages(https, api + "/user/teams", authorization, teamOf, identity.groups);
+  addPages(https, api + "/user/orgs", authorization, addOrganization, identity.groups);
+  addPages(https, api + "/user/teams", authorization, addTeam, identity.groups);
   return identity;
 }
 
