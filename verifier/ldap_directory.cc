@@ -31,12 +31,14 @@ std::string guidOfHex(const std::string& text) {
 // A lockout after wrong passwords does not count, because anyone can cause it.
 bool isDisabled(const LdapEntry& user) {
   constexpr long long accountDisable = 2, ticksPerSecond = 10'000'000;
-  constexpr long long secondsFrom1601To1970 = 11'644'473'600;
+  constexpr long long secondsFrom1601To1970 = 11'644'473'600, secondsPerDay = 86'400;
   const auto numberOf = [&](const char* name) {
     return std::strtoll(user.first(name).c_str(), nullptr, 10);
   };
   const long long expires = numberOf("accountExpires") / ticksPerSecond;
-  return (numberOf("userAccountControl") & accountDisable) != 0 ||
+  const long long endDay = numberOf("shadowExpire");  // since 1970; -1 and 0 mean never
+  return (endDay > 0 && endDay <= base::unixTime() / secondsPerDay) ||
+         (numberOf("userAccountControl") & accountDisable) != 0 ||
          (expires > 0 && expires - secondsFrom1601To1970 <= base::unixTime()) ||
          user.first("pwdAccountLockedTime") == "000001010000Z" ||
          ::strcasecmp(user.first("nsAccountLock").c_str(), "true") == 0;
@@ -73,7 +75,7 @@ std::vector<LdapEntry> LdapDirectory::searchUsers(const std::string& pattern,
   return connection_.search(
       setting("user_base"), "(&" + filter + condition + ")",
       {"entryUUID", "objectGUID", "uid", "sAMAccountName", "cn", "userAccountControl",
-       "accountExpires", "pwdAccountLockedTime", "nsAccountLock"},
+       "accountExpires", "pwdAccountLockedTime", "nsAccountLock", "shadowExpire"},
       1);
 }
 
