@@ -65,8 +65,10 @@ std::vector<std::string> valuesOf(const rapidjson::Value& claim) {
 
 std::string_view userNameIn(const rapidjson::Value& claims) {
   const std::string_view name = base::text(claims, "preferred_username");
-  return name.empty() && base::isTrue(claims, "email_verified") ? base::text(claims, "email")
-                                                                : name;
+  // Some providers send a string.
+  const bool isVerified =
+      base::isTrue(claims, "email_verified") || base::text(claims, "email_verified") == "true";
+  return name.empty() && isVerified ? base::text(claims, "email") : name;
 }
 
 }  // namespace

@@ -51,6 +51,9 @@ Test(id_token, the_name_is_never_an_unverified_email_address) {
       identityFrom(R"({"sub": "s", "email": "a@b", "email_verified": true})", "null", "g").name ==
       "a@b");
   cr_expect(
+      identityFrom(R"({"sub": "s", "email": "a@b", "email_verified": "true"})", "null", "g").name ==
+      "a@b");
+  cr_expect(
       identityFrom(R"({"sub": "s"})", R"({"sub": "s", "preferred_username": "a"})", "g").name ==
       "a");
 }
