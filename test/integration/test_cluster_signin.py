@@ -8,6 +8,7 @@ import itertools
 import json
 import secrets
 import signal
+import socket
 import statistics
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -21,6 +22,7 @@ from harness.access import Web, create
 from harness.cluster import await_agreement, await_voters, clustered
 from harness.engine import wait_until
 from harness.identity_servers import BIND_PASSWORD, CLIENT_SECRET, PASSWORD
+from harness.stacks import plan
 
 ACCESS = "/drover/access"
 WRONG = "the user name or the password is wrong"
@@ -224,7 +226,7 @@ def test_bad_requests_are_refused(nodes, admin):
         ({"Name": "short", "Password": "ü" * 11}, 400, "12 to"),
         ({"Name": "empty", "Password": ""}, 400, "12 to"),
         ({"Name": "Not/Valid"}, 400, "lower case"),
-        ({"Name": "typo", "admin": True}, 400, "admin"),
+        ({"Name": "typo", "Admn": True}, 400, "Admn"),
         ({"Name": local_user(admin)[0]}, 409, "exists"),
     ]:
         refused(admin.post(f"{ACCESS}/users", body), status, words)
@@ -401,6 +403,43 @@ def test_the_recheck_updates_groups_and_revokes_users_who_are_gone(nodes, admin,
 
 
 @pytest.mark.slow
+def test_a_groups_role_is_lowered_after_its_last_user_is_gone(nodes, admin, provider, slapd):
+    name = provider("ldap", slapd)
+    slapd.add_groups(["leads"], slapd.add_user("first"), slapd.add_user("second"))
+    bind(admin, f"group:{name}/leads", "owner")
+    assert whoami(session(nodes[0], "first", Provider=name)) == (f"{name}/first", "owner")
+    access.remove(nodes[0], "users", f"{name}/first")
+    bind(admin, f"group:{name}/Leads", "viewer")
+    assert whoami(session(nodes[0], "second", Provider=name)) == (f"{name}/second", "viewer")
+
+
+def test_an_expired_shadow_account_is_refused(nodes, admin, provider, slapd):
+    name = provider("ldap", slapd)
+    user = slapd.add_user("shadow")
+    bind(admin, f"user:{name}/shadow")
+    slapd.modify(user, "add", "objectClass", "shadowAccount")
+    slapd.modify(user, "add", "shadowExpire", "-1")
+    assert with_password(nodes[0], "shadow", Provider=name).status == 200
+    slapd.modify(user, "replace", "shadowExpire", "10000")
+    refused(with_password(nodes[0], "shadow", Provider=name), 403, WRONG)
+
+
+def test_a_hung_git_server_blocks_no_sign_in(nodes, admin):
+    name, _ = local_user(admin)
+    host = nodes[0].host
+    with access.network_of(host):
+        server = socket.create_server((host.address, 0))
+    source = {"Git": {"URL": f"https://{host.address}:{server.getsockname()[1]}/site"}}
+    with ThreadPoolExecutor(16) as pool, server:
+        server.settimeout(30)
+        plans = [pool.submit(plan, nodes[0], f"hung{number}", source) for number in range(16)]
+        held = [server.accept()[0] for _ in range(4)]
+        assert with_password(nodes[0], name).status == 200
+        assert not any(each.done() for each in plans)
+        for each in held:
+            each.close()
+
+
 def test_a_user_with_too_many_groups_does_not_stop_the_recheck(nodes, admin, provider, slapd):
     name = provider("ldap", slapd, recheck_interval="2s")
     entries, sessions = {}, {}
@@ -588,6 +627,8 @@ def test_a_mock_of_github_with_pages_and_errors(nodes, admin, provider, github):
     assert whoami(renamed) == (f"{name}/cat", "member")
     other = {"id": 2, "login": "new", "orgs": [acme], "teams": teams[6:7]}
     assert oauth_user(nodes, github, name, other) == (f"{name}/new", "viewer")
+    child = {"id": 2000, "slug": "child", "organization": acme, "parent": {"id": 1000, "slug": "team-1000"}}
+    assert oauth_user(nodes, github, name, other | {"id": 4, "login": "kid", "teams": [child]})[1] == "member"
     refused(with_oauth(nodes, github, name, {"id": 3, "login": "x", "orgs": [acme | {"id": 8}]}), 403, "no role")
 
     for failure in [(403, {"message": "API rate limit exceeded"}, {"x-ratelimit-remaining": "0"}), (502, b"<html>", {}),

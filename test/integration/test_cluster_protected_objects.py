@@ -1,0 +1,110 @@
+"""The ways in which a non-admin's request reaches an object that it does not name, and what viewers can read."""
+
+import json
+import time
+
+from harness import access
+from harness.engine import wait_until
+from harness.services import service
+from test_cluster_allow_list import (  # noqa: F401
+    SLEEP, cluster, created, image_id, leave_nothing, member, refused, run_on, viewer)
+
+PROTECTED = "--label=io.drover.protected=true"
+SECRET = "secret-marker"
+
+
+def test_no_client_can_give_an_object_a_reserved_name(cluster, member):  # noqa: F811
+    created(member, "plain")
+    for client in (member, cluster[0].api):
+        assert "reserved" in access.refusal(client, "rename", "plain", "drover.storage.mine")
+        assert "drover's own" in access.refusal(client, "volume", "create", "drover.storage.mine")
+    assert member.get("/containers/plain/json").status == 200
+
+
+def test_a_volume_is_protected_while_a_protected_container_mounts_it(cluster, member):  # noqa: F811
+    one, two, _ = cluster
+    run_on(one, two, "agent", Volumes={"/state": {}}, HostConfig={"Binds": ["/etc:/host:ro", "named:/named"]})
+    names = [each["Name"] for each in member.get("/containers/agent/json").json()["Mounts"] if each["Type"] == "volume"]
+    assert len(names) == 2
+
+    def mount(name):
+        return member.post("/containers/create", SLEEP | {"HostConfig": {"Binds": [f"{name}:/v"]}})
+
+    for name in names:
+        refused(mount(name), "container agent has")
+    access.allow(one, "default", "volume=named")
+    assert mount("named").status == 201
+    one.docker("rm", "--force", "agent")
+    wait_until(lambda: all(mount(each).status == 201 for each in names), 30)
+
+
+def test_an_owners_prune_leaves_protected_objects(cluster):  # noqa: F811
+    one, two, _ = cluster
+    owner = access.user(one, "olga", "owner")
+    for name, labels in (("kept", [PROTECTED]), ("unused", [])):
+        one.docker("volume", "create", *labels, name)
+        one.docker("network", "create", *labels, name)
+        two.direct.docker("network", "create", *labels, f"local-{name}")
+        one.docker("create", "--name", name, *labels, image_id(one.api), "true")
+    assert "local-unused" not in owner.docker("network", "prune", "--force", "--filter", "until=1h")
+    assert "local-unused" in owner.docker("network", "prune", "--force", "--filter", "until=2099-01-01T00:00:00Z")
+    owner.docker("container", "prune", "--force")
+    owner.docker("network", "prune", "--force")
+    assert owner.post("/v1.41/volumes/prune").json()["VolumesDeleted"] == ["unused"]
+    for path in ("/containers/{}/json", "/volumes/{}", "/networks/{}", "/networks/local-{}"):
+        assert [two.api.get(path.format(each)).status for each in ("kept", "unused")] == [200, 404], path
+
+
+def test_a_cleanup_strategy_removes_no_volume_that_was_lent(cluster, member):  # noqa: F811
+    one = cluster[0]
+    one.docker("volume", "create", PROTECTED, "lent")
+    access.allow(one, "default", "volume=lent")
+    created(member, "user", Labels={"io.rancher.container.volume_cleanup_strategy": "all"},
+            HostConfig={"Binds": ["lent:/lent", "own:/own"]})
+    wait_until(lambda: "user" in one.containers())
+    member.docker("rm", "user")
+    assert [one.api.get(f"/volumes/{each}").status for each in ("lent", "own")] == [200, 404]
+
+
+def strings_of(value, path=""):
+    if isinstance(value, str):
+        yield path, value
+    elif isinstance(value, (dict, list)):
+        for key, each in value.items() if isinstance(value, dict) else enumerate(value):
+            yield from strings_of(each, f"{path}.{key}")
+
+
+def test_a_viewer_sees_every_string_of_an_inspection_but_the_secret_ones(cluster, viewer):  # noqa: F811
+    one = cluster[0]
+    image = image_id(one.api)
+    mount = f"type=volume,src=share,dst=/share,volume-opt=type=tmpfs,volume-opt=device={SECRET}"
+    options = ("--mount", mount, "--log-opt", f"tag={SECRET}", "--env", f"A={SECRET}", "--label", "tier=front",
+               "--health-cmd", SECRET, "--health-interval", "1h")
+    one.docker("run", "--detach", "--init", "--name", "app", "--publish", "18080:80", *options, image, "sleep", "1d")
+    nested = json.dumps({"LogConfig": {"Config": {"tag": SECRET}}})
+    service(one, "web", *options, "--container-label", f"io.drover.host-config={nested}", image=image)
+    one.docker("config", "create", "page", "-", input=b"text")
+    task, = wait_until(lambda: [each for each in one.api.get("/tasks").json() if each.get("NetworksAttachments")
+                                or each["Status"].get("ContainerStatus", {}).get("ContainerID")], 60)
+    for path in ("/containers/app/json", "/services/web", f"/tasks/{task['ID']}", "/volumes/share",
+                 "/images/busybox/json", "/configs/page"):
+        shown = dict(strings_of(viewer.get(path).json()))
+        assert not [key for key, text in shown.items() if SECRET in text], path
+        hidden = {key for key, text in strings_of(one.api.get(path).json())
+                  if text and SECRET not in text and shown.get(key) == ""}
+        assert not {each for each in hidden if not each.endswith((".Test.0", "Options.type", ".Data"))}, path
+    for path in ("/containers/json", "/system/df", f"/events?since=1&until={int(time.time()) + 1}",
+                 "/drover/history/events"):
+        wait_until(lambda: SECRET.encode() in one.api.get(path).body, 30, what=path)  # noqa: B023
+        body = viewer.get(path).body
+        assert b"io.drover.host-config" in body and f'\\"{SECRET}'.encode() not in body, path
+
+
+def test_inspect_tries_every_kind_of_object_for_a_member(member):  # noqa: F811
+    assert "no such object" in access.refusal(member, "inspect", "missing").lower()
+
+
+def test_a_refusal_names_the_safe_way_and_never_the_way_to_root(member):  # noqa: F811
+    assert "docker drover stack deploy" in access.refusal(member, "create", "-v", "/srv/site:/site", "busybox")
+    assert "--allow" not in access.refusal(member, "create", "-v", "/var/run/docker.sock:/s", "busybox")
+    refused(member.post("/images/create?fromImage=moby/buildkit&tag=buildx-stable-1"), "docker load")
