@@ -37,6 +37,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   allowlist::judgeContainer(text, rules);
   allowlist::judgeNetwork(text, rules);
   allowlist::judgeVolume(text, rules);
+  allowlist::withBlankedLabels(R"({"io.drover.task.sidekicks":")" + std::string(text));
   try {
     const std::string blanked = allowlist::blanked(text);
     fuzz::require(!blanked.empty());
