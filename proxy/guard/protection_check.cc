@@ -10,6 +10,7 @@
 #include "docker/internal_objects.h"
 #include "orchestrator/names/node_name.h"
 #include "services/spec/predefined_networks.h"
+#include "services/spec/task_volumes.h"
 
 namespace proxy {
 namespace {
@@ -125,7 +126,7 @@ base::Task<Finding> ProtectionCheck::examine(Dependency object, bool asksEngines
         finding = co_await examineVolume(name, asksEngines);
       if (finding.why.empty())
         finding.why = services_.access.whyProtected({allowlist::Reference::Kind::volume, name, ""});
-      addContainers(finding, {DependencyKind::volume, name});
+      if (!belongsToWorkload(name)) addContainers(finding, {DependencyKind::volume, name});
       break;
     }
     case DependencyKind::service:
@@ -230,6 +231,29 @@ base::Task<Finding> ProtectionCheck::examineVolume(std::string name, bool asksEn
                 base::textMap(base::parseJson(inspection), "Labels"));
   }
   co_return finding;
+}
+
+// Such a volume is judged with its project or service. Otherwise an admin's backup container would
+// make a service's next task a protected one, which is rejected.
+bool ProtectionCheck::belongsToWorkload(const std::string& volume) const {
+  const std::string key = std::string(docker::recordsOf(docker::ObjectKind::volume)) + volume;
+  for (const cluster::Node& node : c_.nodes.nodes()) {
+    const cluster::Record* record = c_.records.find(node.id, key);
+    if (record &&
+        !allowlist::groupsOf(base::textMap(base::parseJson(record->value), "Labels")).empty())
+      return true;
+  }
+  // A task's volume can have a name from a template.
+  for (const std::string& id : containers_.containersOf({DependencyKind::volume, volume})) {
+    const auto* entry = c_.index.find(id).entry;
+    if (entry && catalog::findLabel(entry->second.labels, services::label::serviceId) &&
+        !catalog::isContainerId(volume))  // an anonymous volume's name has the same form
+      return true;
+  }
+  return std::ranges::any_of(services_.directory.services(), [&volume](const auto& each) {
+    return each.second.spec.find(volume) != std::string::npos &&
+           services::namedVolumesOf(each.second).contains(volume);
+  });
 }
 
 void ProtectionCheck::addContainers(Finding& finding, const Dependency& object) const {

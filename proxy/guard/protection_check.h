@@ -2,7 +2,7 @@
 
 // Decides which objects are protected. An object is protected if it fails the allow-list, or if it
 // depends on a protected object. A project or stack depends on all of its containers and services,
-// and a volume on the containers that mount it.
+// and a volume outside of those on the containers that mount it.
 
 #include <map>
 #include <set>
@@ -41,6 +41,7 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   base::Task<Finding> examine(Dependency object, bool asksEngines, bool honorsExceptions);
   base::Task<Finding> examineNetwork(std::string name, bool asksEngines, bool honorsExceptions);
   base::Task<Finding> examineVolume(std::string name, bool asksEngines);
+  bool belongsToWorkload(const std::string& volume) const;
   void addContainers(Finding& finding, const Dependency& object) const;
   Finding examineService(const std::string& id);
   Finding examineData(const Dependency& object) const;

@@ -38,6 +38,21 @@ def test_a_volume_is_protected_while_a_protected_container_mounts_it(cluster, me
     wait_until(lambda: all(mount(each).status == 201 for each in names), 30)
 
 
+def test_an_admins_backup_container_stops_no_service_and_locks_no_project(cluster, member):  # noqa: F811
+    one = cluster[0]
+    on_one = f"--constraint=node.hostname=={one.name}"
+    for client, name in ((member, "theirs"), (one.api, "ours")):
+        client.docker("service", "create", "--quiet", "--no-resolve-image", "--init", "--name", name, on_one,
+                      "--mount", f"src={name},dst=/d", "busybox", "sleep", "1d")
+    project = {"com.docker.compose.project": "shop"}
+    member.docker("volume", "create", "--label=com.docker.compose.project=shop", "shop_data")
+    run_on(one, one, "db", Labels=project, HostConfig={"Binds": ["shop_data:/d"]})
+    run_on(one, one, "backup", HostConfig={"Binds": ["theirs:/a:ro", "ours:/b:ro", "shop_data:/c:ro", "/tmp:/out"]})
+    member.docker("exec", "db", "true")
+    for client, name in ((member, "theirs"), (one.api, "ours")):
+        client.docker("service", "update", "--quiet", "--no-resolve-image", "--force", name)
+
+
 def test_an_owners_prune_leaves_protected_objects(cluster):  # noqa: F811
     one, two, _ = cluster
     owner = access.user(one, "olga", "owner")
