@@ -158,6 +158,7 @@ const User& accountOf(const Site& site, const catalog::ApiRequest& request) {
       !listedEnvironments(site, request)(account->accountOf))
     throw base::ApiError(404, "No such service account: " + request.object.substr(0, 64));
   request.extras.audited["Subject"] = "user:" + account->name;
+  request.extras.audited["Environment"] = environmentName(site.directory(), account->accountOf);
   return *account;
 }
 

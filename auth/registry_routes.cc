@@ -71,6 +71,7 @@ const Registry& registryOf(const Site& site, const catalog::ApiRequest& request)
                              : registry.host == request.object && registry.environment == own;
     if (!matches || !isLiveRegistry(site.directory(), registry)) continue;
     request.extras.audited["Host"] = registry.host;
+    request.extras.audited["Environment"] = environmentName(site.directory(), registry.environment);
     return registry;
   }
   throw base::ApiError(404, "No such registry: " + request.object.substr(0, 255));

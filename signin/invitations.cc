@@ -108,6 +108,7 @@ Invitation Invitations::managed(const catalog::ApiRequest& request) const {
 base::Task<std::string> Invitations::remove(const catalog::ApiRequest& request) {
   const Invitation invitation = managed(request);
   request.extras.audited["Role"] = auth::nameOf(invitation.role);
+  request.extras.audited["Environment"] = environmentOf(invitation);
   const auto unreachable = co_await site_.revoke(invitation.id, request.principal, 0);
   co_return auth::revocationResponse(unreachable);
 }
@@ -125,6 +126,7 @@ base::Task<std::string> Invitations::create(const catalog::ApiRequest& request) 
   } else if (!body.text("Environment").empty()) {
     throw base::ApiError(400, "Environment: the role admin is for the whole cluster; leave it out");
   }
+  request.extras.audited["Environment"] = environmentOf(invitation);
   const auto isRival = [&](const auto& each) {
     return !each.second.isForPassword() && each.second.environment == invitation.environment;
   };

@@ -375,6 +375,8 @@ def test_an_owner_of_default_does_not_see_what_admins_do_to_the_cluster(cluster)
     plugin.drover(one, "env", "create", "elsewhere")
     plugin.drover(one, "env", "update", "elsewhere", "--allow", "gpus")
     access.create(one.api, "users", Name="second-admin", Admin=True)
+    invitation = access.create(one.api, "invitations", Role="owner", Environment="default")
+    assert invitation["ID"] in json.dumps(query(owner, "limit=1000")[0])
     for client, expected in ((one.api, True), (owner, False)):
         seen = json.dumps(query(client, "limit=1000")[0])
         assert "user:dora" in seen and ("elsewhere" in seen, "second-admin" in seen) == (expected, expected)
