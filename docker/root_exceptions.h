@@ -26,11 +26,12 @@ inline bool overlapsAny(std::string_view path, std::initializer_list<std::string
 inline bool isRootBind(std::string_view path) {
   const bool isReadOnly = path.ends_with(":ro");
   if (isReadOnly) path.remove_suffix(3);
-  const bool isHome = path == "/home" || (path.starts_with("/home/") && path.rfind('/') == 5);
-  return path.ends_with(".sock") || path.find("/.ssh") != path.npos || isHome ||
-         overlapsAny(
-             path, {"/run", "/var/run", "/proc", "/dev", "/root", "/etc/drover", "/etc/ssh",
-                    "/etc/shadow", "/var/lib/docker", "/var/lib/drover", "/var/lib/containerd"}) ||
+  const bool isHome = path == "/home" || (path.starts_with("/home/") &&
+                                          (path.rfind('/') == 5 || path.find("/.") != path.npos));
+  return path.ends_with(".sock") || isHome ||
+         overlapsAny(path, {"/run", "/var/run", "/proc", "/dev", "/root", "/etc/drover", "/etc/ssh",
+                            "/etc/shadow", "/etc/docker", "/var/lib/cloud", "/var/snap",
+                            "/var/lib/docker", "/var/lib/drover", "/var/lib/containerd"}) ||
          (!isReadOnly && overlapsAny(path, {"/etc", "/usr", "/bin", "/sbin", "/lib", "/lib64",
                                             "/boot", "/sys", "/var/spool", "/var/lib/dpkg"}));
 }

@@ -8,7 +8,8 @@ Test(root_exceptions, these_lead_to_root) {
   for (const char* each :
        {"build", "network=host", "cap=cap_sys_admin", "cap=ALL", "device=/dev/sda", "bind=/",
         "bind=/:ro", "bind=/var:ro", "bind=/var/run/docker.sock:ro", "bind=/srv/docker.sock",
-        "bind=/etc:ro", "bind=/etc/cron.d", "bind=/home/anna", "bind=/var/lib/drover/tls:ro"})
+        "bind=/etc:ro", "bind=/etc/cron.d", "bind=/home/anna", "bind=/home/anna/.docker:ro",
+        "bind=/var/lib/drover/tls:ro"})
     cr_expect(docker::leadsToRoot(each), "%s", each);
 }
 
