@@ -26,7 +26,9 @@ std::optional<Hook> hookOf(const rapidjson::Value& chain) {
 }
 
 bool includesWord(const rapidjson::Value& value, std::string_view word) {
-  const auto isWord = [word](const rapidjson::Value& each) { return base::asText(each) == word; };
+  const auto isWord = [word](const rapidjson::Value& each) {
+    return each.IsString() && base::asText(each) == word;
+  };
   return isWord(value) || std::ranges::any_of(base::elements(value), isWord) ||
          std::ranges::any_of(base::elements(value, "set"), isWord);
 }
