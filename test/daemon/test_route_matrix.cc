@@ -139,8 +139,11 @@ void checkMatrix(auth::Credential::Kind kind) {
           row.method == "HEAD" ||
           test::holds(reply.body, isAllowed ? "below 1.24" : "permission denied") ||
           (!isAllowed && test::holds(reply.body, "over a unix socket only"));
-      cr_assert(reply.status == 403 && isAsExpected, "%s %s as %s: %d %s", row.method.c_str(),
-                row.path.c_str(), auth::nameOf(role).data(), reply.status, reply.body.c_str());
+      // "docker inspect" tries plugins too, and stops at a 403.
+      const bool isHidden = role != auth::Role::none && row.path == "/plugins/probe/json?probe=1";
+      cr_assert(isHidden ? reply.status == 404 : reply.status == 403 && isAsExpected,
+                "%s %s as %s: %d %s", row.method.c_str(), row.path.c_str(),
+                auth::nameOf(role).data(), reply.status, reply.body.c_str());
     }
   }
   cr_expect_eq(client.probesAtEngine(), 0u);
