@@ -44,6 +44,7 @@ void checkLabelMap(Check& check, const std::map<std::string, std::string>& given
 
 // routes.cc
 void checkRouteLabel(Check& check, std::string_view lowerKey, std::string_view value);
+void checkRouteTargets(Check& check, const std::map<std::string, std::string>& given);
 void checkBalancerPorts(Check& check, const rapidjson::Value& container);
 
 }  // namespace allowlist

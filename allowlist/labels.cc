@@ -9,8 +9,8 @@
 #include "docker/merge_json.h"
 #include "docker/protection.h"
 #include "labels/keys.h"
+#include "labels/object_keys.h"
 #include "labels/quantity.h"
-#include "labels/storage_labels.h"
 #include "labels/text.h"
 
 namespace allowlist {
@@ -21,17 +21,12 @@ constexpr std::string_view hostConfigLabel = "io.drover.host-config";
 constexpr std::string_view sidekicksLabel = "io.drover.task.sidekicks";
 constexpr size_t containerIdLength = 64;
 
-// The documented labels of services, secrets, configs, networks and volumes, and those that
-// droverd adds to a stack. labels/keys.h has those of containers.
-constexpr std::string_view labelsOfOtherObjects =
-    "io.drover.answered-by io.drover.network.scope io.drover.per-node io.drover.rebalance.after "
-    "io.drover.rotate io.drover.route-to io.drover.scale.min io.drover.service.image-id "
-    "io.drover.stopped "
-    "io.drover.update.deadline io.drover.update.keep io.drover.upgrade.keep";
+// droverd adds these to the objects of a stack. They name nothing.
+constexpr std::string_view labelsOfStacks = "io.drover.per-node io.drover.service.image-id";
 
 bool isDocumented(std::string_view key) {
-  return labels::findKey(key, labels::Where::containerLabel) || labels::findStorageKey(key) ||
-         isAmong(key, labelsOfOtherObjects);
+  return labels::findKey(key, labels::Where::containerLabel) || labels::findObjectKey(key) ||
+         isAmong(key, labelsOfStacks);
 }
 
 bool isBookkeeping(std::string_view key, std::string_view lowerKey) {
@@ -83,18 +78,14 @@ void checkNested(Check& check, std::string_view key, std::string_view value,
 }
 
 void checkLabelValue(Check& check, std::string_view key, std::string_view value) {
-  const bool isNew = !check.isStored();  // references matter only at creation
   if (isAmong(key, "io.drover.protected io.drover.system io.rancher.container.system")) {
     if (labels::parseBoolean(labels::trimmed(value)) != false) check.refuse("set this label");
   } else if (key == "io.drover.socket") {
     check.refuse("choose what a mounted Docker socket shows");
   } else if (key == "io.drover.external") {
     check.need("external", "point names to hosts outside the cluster");
-  } else if (isNew && key == "io.drover.restore.from") {
-    check.refer(Reference::Kind::volume, labels::trimmed(value.substr(0, value.find('@'))));
-  } else if (isNew && (key == "io.drover.clone-of" || (key == "com.docker.compose.replace" &&
-                                                       value.size() == containerIdLength))) {
-    check.refer(Reference::Kind::container, value);
+  } else if (key == "com.docker.compose.replace" && value.size() == containerIdLength) {
+    if (!check.isStored()) check.refer(Reference::Kind::container, value);
   } else {
     checkRouteLabel(check, key, value);
   }
@@ -105,6 +96,38 @@ bool namesProject(const std::map<std::string, std::string>& given) {
     if (const auto found = given.find(key); found != given.end()) return !found->second.empty();
   }
   return false;
+}
+
+// References matter only at creation.
+void checkTarget(Check& check, labels::Target target, std::string_view value,
+                 const std::map<std::string, std::string>& given) {
+  using enum labels::Target;
+  if (check.isStored()) return;
+  value = labels::trimmed(value);
+  switch (target) {
+    case original:
+      check.refer(Reference::Kind::container, value);
+      return check.refer(Reference::Kind::service, value);
+    case service:
+      return check.refer(Reference::Kind::service, value.substr(0, value.find('=')));
+    case volume:
+      return check.refer(Reference::Kind::volume,
+                         labels::trimmed(value.substr(0, value.find('@'))));
+    case group:
+      // Outside of a project, the name could be that of a protected container's group.
+      if (value != "off" && !namesProject(given))
+        check.refuse("join a snapshot group outside of a Compose project or stack");
+      return;
+    case route:    // checkRouteTargets() reads these labels together
+    case request:  // checkNested()
+    case undeclared:
+    case none:
+    case node:
+    case setting:
+    case neighbor:
+    case sibling:
+      return;
+  }
 }
 
 void checkLabelObject(Check& check, const rapidjson::Value& object) {
@@ -118,23 +141,22 @@ void checkLabelObject(Check& check, const rapidjson::Value& object) {
 }  // namespace
 
 void checkLabelMap(Check& check, const std::map<std::string, std::string>& given) {
+  bool hasRoutes = false;
   for (const auto& [key, value] : given) {
     const Check::Within within(check, key);
     const std::string lowerKey = labels::lowered(key);
     if (isBookkeeping(key, lowerKey)) {
       if (!check.isStored()) refuseBookkeeping(check, lowerKey);
-    } else if (value.empty()) {
       continue;
-    } else if (key == hostConfigLabel || key == sidekicksLabel) {
-      checkNested(check, key, value, given);
-    } else if (lowerKey == "io.drover.snapshot.group") {
-      // Outside of a project, the name could be that of a protected container's group.
-      if (!check.isStored() && labels::trimmed(value) != "off" && !namesProject(given))
-        check.refuse("join a snapshot group outside of a Compose project or stack");
-    } else {
-      checkLabelValue(check, lowerKey, value);
     }
+    if (value.empty()) continue;
+    const labels::Target target = labels::targetOf(lowerKey);
+    hasRoutes = hasRoutes || target == labels::Target::route;
+    if (target == labels::Target::request) checkNested(check, key, value, given);
+    checkLabelValue(check, lowerKey, value);
+    checkTarget(check, target, value, given);
   }
+  if (hasRoutes && !check.isStored()) checkRouteTargets(check, given);
 }
 
 Shape labelsShape() {

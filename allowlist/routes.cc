@@ -5,6 +5,8 @@
 
 #include "allowlist/fields.h"
 #include "docker/pseudo_image.h"
+#include "labels/problem.h"
+#include "labels/routes.h"
 #include "labels/text.h"
 
 namespace allowlist {
@@ -31,6 +33,26 @@ void checkRouteLabel(Check& check, std::string_view lowerKey, std::string_view v
     check.need("external", "have the load balancer send requests to an authentication server");
   if (isOfRancher || (isOwn ? lowerKey.ends_with(".entry") : has(".entrypoints"))) {
     for (const labels::Part& entry : labels::parts(value)) checkEntry(check, entry.text);
+  }
+}
+
+// This only refuses early what the load balancer would not serve; see
+// ingress/routing/route_access.h.
+void checkRouteTargets(Check& check, const std::map<std::string, std::string>& given) {
+  labels::RouteSource source;
+  source.labels = {given.begin(), given.end()};
+  try {
+    for (const labels::RoutedService& each : labels::routesOf(source).services) {
+      const std::string& name = each.target.name;
+      if (const size_t slash = name.find('/'); slash != std::string::npos) {
+        check.refer(Reference::Kind::group, name.substr(0, slash));
+      } else {
+        check.refer(Reference::Kind::container, name);
+        check.refer(Reference::Kind::service, name);
+      }
+    }
+  } catch (const labels::Problem&) {
+    // Such labels define no route, and the handler reports them.
   }
 }
 

@@ -7,9 +7,9 @@
 
 namespace allowlist {
 
-// An object that a request refers to, as the request names it.
+// An object that a request refers to, as the request names it. A group is a project or a stack.
 struct Reference {
-  enum class Kind { container, network, volume, secret, config };
+  enum class Kind { container, network, volume, secret, config, service, group };
 
   Kind kind = Kind::container;
   std::string name;

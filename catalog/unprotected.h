@@ -18,7 +18,8 @@ namespace catalog {
 
 inline base::Task<> requireUnprotected(const Restrictions& restrictions,
                                        std::vector<allowlist::Reference> references) {
-  constexpr const char* kinds[] = {"container ", "network ", "volume ", "secret ", "config "};
+  constexpr const char* kinds[] = {"container ", "network ", "volume ",          "secret ",
+                                   "config ",    "service ", "stack or project "};
   if (!restrictions.protectedObjects) co_return;
   for (const allowlist::Reference& each : references) {
     const std::string why = co_await restrictions.protectedObjects->whyProtected(each);

@@ -4,13 +4,20 @@
 // those objects.
 
 #include <span>
+#include <string_view>
+
+#include "labels/keys.h"
 
 namespace labels {
 
 struct ObjectKey {
-  const char *name, *object, *help;
+  const char* name = nullptr;
+  Target target = Target::undeclared;
+  const char *object = nullptr, *help = nullptr, *alias = nullptr;
 };
 
 std::span<const ObjectKey> objectKeys();
+// Returns the row with this name or alias, or nullptr.
+const ObjectKey* findObjectKey(std::string_view name);
 
 }  // namespace labels

@@ -53,7 +53,7 @@ void Finding::add(const std::string& subject, const allowlist::Verdict& verdict,
                   const LabelMap& labels) {
   using Kind = Dependency::Kind;
   constexpr Kind kinds[] = {Kind::container, Kind::network, Kind::volume, Kind::secret,
-                            Kind::config};
+                            Kind::config,    Kind::service, Kind::group};
   if (why.empty() && !verdict.isAllowed())
     why = subject + " has " + verdict.refusedFields.front() + ", which is not on the allow-list";
   for (const allowlist::Reference& each : verdict.references)

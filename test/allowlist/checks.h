@@ -38,7 +38,8 @@ inline void expectAllowed(const allowlist::Verdict& verdict, const std::string& 
 
 // "container db, volume data"
 inline std::string referencesOf(const allowlist::Verdict& verdict) {
-  const char* kinds[] = {"container ", "network ", "volume ", "secret ", "config "};
+  const char* kinds[] = {"container ", "network ", "volume ", "secret ",
+                         "config ",    "service ", "group "};
   std::string all;
   for (const allowlist::Reference& each : verdict.references)
     all.append(all.empty() ? "" : ", ")
