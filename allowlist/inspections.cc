@@ -100,6 +100,8 @@ Verdict judgeNetwork(std::string_view inspection, const Rules& rules) {
           request.member(each, base::child(object, each));
         std::map<std::string, std::string> options = base::textMap(object, "Options");
         options.erase("com.docker.network.driver.overlay.vxlanid_list");
+        // From the engine's default-network-opts. A member can name the address with each port.
+        options.erase("com.docker.network.bridge.host_binding_ipv4");
         request.members("Options", options).object("IPAM");
         request.member("Driver", base::child(base::child(object, "IPAM"), "Driver")).endObject();
       });
