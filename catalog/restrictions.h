@@ -32,6 +32,14 @@ class ProtectedObjects {
   virtual base::Task<std::string> whyProtected(allowlist::Reference reference) = 0;
   // For a Compose project or a stack, which is protected as a whole if any part of it is.
   virtual base::Task<std::string> whyGroupProtected(std::string name) = 0;
+
+  // These two are for the load balancer. They take full IDs, and judge a task by its service.
+
+  // Returns whether each container is protected, and leaves out those of which it cannot tell.
+  virtual base::Task<std::map<std::string, bool>> areProtected(std::vector<std::string> ids) = 0;
+  // Returns whether the container's own configuration fails the allow-list, which shows that an
+  // admin wrote it. It reads only records.
+  virtual bool isPrivileged(const std::string& id) = 0;
 };
 
 struct Restrictions {

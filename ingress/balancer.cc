@@ -120,9 +120,9 @@ BalancePlan Balancer::plan() {
   if (!isIn_) return {};
   const std::set<uint16_t> published = containers_.published();
   auto hasCertificate = [this](const std::string& host) { return done_.certificates.has(host); };
-  BalancePlan plan = balancePlan(
-      containers_.all(parts_.store.get(weightsKind).value_or(Weights()), parts_.addressOf),
-      entries_, published, hasCertificate, addresses_);
+  BalancePlan plan = balancePlan(containers_.all(parts_.store.get(weightsKind).value_or(Weights()),
+                                                 parts_.addressOf, parts_.isPrivileged),
+                                 entries_, published, hasCertificate, addresses_);
   if (const std::string reason = whyForeignRoutesAreClosed(); !reason.empty())
     closeForeignRoutes(plan, reason, entries_, published);
   openEntries(plan, published);

@@ -44,6 +44,7 @@ class Balancer {
     // Whether the cluster orders certificates with this name from an ACME server.
     std::function<bool(const std::string& name)> isOrdered = {};
     std::function<std::string()> otherFault = {};  // BalancerFaults::ofOtherNode
+    ServedContainers::IsPrivileged isPrivileged = {};
   };
   // All must outlive it.
   explicit Balancer(Parts parts);

@@ -14,6 +14,11 @@ Authority authorityOf(const cluster::ClusterConfig& config) {
   return {config.id, config.authorities.front(), config.authorityKey};
 }
 
+bool isPrivileged(const catalog::Restrictions& restrictions, const std::string& container) {
+  return restrictions.hasDeployers && restrictions.protectedObjects &&
+         restrictions.protectedObjects->isPrivileged(container);
+}
+
 Weights weightsIn(const catalog::ObjectStore& store) {
   return store.get(weightsKind).value_or(Weights());
 }
@@ -91,7 +96,8 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
     : c(context),
       ports({c, overlay.networks, overlay.dataPath, overlay.isOn, options.kernel}),
       loopbackRelay(c.loop, c.log),
-      containerPorts({c, c.nodeClient, c.state, c.index, c.records, ports, overlay.isOn}),
+      containerPorts(
+          {c, c.nodeClient, c.state, c.index, c.records, ports, c.restrictions, overlay.isOn}),
       orders({c,
               c.store,
               {settings.acmeServer, settings.acmeEmail, settings.acmeDnsHook, settings.acmeTlsAlpn,
@@ -108,7 +114,8 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
                 [this] { return orders.challenge(); }, [this] { return orders.thumbprint(); },
                 options.webhooks, options.haproxy, options.probe,
                 [this](const std::string& name) { return orders.orders().contains(name); },
-                [this] { return faults.ofOtherNode(); }}),
+                [this] { return faults.ofOtherNode(); },
+                std::bind_front(isPrivileged, std::cref(c.restrictions))}),
       takeover(c, balancer),
       withdrawal(
           {c, c.nodeClient, c.causality, c.index, c.publisher, [this] { return settled(); },
@@ -120,6 +127,7 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
   c.publisher.setDerivedRecords(std::bind_front(&ContainerPorts::settled, &containerPorts));
   orders.follow(c.feed);
   balancer.follow(c.feed);
+  c.restrictions.listeners.emplace_back([this] { balancer.changed(); });
   orders.onChange([this] { balancer.changed(); });
   balancer.onReconciled([this] {
     orders.wantedChanged();

@@ -10,8 +10,15 @@
 namespace ingress {
 
 ContainerPorts::ContainerPorts(Parts parts)
-    : parts_(parts), tasks_(base::tellFaults(parts.log, "routing mesh ports")) {
+    : parts_(parts),
+      tasks_(base::tellFaults(parts.log, "routing mesh ports")),
+      protection_(parts_,
+                  {.name = "backend-protection",
+                   .runsOn = catalog::RunsOn::demand,
+                   .delay = std::chrono::seconds(2)},
+                  [this] { return reconcileProtection(); }) {
   if (!parts_.isOn) return;
+  parts_.restrictions.listeners.emplace_back([this] { protection_.wake(); });
   parts_.state.listen({nullptr, [this](std::string_view json) { event(json); }, nullptr});
 }
 
@@ -20,6 +27,7 @@ void ContainerPorts::follow(catalog::RecordFeed& feed) {
   feed.on(catalog::containerKind,
           {[this](const auto& record) {
              giveWay(record.value);
+             if (parts_.restrictions.hasDeployers) protection_.wake();
              if (record.owner != parts_.nodes.self()) return;
              Own& own = own_[record.name];
              const std::string* service =
@@ -34,6 +42,7 @@ void ContainerPorts::follow(catalog::RecordFeed& feed) {
            },
            [this](const cluster::NodeId& owner, const std::string& name) {
              setTargets(name, {});
+             if (parts_.restrictions.hasDeployers) protection_.wake();
              auto known = own_.find(name);
              if (owner != parts_.nodes.self() || known == own_.end()) return;
              close(name, known->second);
@@ -170,11 +179,46 @@ base::Task<> ContainerPorts::open(std::string container, uint64_t attempt) {
                     {{"container", container}, {"reason", "this node has no mesh port left"}});
   own->unrouted = routed ? std::nullopt : address;
   tellPorts();
+  std::vector<std::string> one{container};
+  const std::map<std::string, bool> judged = co_await areProtected(std::move(one));
   co_await parts_.ports.settled();
   own = current();
   if (!own || own->reach == reach) co_return;
   own->reach = std::move(reach);
-  parts_.records.put(std::string(reachKind.prefix) + container, encode(own->reach));
+  own->isProtected = judged.empty() || judged.begin()->second;
+  if (judged.empty()) protection_.wake();
+  publish(container, *own);
+}
+
+base::Task<std::map<std::string, bool>> ContainerPorts::areProtected(
+    std::vector<std::string> containers) {
+  const catalog::Restrictions& restrictions = parts_.restrictions;
+  if (restrictions.hasDeployers && restrictions.protectedObjects)
+    co_return co_await restrictions.protectedObjects->areProtected(std::move(containers));
+  std::map<std::string, bool> none;
+  for (std::string& each : containers) none[std::move(each)] = false;
+  co_return none;
+}
+
+// A container's protection also depends on other objects, such as the rest of its project.
+base::Task<> ContainerPorts::reconcileProtection() {
+  std::vector<std::string> reached;
+  for (const auto& [container, own] : own_) {
+    if (!own.reach.empty()) reached.push_back(container);
+  }
+  if (parts_.restrictions.hasDeployers) protection_.wakeAfter(std::chrono::seconds(30));
+  const std::map<std::string, bool> judged = co_await areProtected(std::move(reached));
+  for (const auto& [container, isProtected] : judged) {
+    const auto own = own_.find(container);
+    if (own != own_.end() && !own->second.reach.empty() &&
+        std::exchange(own->second.isProtected, isProtected) != isProtected)
+      publish(container, own->second);
+  }
+}
+
+void ContainerPorts::publish(const std::string& container, const Own& own) {
+  parts_.records.put(std::string(reachKind.prefix) + container,
+                     encode(Reached{own.reach, own.isProtected}));
 }
 
 void ContainerPorts::close(const std::string& container, Own& own) {

@@ -13,6 +13,7 @@
 #include "catalog/container_index.h"
 #include "catalog/controller.h"
 #include "catalog/node_client.h"
+#include "catalog/restrictions.h"
 #include "cluster/records.h"
 #include "docker/engine_state.h"
 #include "ingress/ports/exposure.h"
@@ -30,6 +31,7 @@ class ContainerPorts {
     const catalog::ContainerIndex& index;
     cluster::Records& records;
     PortService& ports;
+    catalog::Restrictions& restrictions;
     bool isOn = false;  // there is a mesh
   };
   // All must outlive it. Listens to the engine's events from now on.
@@ -56,6 +58,7 @@ class ContainerPorts {
     std::set<uint16_t> joined;    // behind host ports that its engine does not have
     std::string service;          // of which it is a task; may be empty
     bool isRunning = false;
+    bool isProtected = false;
     uint64_t attempt = 0;                      // to open them
     Reach reach;                               // what is open
     std::optional<overlay::Address> unrouted;  // its address, if it has no default route
@@ -70,6 +73,9 @@ class ContainerPorts {
   void changed(const std::string& container, Own& own);
   void begin(const std::string& container, Own& own);
   base::Task<> open(std::string container, uint64_t attempt);
+  base::Task<std::map<std::string, bool>> areProtected(std::vector<std::string> containers);
+  base::Task<> reconcileProtection();
+  void publish(const std::string& container, const Own& own);
   void close(const std::string& container, Own& own);
   void giveWay(const catalog::ContainerFacts& other);
 
@@ -81,6 +87,7 @@ class ContainerPorts {
   std::set<uint16_t> published_;  // by any container, of the numbers that the table may use
   uint64_t attempts_ = 0;
   base::Scope tasks_;
+  catalog::Controller protection_;
 };
 
 }  // namespace ingress

@@ -69,14 +69,15 @@ std::set<uint16_t> portsOf(const Exposure& exposure) {
   return ports;
 }
 
-std::string encode(const Reach& reach) {
+std::string encode(const Reached& reached) {
   base::JsonWriter json;
   json.object();
-  for (const auto& [port, number] : reach) json.member(std::to_string(port), number);
+  for (const auto& [port, number] : reached.ports) json.member(std::to_string(port), number);
+  if (reached.isProtected) json.member("Protected", true);
   return json.endObject().text();
 }
 
-std::optional<Reach> decodeReach(std::string_view text) {
+std::optional<Reached> decodeReach(std::string_view text) {
   const rapidjson::Document json = base::parseJson(text);
   if (!json.IsObject()) return std::nullopt;
   Reach reach;
@@ -90,7 +91,7 @@ std::optional<Reach> decodeReach(std::string_view text) {
       reach[port] = static_cast<uint16_t>(each.value.GetUint());
   }
   if (reach.empty()) return std::nullopt;
-  return reach;
+  return Reached{std::move(reach), base::isTrue(json, "Protected")};
 }
 
 }  // namespace ingress

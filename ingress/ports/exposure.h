@@ -40,9 +40,16 @@ std::set<uint16_t> portsOf(const Exposure& exposure);
 
 // By port of the container, the port of its host's address in the mesh.
 using Reach = std::map<uint16_t, uint16_t>;
-std::string encode(const Reach& reach);
-std::optional<Reach> decodeReach(std::string_view json);
-inline constexpr catalog::RecordKind<Reach> reachKind{"reach/",
-                                                      catalog::decodeNamed<Reach, decodeReach>};
+// One record has both, so that no node knows a port without the protection of its container.
+struct Reached {
+  Reach ports;
+  bool isProtected = false;  // see ingress/routing/route_access.h
+
+  bool operator==(const Reached&) const = default;
+};
+std::string encode(const Reached& reached);
+std::optional<Reached> decodeReach(std::string_view json);
+inline constexpr catalog::RecordKind<Reached> reachKind{"reach/",
+                                                        catalog::decodeNamed<Reached, decodeReach>};
 
 }  // namespace ingress

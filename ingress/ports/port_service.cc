@@ -39,7 +39,7 @@ void PortService::follow(catalog::RecordFeed& feed) {
                                      forgetTask(owner, id);
                                    }});
   feed.on(reachKind, {[this](const auto& record) {
-                        services_.reach[record.name] = record.value;
+                        services_.reach[record.name] = record.value.ports;
                         if (services_.tasks.contains(record.name)) controller_.wake();
                       },
                       [this](const cluster::NodeId&, const std::string& id) {

@@ -11,6 +11,7 @@
 #include "base/hash.h"
 #include "ingress/routing/conditions.h"
 #include "ingress/routing/own_guards.h"
+#include "ingress/routing/route_access.h"
 #include "ingress/routing/route_entries.h"
 #include "ingress/routing/route_rivals.h"
 #include "ingress/routing/route_servers.h"
@@ -226,6 +227,7 @@ Route guardOf(const Step& step, const Served& definer, const AllServed& all,
     asked = members.of(*service);
     guard.service.scheme = service->scheme;
   }
+  removeIntruders(asked);
   if (asked.empty())
     guard.problem =
         "no container " + host + " is available on port " + port + " for forward authentication";
@@ -258,6 +260,42 @@ void takeService(const Services& services, Route& route) {
   route.service.proxyProtocol = first->proxyProtocol;
 }
 
+// Returns the members of the route's service that its labels may send requests to.
+std::vector<Member> allowedBackends(const Served& definer, const Services& services,
+                                    const Members& members, Route& route,
+                                    std::vector<std::string>& warnings) {
+  const labels::RoutedService* service = services.find(route.router.service);
+  if (!service) return {};
+  std::vector<Member> backends = members.of(*service);
+  std::string why =
+      removeForbidden(route.router, definer, *service, services.definer(service->name), backends);
+  if (const auto refusal = members.refusals().find(service->name);
+      why.empty() && refusal != members.refusals().end())
+    why = refusal->second;
+  if (why.empty()) return backends;
+  if (backends.empty()) {
+    route.problem = std::move(why);
+    route.hasMistake = true;
+  } else {
+    warnings.push_back("router " + route.router.name + ": " + why);
+  }
+  return backends;
+}
+
+// A member can replace a container that is not protected, and with it the middleware.
+void warnOfOpenMiddlewares(const Router& router, const Served& definer,
+                           const Definitions<labels::Middleware>& middlewares,
+                           std::vector<std::string>& warnings) {
+  for (const std::string& name : router.middlewares) {
+    if (!definer.isProtected || !middlewares.find(name)) continue;
+    const Served& owner = middlewares.definer(name);
+    if (!owner.isProtected && !mayRouteTo(owner, definer))
+      warnings.push_back("members can replace middleware " + name + " of the protected router " +
+                         router.name + "; give " + owner.workload +
+                         " the label io.drover.protected=true");
+  }
+}
+
 }  // namespace
 
 std::set<uint16_t> BalancePlan::ports() const {
@@ -285,15 +323,17 @@ std::vector<const AllServed::value_type*> definingContainers(const AllServed& al
     best = std::min(best, rankOf(served));
   }
   // Those of one age stay in the order of their ids.
-  std::vector<std::tuple<int, int64_t, size_t, const Container*>> ranked;
+  std::vector<std::tuple<int, int, int64_t, size_t, const Container*>> ranked;
   for (const Container& each : all) {
     const Served& served = each.second;
     const bool isFormer = hasExited(served) || served.standing == doubtful;
     const auto best = isFormer ? bestRank.find(served.workload) : bestRank.end();
     const bool isReplaced = best != bestRank.end() && (hasExited(served) || best->second == 0);
     const bool isOlder = hasExited(served) && served.created < newestExited[served.workload];
+    // No member can redefine the routes of a protected container that takes requests.
+    const int trust = served.standing == out ? 0 : served.isProtected + served.isPrivileged;
     if (served.share > 0 && !isReplaced && !isOlder)
-      ranked.emplace_back(rankOf(served), served.created, ranked.size(), &each);
+      ranked.emplace_back(-trust, rankOf(served), served.created, ranked.size(), &each);
   }
   std::ranges::sort(ranked);
   std::vector<const Container*> sorted;
@@ -382,6 +422,12 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
   Definitions<labels::Middleware> middlewares("middleware", plan.conflicts);
   std::unordered_map<std::string_view, std::vector<const Container*>> guarded;  // by router
   const std::vector<const Container*> defining = definingContainers(all);
+  // Others may rely on the middlewares of a protected container even while it is stopped.
+  for (const Container* container : defining) {
+    if (!container->second.isProtected) continue;
+    for (const labels::Middleware& each : container->second.routes.middlewares)
+      middlewares.add(each, *container);
+  }
   for (const Container* container : defining) {
     for (const Router& each : container->second.routes.routers) {
       if (!each.middlewares.empty() && container->second.standing != Served::Standing::out &&
@@ -408,7 +454,10 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
     route.id = idOf(route.router.name);
     takeService(services, route);
     addSteps(route.router.middlewares, middlewares, 0, route);
-    std::vector<Member> backends = members.of(route.service);
+    const Served& definer = routers.definer(router->name);
+    warnOfOpenMiddlewares(*router, definer, middlewares, plan.warnings);
+    std::vector<Member> backends =
+        allowedBackends(definer, services, members, route, plan.warnings);
     if (const auto others = guarded.find(router->name);
         others != guarded.end() && !plan.conflicts.empty())
       protectBackends(others->second, middlewares, route, backends);

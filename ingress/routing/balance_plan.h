@@ -50,6 +50,8 @@ struct Served {
   std::string invalid = {};                    // why its route labels cannot be read
   bool hasOwnLabels = false;                   // io.drover.lb.*, which no other proxy reads
   std::optional<labels::Routes> labeled = {};  // `routes` before separateRouteNames() changed them
+  bool isProtected = false, isPrivileged = false;  // see route_access.h
+  bool isReportedProtected = false;                // by its node
 };
 using AllServed = std::map<std::string, Served>;  // by id
 

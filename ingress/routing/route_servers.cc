@@ -4,6 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "ingress/routing/route_access.h"
+
 namespace ingress {
 namespace {
 
@@ -34,24 +36,35 @@ Members::Members(const AllServed& all, const HostAddresses& addresses) : address
     if (container.second.standing == Standing::out) continue;
     for (const labels::RoutedService& service : container.second.routes.services) {
       if (service.target.empty()) {
-        add(service, container);
+        add(service, container, container.second);
         continue;
       }
       for (const auto& other : all) {
         const catalog::ContainerFacts* facts = other.second.facts;
-        if (facts && service.target.means(facts->names, facts->labels)) add(service, other);
+        if (!facts || !service.target.means(facts->names, facts->labels)) continue;
+        if (mayRouteTo(container.second, other.second)) {
+          add(service, other, container.second);
+        } else {
+          refusals_[service.name] = whyNoRouteTo(container.second, other.second);
+        }
       }
     }
   }
+  for (auto& [name, members] : byService_) {
+    if (std::string why = removeIntruders(members); !why.empty())
+      refusals_[std::string(name)] = std::move(why);
+  }
 }
 
-void Members::add(const labels::RoutedService& service, const AllServed::value_type& container) {
+void Members::add(const labels::RoutedService& service, const AllServed::value_type& container,
+                  const Served& definer) {
   const Served& served = container.second;
   if (served.standing == Standing::out || served.share == 0) return;
   auto addServer = [&](std::string id, const std::string& address, uint16_t port) {
     Server server{std::move(id), address, port, served.weight.value_or(service.weight),
                   served.standing == Standing::stopping};
-    byService_[service.name].push_back({&served, std::move(server), served.service, served.share});
+    byService_[service.name].push_back(
+        {&served, std::move(server), served.service, served.share, &definer});
   };
   const std::vector<std::string> hosts =
       service.host.empty() ? served.external : std::vector{service.host};
@@ -77,7 +90,7 @@ std::vector<Member> Members::of(const labels::RoutedService& service) const {
   for (const auto& [name, share] : service.weighted) {
     if (share == 0) continue;
     for (Member& each : named(name))
-      all.push_back({each.container, std::move(each.server), name, share});
+      all.push_back({each.container, std::move(each.server), name, share, each.definer});
   }
   return all;
 }

@@ -2,6 +2,7 @@
 
 // Which servers a route has, and their weights. Internal to balance_plan.h. Pure.
 
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -19,6 +20,7 @@ struct Member {
   // Those of one group get its share together, whatever they weigh beside those of others.
   std::string_view group = {};
   uint64_t share = 100;
+  const Served* definer = container;  // whose labels make it a member
 };
 
 // The members of all services. What it is made of must outlive it.
@@ -30,13 +32,17 @@ class Members {
   std::vector<Member> of(const labels::RoutedService& service) const;
   // Whether or not their addresses are known.
   const std::set<std::string>& externalHosts() const { return externalHosts_; }
+  // Why containers were left out of services, by the service's name; see route_access.h.
+  const std::map<std::string, std::string>& refusals() const { return refusals_; }
 
  private:
-  void add(const labels::RoutedService& service, const AllServed::value_type& container);
+  void add(const labels::RoutedService& service, const AllServed::value_type& container,
+           const Served& definer);
 
   const HostAddresses& addresses_;
   std::unordered_map<std::string_view, std::vector<Member>> byService_;
   std::set<std::string> externalHosts_;
+  std::map<std::string, std::string> refusals_;
 };
 
 // Those that this node is to send requests to, each once.

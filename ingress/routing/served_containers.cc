@@ -61,12 +61,15 @@ void ServedContainers::follow(catalog::RecordFeed& feed) {
                            if (sources_.erase(id)) readRoutes(id);
                          }});
   feed.on(reachKind, {[this](const auto& record) {
-                        all_[record.name].reach = record.value;
+                        all_[record.name].reach = record.value.ports;
+                        all_[record.name].isReportedProtected = record.value.isProtected;
                         readRoutes(record.name);
                       },
                       [this](const cluster::NodeId&, const std::string& id) {
-                        if (auto known = all_.find(id); known != all_.end())
+                        if (auto known = all_.find(id); known != all_.end()) {
                           known->second.reach.clear();
+                          known->second.isReportedProtected = false;
+                        }
                         if (!index_.find(id).entry) forget(id);
                         changed_();
                       }});
@@ -156,7 +159,8 @@ void ServedContainers::setServices(ServiceLabels services, Answerers shares) {
 }
 
 const AllServed& ServedContainers::all(
-    const Weights& weights, const std::function<std::string(const cluster::NodeId&)>& addressOf) {
+    const Weights& weights, const std::function<std::string(const cluster::NodeId&)>& addressOf,
+    const IsPrivileged& isPrivileged) {
   // Whether each node is up, its address and its name.
   std::map<cluster::NodeId, std::tuple<bool, std::string, std::string>> hosts;
   for (const cluster::Node& each : nodes_.nodes())
@@ -181,6 +185,8 @@ const AllServed& ServedContainers::all(
     served.state = entry->second.state;
     served.health = entry->second.health;
     served.weight = weightOf(served, weights);
+    served.isPrivileged = isPrivileged && isPrivileged(id);
+    served.isProtected = served.isPrivileged || served.isReportedProtected;
   }
   separateRouteNames(all_);
   applying_.merge(std::exchange(relabeled_, {}));

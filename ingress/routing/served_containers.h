@@ -25,6 +25,8 @@ using ServicesByPort = std::map<uint16_t, std::string>;  // their IDs
 
 class ServedContainers {
  public:
+  using IsPrivileged = std::function<bool(const std::string& container)>;
+
   // All must outlive it. `changed` is called whenever all() or published() may tell something else.
   ServedContainers(const cluster::Nodes& nodes, const catalog::ContainerIndex& index,
                    std::function<void()> changed)
@@ -44,7 +46,8 @@ class ServedContainers {
 
   // As they stand now; valid until the index changes. `addressOf`: of a node, in the mesh.
   const AllServed& all(const Weights& weights,
-                       const std::function<std::string(const cluster::NodeId&)>& addressOf);
+                       const std::function<std::string(const cluster::NodeId&)>& addressOf,
+                       const IsPrivileged& isPrivileged);
   // The same with only the members that labels determine.
   const AllServed& known() const { return all_; }
   // Returns whether a service's labels, or a container, have changed since the all() before the

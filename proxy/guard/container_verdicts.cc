@@ -70,6 +70,7 @@ ContainerVerdicts::ContainerVerdicts(catalog::Context& c,
     rules_ = c_.restrictions.rules;
     rulesRevision_++;
     judged_.clear();
+    refusedSpecs_.clear();
   });
   auto changed = [this](const catalog::FedRecord<catalog::ContainerFacts>& record) {
     if (groupsOf_.contains(record.name)) return;
@@ -86,6 +87,7 @@ ContainerVerdicts::ContainerVerdicts(catalog::Context& c,
   c.feed.on(catalog::containerKind, {changed, erased});
   c.feed.onMembership({nullptr, [this] {
                          judged_.clear();
+                         refusedSpecs_.clear();
                          members_.clear();
                          groupsOf_.clear();
                        }});
@@ -95,6 +97,7 @@ void ContainerVerdicts::forget(const std::string& id) {
   // A host that has joined again publishes the same containers as another node.
   if (c_.index.find(id).entry) return;
   judged_.erase(id);
+  refusedSpecs_.erase(id);
   const auto groups = groupsOf_.extract(id);
   if (!groups) return;
   for (const Dependency& each : groups.mapped()) {
@@ -187,6 +190,13 @@ base::Task<ContainerVerdicts::Judged> ContainerVerdicts::byId(std::string id) {
     if (error.status() != 404) throw;
   }
   co_return Judged();
+}
+
+bool ContainerVerdicts::specIsRefused(const std::string& id) {
+  if (const auto known = refusedSpecs_.find(id); known != refusedSpecs_.end()) return known->second;
+  const catalog::ContainerIndex::Entry* entry = c_.index.find(id).entry;
+  if (!entry || !c_.records.find(entry->second.owner, catalog::specRecordOf(id))) return false;
+  return refusedSpecs_[id] = !judgeBySpec(*entry).finding.why.empty();
 }
 
 ContainerVerdicts::Judged ContainerVerdicts::judgeBySpec(

@@ -65,6 +65,8 @@ class ContainerVerdicts {
   base::Task<std::vector<std::string>> readings(std::string name);
   // Uses the container's published spec if its node is down. The finding is empty if it is gone.
   base::Task<Judged> byId(std::string id);
+  // Returns whether the published spec fails the allow-list; false if there is none yet.
+  bool specIsRefused(const std::string& id);
   // Returns the IDs of the containers in a group, or of those that mount a volume.
   std::vector<std::string> containersOf(const Dependency& object) const;
 
@@ -78,7 +80,8 @@ class ContainerVerdicts {
 
   catalog::Context& c_;
   const orchestrator::Successors& successors_;
-  std::map<std::string, Judged> judged_;  // by ID
+  std::map<std::string, Judged> judged_;      // by ID
+  std::map<std::string, bool> refusedSpecs_;  // by ID
   std::map<cluster::NodeId, allowlist::EngineDefaults> defaults_;
   uint64_t rulesRevision_ = 0;
   allowlist::Rules rules_;                                   // by which those were judged

@@ -60,6 +60,28 @@ base::Task<std::string> ProtectionCheck::whyGroupProtected(std::string name) {
   co_return co_await why(std::move(group), search);
 }
 
+base::Task<std::map<std::string, bool>> ProtectionCheck::areProtected(
+    std::vector<std::string> ids) {
+  std::map<std::string, bool> results;
+  Search search{.asksEngines = false};
+  for (const std::string& id : ids) {
+    Dependency object = judgedAs(id);
+    try {
+      const std::string reason = co_await why(std::move(object), search);
+      results[id] = !reason.empty();
+    } catch (const base::ApiError& error) {
+      c_.log.warn("cannot tell whether a container is protected",
+                  {{"container", id}, {"error", error.what()}});
+    }
+  }
+  co_return results;
+}
+
+bool ProtectionCheck::isPrivileged(const std::string& id) {
+  const services::Service* service = serviceOf(id);
+  return service ? !services_.access.refusalOf(*service).empty() : containers_.specIsRefused(id);
+}
+
 base::Task<std::string> ProtectionCheck::why(Dependency object, Search& search) {
   return follow({"", {std::move(object)}}, search);
 }
@@ -256,17 +278,25 @@ bool ProtectionCheck::belongsToWorkload(const std::string& volume) const {
   });
 }
 
+const services::Service* ProtectionCheck::serviceOf(const std::string& container) const {
+  const auto* entry = c_.index.find(container).entry;
+  const std::string* id =
+      entry ? catalog::findLabel(entry->second.labels, services::label::serviceId) : nullptr;
+  const auto& all = services_.directory.services();
+  const auto found = id ? all.find(*id) : all.end();
+  return found == all.end() ? nullptr : &found->second;
+}
+
+// A service stands for its tasks, which saves inspecting each of them.
+Dependency ProtectionCheck::judgedAs(std::string container) const {
+  if (const services::Service* service = serviceOf(container))
+    return {DependencyKind::service, service->id};
+  return {DependencyKind::containerId, std::move(container)};
+}
+
 void ProtectionCheck::addContainers(Finding& finding, const Dependency& object) const {
   for (std::string& id : containers_.containersOf(object)) {
-    // A service stands for its tasks, which saves inspecting each of them.
-    const auto* entry = c_.index.find(id).entry;
-    const std::string* service =
-        entry ? catalog::findLabel(entry->second.labels, services::label::serviceId) : nullptr;
-    if (service && services_.directory.services().contains(*service)) {
-      finding.dependencies.push_back({DependencyKind::service, *service});
-    } else if (entry) {
-      finding.dependencies.push_back({DependencyKind::containerId, std::move(id)});
-    }
+    if (c_.index.find(id).entry) finding.dependencies.push_back(judgedAs(std::move(id)));
   }
 }
 

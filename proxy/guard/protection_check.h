@@ -22,6 +22,8 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   // These honor the exceptions volume= and network=.
   base::Task<std::string> whyProtected(allowlist::Reference reference) override;
   base::Task<std::string> whyGroupProtected(std::string name) override;
+  base::Task<std::map<std::string, bool>> areProtected(std::vector<std::string> ids) override;
+  bool isPrivileged(const std::string& id) override;
 
   // The state of the questions of one request.
   struct Search {
@@ -42,6 +44,8 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   base::Task<Finding> examineNetwork(std::string name, bool asksEngines, bool honorsExceptions);
   base::Task<Finding> examineVolume(std::string name, bool asksEngines);
   bool belongsToWorkload(const std::string& volume) const;
+  const services::Service* serviceOf(const std::string& container) const;
+  Dependency judgedAs(std::string container) const;
   void addContainers(Finding& finding, const Dependency& object) const;
   Finding examineService(const std::string& id);
   Finding examineData(const Dependency& object) const;

@@ -49,6 +49,7 @@ class ServiceAccess {
   // secrets and configs, and never call catalog::ProtectedObjects, which builds on them.
 
   std::string whyProtected(const Service& service) const;
+  const std::string& refusalOf(const Service& service) const;  // of its own spec
   std::string whyStackProtected(const std::string& stack) const;
   // For a secret, a config or a volume. Any other kind is not protected by a service.
   std::string whyProtected(const allowlist::Reference& reference) const;
@@ -84,7 +85,6 @@ class ServiceAccess {
     std::optional<std::string> refusal;  // of its own spec, once it was judged
   };
   Known& known(const Service& service) const;
-  const std::string& refusalOf(const Service& service) const;
   std::string whyDataProtected(const DataObject& object) const;
   std::string networkName(const std::string& reference) const;
   int64_t requestedContainers(const Service& service) const;

@@ -44,7 +44,8 @@ Test(mesh_ports, a_spec_says_which_ports_are_to_be_reached) {
 
 Test(mesh_ports, records_are_read_as_they_were_written) {
   Reach reach = {{80, 61'000}, {443, 65'535}};
-  cr_expect(decodeReach(encode(reach)) == reach);
+  for (const Reached& each : {Reached{reach, false}, Reached{reach, true}})
+    cr_expect(decodeReach(encode(each)) == each);
   for (const char* bad : {"", "[]", "{}", R"({"80":0})", R"({"80":65536})", R"({"x":1})",
                           R"({"80x":1})", R"({"0":1})"})
     cr_expect_not(decodeReach(bad), "%s", bad);

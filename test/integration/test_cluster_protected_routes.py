@@ -1,0 +1,70 @@
+"""The route labels of a member send no request to a protected container, in whichever order both are created."""
+
+import pytest
+
+from harness import access
+from harness.engine import wait_until
+from harness.services import ask
+from test_cluster_allow_list import cluster, image_id, leave_nothing, member  # noqa: F401
+
+PROTECTED = "--label=io.drover.protected=true"
+
+
+def serve(client, name, *options, **labels):
+    """Runs a web server that responds with its name."""
+    script = f"mkdir /w; echo {name} > /w/index.html; exec httpd -f -p 8080 -h /w"
+    client.docker("run", "--detach", "--init", "--name", name, *options,
+                  *(f"--label={key}={value}" for key, value in labels.items()), image_id(client), "sh", "-c", script)
+
+
+def own_route(name, **options):
+    return {f"io.drover.lb.{name}.{key}": value for key, value in {"host": f"{name}.test", "port": 8080, **options}.items()}
+
+
+def responses(node, host, count=1):
+    return set(ask(node.host, f"-o /dev/stdout -H Host:{host} http://{node.host.address}/ | head -c 12 | tr -d '\\n' | grep .", count))
+
+
+def await_refusal(node, route):
+    def reason():
+        found = [each["Reason"] for each in node.api.get("/drover/balance").json()["Routes"] if each["Name"] == route]
+        return found and "is protected" in found[0]
+
+    wait_until(reason, 30, what=lambda: node.api.get("/drover/balance").body)
+
+
+@pytest.mark.parametrize("cause", [PROTECTED, "--network=back"])
+def test_a_route_that_names_a_protected_container_is_refused_or_not_served(cluster, member, cause):  # noqa: F811
+    one, two, _ = cluster
+    one.docker("network", "create", "--internal", PROTECTED, "back")
+    serve(member, "early", **own_route("early", service="inner"))
+    serve(one.api, "inner", cause, f"--env=constraint:node=={two.name}")
+    late = [f"--label={key}={value}" for key, value in own_route("late", service="inner").items()]
+    assert "container inner is protected" in access.refusal(member, "create", *late, "busybox")
+    serve(one.api, "door", PROTECTED, **own_route("door", service="inner"))
+    for node in cluster:
+        wait_until(lambda: responses(node, "door.test") == {"inner"}, 30)  # noqa: B023
+        await_refusal(node, "early")
+        assert "inner" not in responses(node, "early.test")
+
+
+def test_a_member_can_neither_use_nor_join_nor_redefine_a_protected_traefik_service(cluster, member):  # noqa: F811
+    one = cluster[0]
+    theirs = {"traefik.http.routers.admin.rule": "Host(`admin.test`)",
+              "traefik.http.services.admin.loadbalancer.server.port": 8080}
+    serve(member, "twin", **theirs)
+    serve(member, "side", **{"traefik.http.routers.mine.rule": "Host(`mine.test`)",
+                             "traefik.http.routers.mine.service": "admin"})
+    wait_until(lambda: responses(one, "mine.test") == {"twin"}, 30)
+    serve(one.api, "panel", PROTECTED, **theirs)
+    await_refusal(one, "mine")
+    wait_until(lambda: responses(one, "admin.test", 6) == {"panel"}, 30)
+    assert not {"panel", "twin"} & responses(one, "mine.test", 4)
+
+
+def test_a_member_cannot_route_a_service_to_a_protected_clone(cluster, member):  # noqa: F811
+    create = ("service", "create", "--detach", "--no-resolve-image", "--init")
+    member.docker(*create, "--name=web", "busybox", "sleep", "1d")
+    cluster[0].docker(*create, "--name=probe", "--replicas=0", PROTECTED, "--label=io.drover.clone-of=web", "busybox")
+    route = ("service", "update", "--detach", "--label-add=io.drover.route-to=probe", "web")
+    assert "service probe is protected" in access.refusal(member, *route)
