@@ -119,6 +119,7 @@ void StackAccess::requireRoom(const StackSpecs& wanted, const Changes& changes,
   for (const Change& each : changes) {
     if (each.action == Change::Action::none || each.action == Change::Action::remove) continue;
     added.networks += each.kind == "network" && each.action == Change::Action::create;
+    added.objects += each.action == Change::Action::create;
     added.data = static_cast<int64_t>(2 * contentBytes);  // the revision, and its objects
     if (each.kind != "service") continue;
     const services::ServiceAccess::Usage growth =

@@ -26,7 +26,7 @@ void applyLimits(const rapidjson::Value& given, catalog::Limits& limits) {
         std::ranges::find_if(limitNames, [name](const auto& limit) { return name == limit.first; });
     if (known == std::end(limitNames))
       throw base::ApiError(400, "unknown limit " + auth::quoted(name) +
-                                    "; use containers, networks, services or data");
+                                    "; use containers, networks, services, objects or data");
     if (!each.value.IsUint64())
       throw base::ApiError(400, "the limit " + auth::quoted(name) + " must be a whole number");
     limits.*known->second = each.value.GetUint64();

@@ -18,6 +18,7 @@ struct Limits {
   uint64_t containers = 5'000;  // including the replicas that services request
   uint64_t networks = 200;
   uint64_t services = 500;
+  uint64_t objects = 10'000;           // of the cluster's store, which all environments share
   uint64_t data = uint64_t{64} << 20;  // bytes of specs, secrets and configs
 
   bool operator==(const Limits&) const = default;

@@ -9,7 +9,7 @@
 namespace cli {
 namespace {
 
-const Words environmentLimits{"containers", "networks", "services", "data"};
+const Words environmentLimits{"containers", "networks", "services", "objects", "data"};
 
 void writeLimits(const Context& context, base::JsonWriter& json) {
   std::map<std::string, uint64_t> limits;

@@ -54,6 +54,7 @@ inline constexpr std::pair<const char*, uint64_t catalog::Limits::*> limitNames[
     {"containers", &catalog::Limits::containers},
     {"networks", &catalog::Limits::networks},
     {"services", &catalog::Limits::services},
+    {"objects", &catalog::Limits::objects},
     {"data", &catalog::Limits::data}};
 
 struct Subject {

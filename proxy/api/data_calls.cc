@@ -29,7 +29,8 @@ std::string nameIn(const RouteMatch& match) {
 }  // namespace
 
 base::Task<> DataCalls::admit(std::string spec, size_t replacedBytes) const {
-  access_.requireRoom({.data = std::ssize(spec) - static_cast<int64_t>(replacedBytes)});
+  access_.requireRoom({.data = std::ssize(spec) - static_cast<int64_t>(replacedBytes),
+                       .objects = replacedBytes == 0});
   return access_.admitData(spec);
 }
 

@@ -212,7 +212,10 @@ base::Task<> RequestGuard::Members::admitObject(allowlist::Body kind, const std:
   std::vector<allowlist::Reference> none;
   co_await catalog::requireUnprotected(c.restrictions, std::move(none), allowlist::groupsOf(given));
   if (kind == Body::network) requireRoomForNetwork();
-  if (kind != Body::container) co_return;
+  if (kind != Body::container) {
+    services.access.requireRoom({.objects = 1});
+    co_return;
+  }
   const uint64_t copies = labels::parseCount(given[std::string(services::scaleLabel)]).value_or(1);
   services.access.requireRoom(
       {.containers = static_cast<int64_t>(std::clamp<uint64_t>(copies, 1, UINT32_MAX))});

@@ -217,7 +217,7 @@ int64_t ServiceAccess::requestedContainers(const Service& service) const {
 
 ServiceAccess::Usage ServiceAccess::growth(const Service* before, const Service& after) const {
   return {before ? 0 : 1, requestedContainers(after) - (before ? requestedContainers(*before) : 0),
-          std::ssize(after.spec) - (before ? std::ssize(before->spec) : 0)};
+          std::ssize(after.spec) - (before ? std::ssize(before->spec) : 0), 0, before ? 0 : 1};
 }
 
 void ServiceAccess::requireRoom(const Usage& growth) const {
@@ -232,6 +232,8 @@ void ServiceAccess::requireRoom(const Usage& growth) const {
       used.data += std::ssize(stored.value);
     });
   }
+  if (growth.objects > 0)
+    parts_.objects.eachObject("", [&](const std::string&, const auto&) { used.objects++; });
   const std::string& environment = parts_.restrictions.rules.environment;
   auto check = [&](const std::string& name, int64_t present, int64_t added, uint64_t limit) {
     if (added <= 0 || static_cast<uint64_t>(present + added) <= limit) return;
@@ -244,6 +246,7 @@ void ServiceAccess::requireRoom(const Usage& growth) const {
   check("services", used.services, growth.services, limits.services);
   check("networks", std::ssize(parts_.networks.all()), growth.networks, limits.networks);
   check("containers", used.containers, growth.containers, limits.containers);
+  check("objects", used.objects, growth.objects, limits.objects);
   check("data", used.data, growth.data, limits.data);
 }
 

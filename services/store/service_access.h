@@ -65,7 +65,7 @@ class ServiceAccess {
   base::Task<> admitTask(const Service& service, const Task& task, const TaskNode& node) const;
 
   struct Usage {
-    int64_t services = 0, containers = 0, data = 0, networks = 0;
+    int64_t services = 0, containers = 0, data = 0, networks = 0, objects = 0;
   };
   // Returns what a change of a service adds. `before` is nullptr for a new service.
   Usage growth(const Service* before, const Service& after) const;
