@@ -9,9 +9,11 @@
 #include "base/url.h"
 #include "catalog/unprotected.h"
 #include "docker/heads.h"
+#include "docker/image_reference.h"
 #include "docker/query.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
+#include "orchestrator/names/reserved_names.h"
 #include "proxy/guard/audit_details.h"
 #include "proxy/guard/request_rewrite.h"
 #include "proxy/guard/response_blanking.h"
@@ -45,6 +47,17 @@ std::string whyNoBuilder(const allowlist::Rules& rules) {
   if (!allowlist::hasException(rules, "build")) return whyNoBuilds(rules);
   return "members of " + rules.environment +
          " may not run a privileged builder; use the builder of the Docker context instead";
+}
+
+void refuseReservedTags(const RouteMatch& match) {
+  const std::string_view pattern = match.route().pattern;
+  if (pattern != "/images/{name...}/tag" && pattern != "/images/create" && pattern != "/commit" &&
+      pattern != "/build")
+    return;
+  for (const auto& [key, value] : docker::parseQuery(match.query).parameters) {
+    if (key == "repo" || key == "t")
+      orchestrator::checkUnreserved(docker::imageRepository(value)).throwIfFailed();
+  }
 }
 
 struct FilterReset {
@@ -106,6 +119,7 @@ base::Task<> RequestGuard::pass(Exchange& exchange, RouteMatch match, Handle han
         std::bind_front(blankedResponse, std::ref(members_->protection), exchange.principal.role,
                         GuardedRoute::Secrets::inLabels);
   if (match.route().registered) co_return co_await handle(exchange, match);
+  if (exchange.principal.sender != catalog::Sender::node) refuseReservedTags(match);
   const GuardedRoute* route = findGuardedRoute(match.route().method, match.route().pattern);
   if (route && route->pattern == "/images/create") notePull(exchange.audited, match.query);
   if (route && route->pattern == "/containers/create")
