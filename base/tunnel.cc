@@ -38,12 +38,13 @@ class Upward {
 
 }  // namespace
 
-Task<> tunnel(Stream& exchange, Stream& upstream, Transfer::Inspect inspect) {
+Task<> tunnel(Stream& exchange, Stream& upstream, Transfer::Inspect inspect,
+              Transfer::Inspect inspectResponse) {
   Upward upward(exchange, upstream);
   Scope beside([](std::exception_ptr) {});
   beside.spawn(upward.run(std::move(inspect)));
 
-  Transfer transfer(upstream, exchange);
+  Transfer transfer(upstream, exchange, std::move(inspectResponse));
   co_await transfer.untilEnd();
   exchange.shutdownWrite();
   // The upstream has said all; it may still listen.

@@ -12,7 +12,8 @@ namespace base {
 
 // Runs until `upstream` has ended and everything it sent is delivered, or either side is gone.
 // Ends `client`'s half, but does not close. The streams must outlive it. `inspect` sees what the
-// client sends.
-Task<> tunnel(Stream& exchange, Stream& upstream, Transfer::Inspect inspect = nullptr);
+// client sends, and `inspectResponse` what it receives.
+Task<> tunnel(Stream& exchange, Stream& upstream, Transfer::Inspect inspect = nullptr,
+              Transfer::Inspect inspectResponse = nullptr);
 
 }  // namespace base

@@ -10,6 +10,7 @@
 #include "orchestrator/failover/healing.h"
 #include "orchestrator/failover/recovery.h"
 #include "orchestrator/global/global_containers.h"
+#include "orchestrator/images/admin_images.h"
 #include "orchestrator/move/draining.h"
 #include "orchestrator/move/rebalance_settings.h"
 #include "orchestrator/move/rebalancing.h"
@@ -29,6 +30,7 @@ struct Module {
   NameConflicts nameConflicts;
   ContainerRename renames;
   PlacementLog placements;
+  AdminImages adminImages;
   LocalCreate localCreate;
   ContainerCreate creation;
   GlobalContainers globals;

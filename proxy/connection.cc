@@ -464,7 +464,9 @@ base::Task<> Connection::tunnelHttp2() {
     }
     co_await upstream->stream->write(client_.rest);
     client_.status = 101;
-    co_await base::tunnel(*client_.stream, *upstream->stream, std::move(inspect));
+    base::Transfer::Inspect recorder = api_.buildRecorder(client_.principal);
+    co_await base::tunnel(*client_.stream, *upstream->stream, std::move(inspect),
+                          std::move(recorder));
   } catch (const base::Unreachable& down) {
     record.error = down.what();
   } catch (const base::StreamError&) {

@@ -53,7 +53,7 @@ LocalCreate::LocalCreate(base::Loop& loop, docker::Engine& engine, docker::Local
                          catalog::Locator& locator, scheduler::Scheduler& scheduler,
                          NameClaims& names, volumes::VolumeMove& volumeMove,
                          overlay::NetworkParts& networks, PlacementLog& placements,
-                         const catalog::Restrictions& restrictions)
+                         AdminImages& adminImages, const catalog::Restrictions& restrictions)
     : loop_(loop),
       local_(local),
       nodes_(nodes),
@@ -65,7 +65,7 @@ LocalCreate::LocalCreate(base::Loop& loop, docker::Engine& engine, docker::Local
       networks_(networks),
       placements_(placements),
       digests_(loop, engine, local, locator),
-      trust_(local, restrictions) {}
+      trust_(local, locator, adminImages, restrictions) {}
 
 base::Task<EngineRequest> LocalCreate::engineRequest(const CreateOrder& order, EngineEdits edits) {
   if (order.request.size() < longBody) co_return forEngine(order.request, edits);
@@ -109,8 +109,8 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
   scheduler_.announce(admission.reservation, order.name, order.facts, order.token);
   ImageTrust::Choice trusted;
   if (trust_.isOn()) {
-    base::Result<ImageTrust::Choice> chosen =
-        co_await trust_.choose(order.request, order.platform, order.headers);
+    base::Result<ImageTrust::Choice> chosen = co_await trust_.choose(
+        order.request, order.platform, order.headers, asked.policy.pullAlways);
     if (!chosen.ok()) {
       made.reply = refused(chosen.status().code(), chosen.why());
       co_return made;

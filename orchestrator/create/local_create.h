@@ -84,7 +84,7 @@ class LocalCreate {
   LocalCreate(base::Loop& loop, docker::Engine& engine, docker::LocalEngine& local,
               const cluster::Nodes& nodes, cluster::Causality& causality, catalog::Locator& locator,
               scheduler::Scheduler& scheduler, NameClaims& names, volumes::VolumeMove& volumeMove,
-              overlay::NetworkParts& networks, PlacementLog& placements,
+              overlay::NetworkParts& networks, PlacementLog& placements, AdminImages& adminImages,
               const catalog::Restrictions& restrictions);
 
   // `order` must outlive the task. Throws StreamError if the engine breaks off.

@@ -42,6 +42,20 @@ std::string pulledContent(std::string_view image, std::string_view progress) {
   return content;
 }
 
+std::string whyUnconfirmed(const std::string& image, const std::string& id, bool wasSet,
+                           const std::string& environment) {
+  const std::string pull = "run \"docker pull " + image + "\" to use the registry's";
+  if (id.empty())
+    return "no available node has the image that an admin built or tagged as " + image +
+           "; build it again, or " + pull;
+  return "members of " + environment + " can move the tag " + image +
+         ", and a protected container cannot use it, because " +
+         (wasSet ? "it has changed since an admin built or tagged it"
+                 : "no admin built or tagged its image while there were members, and its registry "
+                   "does not confirm it") +
+         "; if you trust this image, run \"docker tag " + id + " " + image + "\", or else " + pull;
+}
+
 void useKnownImageId(docker::CreateRequest& request, const std::string& id) {
   const docker::LabelPairs labels = request.labels();
   if (isWholeImageId(request.image()) && std::ranges::any_of(labels, [](const auto& each) {

@@ -24,6 +24,12 @@ bool namesContent(std::string_view image);
 // if its lines of progress do not say.
 std::string pulledContent(std::string_view image, std::string_view progress);
 
+// Returns why a protected container cannot use the tag `image`, and the remedy. `id` is what the
+// tag means now, or empty. `wasSet` says whether an admin has built or tagged an image under the
+// name.
+std::string whyUnconfirmed(const std::string& image, const std::string& id, bool wasSet,
+                           const std::string& environment);
+
 // As docker::useImageId(), but a request that is by ID already keeps the name in its label.
 void useKnownImageId(docker::CreateRequest& request, const std::string& id);
 

@@ -12,6 +12,7 @@
 #include "docker/image_pull.h"
 #include "docker/image_reference.h"
 #include "docker/registry_auth.h"
+#include "orchestrator/images/admin_images.h"
 #include "orchestrator/images/image_rules.h"
 
 namespace orchestrator {
@@ -32,23 +33,88 @@ base::Task<bool> ImageTrust::isProtected(const docker::CreateRequest& request) c
   co_return !unprotected.ok();
 }
 
+base::Task<ImageTrust::Tagged> ImageTrust::inspectTag(std::string image) {
+  const std::string object = base::encodeQueryValue(image);
+  const catalog::Locator::Holders holders = co_await locator_.holders(catalog::Kind::image, object);
+  if (holders.up.empty() && !holders.fault.empty()) throw base::ApiError(503, holders.fault);
+  const catalog::NodeClient client(local_);
+  Tagged tagged;
+  for (const cluster::Node& node : holders.up) {
+    const catalog::NodeReply reply = co_await client.get(node, "/images/" + object + "/json");
+    if (!reply.done)
+      throw base::ApiError(503, "cannot inspect image " + image + ": " + reply.why());
+    const rapidjson::Document json = base::parseJson(reply.body);
+    tagged.id = base::text(json, "Id");
+    // A copy from another node has no digest.
+    for (std::string& each : base::texts(json, "RepoDigests")) {
+      if (docker::imageRepository(each) == docker::imageRepository(image))
+        tagged.digests.insert(std::move(each));
+    }
+    if (!tagged.digests.empty()) break;
+  }
+  co_return tagged;
+}
+
+// The classic image store has a digest only after a pull or a push. The containerd store lists
+// every image's ID as one.
+base::Task<bool> ImageTrust::isFromRegistry(Tagged tagged, std::string headers) {
+  constexpr size_t maxRemembered = 1'000;
+  constexpr base::milliseconds lookupTimeout(30'000);
+  for (const std::string& digest : tagged.digests) {
+    if (!digest.ends_with(tagged.id) || inRegistry_.contains(digest)) co_return true;
+    base::HttpCall call =
+        base::httpGet("/distribution/" + digest + "/json", lookupTimeout, catalog::maxAnswer);
+    call.headers = headers;
+    const base::HttpReply reply = co_await local_.engine().call(std::move(call));
+    if (reply.status != 200) continue;
+    if (inRegistry_.size() >= maxRemembered) inRegistry_.clear();
+    inRegistry_.insert(digest);
+    co_return true;
+  }
+  co_return false;
+}
+
+// Returns the ID of the admin's image, or an empty string if the tag may be pulled. A refusal is
+// not 404, after which a client would pull by itself and try again.
+base::Task<std::string> ImageTrust::confirmedImage(std::string image, std::string headers) {
+  const std::optional<AdminImage> known = co_await adminImages_.findSettled(image);
+  const Tagged tagged = co_await inspectTag(image);
+  const auto isTagged = [&](const std::string& id) {
+    return id == tagged.id || locator_.isSameImage(id, tagged.id);
+  };
+  if (known && !tagged.id.empty() && std::ranges::any_of(known->ids, isTagged)) co_return tagged.id;
+  bool mayPull = !known || known->allowsRegistry;
+  if (mayPull && !tagged.id.empty() && !(known && isTagged(known->memberId)))
+    mayPull = co_await isFromRegistry(tagged, std::move(headers));
+  if (mayPull) co_return std::string();
+  throw base::ApiError(409, whyUnconfirmed(image, tagged.id, known && !known->ids.empty(),
+                                           restrictions_.rules.environment));
+}
+
 base::Task<base::Result<ImageTrust::Choice>> ImageTrust::choose(
-    const docker::CreateRequest& request, std::string platform, std::string headers) {
+    const docker::CreateRequest& request, std::string platform, std::string headers,
+    bool pullsAlways) {
   Choice choice;
   const std::string image = request.image();
+  headers = pullHeaders(image, std::move(headers));
   try {
     choice.isProtected = co_await isProtected(request);
-  } catch (const base::ApiError& unknown) {
-    co_return base::Status(unknown.status(), unknown.what());
+    if (!choice.isProtected || image.empty() || namesContent(image)) co_return choice;
+    if (!pullsAlways) choice.confirmed = co_await confirmedImage(image, headers);
+  } catch (const base::ApiError& refusal) {
+    co_return base::Status(refusal.status(), refusal.what());
   }
-  if (!choice.isProtected || image.empty() || namesContent(image)) co_return choice;
-  base::HttpCall call = docker::pullCall(image, pullHeaders(image, std::move(headers)));
+  if (!choice.confirmed.empty()) co_return choice;
+  base::HttpCall call = docker::pullCall(image, std::move(headers));
   if (!platform.empty()) call.target += "&platform=" + base::encodeQueryValue(platform);
   const base::HttpReply reply =
       co_await local_.change(std::move(call), docker::Effect::containers, "");
   const base::Status pulled = docker::pulled(reply);
   if (pulled.ok()) choice.pulled = pulledContent(image, reply.body);
-  if (!choice.pulled.empty()) co_return choice;
+  if (!choice.pulled.empty()) {
+    co_await adminImages_.notePull(image);
+    co_return choice;
+  }
   // Not 404, after which a client would pull by itself and try again.
   co_return base::Status::failed(
       "members of " + restrictions_.rules.environment + " can move the tag " + image +
@@ -82,6 +148,9 @@ base::Task<base::Status> ImageTrust::pin(docker::CreateRequest& request, Choice 
   if (reply.status != 200 || !namesContent(id))
     co_return base::Status(std::max(reply.status, 400), "cannot inspect image " + image + ": " +
                                                             docker::errorMessage(reply.body));
+  if (!choice.confirmed.empty() && id != choice.confirmed &&
+      !locator_.isSameImage(id, choice.confirmed))
+    co_return base::Status(409, "the tag " + image + " was moved during the create; try again");
   useKnownImageId(request, id);
   if (choice.isProtected) co_return base::Status();
   base::Task<> check = requireAllowedLabels(request, reply.body);

@@ -2,22 +2,28 @@
 
 // Keeps members from reaching a host through an image. They can move any tag and load any image, so
 // in an environment that has members a container is created by the ID of an image that was checked,
-// and the image of a protected container comes from its registry.
+// and the image of a protected container is the one that an admin built or tagged, or else
+// comes from its registry.
 
+#include <set>
 #include <string>
 
 #include "base/status.h"
+#include "catalog/locator.h"
 #include "catalog/restrictions.h"
 #include "docker/create_request.h"
 #include "docker/local_engine.h"
 
 namespace orchestrator {
 
+class AdminImages;
+
 class ImageTrust {
  public:
-  // Both must outlive it, and arguments must outlive the tasks.
-  ImageTrust(docker::LocalEngine& local, const catalog::Restrictions& restrictions)
-      : local_(local), restrictions_(restrictions) {}
+  // All must outlive it, and arguments must outlive the tasks.
+  ImageTrust(docker::LocalEngine& local, catalog::Locator& locator, AdminImages& adminImages,
+             const catalog::Restrictions& restrictions)
+      : local_(local), locator_(locator), adminImages_(adminImages), restrictions_(restrictions) {}
 
   bool isOn() const { return restrictions_.hasDeployers; }
 
@@ -26,11 +32,14 @@ class ImageTrust {
 
   struct Choice {
     bool isProtected = false;
-    std::string pulled = {};  // the name by digest of what was pulled for it
+    std::string pulled = {};     // the name by digest of what was pulled for it
+    std::string confirmed = {};  // the ID of the admin's image, if nothing was pulled
   };
-  // Pulls the image of a protected container, unless the request names a digest or an ID.
+  // Chooses the image of a protected container, unless the request names a digest or an ID. It
+  // pulls the tag unless that would replace an image that no registry has; then it refuses.
   base::Task<base::Result<Choice>> choose(const docker::CreateRequest& request,
-                                          std::string platform, std::string headers);
+                                          std::string platform, std::string headers,
+                                          bool pullsAlways);
   // Throws base::ApiError if that cannot be told now.
   base::Task<bool> isProtected(const docker::CreateRequest& request) const;
 
@@ -43,10 +52,20 @@ class ImageTrust {
                                         std::string container);
 
  private:
+  struct Tagged {
+    std::string id;                 // empty if no node that responds has the tag
+    std::set<std::string> digests;  // of the tag's repository
+  };
+  base::Task<Tagged> inspectTag(std::string image);
+  base::Task<bool> isFromRegistry(Tagged tagged, std::string headers);
+  base::Task<std::string> confirmedImage(std::string image, std::string headers);
   base::Task<> requireAllowedLabels(const docker::CreateRequest& request, std::string inspection);
 
   docker::LocalEngine& local_;
+  catalog::Locator& locator_;
+  AdminImages& adminImages_;
   const catalog::Restrictions& restrictions_;
+  std::set<std::string> inRegistry_;  // digests; registries limit the rate of lookups
 };
 
 }  // namespace orchestrator

@@ -42,6 +42,9 @@ class Api {
   base::Transfer::Inspect buildImageFetcher() const {
     return std::get<BuildCalls&>(handlers_.all).imageFetcher("");
   }
+  base::Transfer::Inspect buildRecorder(const catalog::Principal& client) const {
+    return std::get<BuildCalls&>(handlers_.all).solveRecorder(client);
+  }
 
   // Answers with Docker's error body. `close`: and ends the connection.
   base::Task<> fail(Exchange& exchange, int status, std::string message, bool close);

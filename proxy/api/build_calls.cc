@@ -10,6 +10,7 @@
 #include "base/url.h"
 #include "docker/image_reference.h"
 #include "docker/query.h"
+#include "docker/version.h"
 #include "orchestrator/images/image_source.h"
 #include "scheduler/build_placement.h"
 
@@ -36,12 +37,46 @@ base::Task<> BuildCalls::build(Exchange& exchange, RouteMatch match) {
   } else if (located.node->self) {
     co_await buildHere(exchange, match);
   } else {
-    co_await parts_.objects.send(exchange, match, std::move(*located.node));
+    RelayOptions options;
+    options.inspectResponse = resultRecorder(exchange.principal, match);
+    co_await relay(exchange, *located.node->http, std::move(options));
   }
 }
 
 base::Task<> BuildCalls::buildHere(Exchange& exchange, RouteMatch match) {
-  return parts_.local.passInspected(exchange, match, imageFetcher(match.query));
+  RelayOptions options;
+  options.inspectUpload = imageFetcher(match.query);
+  options.inspectResponse = resultRecorder(exchange.principal, match);
+  return parts_.local.passWith(exchange, match, std::move(options));
+}
+
+base::Transfer::Inspect BuildCalls::solveRecorder(const catalog::Principal& client) {
+  if (!parts_.adminImages.records(client)) return nullptr;
+  return [this, scanner = std::make_shared<SolveScanner>()](std::string_view bytes) {
+    return record(scanner->scan(bytes));
+  };
+}
+
+base::Transfer::Inspect BuildCalls::resultRecorder(const catalog::Principal& client,
+                                                   RouteMatch match) {
+  if (match.route().pattern == "/grpc") return solveRecorder(client);
+  if (match.route().pattern != "/build" || !parts_.adminImages.records(client)) return nullptr;
+  return [this, scanner = std::make_shared<BuildProgressScanner>(match.query)](
+             std::string_view bytes) { return record(scanner->scan(bytes)); };
+}
+
+// The client learns of the result only afterwards, so its next create finds the record.
+base::Task<> BuildCalls::record(std::vector<BuiltImage> images) {
+  for (BuiltImage& image : images) {
+    if (image.names.empty() && docker::isOlderVersion(parts_.local.engineVersion(), "1.42")) {
+      const cluster::Node here = catalog::NodeClient::here();
+      std::string target = "/images/" + base::encodeQueryValue(image.ids.front()) + "/json";
+      const catalog::NodeReply reply = co_await parts_.nodeClient.get(here, std::move(target));
+      image.names = base::texts(base::parseJson(reply.body), "RepoTags");
+    }
+    for (const std::string& name : image.names)
+      co_await parts_.adminImages.confirm(name, image.ids);
+  }
 }
 
 base::Transfer::Inspect BuildCalls::imageFetcher(std::string_view query) {

@@ -14,9 +14,11 @@
 
 #include "base/transfer.h"
 #include "docker/dockerfile_scanner.h"
+#include "orchestrator/images/admin_images.h"
 #include "orchestrator/images/image_transfer.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
+#include "proxy/http/build_results.h"
 #include "scheduler/scheduler.h"
 
 namespace proxy {
@@ -27,6 +29,7 @@ class BuildCalls {
     orchestrator::ImageTransfer& transfer;
     scheduler::Scheduler& scheduler;
     ObjectCalls& objects;
+    orchestrator::AdminImages& adminImages;
   };
   // All parts must outlive it.
   explicit BuildCalls(Parts parts) : parts_(parts) {}
@@ -38,6 +41,8 @@ class BuildCalls {
 
   // Returns the function that reads along with one stream. `query` is that of POST /build, if any.
   base::Transfer::Inspect imageFetcher(std::string_view query);
+  // Returns the function that records what an admin builds over gRPC. It is empty for others.
+  base::Transfer::Inspect solveRecorder(const catalog::Principal& client);
 
  private:
   struct Scan {
@@ -47,6 +52,8 @@ class BuildCalls {
   };
   base::Task<> fetchNamedImages(std::shared_ptr<Scan> scan, std::string_view bytes);
   base::Task<> fetch(std::string image);
+  base::Transfer::Inspect resultRecorder(const catalog::Principal& client, RouteMatch match);
+  base::Task<> record(std::vector<BuiltImage> images);
 
   Parts parts_;
 };

@@ -204,6 +204,12 @@ catalog::CallFor ImageCalls::callForCopies(const Exchange& exchange, RouteMatch 
   };
 }
 
+base::Task<std::string> ImageCalls::idOn(cluster::Node node, std::string object) {
+  std::string target = "/images/" + parts_.locator.imageObjectOn(node.id, object) + "/json";
+  const catalog::NodeReply reply = co_await parts_.nodeClient.get(node, std::move(target));
+  co_return std::string(base::text(base::parseJson(reply.body), "Id"));
+}
+
 base::Task<> ImageCalls::tag(Exchange& exchange, RouteMatch match) {
   catalog::Locator::Images found = co_await parts_.locator.findImages(std::string(match.object));
   std::vector<cluster::Node> holders = std::move(found.holders);
@@ -219,12 +225,26 @@ base::Task<> ImageCalls::tag(Exchange& exchange, RouteMatch match) {
                        docker::errorMessage(located.body), !exchange.reader.bodyDone());
     co_return;
   }
+  const docker::Query query = docker::parseQuery(match.query);
+  const std::optional<docker::ImageReference> name =
+      docker::parseImageReference(query.value("repo"), query.value("tag"));
+  std::vector<std::string> ids(1);
+  const bool isAdmins = parts_.adminImages.records(exchange.principal);
+  if (name && (isAdmins || parts_.adminImages.find(name->listed())))
+    ids[0] = co_await idOn(holders.front(), std::string(match.object));
   catalog::CallFor call = callForCopies(exchange, match);
   docker::ContainerListCache::Change change(parts_.lists, match.route().effect, match.object);
   std::vector<catalog::NodeReply> replies =
       co_await catalog::askEach(parts_.engine, std::move(holders), std::move(call));
   change.answered(200, {});
   catalog::Chosen chosen = catalog::chooseChange(catalog::outcomesOf(replies));
+  if (name && chosen.status == 201 && !ids[0].empty()) {
+    if (isAdmins) {
+      co_await parts_.adminImages.confirm(name->listed(), std::move(ids));
+    } else if (!exchange.principal.isAdmin()) {
+      co_await parts_.adminImages.noteMemberTag(name->listed(), ids[0]);
+    }
+  }
   co_await sendChosen(exchange, chosen, replies, parts_.local.commonHeaders());
 }
 
@@ -352,6 +372,8 @@ base::Task<> ImageCalls::push(Exchange& exchange, RouteMatch match) {
     co_await pushAll(exchange, match, std::move(name));
     co_return;
   }
+  if (parts_.adminImages.records(exchange.principal))
+    co_await parts_.adminImages.allowRegistry(pushed->listed());
   ObjectCalls::Owner owner = co_await parts_.objects.ownerOf(
       exchange, catalog::Kind::image, base::encodeQueryValue(pushed->listed()));
   if (owner.node) co_await parts_.objects.send(exchange, match, std::move(*owner.node));
@@ -383,6 +405,8 @@ base::Task<> ImageCalls::pull(Exchange& exchange, RouteMatch match) {
     co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
     co_return;
   }
+  if (image && parts_.adminImages.records(exchange.principal))
+    co_await parts_.adminImages.allowRegistry(image->listed());
   RelayOptions options = withStoredAuth(exchange, image ? image->familiar() : "");
   if (node && !node->self) {
     co_await relay(exchange, *node->http, std::move(options));

@@ -9,6 +9,7 @@
 #include "catalog/stale_tags.h"
 #include "docker/filtered_query.h"
 #include "orchestrator/create/container_create.h"
+#include "orchestrator/images/admin_images.h"
 #include "orchestrator/images/image_transfer.h"
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/api_context.h"
@@ -25,6 +26,7 @@ class ImageCalls {
     orchestrator::ContainerCreate& creation;
     ObjectCalls& objects;
     AllNodes& all;
+    orchestrator::AdminImages& adminImages;
   };
   explicit ImageCalls(Parts parts) : parts_(parts) {}
 
@@ -54,6 +56,7 @@ class ImageCalls {
  private:
   RelayOptions withStoredAuth(Exchange& exchange, std::string_view image) const;
   base::Task<> inspectOn(Exchange& exchange, RouteMatch match, cluster::Node node);
+  base::Task<std::string> idOn(cluster::Node node, std::string object);
   catalog::CallFor callForCopies(const Exchange& exchange, RouteMatch match) const;
   base::Task<> cutList(Exchange& exchange, RouteMatch match, docker::FilteredQuery query);
   base::Task<> pushAll(Exchange& exchange, RouteMatch match, std::string repository);

@@ -113,14 +113,7 @@ bool LocalApi::isStill(std::string_view target, std::string_view tag) {
 }
 
 base::Task<> LocalApi::passThrough(Exchange& exchange, RouteMatch match) {
-  return passInspected(exchange, match, nullptr);
-}
-
-base::Task<> LocalApi::passInspected(Exchange& exchange, RouteMatch match,
-                                     base::Transfer::Inspect inspect) {
-  RelayOptions options;
-  options.inspectUpload = std::move(inspect);
-  return passWith(exchange, match, std::move(options));
+  return passWith(exchange, match, RelayOptions());
 }
 
 base::Task<> LocalApi::passWith(Exchange& exchange, RouteMatch match, RelayOptions options) {

@@ -21,8 +21,6 @@ class LocalApi : public docker::LocalEngine {
 
   // Passes the request to our engine; lists know of what it changes before the client does.
   base::Task<> passThrough(Exchange& exchange, RouteMatch match);
-  // The same, and `inspect` sees what the client sends.
-  base::Task<> passInspected(Exchange& exchange, RouteMatch match, base::Transfer::Inspect inspect);
   // The same with these options, of which it sets `hijack` and `onAnswer`.
   base::Task<> passWith(Exchange& exchange, RouteMatch match, RelayOptions options);
   // Answered here while our engine is there and would accept them; else by it.

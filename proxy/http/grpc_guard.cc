@@ -6,16 +6,12 @@
 #include <new>
 #include <optional>
 
+#include "proxy/http/http2_frame.h"
+
 namespace proxy {
 namespace {
 
-constexpr size_t frameHeaderSize = 9, prioritySize = 5, maxHeaderBlock = size_t{256} * 1024;
-
-uint32_t readBigEndian(std::string_view bytes) {
-  uint32_t number = 0;
-  for (unsigned char each : bytes) number = number << 8U | each;
-  return number;
-}
+constexpr size_t prioritySize = 5, maxHeaderBlock = size_t{256} * 1024;
 
 std::string bigEndian32(uint32_t number) {
   return {static_cast<char>(number >> 24U), static_cast<char>(number >> 16U),

@@ -177,6 +177,7 @@ base::Task<> relay(Exchange& exchange, base::HttpClient& server, RelayOptions op
   if (exchange.keepAlive && isOld && !tunnelled) end = base::ConnectionEnd::keepAlive;
   base::appendAnswerHead(out, answer.head(), end);
 
+  if (options.inspectResponse) co_await options.inspectResponse(upstream->rest);
   if (tunnelled) {
     exchange.status = answer.head().status();
     // Apart: python3-docker reads the stream behind the back of its HTTP library, and would lose
@@ -193,7 +194,8 @@ base::Task<> relay(Exchange& exchange, base::HttpClient& server, RelayOptions op
     std::string().swap(out);
     std::string().swap(upstream->rest);
     exchange.keepAlive = false;
-    co_await base::tunnel(*exchange.stream, *upstream->stream, std::move(options.inspectUpload));
+    co_await base::tunnel(*exchange.stream, *upstream->stream, std::move(options.inspectUpload),
+                          std::move(options.inspectResponse));
     co_return;
   }
 
@@ -214,7 +216,8 @@ base::Task<> relay(Exchange& exchange, base::HttpClient& server, RelayOptions op
     // The stream may last for days.
     std::string().swap(out);
     if (upstream->rest.empty()) std::string().swap(upstream->rest);
-    base::Transfer transfer(*upstream->stream, *exchange.stream);
+    base::Transfer transfer(*upstream->stream, *exchange.stream,
+                            std::move(options.inspectResponse));
     co_await transfer.body(answer, upstream->rest);
   }
 

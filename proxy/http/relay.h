@@ -22,6 +22,8 @@ struct RelayOptions {
   std::function<void(int status, std::string_view body)> onAnswer;
   // Sees what the client sends, including a tunnel's bytes, before the server does.
   base::Transfer::Inspect inspectUpload;
+  // Sees what follows the head of the response, including chunk headers, before the client does.
+  base::Transfer::Inspect inspectResponse;
   // For the server: put before the request's target, and further header lines.
   std::string_view targetPrefix;
   std::string headers;

@@ -79,7 +79,7 @@ def registry(cluster, tmp_path_factory):
 def nothing_left(cluster, member):
     yield
     api = cluster[0].api
-    update_environment(cluster, Disallow=["external"], Limits={"containers": 5000, "services": 500})
+    update_environment(cluster, Disallow=["external"], Limits={"containers": 5000, "services": 500, "objects": 10000})
     remove_all(cluster[0])
     for each in api.get("/drover/webhooks").json():
         api.call("DELETE", f"/drover/webhooks/{each['ID']}")
@@ -262,9 +262,43 @@ def test_a_moved_tag_does_not_reach_a_protected_container(cluster, member, regis
     member.docker("tag", "fake", image)
     assert one.docker("run", "--rm", image) == "planted"
     assert one.docker("run", "--rm", PRIVILEGE, image) == "genuine"
+    publish(one, image, "newer")
+    assert one.docker("run", "--rm", PRIVILEGE, image) == "newer"
+    member.docker("import", "-", image, input=bytes(1024))
+    assert f'"docker pull {image}"' in error_of(one.api, "create", PRIVILEGE, image)
 
     member.docker("tag", "fake", "local-agent")
-    assert "its digest or its full ID" in error_of(one.api, "create", "--privileged", "local-agent")
+    assert "no admin built or tagged" in error_of(one.api, "create", PRIVILEGE, "local-agent")
+    one.docker("tag", "local-agent", "local-agent")
+    assert one.docker("run", "--rm", PRIVILEGE, "local-agent") == "planted"
+
+
+@pytest.mark.parametrize("builder", [("0",), ("0", "--quiet"), ("1",)], ids=["classic", "quiet", "buildkit"])
+def test_a_protected_container_runs_the_image_that_an_admin_built(cluster, member, registry, builder):
+    one, image = cluster[0], f"{registry}/built"
+    publish(one, image, "old")
+    for number, node in enumerate(cluster):  # their image stores differ
+        word, other = f"new{number}{''.join(builder)}", cluster[number - 1]
+        node.docker("build", *builder[1:], "--tag", image, "-", env={"DOCKER_BUILDKIT": builder[0]},
+                    input=f"FROM busybox\nRUN echo {word} > /v\nCMD cat /v\n".encode())
+        assert other.docker("run", "--rm", PRIVILEGE, f"--env=constraint:node=={other.name}", image) == word
+
+    member.docker("pull", image)
+    assert "it has changed since" in error_of(one.api, "create", PRIVILEGE, image)
+    member.docker("rmi", image)
+    assert "build it again" in error_of(one.api, "create", PRIVILEGE, image)
+    one.docker("pull", image)
+    assert one.docker("run", "--rm", PRIVILEGE, image) == "old"
+
+
+def test_an_environment_has_a_quota_of_objects(cluster, member):
+    update_environment(cluster, Limits={"objects": 0})
+    for kind, body in (("secrets", {"Name": "key", "Data": "YQ=="}), ("configs", {"Name": "page", "Data": "YQ=="}),
+                       ("services", spec("web")), ("volumes", {"Name": "data"}), ("networks", {"Name": "back"})):
+        refused(member.api.post(f"/{kind}/create", body), "objects=0")
+    assert cluster[0].api.post("/secrets/create", {"Name": "key", "Data": "YQ=="}).status == 201
+    update_environment(cluster, Limits={"objects": 10000})
+    assert member.api.post("/configs/create", {"Name": "page", "Data": "YQ=="}).status == 201
 
 
 @pytest.mark.parametrize("number", range(3))
