@@ -42,12 +42,14 @@ base::Task<std::string> blankedIfProtected(ProtectionCheck& protection,
 
 base::Task<std::string> blankedResponse(ProtectionCheck& protection, catalog::Role role,
                                         GuardedRoute::Secrets secrets, std::string body) {
-  // Only an admin can create a volume with options, and those may hold a password.
-  if (secrets == GuardedRoute::Secrets::inLabels ||
-      (secrets == GuardedRoute::Secrets::ofVolumes && body.find(R"("Options":{")") == body.npos))
+  // Only an admin can set the options of a volume or the annotations of a container, and those may
+  // hold a password. Lists without them are passed on unparsed.
+  const bool isList =
+      secrets == GuardedRoute::Secrets::inLabels || secrets == GuardedRoute::Secrets::ofVolumes;
+  if (isList && body.find(R"("Options":{")") == body.npos &&
+      body.find(R"("Annotations":{")") == body.npos)
     co_return allowlist::withBlankedLabels(std::move(body));
-  if (secrets == GuardedRoute::Secrets::ofVolumes || role < catalog::Role::member)
-    co_return allowlist::blanked(body) + "\n";
+  if (isList || role < catalog::Role::member) co_return allowlist::blanked(body) + "\n";
   if (secrets == GuardedRoute::Secrets::ofImage) co_return body;
   ProtectionCheck::Search search{.asksEngines = false};
   const std::optional<std::vector<std::string_view>> list = docker::jsonElements(body);
