@@ -73,9 +73,11 @@ void putCluster(base::JsonWriter& json, const cluster::Agent& agent, bool isAdmi
   json.member("DataPathPort", config.options.dataPathPort);
   if (std::string waits = agent.rotationWaits(); isAdmin && !waits.empty())
     json.object("Drover").member("RotationWaitsFor", waits).endObject();
-  if (!tokens || !isAdmin) return;
-  json.object("JoinTokens").member("Worker", agent.workerToken());
-  json.member("Manager", agent.managerToken()).endObject();
+  if (!tokens) return;
+  // `docker swarm join-token` prints the text as it is.
+  const std::string hidden = "HIDDEN-ASK-AN-ADMIN";
+  json.object("JoinTokens").member("Worker", isAdmin ? agent.workerToken() : hidden);
+  json.member("Manager", isAdmin ? agent.managerToken() : hidden).endObject();
 }
 
 // More may be reserved than there is.

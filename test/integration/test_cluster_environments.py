@@ -163,7 +163,7 @@ def test_nothing_of_prod_shows_in_dev_through_any_node(two):
         assert member.get(f"/nodes/{two.prod[0].name}").status == 404
         error = access.refusal(member, "create", "--label", "io.drover.node=absent", "busybox")
         assert not any(each in error for each in hidden), error
-        assert "JoinTokens" not in member.get("/swarm").json()
+        assert set(member.get("/swarm").json()["JoinTokens"].values()) == {"HIDDEN-ASK-AN-ADMIN"}
         assert member.get("/info").json()["Swarm"]["Nodes"] == 2
 
 
