@@ -112,12 +112,17 @@ base::Task<ProvedIdentity> finishOAuth(auth::Site& site, Program& program, std::
   const auth::Provider* found = site.directory().provider(flow.provider);
   if (!found) throw base::ApiError(403, "the provider has been removed");
   const auth::Provider provider = *found;
+  const bool needsGroups = std::ranges::any_of(site.directory().bindings(), [&](const auto& each) {
+    const auth::Subject& subject = each.second.subject;
+    return subject.kind == auth::Subject::Kind::group && subject.provider == provider.id;
+  });
   Call call{provider.type + ".signin",
             std::move(client),
             {{"Code", flow.code},
              {"CodeVerifier", flow.codeVerifier},
              {"RedirectURI", flow.redirectUri},
-             {"Nonce", flow.nonce}},
+             {"Nonce", flow.nonce},
+             {"NeedsGroups", needsGroups ? "true" : "false"}},
             provider};
   const rapidjson::Document response = co_await program.run(std::move(call));
   if (base::member(response, "Refused"))

@@ -111,8 +111,12 @@ void checkClaims(const rapidjson::Value& claims, const ExpectedClaims& expected)
   if (base::text(claims, "sub").empty()) throw Refusal("the ID token has no subject");
 }
 
+bool hasUserName(const rapidjson::Value& claims) {
+  return !userNameIn(claims).empty();
+}
+
 bool isComplete(const rapidjson::Value& claims, std::string_view groupsClaim) {
-  return !userNameIn(claims).empty() && !claimAt(claims, groupsClaim).IsNull();
+  return hasUserName(claims) && !claimAt(claims, groupsClaim).IsNull();
 }
 
 Identity identityOf(const rapidjson::Value& claims, const rapidjson::Value& userInfo,

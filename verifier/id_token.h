@@ -21,6 +21,7 @@ struct ExpectedClaims {
 };
 void checkClaims(const rapidjson::Value& claims, const ExpectedClaims& expected);
 
+bool hasUserName(const rapidjson::Value& claims);
 // Returns whether the claims have both a user name and groups.
 bool isComplete(const rapidjson::Value& claims, std::string_view groupsClaim);
 

@@ -62,7 +62,8 @@ std::string respondTo(const rapidjson::Value& request) {
   const std::string operation = text("Operation");
   const rapidjson::Value& settings = base::child(request, "Settings");
   const Grant grant{base::text(request, "Code"), base::text(request, "CodeVerifier"),
-                    base::text(request, "RedirectURI"), base::text(request, "Nonce")};
+                    base::text(request, "RedirectURI"), base::text(request, "Nonce"),
+                    base::text(request, "NeedsGroups") != "false"};
   base::JsonWriter json;
   json.object();
   if (operation == "password.hash") {

@@ -13,7 +13,8 @@ namespace verifier {
 
 struct Grant {
   std::string_view code, codeVerifier, redirectUri;
-  std::string_view nonce;  // only for OpenID Connect
+  std::string_view nonce;   // only for OpenID Connect
+  bool needsGroups = true;  // some role binding names a group of the provider
 };
 
 // Returns the authorization endpoint from the issuer's discovery document.

@@ -71,8 +71,13 @@ Identity signInWithOidc(const rapidjson::Value& settings, const Grant& grant) {
 
   const std::string_view groupsClaim = base::text(settings, "groups_claim");
   rapidjson::Document userInfo;
-  if (!isComplete(claims, groupsClaim) && base::member(discovery, "userinfo_endpoint"))
-    userInfo = https.get(endpointIn(discovery, "userinfo_endpoint"), {bearerHeader(tokens)});
+  if (!isComplete(claims, groupsClaim) && base::member(discovery, "userinfo_endpoint")) {
+    try {
+      userInfo = https.get(endpointIn(discovery, "userinfo_endpoint"), {bearerHeader(tokens)});
+    } catch (const std::runtime_error&) {
+      if (grant.needsGroups || !hasUserName(claims)) throw;
+    }
+  }
   return identityOf(claims, userInfo, groupsClaim);
 }
 

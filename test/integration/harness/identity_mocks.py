@@ -155,7 +155,7 @@ class FaultyIssuer(_Mock):
         if path == "/keys":
             return 200, {"keys": [self._public("short"), self._public("right")]}, {}
         if path == "/userinfo":
-            return 200, self.userinfo, {}
+            return (200, self.userinfo, {}) if self.userinfo else (500, {}, {})
         if parameters.get("client_secret") != CLIENT_SECRET:
             return 401, {"error": "invalid_client"}, {}
         query, account = self.grants.pop(parameters["code"])
