@@ -13,6 +13,7 @@ namespace auth {
 struct AccessSettings {
   std::string webUrl;
   bool adminCertificates = true;
+  bool localPasswords = true;
 
   bool operator==(const AccessSettings&) const = default;
 
@@ -28,6 +29,10 @@ struct AccessSettings {
                            .help = "Accept the certificates of `droverd client-cert` and of "
                                    "tls_ca, whose holders are administrators."},
           &AccessSettings::adminCertificates);
+    visit(base::SettingKey{.name = "local_passwords",
+                           .help = "Let people sign in on this node with a local password, or "
+                                   "choose one. Turn it off to require a sign-in provider."},
+          &AccessSettings::localPasswords);
   }
 };
 

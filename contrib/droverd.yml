@@ -309,6 +309,10 @@
 # Takes on or off. Default: on.
 #admin_certificates: on
 
+# Let people sign in on this node with a local password, or choose one. Turn it off to require a
+# sign-in provider. Takes on or off. Default: on.
+#local_passwords: on
+
 # Whether this node records changes, refusals and sensitive reads in the audit log. With auto it
 # starts when the cluster has a user, an environment or a sign-in provider. Takes one of auto, on,
 # off. Default: auto.

@@ -51,7 +51,8 @@ std::string Login::listProviders() const {
   }
   base::JsonWriter json;
   json.object().list("Providers");
-  json.object().member("Name", "local").member("Type", "local").endObject();
+  if (deps_.site.settings.localPasswords)
+    json.object().member("Name", "local").member("Type", "local").endObject();
   for (const auto& [name, type] : types)
     json.object().member("Name", name).member("Type", type).endObject();
   return json.endList().member("CAHash", caHashOf(deps_.site)).endObject().text();

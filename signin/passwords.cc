@@ -10,6 +10,13 @@ namespace {
 
 constexpr size_t maxPasswordBody = 16 * 1024;
 
+constexpr const char* passwordsAreOff = "local passwords are turned off (setting local_passwords)";
+
+void requirePasswords(const auth::Site& site) {
+  if (!site.settings.localPasswords)
+    throw base::ApiError(403, std::string(passwordsAreOff) + "; sign in with a provider");
+}
+
 std::string userResponse(const auth::User& user, const std::string& link,
                          const std::vector<std::string>& unreachable, std::string_view warning) {
   base::JsonWriter json;
@@ -53,6 +60,7 @@ Passwords::Passwords(auth::Site& site, Program& program, Throttle& throttle,
 
 base::Task<std::string> Passwords::hash(const char* field, std::string password,
                                         std::string client) {
+  requirePasswords(site_);
   const auto characters =
       std::ranges::count_if(password, [](char c) { return (c & 0xC0) != 0x80; });
   if (characters < 12 || characters > 1024)
@@ -64,6 +72,7 @@ base::Task<std::string> Passwords::hash(const char* field, std::string password,
 
 base::Task<std::optional<auth::User>> Passwords::verify(std::string name, std::string password,
                                                         std::string client) {
+  requirePasswords(site_);
   const Throttle::Attempt attempt("", name, client);
   throttle_.begin(attempt, site_.context.loop.now());
   const auth::User* user = site_.directory().userNamed("", name);
@@ -89,7 +98,9 @@ base::Task<std::string> Passwords::createUser(const catalog::ApiRequest& request
   co_await site_.addRights("create user " + user.name, std::move(work));
 
   std::string link, warning;
-  if (user.passwordHash.empty() && site_.anyWebUrl().empty()) {
+  if (!site_.settings.localPasswords) {
+    warning = std::string(passwordsAreOff) + ", so the user needs a credential from an admin";
+  } else if (user.passwordHash.empty() && site_.anyWebUrl().empty()) {
     warning = "no node has the setting web_listen, so the user has no link to choose a password";
   } else if (user.passwordHash.empty()) {
     link = co_await invitations_.passwordLink(user, request);
@@ -111,6 +122,7 @@ base::Task<> Passwords::addUser(auth::User& user, bool isAdmin,
 
 base::Task<std::string> Passwords::reset(const catalog::ApiRequest& request) {
   const auth::RequestBody body(request.body, {"Password"});
+  requirePasswords(site_);
   const auth::User* found = site_.directory().findUser(request.object);
   if (!found) throw base::ApiError(404, "no such user: " + request.object);
   if (!found->provider.empty() || found->isServiceAccount())

@@ -141,6 +141,7 @@ webhook_listen: 0.0.0.0:8099
 web_listen: 0.0.0.0:8443
 web_url: https://drover.example.com
 admin_certificates: off
+local_passwords: off
 log_level: debug
 log_format: json
 max_connections: 10
@@ -171,6 +172,7 @@ dns_fast_path: off
   want.webListen = proxy::Address{"0.0.0.0", 8443};
   want.webUrl = "https://drover.example.com";
   want.adminCertificates = false;
+  want.localPasswords = false;
   want.listen = {{.path = "/a.sock", .mode = 0600},
                  {.kind = Listener::Kind::tls, .address = {"0.0.0.0", 2376}},
                  {.kind = Listener::Kind::plain, .address = {"127.0.0.1", 2375}},

@@ -12,7 +12,7 @@ import { Command, Time } from "../../components/values";
 import { rootOf, uiRoot } from "../../model/access";
 import { docker, option } from "../../model/commands";
 import { checkNewPassword, passwordHint } from "../../model/roles";
-import { Form, PasswordForm, ProviderButtons, userField, useSignInOptions } from "./forms";
+import { Form, hasLocalPasswords, PasswordForm, ProviderButtons, userField, useSignInOptions } from "./forms";
 import { Frame } from "./Frame";
 
 interface Offer {
@@ -64,10 +64,11 @@ function Choices({ token, offer, options, next, onDone }: ChoicesProps): ReactEl
     />
   );
   if (offer.User) return form;
+  const canCreate = hasLocalPasswords(options);
   return (
     <>
-      <Choice label="Accept as" options={["New user", "Existing user"]} value={kind} onChange={setKind} />
-      {kind === "New user" ? form : <PasswordForm options={options} invitation={token} onDone={onDone} />}
+      {canCreate && <Choice label="Accept as" options={["New user", "Existing user"]} value={kind} onChange={setKind} />}
+      {canCreate && kind === "New user" ? form : <PasswordForm options={options} invitation={token} onDone={onDone} />}
       <ProviderButtons options={options} next={next} invitation={token} />
     </>
   );

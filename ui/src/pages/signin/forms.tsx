@@ -57,8 +57,19 @@ interface PasswordProps {
   onDone: () => void;
 }
 
+export function hasLocalPasswords({ Providers }: SignInOptions): boolean {
+  return Providers.some(({ Type }) => Type === "local");
+}
+
+function takesPasswords({ Providers }: SignInOptions): boolean {
+  return Providers.some(({ Type }) => Type === "local" || Type === "ldap");
+}
+
 /** For local users and those of a directory. */
-export function PasswordForm({ options, invitation, onDone }: PasswordProps): ReactElement {
+export function PasswordForm({ options, invitation, onDone }: PasswordProps): ReactNode {
+  if (options.Providers.length === 0)
+    return <Failure error="Local passwords are turned off, and the cluster has no sign-in provider." />;
+  if (!takesPasswords(options)) return null;
   const directories = options.Providers.flatMap((each) => (each.Type === "ldap" ? each.Name : []));
   return (
     <Form
@@ -67,7 +78,7 @@ export function PasswordForm({ options, invitation, onDone }: PasswordProps): Re
         User: userField,
         Password: { label: "Password", kind: "password", isRequired: true, autoComplete: "current-password" },
         ...(directories.length > 0 && {
-          Provider: { label: "Directory", options: [...directories, "local"] },
+          Provider: { label: "Directory", options: [...directories, ...(hasLocalPasswords(options) ? ["local"] : [])] },
         }),
       }}
       submit={(values) => signIn("password", { ...values, Invitation: invitation }).then(onDone)}
@@ -90,7 +101,7 @@ export function ProviderButtons({ options, ...flow }: ProviderProps): ReactNode 
   if (providers.length === 0) return null;
   return (
     <>
-      <p className="separator">or</p>
+      {takesPasswords(options) && <p className="separator">or</p>}
       {providers.map(({ Name }) => (
         <button
           key={Name}
