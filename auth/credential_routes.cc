@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "auth/model/grants.h"
 #include "auth/request_body.h"
 #include "auth/routes.h"
 #include "base/digest.h"
@@ -141,8 +142,19 @@ const User& holderFor(const Site& site, const catalog::Principal& caller, const 
   return *holder;
 }
 
+// Only a sign-in tells the groups of an OIDC or GitHub user. A directory is asked regularly.
+bool restsOnUncheckedGroups(const Directory& directory, const User& holder,
+                            const std::string& environment) {
+  const Provider* provider = directory.provider(holder.provider);
+  if (!provider || provider->type == "ldap") return false;
+  User alone = holder;
+  alone.groups.clear();
+  const Role withoutGroups = directory.roleOf(alone, environment);
+  return withoutGroups < directory.roleOf(holder, environment);
+}
+
 int64_t requestedExpiry(const catalog::ApiRequest& request, const RequestBody& body,
-                        const User& holder) {
+                        const User& holder, bool restsOnGroups) {
   const std::string given = body.text("ValidFor");
   const std::optional<base::milliseconds> life =
       labels::parseLongDuration(given.empty() ? "90d" : given);
@@ -150,8 +162,9 @@ int64_t requestedExpiry(const catalog::ApiRequest& request, const RequestBody& b
     throw base::ApiError(400, "ValidFor must be a duration from 1s to 366d, such as \"90d\"");
   const int64_t expires = base::unixTime() + std::chrono::ceil<std::chrono::seconds>(*life).count();
   // Otherwise a sign-in would let a user stay after the provider has stopped admitting that user.
-  const bool isSelfIssued = holder.id == request.principal.user && !request.principal.isAdmin();
-  return isSelfIssued ? std::min(expires, request.credentialExpires) : expires;
+  if (holder.id == request.principal.user && (restsOnGroups || !request.principal.isAdmin()))
+    return std::min(expires, request.credentialExpires);
+  return restsOnGroups ? std::min(expires, base::unixTime() + signInLifetime) : expires;
 }
 
 base::Task<> storeCredential(Site& site, const IssuedCredential& credential) {
@@ -185,14 +198,17 @@ base::Task<std::string> createCredential(Site& site, const catalog::ApiRequest& 
                                   environment.name +
                                   "; give one with \"docker drover member add\"");
 
-  IssuedCredential credential{newCredentialId(),
-                              holder.id,
-                              holder.epoch,
-                              environment.id,
-                              "",
-                              request.principal.name,
-                              base::unixTime(),
-                              requestedExpiry(request, body, holder)};
+  IssuedCredential credential{
+      newCredentialId(),
+      holder.id,
+      holder.epoch,
+      environment.id,
+      "",
+      request.principal.name,
+      base::unixTime(),
+      requestedExpiry(request, body, holder,
+                      restsOnUncheckedGroups(directory, holder, environment.id)),
+      sponsorsOf(directory, request.principal.name, environment.id)};
   base::JsonWriter json;
   json.object();
   if (isToken) {

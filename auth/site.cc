@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "auth/browser_session.h"
+#include "auth/model/grants.h"
 #include "base/digest.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
@@ -175,6 +176,7 @@ base::Task<Binding> Site::createBinding(Binding binding) {
   checkNewBinding(binding.environment);
   binding.id = catalog::randomId();
   binding.created = base::unixTime();
+  binding.sponsors = sponsorsOf(directory_, binding.createdBy, binding.environment);
   const std::string name = directory_.displayName(binding.subject);
   co_await store.create(bindingKind, binding.id, binding, catalog::Wait::allNodes, name);
   co_return binding;

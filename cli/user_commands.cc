@@ -62,17 +62,70 @@ int inspectUser(Context& context) {
   return exitSuccess;
 }
 
+std::string grantsPath(const std::string& user) {
+  return accessPath("grants") + "?user=" + escaped(user);
+}
+
+std::vector<Column> grantColumns() {
+  return {{"ID", field("ID")},           {"KIND", field("Kind")},
+          {"SUBJECT", field("Subject")}, {"ENVIRONMENT", field("Environment")},
+          {"ROLE", field("Role")},       {"CREATED BY", field("CreatedBy")}};
+}
+
+std::string grantTable(const Json& grants) {
+  Rows rows(1);
+  for (const Column& each : grantColumns()) rows[0].push_back(each.header);
+  for (const Json& grant : base::elements(grants)) {
+    rows.emplace_back();
+    for (const Column& each : grantColumns()) rows.back().push_back(printable(each.text(grant)));
+  }
+  return aligned(rows);
+}
+
+// Returns the warnings about what the users of the operands have granted.
+std::string remainingGrants(Context& context) {
+  std::string text;
+  for (const std::string& user : context.operands) {
+    try {
+      const std::string name = textOf(context.client.get(accessPath("users", user)), "Name");
+      const rapidjson::Document grants = context.client.get(grantsPath(name));
+      if (base::elements(grants).empty()) continue;
+      text += "WARNING: the access that " + printable(name) + " has given to others stays:\n" +
+              grantTable(grants) + "To end it, run: docker drover user grants --revoke " +
+              printable(name) + "\n";
+    } catch (const ApiError&) {
+      // The change itself reports an unknown user, and earlier releases lack the route.
+    }
+  }
+  return text;
+}
+
+int showGrants(Context& context) {
+  const std::string path = grantsPath(context.operands[0]);
+  const rapidjson::Document grants = context.client.get(path);
+  printList(context, base::elements(grants), grantColumns());
+  if (!context.has("revoke") || base::elements(grants).empty()) return exitSuccess;
+  confirm(context, "Revoke all of these? People and programs that use them lose their access.");
+  const Response response = context.client.call(Request{"DELETE", path});
+  return reportUnreachable(context, base::parseJson(response.body));
+}
+
 template <bool isDisabled>
 int setDisabled(Context& context) {
   const std::string body =
       base::JsonWriter().object().member("Disabled", isDisabled).endObject().text();
-  return revokeEach(context, [&](const std::string& name) {
+  const int status = revokeEach(context, [&](const std::string& name) {
     return Request{"POST", accessPath("users", name) + "/update", body};
   });
+  if (isDisabled) context.err << remainingGrants(context);
+  return status;
 }
 
 int removeUsers(Context& context) {
-  return removeNamed(context, "users", "Their roles and credentials are revoked.");
+  const std::string warnings = remainingGrants(context);
+  const int status = removeNamed(context, "users", "Their roles and credentials are revoked.");
+  context.err << warnings;
+  return status;
 }
 
 int createAccount(Context& context) {
@@ -117,6 +170,9 @@ Commands userCommands() {
            {},
            setDisabled<true>},
           {"user enable", "USER...", "Let disabled users sign in again", {}, setDisabled<false>},
+          {"user grants", "USER",
+           "List the roles, credentials and webhooks that a user, even a removed one, has granted",
+           listOptions({{"--revoke", "", "Revoke them"}, forceOption}), showGrants},
           {"user reset",
            "USER",
            "Revoke a user's password and credentials, and print a link for choosing a new password",

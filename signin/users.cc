@@ -1,10 +1,14 @@
 #include "signin/users.h"
 
+#include <algorithm>
+
 #include "base/api_error.h"
 #include "base/wall_clock.h"
 
 namespace signin {
 namespace {
+
+constexpr size_t maxFormerNames = 20;
 
 base::Task<> writeIdentity(auth::Site& site, const auth::Provider& provider,
                            const Identity& identity) {
@@ -20,6 +24,9 @@ base::Task<> writeIdentity(auth::Site& site, const auth::Provider& provider,
   } else if (plan.changesUser) {
     const auto change = [&](std::optional<auth::User>& user) {
       if (!user) return false;
+      if (user->name != plan.name && user->formerNames.size() < maxFormerNames &&
+          std::ranges::count(user->formerNames, user->name) == 0)
+        user->formerNames.push_back(user->name);
       user->name = plan.name;
       user->groups = identity.groups;
       return true;

@@ -32,6 +32,7 @@ std::optional<User> decodeUser(std::string_view id, const Stored& stored) {
   user.accountOf = in.text("AccountOf");
   user.created = in.time("Created");
   user.signedIn = in.time("SignedIn");
+  user.formerNames = base::texts(in.json, "FormerNames");
   if (user.name.empty() || user.epoch.empty()) return std::nullopt;
   return user;
 }
@@ -44,6 +45,7 @@ std::string encodeUser(const User& user) {
     json.object().member("ID", group.id).member("Name", group.name).endObject();
   json.endList().member("Epoch", user.epoch).member("PasswordHash", user.passwordHash);
   json.member("AccountOf", user.accountOf).member("Created", user.created);
+  if (!user.formerNames.empty()) json.members("FormerNames", user.formerNames);
   return json.member("SignedIn", user.signedIn).endObject().text();
 }
 
@@ -76,8 +78,8 @@ std::optional<Binding> decodeBinding(std::string_view id, const Stored& stored) 
   if (!kind || !role || (*role == Role::admin) != in.text("Environment").empty())
     return std::nullopt;
   Subject subject{*kind, in.text("Provider"), in.text("Name"), in.text("Pinned")};
-  return Binding{std::string(id), std::move(subject),   in.text("Environment"),
-                 *role,           in.text("CreatedBy"), in.time("Created")};
+  return Binding{std::string(id),      std::move(subject), in.text("Environment"),          *role,
+                 in.text("CreatedBy"), in.time("Created"), base::texts(in.json, "Sponsors")};
 }
 
 std::string encodeBinding(const Binding& binding) {
@@ -87,6 +89,7 @@ std::string encodeBinding(const Binding& binding) {
   json.member("Name", subject.name).member("Pinned", subject.pinned);
   json.member("Environment", binding.environment).member("Role", nameOf(binding.role));
   json.member("CreatedBy", binding.createdBy).member("Created", binding.created);
+  if (!binding.sponsors.empty()) json.members("Sponsors", binding.sponsors);
   return json.endObject().text();
 }
 
@@ -94,9 +97,10 @@ std::optional<IssuedCredential> decodeIssued(std::string_view id, const Stored& 
   const StoredFields in(stored);
   if (in.text("User").empty() || in.text("Environment").empty() || in.time("Expires") == 0)
     return std::nullopt;
-  return IssuedCredential{std::string(id),        in.text("User"),      in.text("Epoch"),
-                          in.text("Environment"), in.text("TokenHash"), in.text("CreatedBy"),
-                          in.time("Created"),     in.time("Expires")};
+  return IssuedCredential{
+      std::string(id),        in.text("User"),      in.text("Epoch"),
+      in.text("Environment"), in.text("TokenHash"), in.text("CreatedBy"),
+      in.time("Created"),     in.time("Expires"),   base::texts(in.json, "Sponsors")};
 }
 
 std::string encodeIssued(const IssuedCredential& credential) {
@@ -104,6 +108,7 @@ std::string encodeIssued(const IssuedCredential& credential) {
   json.object().member("User", credential.user).member("Epoch", credential.epoch);
   json.member("Environment", credential.environment).member("TokenHash", credential.tokenHash);
   json.member("CreatedBy", credential.createdBy).member("Created", credential.created);
+  if (!credential.sponsors.empty()) json.members("Sponsors", credential.sponsors);
   return json.member("Expires", credential.expires).endObject().text();
 }
 

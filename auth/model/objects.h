@@ -36,7 +36,8 @@ struct User {
   std::string passwordHash = {};
   std::string accountOf = {};  // for a service account, the ID of its environment
   int64_t created = 0;
-  int64_t signedIn = 0;  // when the groups were last stored
+  int64_t signedIn = 0;                       // when the groups were last stored
+  std::vector<std::string> formerNames = {};  // at the provider
 
   bool isServiceAccount() const { return !accountOf.empty(); }
 };
@@ -80,6 +81,7 @@ struct Binding {
   Role role = Role::none;
   std::string createdBy = {};
   int64_t created = 0;
+  std::vector<std::string> sponsors = {};  // see sponsorsOf()
 };
 
 // A credential from `credential create`. Those from a sign-in are not stored.
@@ -89,6 +91,7 @@ struct IssuedCredential {
   std::string tokenHash = {};  // SHA-256; empty for a certificate
   std::string createdBy = {};
   int64_t created = 0, expires = 0;
+  std::vector<std::string> sponsors = {};  // see sponsorsOf()
 };
 
 struct Provider {

@@ -2,13 +2,15 @@
 
 #include "proxy/api/network_events.h"
 
+#include "proxy/api/grant_routes.h"
 #include "proxy/api/join_token_calls.h"
 
 namespace proxy {
 namespace {
 
-const catalog::ApiRoutes& withJoinTokens(catalog::Context& c) {
+const catalog::ApiRoutes& withOwnRoutes(catalog::Context& c, auth::Site& access) {
   addJoinTokenRoutes(c);
+  addGrantRoutes(access);
   return c.routes;
 }
 
@@ -62,7 +64,7 @@ ApiModule::ApiModule(Foundation& host, catalog::Context& c, auth::Module& auth, 
             networks,      objects,        peers,      prunes,
             renames,       serviceCalls,   snapshots,  swarm,
             system,        volumeCalls,    why}},
-          withJoinTokens(c)) {
+          withOwnRoutes(c, auth.site)) {
   for (const Route& route : api.routes()) host.metrics.addRoute(route.pattern);
   reportNetworkEvents(overlay.networks, c.nodes, services.events);
   c.agent.answerFreshness(std::bind_front(&LocalApi::isStill, &host.local));

@@ -77,6 +77,7 @@ std::optional<Webhook> decodeWebhook(std::string_view id, std::string_view text)
   Webhook hook;
   hook.id = id;
   hook.created = base::text(json, "CreatedAt");
+  hook.createdBy = base::text(json, "CreatedBy");
   hook.isRestricted = base::isTrue(json, "Restricted");
   if (base::text(json, "Action") == "sync") {
     hook.action = Webhook::Action::sync;
@@ -101,6 +102,7 @@ std::string encode(const Webhook& hook) {
   bool scales = hook.action != Webhook::Action::update;
   base::JsonWriter json;
   json.object().member("ID", hook.id).member("CreatedAt", hook.created);
+  if (!hook.createdBy.empty()) json.member("CreatedBy", hook.createdBy);
   if (hook.isRestricted) json.member("Restricted", true);
   if (hook.action == Webhook::Action::sync)
     return json.member("Action", "sync").member("Stack", hook.stack).endObject().text();

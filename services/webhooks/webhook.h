@@ -29,6 +29,7 @@ struct Webhook {
   int64_t by = 0;                // 0: the caller says how many there are to be
   uint64_t least = 1, most = 0;  // tasks, between which it scales
   bool isRestricted = false;     // a non-admin made it, so it leaves protected objects alone
+  std::string createdBy;         // the name of the principal
   // How many tasks there are to be when there are so many, and the caller asks for `asked`. Never
   // fewer by one that adds some, nor more by one that takes some away.
   uint64_t scaled(uint64_t present, uint64_t asked) const;

@@ -30,7 +30,7 @@ base::Task<> Webhooks::requireUnprotectedTarget(const Webhook& hook) const {
   if (!hook.service.empty()) co_await parts_.edits.access().requireUnprotected(hook.service);
 }
 
-base::Task<std::string> Webhooks::create(std::string request, Rights rights) {
+base::Task<std::string> Webhooks::create(std::string request, catalog::Principal creator) {
   std::string fault = webhookFault(request);
   if (!fault.empty()) throw ApiError(400, fault);
   std::string token(cluster::makeTokenSecret().reveal());
@@ -43,7 +43,8 @@ base::Task<std::string> Webhooks::create(std::string request, Rights rights) {
       throw ApiError(400, "scale can only be used with replicated mode");
     hook.service = service.id;
   }
-  hook.isRestricted = rights == Rights::member;
+  hook.createdBy = creator.name;
+  hook.isRestricted = !creator.isAdmin();
   if (hook.isRestricted) co_await requireUnprotectedTarget(hook);
   if (hook.action == Webhook::Action::scalePool && !pools_.exists(hook.pool))
     throw ApiError(404, "no such pool: " + hook.pool);
@@ -81,7 +82,7 @@ void Webhooks::addRoutes(catalog::ApiRoutes& routes) {
        "Creates a webhook and returns its token once. Body: `Action` (`scale`, `scale-pool`, "
        "`update` or `sync`), `Service`, `Pool`, `Stack`, `By`, `Min`, `Max`.",
        maxWebhook, 201, "/drover/hooks"},
-      [this](const auto& request) { return create(request.body, rightsOf(request.principal)); });
+      [this](const auto& request) { return create(request.body, request.principal); });
   routes.declareMembers("Action Service Pool Stack By Min Max");
   routes.add({"POST", "/drover/webhooks/{id}", "webhook.run",
               "Runs a webhook. Body: `Replicas` for a scale webhook without `By`, or `Size` for a "

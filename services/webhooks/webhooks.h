@@ -70,7 +70,7 @@ class Webhooks {
     bool isScaled = false;                   // one was, to so many tasks
     uint64_t replicas = 0;
   };
-  base::Task<std::string> create(std::string request, Rights rights);
+  base::Task<std::string> create(std::string request, catalog::Principal creator);
   base::Task<std::string> remove(std::string id, Rights rights);
   base::Task<std::string> run(std::string id, std::string body, Rights rights);
   base::Task<> requireUnprotectedTarget(const Webhook& hook) const;

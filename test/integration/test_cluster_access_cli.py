@@ -269,6 +269,31 @@ def test_users_are_disabled_reset_and_removed(root, laptop, server):
     assert name not in root.drover("user", "ls", "-q").split()
 
 
+def test_what_a_removed_user_has_granted_is_shown_and_revoked(nodes, root):
+    one, name, twin, robot = nodes[0], unique("leaver"), unique("twin"), unique("robot")
+    owner, colleague = access.user(one, name, "owner"), access.user(one, unique("stayer"), "owner")
+    link = access.create(owner, "invitations", Environment="default", Role="owner")["Link"]
+    invited = Web(one).session(Web(one).post("/drover/login/invitation", {
+        "Invitation": re.search("token=([0-9a-f]+)", link)[1], "User": twin, "Password": PASSWORD}))
+    # The new binding replaces the one that names the inviter.
+    assert Web(one, invited.headers | {"Origin": invited.origin}).post(
+        "/drover/access/members", {"Subject": f"user:{twin}", "Role": "owner"}).status == 201
+    access.create(colleague, "accounts", Name=robot, Role="member", Environment="default")
+    token = access.create(owner, "credentials", Account=robot, Token=True)["Token"]
+    program, other = Web(one, {"Authorization": f"Bearer {token}"}), access.token(one, robot)
+    hook = owner.post("/drover/webhooks", {"Action": "update"}).json()["ID"]
+
+    _, warning = root.run("user", "rm", "--force", name)
+    assert all(each in warning for each in (f"user:{twin}", f"user:{robot}", hook, f"user grants --revoke {name}"))
+    assert [each["Kind"] for each in root.rows("user", "grants", name)] == ["role", "credential", "webhook"]
+    assert "canceled" in root.error("user", "grants", "--revoke", name)
+    assert [each.get("/info").status for each in (invited, program)] == [200, 200]
+    root.drover("user", "grants", "--revoke", "--force", name)
+    assert [each.get("/info").status for each in (invited, program, other, colleague)] == [403, 403, 200, 200]
+    assert one.api.get("/drover/webhooks").json() == []
+    assert "No such user" in root.error("user", "grants", name)
+
+
 def test_an_owner_gives_a_service_account_files_and_a_token(nodes, root, laptop, server, monkeypatch):
     laptop.login(*server, "--user", new_user(root, prod="owner"), password=PASSWORD)
     laptop.use("drover-prod")

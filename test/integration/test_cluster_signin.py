@@ -12,6 +12,7 @@ import socket
 import statistics
 import time
 from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime
 from pathlib import Path
 from urllib.parse import parse_qsl, urlsplit
 
@@ -266,6 +267,25 @@ def test_a_disabled_user_cannot_sign_in_even_after_a_reset(nodes, admin):
 
 
 # ---- Invitations
+
+
+def test_local_passwords_can_be_turned_off(nodes, admin):
+    (name, _), node = local_user(admin), nodes[2]
+    usual = node.command
+    node.stop()
+    node.command = [*usual, "--local-passwords=off"]
+    try:
+        node.start()
+        await_agreement(nodes)
+        assert Web(node).get("/drover/login").json()["Providers"] == []
+        refused(with_password(node, name), 403, "local_passwords")
+        refused(accept(node, invite(admin)[1], User=unique("twin"), Password=PASSWORD), 403, "local_passwords")
+    finally:
+        node.stop()
+        node.command = usual
+        node.start()
+        await_agreement(nodes)
+    assert with_password(node, name).status == 200
 
 
 def test_an_invitation_raced_through_two_nodes_works_once(nodes, admin):
@@ -613,6 +633,31 @@ def test_faulty_id_tokens_from_a_mock_are_refused(nodes, admin, provider, faulty
         ({"preferred_username": "line\nbreak"}, "not printable"),
     ]:
         refused(with_oauth(nodes, faulty, name, account), 403, words)
+
+
+def test_userinfo_may_fail_unless_a_binding_needs_groups(nodes, admin, provider, faulty):
+    name = provider("oidc", faulty)
+    bind(admin, f"user:{name}/mallory")
+    account = {"preferred_username": "mallory", "userinfo": None}
+    assert oauth_user(nodes, faulty, name, account) == (f"{name}/mallory", "member")
+    bind(admin, f"group:{name}/ops", "owner")
+    refused(with_oauth(nodes, faulty, name, account), 502, "not available")
+
+
+def test_a_stored_credential_lasts_like_a_sign_in_if_its_role_is_a_groups(nodes, admin, provider, oidc):
+    name = provider("oidc", oidc)
+    oidc.set_account("4", preferred_username="gina", groups=["ops"])
+    bind(admin, f"group:{name}/ops")
+    assert oauth_user(nodes, oidc, name, "4") == (f"{name}/gina", "member")
+
+    def hours():
+        issued = create(admin, "credentials", User=f"{name}/gina", Environment="default", ValidFor="30d",
+                        CSR=access.key_and_request()[1])
+        return round((datetime.fromisoformat(issued["Expires"]).timestamp() - time.time()) / 3600)
+
+    assert hours() == 12
+    bind(admin, f"user:{name}/gina")
+    assert hours() == 30 * 24
 
 
 def test_a_mock_of_github_with_pages_and_errors(nodes, admin, provider, github):

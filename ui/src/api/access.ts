@@ -21,6 +21,15 @@ export interface Revoked {
   Unreachable: string[];
 }
 
+/** A role, a credential or a webhook that a user has given to others. */
+export interface Granted {
+  Kind: string;
+  ID: string;
+  Subject: string;
+  Environment: string;
+  Role: string;
+}
+
 export interface Environment {
   ID: string;
   Name: string;

@@ -1,11 +1,12 @@
 import type { Revoked, User } from "../../api/access";
-import { path, post } from "../../api/client";
+import { path, post, send } from "../../api/client";
 import { endSession } from "../../api/identity";
 import { Unreachable } from "../../components/Unreachable";
 import { docker } from "../../model/commands";
 import { checkNewPassword, isLocal, passwordHint } from "../../model/roles";
 import { action, type Action } from "../action";
-import { afterRevoking, revocation, shownOnce } from "./outcomes";
+import { GrantList, grantsField, withGrants, withGrantsCommand } from "./grants";
+import { afterRevoking, shownOnce } from "./outcomes";
 
 function passwordLink(name: string, { Link, Unreachable: nodes }: Revoked & { Link?: string }) {
   return (
@@ -33,10 +34,27 @@ export function newUser(isFirst = false): Action {
   });
 }
 
+function offboarding(
+  user: User,
+  verb: string,
+  change: () => Promise<Revoked>,
+  texts: Pick<Action, "label" | "description" | "confirmation">,
+): Action {
+  return action({
+    ...texts,
+    permission: "admin",
+    title: `${texts.label} ${user.Name}`,
+    isDangerous: true,
+    fields: { grants: grantsField },
+    preview: () => <GrantList user={user} />,
+    command: ({ grants }) => withGrantsCommand(docker(`drover user ${verb}`, user.Name), user, grants),
+    run: async ({ grants }) => afterRevoking(await withGrants(user, grants, change)),
+  });
+}
+
 export function userActions(user: User): (Action | false)[] {
   const { ID, Name, Disabled } = user;
   const route = path`/drover/access/users/${ID}`;
-  const toggle = Disabled ? "Enable" : "Disable";
   return [
     isLocal(user) &&
       action({
@@ -48,25 +66,26 @@ export function userActions(user: User): (Action | false)[] {
         command: () => docker("drover user reset", Name),
         run: async () => passwordLink(Name, await post(`${route}/reset`, { body: {} })),
       }),
-    action({
-      label: toggle,
-      permission: "admin",
-      title: `${toggle} ${Name}`,
-      description: Disabled
-        ? "The user can sign in again. Earlier sessions and certificates stay revoked."
-        : "The user's sessions, certificates and open streams end, and they cannot sign in. Their roles are kept.",
-      isDangerous: !Disabled,
-      needsQuorum: Disabled,
-      command: () => docker(`drover user ${toggle.toLowerCase()}`, Name),
-      run: async () => afterRevoking(await post(`${route}/update`, { body: { Disabled: !Disabled } })),
-    }),
-    revocation({
-      name: Name,
-      permission: "admin",
+    Disabled &&
+      action({
+        label: "Enable",
+        permission: "admin",
+        title: `Enable ${Name}`,
+        description: "The user can sign in again. Earlier sessions and certificates stay revoked.",
+        needsQuorum: true,
+        command: () => docker("drover user enable", Name),
+        run: async () => afterRevoking(await post(`${route}/update`, { body: { Disabled: false } })),
+      }),
+    !Disabled &&
+      offboarding(user, "disable", () => post(`${route}/update`, { body: { Disabled: true } }), {
+        label: "Disable",
+        description:
+          "The user's sessions, certificates and open streams end, and they cannot sign in. Their roles are kept.",
+      }),
+    offboarding(user, "rm", async () => (await (await send("DELETE", route)).json()) as Revoked, {
+      label: "Remove",
       description: "The user's roles and credentials are removed. What they have deployed keeps running.",
       confirmation: Name,
-      route,
-      command: docker("drover user rm", Name),
     }),
   ];
 }

@@ -1,0 +1,120 @@
+#include "proxy/api/grant_routes.h"
+
+#include <set>
+
+#include "auth/model/grants.h"
+#include "auth/routes.h"
+#include "base/api_error.h"
+#include "base/json.h"
+#include "base/wall_clock.h"
+#include "services/webhooks/webhook.h"
+
+namespace proxy {
+namespace {
+
+struct ListedGrant {
+  std::string kind, id, subject, environment, role, createdBy, createdAt;
+  int64_t expires = 0;         // of a credential
+  std::string objectKey = {};  // of a webhook, which is erased rather than revoked
+};
+
+void addWebhooks(const auth::Site& site, const auth::Grants& grants,
+                 std::vector<ListedGrant>& all) {
+  for (const auto& [environmentId, environment] : site.directory().environments()) {
+    catalog::ObjectKind<services::Webhook> kind = services::webhookKind;
+    const std::string prefix = cluster::keyPrefixOf(environmentId).append(kind.prefix);
+    kind.prefix = prefix;
+    for (const auto& [id, hook] : site.store.list(kind)) {
+      if (grants.includes(hook.createdBy, environmentId))
+        all.push_back({"webhook", id, "", environment.name, "", hook.createdBy, hook.created, 0,
+                       prefix + id});
+    }
+  }
+}
+
+std::vector<ListedGrant> grantsOf(const auth::Site& site, const catalog::ApiRequest& request) {
+  const std::string user = request.query.value("user");
+  if (user.empty()) throw base::ApiError(400, "the parameter user is required");
+  const auth::Directory& directory = site.directory();
+  const auth::Grants grants(directory, user, request.principal, base::unixTime());
+  std::vector<ListedGrant> all;
+  all.reserve(grants.bindings.size() + grants.credentials.size());
+  for (const auth::Binding* each : grants.bindings)
+    all.push_back({"role", each->id, directory.displayName(each->subject),
+                   auth::environmentName(directory, each->environment),
+                   std::string(auth::nameOf(each->role)), each->createdBy,
+                   auth::timeText(each->created)});
+  for (const auth::IssuedCredential* each : grants.credentials)
+    all.push_back({"credential", each->id,
+                   "user:" + directory.displayName(*directory.user(each->user)),
+                   auth::environmentName(directory, each->environment), "", each->createdBy,
+                   auth::timeText(each->created), each->expires});
+  addWebhooks(site, grants, all);
+  // A misspelled name must not look like a user who has granted nothing.
+  if (all.empty() && !directory.findUser(user))
+    throw base::ApiError(404, "No such user, and no grants by that name: " + user.substr(0, 128));
+  return all;
+}
+
+void writeGrants(base::JsonWriter& json, const std::vector<ListedGrant>& grants) {
+  for (const ListedGrant& each : grants) {
+    json.object().member("Kind", each.kind).member("ID", each.id).member("Subject", each.subject);
+    json.member("Environment", each.environment).member("Role", each.role);
+    json.member("CreatedBy", each.createdBy).member("CreatedAt", each.createdAt).endObject();
+  }
+}
+
+std::string listGrants(const auth::Site& site, const catalog::ApiRequest& request) {
+  base::JsonWriter json;
+  writeGrants(json.list(), grantsOf(site, request));
+  return json.endList().text() + "\n";
+}
+
+// Webhooks need a quorum. They go first if there is one, because only the role of their creator
+// may lead to them.
+base::Task<std::string> revokeGrants(auth::Site& site, const catalog::ApiRequest& request) {
+  const std::vector<ListedGrant> grants = grantsOf(site, request);
+  request.extras.audited["Subject"] = "user:" + request.query.value("user");
+  request.extras.audited["Revoked"] = std::to_string(grants.size());
+  static constexpr auto anyKind = catalog::textKind("");
+  std::string remaining;
+  for (const ListedGrant& each : grants) {
+    if (each.objectKey.empty()) continue;
+    if (site.context.whole.leadership.hasQuorum()) {
+      co_await site.store.erase(anyKind, each.objectKey, catalog::Wait::allNodes, each.objectKey);
+    } else {
+      remaining += " " + each.id;
+    }
+  }
+  std::set<std::string> unreachable;
+  for (const ListedGrant& each : grants) {
+    if (!each.objectKey.empty()) continue;
+    const std::vector<std::string> nodes =
+        co_await site.revoke(each.id, request.principal, each.expires);
+    unreachable.insert(nodes.begin(), nodes.end());
+  }
+  if (!remaining.empty())
+    throw base::ApiError(503,
+                         "the roles and credentials are revoked, but removing these webhooks "
+                         "needs a quorum:" +
+                             remaining);
+  base::JsonWriter json;
+  writeGrants(json.object().list("Revoked"), grants);
+  json.endList().members("Unreachable", std::vector(unreachable.begin(), unreachable.end()));
+  co_return json.endObject().text() + "\n";
+}
+
+}  // namespace
+
+void addGrantRoutes(auth::Site& site) {
+  catalog::ApiRoutes& routes = site.context.routes;
+  routes.addClusterWide({"GET", "/drover/access/grants", "user.read",
+                         "Lists the roles, credentials and webhooks that a user has granted, "
+                         "directly or through others. Query: `user`, who may have been removed."},
+                        [&site](const auto& request) { return listGrants(site, request); });
+  routes.addClusterWide(
+      {"DELETE", "/drover/access/grants", "user.update", "Revokes those grants. Query: `user`."},
+      [&site](const auto& request) { return revokeGrants(site, request); });
+}
+
+}  // namespace proxy
