@@ -183,9 +183,10 @@ Test(containers, references_are_reported_unless_an_exception_names_them) {
       R"("PidMode":"container:b","IpcMode":"container:c","VolumesFrom":["d:ro"],"Links":["/e:/x/y"],)"
       R"("Binds":["v:/v","nfs:/n"],"Mounts":[{"Type":"volume","Source":"w"}]},)"
       R"("NetworkingConfig":{"EndpointsConfig":{"back":{"Links":["g:h"]},"lan":{},"bridge":{}}}})";
-  cr_expect(test::referencesOf(checkContainer(body, devRules({"volume=nfs", "network=lan"}))) ==
-            "container f, container a, container b, container c, container d, container /e, "
-            "volume v, volume w, container g, network back");
+  cr_expect(
+      test::referencesOf(checkContainer(body, devRules({"volume=nfs", "network=lan"}))) ==
+      "container f, service f, container a, container b, container c, container d, container /e, "
+      "volume v, volume w, container g, network back");
   const std::string sidekicks =
       R"({"s":{"HostConfig":{"VolumesFrom":["main","t","other"],"Binds":["main:/m"]}},"t":{}})";
   cr_expect(test::referencesOf(checkContainer(withLabel("io.drover.task.sidekicks", sidekicks),

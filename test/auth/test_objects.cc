@@ -22,7 +22,7 @@ std::string storedLine(const catalog::ObjectKind<T>& kind, const T& object) {
 Test(objects, keep_their_stored_format) {
   std::string all =
       storedLine(userKind, {"u", "anna", "p", "7", {{"1", "ops"}}, "epoch", "hash", "e", 1, 2});
-  all += storedLine(environmentKind, {"e", "dev", {"build"}, {1, 2, 3, 4}, true, 5});
+  all += storedLine(environmentKind, {"e", "dev", {"build"}, {1, 2, 3, 6, 4}, true, 5});
   all += storedLine(
       bindingKind, {"b", {Subject::Kind::group, "p", "ops", "1"}, "e", Role::operator_, "anna", 1});
   all += storedLine(credentialKind, {"c", "u", "epoch", "e", "hash", "anna", 1, 2});
