@@ -48,7 +48,11 @@ export function withGrantsCommand(command: string, user: User, revokes: string):
 }
 
 /** Revokes the grants if the box is checked, and then makes the change to the user. */
-export async function withGrants(user: User, revokes: string, change: () => Promise<Revoked>): Promise<Revoked> {
+export async function withGrants(
+  user: User,
+  revokes: string,
+  change: () => Promise<Revoked>,
+): Promise<Revoked> {
   if (!revokes) return change();
   const first = (await (await send("DELETE", grantsRoute, { query: { user: user.Name } })).json()) as Revoked;
   return { Unreachable: [...new Set([...first.Unreachable, ...(await change()).Unreachable])] };

@@ -67,8 +67,14 @@ function Choices({ token, offer, options, next, onDone }: ChoicesProps): ReactEl
   const canCreate = hasLocalPasswords(options);
   return (
     <>
-      {canCreate && <Choice label="Accept as" options={["New user", "Existing user"]} value={kind} onChange={setKind} />}
-      {canCreate && kind === "New user" ? form : <PasswordForm options={options} invitation={token} onDone={onDone} />}
+      {canCreate && (
+        <Choice label="Accept as" options={["New user", "Existing user"]} value={kind} onChange={setKind} />
+      )}
+      {canCreate && kind === "New user" ? (
+        form
+      ) : (
+        <PasswordForm options={options} invitation={token} onDone={onDone} />
+      )}
       <ProviderButtons options={options} next={next} invitation={token} />
     </>
   );

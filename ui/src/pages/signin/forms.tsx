@@ -78,7 +78,10 @@ export function PasswordForm({ options, invitation, onDone }: PasswordProps): Re
         User: userField,
         Password: { label: "Password", kind: "password", isRequired: true, autoComplete: "current-password" },
         ...(directories.length > 0 && {
-          Provider: { label: "Directory", options: [...directories, ...(hasLocalPasswords(options) ? ["local"] : [])] },
+          Provider: {
+            label: "Directory",
+            options: [...directories, ...(hasLocalPasswords(options) ? ["local"] : [])],
+          },
         }),
       }}
       submit={(values) => signIn("password", { ...values, Invitation: invitation }).then(onDone)}
