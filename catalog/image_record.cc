@@ -68,6 +68,10 @@ std::optional<ImageFacts> imageFacts(std::string_view record) {
     }
   };
   add("RepoTags");
+  // Engine 29 lists whichever name a loaded archive claims, even a digest or an ID.
+  std::erase_if(facts.names, [](const std::string& each) {
+    return each.find('@') != each.npos || each.starts_with("sha256:");
+  });
   facts.tags = facts.names.size();
   add("RepoDigests");
   facts.created = base::number(json, "Created");

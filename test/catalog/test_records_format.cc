@@ -147,3 +147,9 @@ Test(records_format, unknown_members_are_passed_over) {
   cr_expect(read->reserves == reserves());
   cr_expect(parseTagRecord(R"({"new":1,)" + then("record_tag.json").substr(1)).has_value());
 }
+
+Test(image_facts, a_tag_cannot_claim_to_be_a_digest_or_an_id) {
+  const std::optional<catalog::ImageFacts> facts =
+      catalog::imageFacts(R"({"RepoTags":["app@sha256:1","sha256:2","app:1"]})");
+  cr_expect(facts && facts->tags == 1 && facts->names == std::vector<std::string>{"app:1"});
+}
