@@ -89,6 +89,7 @@ base::Task<> AdminImages::confirm(std::string name, std::vector<std::string> ids
 }
 
 base::Task<> AdminImages::allowRegistry(std::string name) {
+  if (name.empty()) co_return;
   std::optional<AdminImage> image = find(name);
   if (image && !std::exchange(image->allowsRegistry, true)) co_await store(std::move(*image));
 }

@@ -372,11 +372,27 @@ base::Task<> ImageCalls::push(Exchange& exchange, RouteMatch match) {
     co_await pushAll(exchange, match, std::move(name));
     co_return;
   }
-  if (parts_.adminImages.records(exchange.principal))
-    co_await parts_.adminImages.allowRegistry(pushed->listed());
   ObjectCalls::Owner owner = co_await parts_.objects.ownerOf(
       exchange, catalog::Kind::image, base::encodeQueryValue(pushed->listed()));
-  if (owner.node) co_await parts_.objects.send(exchange, match, std::move(*owner.node));
+  if (!owner.node) co_return;
+  RelayOptions options;
+  options.inspectResponse = registryRecorder(exchange.principal, pushed->listed());
+  if (owner.node->self) {
+    co_await parts_.local.passWith(exchange, match, std::move(options));
+  } else {
+    co_await relay(exchange, *owner.node->http, std::move(options));
+  }
+}
+
+// A push and a pull report the digest once they have succeeded.
+base::Transfer::Inspect ImageCalls::registryRecorder(const catalog::Principal& client,
+                                                     std::string name) const {
+  if (!parts_.adminImages.records(client)) return nullptr;
+  return [&images = parts_.adminImages, name = std::move(name)](std::string_view bytes) {
+    const bool isDone = bytes.find(R"({"status":"Digest: sha256:)") != bytes.npos ||
+                        bytes.find(": digest: sha256:") != bytes.npos;
+    return images.allowRegistry(isDone ? name : "");
+  };
 }
 
 base::Task<> ImageCalls::pushAll(Exchange& exchange, RouteMatch match, std::string repository) {
@@ -405,9 +421,8 @@ base::Task<> ImageCalls::pull(Exchange& exchange, RouteMatch match) {
     co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
     co_return;
   }
-  if (image && parts_.adminImages.records(exchange.principal))
-    co_await parts_.adminImages.allowRegistry(image->listed());
   RelayOptions options = withStoredAuth(exchange, image ? image->familiar() : "");
+  if (image) options.inspectResponse = registryRecorder(exchange.principal, image->listed());
   if (node && !node->self) {
     co_await relay(exchange, *node->http, std::move(options));
   } else {

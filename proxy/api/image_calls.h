@@ -56,6 +56,8 @@ class ImageCalls {
  private:
   RelayOptions withStoredAuth(Exchange& exchange, std::string_view image) const;
   base::Task<> inspectOn(Exchange& exchange, RouteMatch match, cluster::Node node);
+  base::Transfer::Inspect registryRecorder(const catalog::Principal& client,
+                                           std::string name) const;
   base::Task<std::string> idOn(cluster::Node node, std::string object);
   catalog::CallFor callForCopies(const Exchange& exchange, RouteMatch match) const;
   base::Task<> cutList(Exchange& exchange, RouteMatch match, docker::FilteredQuery query);
