@@ -109,6 +109,13 @@ base::Task<> replaceBinding(Site& site, const catalog::ApiRequest& request, Bind
     if (isSame && each.environment == binding.environment && !directory.isRemoved(each))
       replaced.insert(id);
   }
+  // An owner who confirms or lowers a role has granted nothing. An admin adopts it.
+  for (const std::string& id : replaced) {
+    const Binding& former = directory.bindings().at(id);
+    if (request.principal.isAdmin() || former.role < binding.role) continue;
+    binding.createdBy = former.createdBy;
+    binding.sponsors = former.sponsors;
+  }
   binding = co_await site.createBinding(binding);
   for (const std::string& id : replaced)
     unreachable = co_await site.revoke(id, request.principal, 0);

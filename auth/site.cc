@@ -176,7 +176,8 @@ base::Task<Binding> Site::createBinding(Binding binding) {
   checkNewBinding(binding.environment);
   binding.id = catalog::randomId();
   binding.created = base::unixTime();
-  binding.sponsors = sponsorsOf(directory_, binding.createdBy, binding.environment);
+  if (binding.sponsors.empty())
+    binding.sponsors = sponsorsOf(directory_, binding.createdBy, binding.environment);
   const std::string name = directory_.displayName(binding.subject);
   co_await store.create(bindingKind, binding.id, binding, catalog::Wait::allNodes, name);
   co_return binding;

@@ -62,6 +62,8 @@ Grants::Grants(const Directory& directory, const std::string& user,
       const std::string grantee = granteeOf(directory, each.subject);
       if (names_.contains(grantee) || (!grantee.empty() && grantee == caller.name)) continue;
       bindings.push_back(&each);
+      // Whoever created it was a grantee, even if that binding is gone.
+      grantees_.emplace(each.createdBy, each.environment);
       if (!grantee.empty()) grantees_.emplace(grantee, each.environment);
     }
   }
