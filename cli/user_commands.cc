@@ -93,8 +93,11 @@ std::string remainingGrants(Context& context) {
       text += "WARNING: the access that " + printable(name) + " has given to others stays:\n" +
               grantTable(grants) + "To end it, run: docker drover user grants --revoke " +
               printable(name) + "\n";
-    } catch (const ApiError&) {
+    } catch (const ApiError& error) {
       // The change itself reports an unknown user, and earlier releases lack the route.
+      if (error.status != 404 && error.status != 403)
+        text += "WARNING: cannot list what " + printable(user) +
+                " has granted: " + printable(error.what()) + "\n";
     }
   }
   return text;
@@ -122,8 +125,12 @@ int setDisabled(Context& context) {
 }
 
 int removeUsers(Context& context) {
+  confirm(context,
+          "Remove " + joined(context.operands) + "? Their roles and credentials are revoked.");
   const std::string warnings = remainingGrants(context);
-  const int status = removeNamed(context, "users", "Their roles and credentials are revoked.");
+  const int status = revokeEach(context, [](const std::string& name) {
+    return Request{"DELETE", accessPath("users", name)};
+  });
   context.err << warnings;
   return status;
 }

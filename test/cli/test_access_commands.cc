@@ -25,8 +25,8 @@ Test(access_commands, commands_send_their_requests) {
        R"(POST /drover/access/users {"Name":"a","Admin":true})"},
       {{"user", "reset", "a", "--password-stdin"},
        R"(POST /drover/access/users/a/reset {"Password":" in put"})"},
-      {{"user", "disable", "corp/a"},
-       R"(POST /drover/access/users/corp%2Fa/update {"Disabled":true})"},
+      {{"user", "enable", "corp/a"},
+       R"(POST /drover/access/users/corp%2Fa/update {"Disabled":false})"},
       {{"env", "create", "e", "--allow", "bind=/a,b", "--limit", "data=2MiB"},
        R"(POST /drover/access/environments {"Name":"e","Allow":["bind=/a,b"],)"
        R"("Limits":{"data":2097152},"RequireMajority":false})"},
@@ -74,12 +74,20 @@ Test(access_commands, a_member_is_removed_by_subject_or_by_the_start_of_its_id) 
 
 Test(access_commands, a_revocation_that_misses_nodes_names_them_and_fails) {
   const std::string missed = jsonReply(R"({"Unreachable":["n2","n3"]})");
-  for (const cli::Words& words : {cli::Words{"user", "disable", "a"},
-                                  {"user", "reset", "a"},
-                                  {"provider", "rm", "-f", "p"}}) {
+  for (const cli::Words& words :
+       {cli::Words{"user", "enable", "a"}, {"user", "reset", "a"}, {"provider", "rm", "-f", "p"}}) {
     const ScriptedCommand command(words, {missed});
     cr_expect(command.status == 1 && test::holds(command.err, "unreachable: n2, n3."));
   }
+}
+
+Test(access_commands, disabling_a_user_shows_what_the_user_has_granted) {
+  const ScriptedCommand command({"user", "disable", "a"},
+                                {reachedAll, jsonReply(R"({"Name":"a"})"),
+                                 jsonReply(R"([{"Kind":"role","Subject":"user:b"}])")});
+  cr_expect_eq(command.requests.at(0), R"(POST /drover/access/users/a/update {"Disabled":true})");
+  cr_expect(command.status == 0 && test::holds(command.err, "user:b") &&
+            test::holds(command.err, "user grants --revoke a"));
 }
 
 Test(access_commands, mistakes_are_reported_before_any_request) {
