@@ -127,6 +127,8 @@ class SignIn {
       throw UsageError("choose a provider with --provider: " + joined(names));
     if (name.empty()) name = askLine(context_, "Sign in with (" + joined(names) + "): ");
     const auto found = std::ranges::find(names, name);
+    if (found == names.end() && (name == "local" || names.empty()))
+      throw std::runtime_error("local passwords are turned off; name a provider with --provider");
     if (found == names.end())
       throw std::runtime_error("no such provider: " + name + "; the server has: " + joined(names));
     return all[static_cast<size_t>(found - names.begin())];
