@@ -117,8 +117,9 @@ int removeEnvironments(Context& context) {
 Commands environmentCommands() {
   constexpr Option allow{"--allow", "EXCEPTION",
                          "Allow non-admins more, such as gpus or bind=/srv:ro", true};
-  constexpr Option limit{"--limit", "KEY=VALUE",
-                         "Limit containers, networks, services or data (such as data=64MiB)", true};
+  constexpr Option limit{
+      "--limit", "KEY=VALUE",
+      "Limit containers, networks, services, objects or data (such as data=64MiB)", true};
   constexpr Option majority{"--require-majority", "",
                             "Refuse requests on a node that is cut off from the majority"};
   return {{"env create",

@@ -45,7 +45,10 @@ base::Task<std::string> Webhooks::create(std::string request, catalog::Principal
   }
   hook.createdBy = creator.name;
   hook.isRestricted = !creator.isAdmin();
-  if (hook.isRestricted) co_await requireUnprotectedTarget(hook);
+  if (hook.isRestricted) {
+    parts_.edits.access().requireRoom({.objects = 1});
+    co_await requireUnprotectedTarget(hook);
+  }
   if (hook.action == Webhook::Action::scalePool && !pools_.exists(hook.pool))
     throw ApiError(404, "no such pool: " + hook.pool);
   co_await parts_.store.create(webhookKind, hook.id, hook);
