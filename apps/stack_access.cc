@@ -16,6 +16,15 @@ std::string joinedRefusals(const std::vector<std::string>& refusals) {
 
 StackAccess::StackAccess(Site site, const Stacks& stacks) : site_(site), stacks_(stacks) {
   site.services.access.countAsData(contentKind.prefix);
+  site.services.access.askStoredStacks([this](const std::string& name) {
+    const Stack* stack = stacks_.find(name);
+    try {
+      if (stack) requireAllowed(name, stack->current());
+    } catch (const base::ApiError& error) {
+      return error.status() == 403;
+    }
+    return false;
+  });
 }
 
 // A stack's spec names its secrets and configs, and the allow-list takes their IDs. Those that do

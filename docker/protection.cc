@@ -1,6 +1,29 @@
 #include "docker/protection.h"
 
+#include <utility>
+
 namespace docker {
+namespace {
+
+// Inside a JSON string the quotes of the pattern would be escaped, so it matches only a member.
+std::string withoutLabel(std::string json, const char* key) {
+  const std::string start = std::string("\"") + key + "\":\"";
+  for (size_t at = json.find(start, 1); at != json.npos; at = json.find(start, at)) {
+    const size_t quote = json.find_first_of("\"\\", at + start.size());
+    const char before = json[at - 1];
+    if (quote == json.npos || json[quote] != '"' || (before != '{' && before != ',')) {
+      at++;
+    } else if (before == ',') {
+      at--;
+      json.erase(at, quote + 1 - at);
+    } else {
+      json.erase(at, quote + 1 - at + (json[quote + 1] == ','));
+    }
+  }
+  return json;
+}
+
+}  // namespace
 
 Protection requestedProtection(const std::function<bool(const char* label)>& isSet) {
   if (isSet(systemLabel) || isSet(rancherSystemLabel)) return Protection::system;
@@ -19,21 +42,9 @@ Protection markedProtection(std::string_view mark, std::string_view clusterId) {
   return Protection::none;
 }
 
-// Inside a JSON string the quotes of the pattern would be escaped, so it matches only a member.
 std::string withoutProtectionMarks(std::string json) {
-  const std::string start = std::string("\"") + protectionMarkLabel + "\":\"";
-  for (size_t at = json.find(start, 1); at != json.npos; at = json.find(start, at)) {
-    const size_t quote = json.find_first_of("\"\\", at + start.size());
-    const char before = json[at - 1];
-    if (quote == json.npos || json[quote] != '"' || (before != '{' && before != ',')) {
-      at++;
-    } else if (before == ',') {
-      at--;
-      json.erase(at, quote + 1 - at);
-    } else {
-      json.erase(at, quote + 1 - at + (json[quote + 1] == ','));
-    }
-  }
+  for (const char* key : {protectionMarkLabel, authorLabel, protectedTaskLabel})
+    json = withoutLabel(std::move(json), key);
   return json;
 }
 

@@ -19,6 +19,11 @@ inline constexpr const char* systemLabel = "io.drover.system";
 inline constexpr const char* rancherSystemLabel = "io.rancher.container.system";
 // Outside of io.drover.*, because earlier releases reject labels there that they do not know.
 inline constexpr const char* protectionMarkLabel = "drover.protection";
+// droverd sets it to `memberAuthor` if a non-admin may have written a container's route labels.
+inline constexpr const char* authorLabel = "drover.author";
+inline constexpr const char* memberAuthor = "member";
+// The leader sets it on the task of a service that non-admins can only view.
+inline constexpr const char* protectedTaskLabel = "drover.protected-task";
 // With the value "true", it lifts all protection and shows system objects in lists.
 inline constexpr std::string_view systemHeader = "Drover-System";
 
@@ -29,7 +34,7 @@ Protection requestedProtection(const std::function<bool(const char* label)>& isS
 std::string protectionMark(Protection protection, std::string_view clusterId);
 Protection markedProtection(std::string_view mark, std::string_view clusterId);
 
-// Returns the JSON without the mark among any labels in it.
+// Returns the JSON without the three drover.* labels above.
 std::string withoutProtectionMarks(std::string json);
 
 // Returns the error for a request to `action` (such as "remove") a protected object.

@@ -11,7 +11,10 @@
 #include "docker/heads.h"
 #include "docker/image_pull.h"
 #include "docker/image_reference.h"
+#include "docker/protection.h"
 #include "docker/registry_auth.h"
+#include "labels/keys.h"
+#include "labels/text.h"
 #include "orchestrator/images/admin_images.h"
 #include "orchestrator/images/image_rules.h"
 
@@ -25,6 +28,7 @@ base::Task<bool> ImageTrust::isProtected(const docker::CreateRequest& request) c
   allowlist::Verdict verdict = judgeRequest(request, restrictions_.rules);
   if (!verdict.isAllowed()) co_return true;
   const docker::LabelPairs pairs = request.labels();
+  if (catalog::findLabel(pairs, docker::protectedTaskLabel)) co_return true;
   std::vector<std::string> groups = allowlist::groupsOf({pairs.begin(), pairs.end()});
   base::Task<> check =
       catalog::requireUnprotected(restrictions_, std::move(verdict.references), std::move(groups));
@@ -99,6 +103,13 @@ base::Task<base::Result<ImageTrust::Choice>> ImageTrust::choose(
   headers = pullHeaders(image, std::move(headers));
   try {
     choice.isProtected = co_await isProtected(request);
+    for (const std::string& each : request.mountedImages()) {
+      if (choice.isProtected && !namesContent(each))
+        throw base::ApiError(409, "members of " + restrictions_.rules.environment +
+                                      " can move the tag " + each +
+                                      ", so a protected container must mount that image by its "
+                                      "digest or its full ID");
+    }
     if (!choice.isProtected || image.empty() || namesContent(image)) co_return choice;
     if (!pullsAlways) choice.confirmed = co_await confirmedImage(image, headers);
   } catch (const base::ApiError& refusal) {

@@ -7,6 +7,7 @@
 
 #include "base/json.h"
 #include "docker/mount_source.h"
+#include "docker/protection.h"
 #include "docker/status_text.h"
 #include "services/leader/container_end.h"
 #include "services/node/task_containers.h"
@@ -79,6 +80,7 @@ base::Task<> TaskRunner::make(std::string id) {
   tasks_.enter(*task, State::preparing);
   std::string auth = service->auth;
   const bool isUpdate = service->status.isUnderWay();
+  const bool needsTrustedImage = parts_.access.needsTrustedImage(*service);
   labels::Policy policy = placement_.policyOn(*task, policyOf(*service, *task), task->node);
   std::string fault = std::move(request.fault);
   const TaskNode about = taskNode(parts_.nodes, task->node);
@@ -103,6 +105,11 @@ base::Task<> TaskRunner::make(std::string id) {
   const std::string user =
       isUpdate ? std::string(base::text(base::parseJson(request.body), "User")) : "";
   if (fault.empty()) {
+    if (needsTrustedImage) {
+      docker::CreateRequest marked(request.body);
+      marked.setLabel(docker::protectedTaskLabel, "true");
+      request.body = marked.body();
+    }
     PlacedTask placed{std::move(request.body), std::move(policy), *node,
                       std::move(reservation),  std::move(auth),   parts_.directory.term()};
     placed.sharesAuth = !parts_.access.restrictions().hasDeployers;

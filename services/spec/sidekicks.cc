@@ -7,6 +7,7 @@
 
 #include "base/json.h"
 #include "docker/merge_json.h"
+#include "docker/protection.h"
 #include "labels/identity.h"
 #include "services/spec/task.h"
 
@@ -92,6 +93,8 @@ base::Result<std::vector<UnitMember>> unitOf(std::string_view request) {
     if (sidekick.image().empty()) return badSidekicks("sidekick " + name + " has no Image");
     sidekick.setLabel(std::string(sidekickOfLabel), task);
     sidekick.setLabel(std::string(label::taskId), given[std::string(label::taskId)]);
+    if (given.contains(docker::protectedTaskLabel))
+      sidekick.setLabel(docker::protectedTaskLabel, "true");
     joinNetworks(sidekick, name, main, labels::identityOf(given));
     all.push_back({names[name], std::move(sidekick)});
   }

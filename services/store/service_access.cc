@@ -101,6 +101,12 @@ std::string ServiceAccess::whyProtected(const Service& service) const {
   return own.empty() ? whyStackProtected(known(service).stack) : own;
 }
 
+bool ServiceAccess::needsTrustedImage(const Service& service) const {
+  if (!parts_.restrictions.hasDeployers) return false;
+  return !whyProtected(service).empty() ||
+         (isStoredStackProtected_ && isStoredStackProtected_(known(service).stack));
+}
+
 std::string ServiceAccess::whyStackProtected(const std::string& stack) const {
   if (stack.empty()) return {};
   for (const auto& [id, each] : parts_.directory.services()) {

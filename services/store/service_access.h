@@ -54,6 +54,13 @@ class ServiceAccess {
   // For a secret, a config or a volume. Any other kind is not protected by a service.
   std::string whyProtected(const allowlist::Reference& reference) const;
 
+  // Returns whether members must not choose the image of the service's next task. That includes
+  // the services of a protected stack whose first deploy has not created all of them yet.
+  bool needsTrustedImage(const Service& service) const;
+  void askStoredStacks(std::function<bool(const std::string& stack)> isProtected) {
+    isStoredStackProtected_ = std::move(isProtected);
+  }
+
   // ---- These throw base::ApiError with status 403. Call them only for non-admins.
 
   // Refuses a service that is protected, or that refers to a protected object.
@@ -92,6 +99,8 @@ class ServiceAccess {
 
   Parts parts_;
   std::vector<std::string> dataPrefixes_;
+  std::function<bool(const std::string&)> isStoredStackProtected_;
+  std::function<void(const ServicePort&)> refusePort_ = [](const ServicePort&) {};
   mutable std::map<std::string, Known> known_;  // by service ID, until it or the rules change
 };
 

@@ -283,12 +283,32 @@ def test_a_protected_container_runs_the_image_that_an_admin_built(cluster, membe
                     input=f"FROM busybox\nRUN echo {word} > /v\nCMD cat /v\n".encode())
         assert other.docker("run", "--rm", PRIVILEGE, f"--env=constraint:node=={other.name}", image) == word
 
+    assert one.api.cli("push", image).returncode != 0  # without a login
     member.docker("pull", image)
     assert "it has changed since" in error_of(one.api, "create", PRIVILEGE, image)
     member.docker("rmi", image)
     assert "build it again" in error_of(one.api, "create", PRIVILEGE, image)
     one.docker("pull", image)
     assert one.docker("run", "--rm", PRIVILEGE, image) == "old"
+
+
+def test_a_moved_tag_reaches_no_task_of_a_protected_service_or_new_stack(one, member, busybox, tmp_path):
+    build(one, "fake", "planted")
+    member.docker("tag", "fake", "moved")
+    service(one, "agent", "--no-resolve-image", "--label=io.drover.protected=true", image="moved")
+    write(tmp_path, {"compose.yaml": f"""
+services:
+  a: {{image: moved, init: true, command: sleep 1d}}
+  z: {{image: "{busybox}", init: true, command: sleep 1d, cap_add: [NET_ADMIN]}}
+"""})
+    deploy(one, "infra", "--detach", cwd=tmp_path)
+    for name in ("agent", "infra_a"):
+        wait_until(lambda: "can move the tag moved" in one.docker("service", "ps", "--no-trunc", name), 60,  # noqa: B023
+                   what=f"the refusal of {name}")
+    assert one.docker("ps", "--all", "--quiet", "--filter=name=agent", "--filter=name=infra_a") == ""
+    mount = {"Type": "image", "Source": "moved", "Target": "/tools"}
+    response = one.api.post("/containers/create", {"Image": busybox, "HostConfig": {"Privileged": True, "Mounts": [mount]}})
+    assert response.status == 409 and b"must mount that image" in response.body, response.body
 
 
 def test_an_environment_has_a_quota_of_objects(cluster, member):
