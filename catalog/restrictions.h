@@ -38,8 +38,8 @@ class ProtectedObjects {
 
   // Returns whether each container is protected, and leaves out those of which it cannot tell.
   virtual base::Task<std::map<std::string, bool>> areProtected(std::vector<std::string> ids) = 0;
-  // Returns whether the container's own configuration fails the allow-list, which shows that an
-  // admin wrote it. It reads only records.
+  // Returns whether the container's own configuration fails the allow-list. It reads only
+  // records, so it needs no other node.
   virtual bool isPrivileged(const std::string& id) = 0;
 };
 

@@ -4,6 +4,7 @@
 #include <ctime>
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/json.h"
 #include "base/offload.h"
 #include "base/rfc3339.h"
@@ -311,6 +312,25 @@ bool Balancer::keepsEntries(std::set<uint16_t> published) const {
   return hasEntries() && std::ranges::none_of(entries_, [&](const Entry& each) {
            return published.contains(each.port);
          });
+}
+
+void Balancer::refuseProtectedEntry(uint16_t first, uint16_t last,
+                                    std::string_view protocol) const {
+  const auto isProtected = [this](const Server& each) {
+    const auto found = containers_.known().find(each.container);
+    return found != containers_.known().end() && found->second.isProtected;
+  };
+  for (const Route& route : protocol == "udp" ? plan_.udpRoutes : plan_.routes) {
+    for (const Entry& each : route.entries) {
+      if (each.port >= first && each.port <= last &&
+          std::ranges::any_of(route.servers, isProtected))
+        throw base::ApiError(403, "only an admin can publish port " + std::to_string(each.port) +
+                                      ", on which drover's load balancer serves the protected "
+                                      "route " +
+                                      route.router.name +
+                                      "; use the label io.drover.lb.NAME.host instead");
+    }
+  }
 }
 
 labels::Routes Balancer::runningRoutesOf(

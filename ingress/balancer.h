@@ -113,6 +113,9 @@ class Balancer {
     const auto found = containers_.servicePorts().find(port);
     return found != containers_.servicePorts().end() && found->second == service;
   }
+  // For a non-admin who publishes these ports. Throws base::ApiError if one is the entrypoint of a
+  // route to a protected container.
+  void refuseProtectedEntry(uint16_t first, uint16_t last, std::string_view protocol) const;
   // See proxy_guards.h.
   std::string whyForeignRoutesAreClosed() const;
   // Returns the routes of the running containers of these workloads.

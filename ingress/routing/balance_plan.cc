@@ -195,8 +195,8 @@ std::string idOf(const std::string& name) {
 // Who is asked by a step: containers that the one that defines it knows by that name, or who serves
 // that host.
 Route guardOf(const Step& step, const Served& definer, const AllServed& all,
-              const std::vector<const Router*>& routers, const Services& services,
-              const Members& members) {
+              const std::vector<const Router*>& routers, const Definitions<Router>& definitions,
+              const Services& services, const Members& members) {
   const std::string &host = step.words[1], &port = step.words[2];
   Route guard;
   guard.isGuard = true;
@@ -204,12 +204,16 @@ Route guardOf(const Step& step, const Served& definer, const AllServed& all,
   guard.id = idOf(guard.router.name);
   guard.service.name = host + ":" + port;
   guard.service.scheme = step.words[0];
+  // No member can answer in the place of an admin's server.
+  const auto isForeign = [&definer](const Served& each) {
+    return each.isMembers && !definer.isMembers && !belongTogether(each, definer);
+  };
   std::vector<Member> asked;
   for (const Container& each : all) {
     const Served& served = each.second;
     if (served.standing == Served::Standing::out || served.address.empty()) continue;
     auto reach = served.reach.find(static_cast<uint16_t>(std::stoul(port)));
-    if (reach != served.reach.end() && isKnownAs(served, host, definer))
+    if (reach != served.reach.end() && isKnownAs(served, host, definer) && !isForeign(served))
       asked.push_back({&served,
                        {each.first, served.address, reach->second, 1,
                         served.standing == Served::Standing::stopping}});
@@ -223,11 +227,10 @@ Route guardOf(const Step& step, const Served& definer, const AllServed& all,
         !router.isTcp && std::any_of(router.any.begin(), router.any.end(),
                                      [&](const auto& each) { return exactHost(each) == host; });
     const labels::RoutedService* service = services.find(router.service);
-    if (!isIts || !service) continue;
+    if (!isIts || !service || isForeign(definitions.definer(router.name))) continue;
     asked = members.of(*service);
     guard.service.scheme = service->scheme;
   }
-  removeIntruders(asked);
   if (asked.empty())
     guard.problem =
         "no container " + host + " is available on port " + port + " for forward authentication";
@@ -267,8 +270,7 @@ std::vector<Member> allowedBackends(const Served& definer, const Services& servi
   const labels::RoutedService* service = services.find(route.router.service);
   if (!service) return {};
   std::vector<Member> backends = members.of(*service);
-  std::string why =
-      removeForbidden(route.router, definer, *service, services.definer(service->name), backends);
+  std::string why = removeForbidden(definer, services.definer(service->name), backends);
   if (const auto refusal = members.refusals().find(service->name);
       why.empty() && refusal != members.refusals().end())
     why = refusal->second;
@@ -282,15 +284,15 @@ std::vector<Member> allowedBackends(const Served& definer, const Services& servi
   return backends;
 }
 
-// A member can replace a container that is not protected, and with it the middleware.
+// A member can remove a container that is not protected, and with it the middleware.
 void warnOfOpenMiddlewares(const Router& router, const Served& definer,
                            const Definitions<labels::Middleware>& middlewares,
                            std::vector<std::string>& warnings) {
   for (const std::string& name : router.middlewares) {
     if (!definer.isProtected || !middlewares.find(name)) continue;
     const Served& owner = middlewares.definer(name);
-    if (!owner.isProtected && !mayRouteTo(owner, definer))
-      warnings.push_back("members can replace middleware " + name + " of the protected router " +
+    if (!owner.isProtected && !belongTogether(owner, definer))
+      warnings.push_back("members can remove middleware " + name + " of the protected router " +
                          router.name + "; give " + owner.workload +
                          " the label io.drover.protected=true");
   }
@@ -323,17 +325,15 @@ std::vector<const AllServed::value_type*> definingContainers(const AllServed& al
     best = std::min(best, rankOf(served));
   }
   // Those of one age stay in the order of their ids.
-  std::vector<std::tuple<int, int, int64_t, size_t, const Container*>> ranked;
+  std::vector<std::tuple<int, int64_t, size_t, const Container*>> ranked;
   for (const Container& each : all) {
     const Served& served = each.second;
     const bool isFormer = hasExited(served) || served.standing == doubtful;
     const auto best = isFormer ? bestRank.find(served.workload) : bestRank.end();
     const bool isReplaced = best != bestRank.end() && (hasExited(served) || best->second == 0);
     const bool isOlder = hasExited(served) && served.created < newestExited[served.workload];
-    // No member can redefine the routes of a protected container that takes requests.
-    const int trust = served.standing == out ? 0 : served.isProtected + served.isPrivileged;
     if (served.share > 0 && !isReplaced && !isOlder)
-      ranked.emplace_back(-trust, rankOf(served), served.created, ranked.size(), &each);
+      ranked.emplace_back(rankOf(served), served.created, ranked.size(), &each);
   }
   std::ranges::sort(ranked);
   std::vector<const Container*> sorted;
@@ -422,12 +422,6 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
   Definitions<labels::Middleware> middlewares("middleware", plan.conflicts);
   std::unordered_map<std::string_view, std::vector<const Container*>> guarded;  // by router
   const std::vector<const Container*> defining = definingContainers(all);
-  // Others may rely on the middlewares of a protected container even while it is stopped.
-  for (const Container* container : defining) {
-    if (!container->second.isProtected) continue;
-    for (const labels::Middleware& each : container->second.routes.middlewares)
-      middlewares.add(each, *container);
-  }
   for (const Container* container : defining) {
     for (const Router& each : container->second.routes.routers) {
       if (!each.middlewares.empty() && container->second.standing != Served::Standing::out &&
@@ -475,8 +469,8 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
       if (step.kind != Step::Kind::forwardAuth) continue;
       auto [guard, isNew] = guards.try_emplace(step.words.back());
       if (isNew)
-        guard->second =
-            guardOf(step, middlewares.definer(guard->first), all, ordered, services, members);
+        guard->second = guardOf(step, middlewares.definer(guard->first), all, ordered, routers,
+                                services, members);
       if (!guard->second.problem.empty()) {
         route.problem = guard->second.problem;
         route.hasMistake = step.words[1].find('.') == std::string::npos;

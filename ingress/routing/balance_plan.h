@@ -50,8 +50,10 @@ struct Served {
   std::string invalid = {};                    // why its route labels cannot be read
   bool hasOwnLabels = false;                   // io.drover.lb.*, which no other proxy reads
   std::optional<labels::Routes> labeled = {};  // `routes` before separateRouteNames() changed them
-  bool isProtected = false, isPrivileged = false;  // see route_access.h
-  bool isReportedProtected = false;                // by its node
+  // See route_access.h.
+  bool isMembers = false;            // a non-admin may have written its route labels
+  bool isProtected = false;          // by its own configuration, or as its node reports
+  bool isReportedProtected = false;  // the latter
 };
 using AllServed = std::map<std::string, Served>;  // by id
 

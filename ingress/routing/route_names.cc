@@ -5,6 +5,7 @@
 
 #include "base/digest.h"
 #include "ingress/routing/middleware_names.h"
+#include "ingress/routing/route_access.h"
 
 namespace ingress {
 namespace {
@@ -144,6 +145,7 @@ void separateRouteNames(AllServed& all) {
   for (auto& [id, served] : all) {
     if (served.labeled) served.routes = *std::exchange(served.labeled, std::nullopt);
   }
+  separateMemberNames(all);
   const DefiningContainers definers = definingContainers(all);
   joinNamedRoutes(all, definers);
   const RouteVariants conflicts = conflictingRouters(definers);

@@ -36,35 +36,29 @@ Members::Members(const AllServed& all, const HostAddresses& addresses) : address
     if (container.second.standing == Standing::out) continue;
     for (const labels::RoutedService& service : container.second.routes.services) {
       if (service.target.empty()) {
-        add(service, container, container.second);
+        add(service, container);
         continue;
       }
       for (const auto& other : all) {
         const catalog::ContainerFacts* facts = other.second.facts;
         if (!facts || !service.target.means(facts->names, facts->labels)) continue;
         if (mayRouteTo(container.second, other.second)) {
-          add(service, other, container.second);
+          add(service, other);
         } else {
           refusals_[service.name] = whyNoRouteTo(container.second, other.second);
         }
       }
     }
   }
-  for (auto& [name, members] : byService_) {
-    if (std::string why = removeIntruders(members); !why.empty())
-      refusals_[std::string(name)] = std::move(why);
-  }
 }
 
-void Members::add(const labels::RoutedService& service, const AllServed::value_type& container,
-                  const Served& definer) {
+void Members::add(const labels::RoutedService& service, const AllServed::value_type& container) {
   const Served& served = container.second;
   if (served.standing == Standing::out || served.share == 0) return;
   auto addServer = [&](std::string id, const std::string& address, uint16_t port) {
     Server server{std::move(id), address, port, served.weight.value_or(service.weight),
                   served.standing == Standing::stopping};
-    byService_[service.name].push_back(
-        {&served, std::move(server), served.service, served.share, &definer});
+    byService_[service.name].push_back({&served, std::move(server), served.service, served.share});
   };
   const std::vector<std::string> hosts =
       service.host.empty() ? served.external : std::vector{service.host};
@@ -90,7 +84,7 @@ std::vector<Member> Members::of(const labels::RoutedService& service) const {
   for (const auto& [name, share] : service.weighted) {
     if (share == 0) continue;
     for (Member& each : named(name))
-      all.push_back({each.container, std::move(each.server), name, share, each.definer});
+      all.push_back({each.container, std::move(each.server), name, share});
   }
   return all;
 }

@@ -20,7 +20,6 @@ struct Member {
   // Those of one group get its share together, whatever they weigh beside those of others.
   std::string_view group = {};
   uint64_t share = 100;
-  const Served* definer = container;  // whose labels make it a member
 };
 
 // The members of all services. What it is made of must outlive it.
@@ -36,8 +35,7 @@ class Members {
   const std::map<std::string, std::string>& refusals() const { return refusals_; }
 
  private:
-  void add(const labels::RoutedService& service, const AllServed::value_type& container,
-           const Served& definer);
+  void add(const labels::RoutedService& service, const AllServed::value_type& container);
 
   const HostAddresses& addresses_;
   std::unordered_map<std::string_view, std::vector<Member>> byService_;

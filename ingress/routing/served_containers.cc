@@ -6,6 +6,7 @@
 
 #include "catalog/moving_name.h"
 #include "docker/loopback_address.h"
+#include "docker/protection.h"
 #include "ingress/routing/route_names.h"
 #include "labels/identity.h"
 #include "labels/words.h"
@@ -27,6 +28,11 @@ std::string nameOf(const std::string& id, const catalog::ContainerFacts& facts) 
 std::string serviceIdOf(const catalog::ContainerFacts& facts) {
   const std::string* service = catalog::findLabel(facts.labels, overlay::serviceLabel);
   return service ? *service : std::string();
+}
+
+bool hasMemberAuthor(const labels::Labels& given) {
+  const auto author = given.find(docker::authorLabel);
+  return author != given.end() && author->second == docker::memberAuthor;
 }
 
 Served::Standing standingOf(const catalog::ContainerFacts& facts, bool isNodeUp) {
@@ -130,6 +136,8 @@ void ServedContainers::readRoutes(const std::string& id) {
   served.stack = stack ? *stack : "";
   served.hasOwnLabels = std::ranges::any_of(
       source.labels, [](const auto& each) { return each.first.starts_with("io.drover.lb."); });
+  served.isMembers = hasMemberAuthor(source.labels) ||
+                     (service != services_.end() && hasMemberAuthor(service->second));
   served.invalid.clear();
   served.labeled.reset();
   try {
@@ -185,8 +193,7 @@ const AllServed& ServedContainers::all(
     served.state = entry->second.state;
     served.health = entry->second.health;
     served.weight = weightOf(served, weights);
-    served.isPrivileged = isPrivileged && isPrivileged(id);
-    served.isProtected = served.isPrivileged || served.isReportedProtected;
+    served.isProtected = served.isReportedProtected || (isPrivileged && isPrivileged(id));
   }
   separateRouteNames(all_);
   applying_.merge(std::exchange(relabeled_, {}));

@@ -124,6 +124,11 @@ void markProtection(CreateOrder& order, std::string_view clusterId) {
   order.facts = catalog::requestedFacts(order.request);
 }
 
+void markAsMembers(CreateOrder& order) {
+  order.request.setLabel(docker::authorLabel, docker::memberAuthor);
+  order.facts = catalog::requestedFacts(order.request);
+}
+
 EngineEdits editsFor(const CreateOrder& order, std::string publishAddress) {
   const labels::Policy& policy = order.asked.policy;
   EngineEdits edits{order.asked.envTaken, policy.startOnce, "", std::move(publishAddress),

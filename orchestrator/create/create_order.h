@@ -45,6 +45,8 @@ CreateOrder withBody(CreateOrder order, std::string_view body);
 
 // Marks the container of a client's request as locked or system, if its labels say so.
 void markProtection(CreateOrder& order, std::string_view clusterId);
+// For the request of a non-admin; see docker::authorLabel.
+void markAsMembers(CreateOrder& order);
 
 // What its engine is to get in the place of what was asked for.
 struct EngineEdits {

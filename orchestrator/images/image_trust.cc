@@ -164,6 +164,11 @@ base::Task<base::Status> ImageTrust::pin(docker::CreateRequest& request, Choice 
     co_return base::Status(409, "the tag " + image + " was moved during the create; try again");
   useKnownImageId(request, id);
   if (choice.isProtected) co_return base::Status();
+  const auto isRouteLabel = [](const auto& each) {
+    return labels::targetOf(labels::lowered(each.first)) == labels::Target::route;
+  };
+  if (std::ranges::any_of(inheritedLabels(reply.body, request), isRouteLabel))
+    request.setLabel(docker::authorLabel, docker::memberAuthor);
   base::Task<> check = requireAllowedLabels(request, reply.body);
   co_return co_await base::statusOf(std::move(check));
 }

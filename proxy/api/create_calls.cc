@@ -77,6 +77,12 @@ base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
     co_await refuseContentType(exchange, parts_.local.engine());
     co_return;
   }
+  if (!exchange.principal.isAdmin()) {
+    for (const labels::PortRequest& each : order.asked.policy.ports)
+      parts_.balancer.refuseProtectedEntry(each.first, each.last,
+                                           labels::protocolName(each.protocol));
+    orchestrator::markAsMembers(order);
+  }
   for (std::string& each : parts_.balancer.warningsFor(order.asked.routes))
     order.asked.warnings.push_back(std::move(each));
   checkRoutes(order);

@@ -63,7 +63,7 @@ base::Task<std::string> ProtectionCheck::whyGroupProtected(std::string name) {
 base::Task<std::map<std::string, bool>> ProtectionCheck::areProtected(
     std::vector<std::string> ids) {
   std::map<std::string, bool> results;
-  Search search{.asksEngines = false};
+  Search search{.asksEngines = false, .followsMounts = false};
   for (const std::string& id : ids) {
     Dependency object = judgedAs(id);
     try {
@@ -98,8 +98,8 @@ base::Task<std::string> ProtectionCheck::whyContainer(std::string id) {
 }
 
 base::Task<std::string> ProtectionCheck::whyNotRemovable(Dependency object) {
-  Finding start = co_await examine(std::move(object), true, false);
   Search search;
+  Finding start = co_await examine(std::move(object), search, false);
   co_return co_await follow(std::move(start), search);
 }
 
@@ -112,7 +112,7 @@ base::Task<std::string> ProtectionCheck::follow(Finding start, Search& search) {
     Dependency next = std::move(waiting.back());
     waiting.pop_back();
     if (next.name.empty() || search.cleared.contains(next) || !seen.insert(next).second) continue;
-    Finding found = co_await examine(std::move(next), search.asksEngines, true);
+    Finding found = co_await examine(std::move(next), search, true);
     if (!found.why.empty()) co_return std::move(found.why);
     std::ranges::move(found.dependencies, std::back_inserter(waiting));
   }
@@ -120,7 +120,7 @@ base::Task<std::string> ProtectionCheck::follow(Finding start, Search& search) {
   co_return std::string();
 }
 
-base::Task<Finding> ProtectionCheck::examine(Dependency object, bool asksEngines,
+base::Task<Finding> ProtectionCheck::examine(Dependency object, const Search& search,
                                              bool honorsExceptions) {
   Finding finding;
   switch (object.kind) {
@@ -136,7 +136,7 @@ base::Task<Finding> ProtectionCheck::examine(Dependency object, bool asksEngines
       break;
     }
     case DependencyKind::network:
-      finding = co_await examineNetwork(withoutNode(c_.nodes, object.name), asksEngines,
+      finding = co_await examineNetwork(withoutNode(c_.nodes, object.name), search.asksEngines,
                                         honorsExceptions);
       break;
     case DependencyKind::volume:
@@ -145,7 +145,8 @@ base::Task<Finding> ProtectionCheck::examine(Dependency object, bool asksEngines
       if (honorsExceptions && allowlist::hasException(c_.restrictions.rules, "volume=" + name))
         break;
       if (object.kind == DependencyKind::volume)
-        finding = co_await examineVolume(name, asksEngines);
+        finding = co_await examineVolume(name, search.asksEngines);
+      if (!search.followsMounts) break;
       if (finding.why.empty())
         finding.why = services_.access.whyProtected({allowlist::Reference::Kind::volume, name, ""});
       if (!belongsToWorkload(name)) addContainers(finding, {DependencyKind::volume, name});

@@ -30,6 +30,8 @@ class ProtectionCheck : public catalog::ProtectedObjects {
     // Without it, networks and volumes are judged by their records, which is enough for blanking.
     bool asksEngines = true;
     std::set<Dependency> cleared = {};
+    // Without it, a volume is not protected by who else mounts it, such as a backup container.
+    bool followsMounts = true;
   };
   base::Task<std::string> why(Dependency object, Search& search);
   base::Task<std::string> why(ContainerVerdicts::Judged container);
@@ -40,7 +42,7 @@ class ProtectionCheck : public catalog::ProtectedObjects {
 
  private:
   base::Task<std::string> follow(Finding start, Search& search);
-  base::Task<Finding> examine(Dependency object, bool asksEngines, bool honorsExceptions);
+  base::Task<Finding> examine(Dependency object, const Search& search, bool honorsExceptions);
   base::Task<Finding> examineNetwork(std::string name, bool asksEngines, bool honorsExceptions);
   base::Task<Finding> examineVolume(std::string name, bool asksEngines);
   bool belongsToWorkload(const std::string& volume) const;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/wall_clock.h"
+#include "docker/protection.h"
 #include "labels/problem.h"
 #include "labels/quantity.h"
 #include "labels/routes.h"
@@ -48,6 +49,7 @@ ingress::ServiceLabels labelsOf(const ServiceDirectory& directory) {
       if (given.value.IsString())
         all[id].emplace(base::asText(given.name), base::asText(given.value));
     }
+    if (service.hasMemberRoutes) all[id][docker::authorLabel] = docker::memberAuthor;
   }
   return all;
 }

@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "labels/keys.h"
+#include "labels/text.h"
 #include "services/spec/spec_json.h"
 
 namespace services {
@@ -64,6 +66,26 @@ std::string_view Service::templateOf(std::string_view of) const {
   return known == templates.end() ? std::string_view("{}") : std::string_view(known->json);
 }
 
+std::map<std::string, std::string> routeLabelsOf(const std::string& spec) {
+  const rapidjson::Document json = base::parseJson(spec);
+  const rapidjson::Value& container = part(part(json, "TaskTemplate"), "ContainerSpec");
+  std::map<std::string, std::string> found;
+  const auto add = [&found](const char* prefix, const rapidjson::Value& owner) {
+    for (const auto& [key, value] : base::textMap(owner, "Labels")) {
+      const labels::Target target = labels::targetOf(labels::lowered(key));
+      if (target == labels::Target::route || target == labels::Target::request ||
+          key == "io.drover.protected")
+        found[prefix + key] = value;
+    }
+  };
+  add("service ", json);
+  add("container ", container);
+  for (const std::string& each : base::texts(container, "Env")) {
+    if (each.starts_with("VIRTUAL_")) found.emplace(each, "");
+  }
+  return found;
+}
+
 bool Service::isRestricted(std::string_view of) const {
   const auto known = std::ranges::find(templates, of, &Template::revision);
   return !templates.empty() && (known == templates.end() ? templates.front() : *known).isRestricted;
@@ -118,6 +140,8 @@ std::string encode(const Service& service) {
   if (service.isCompleted) json.member("TasksCompleted", true);
   json.member("Auth", service.auth).member("PreviousAuth", service.previousAuth);
   if (service.isRestricted(service.revision)) json.member("Restricted", true);
+  if (service.hasMemberRoutes != service.isRestricted(service.revision))
+    json.member("MemberRoutes", service.hasMemberRoutes);
   json.list("Ports");
   for (const ServicePort& each : service.ports) writePort(json, each);
   json.endList().list("Templates");
@@ -162,6 +186,8 @@ std::optional<Service> decodeService(std::string_view id, uint64_t index, std::s
   }
   setSpec(service, specWithMode(ServiceSpec(spec)));
   service.templates.front().isRestricted = base::isTrue(json, "Restricted");
+  service.hasMemberRoutes =
+      base::isTrue(json, base::member(json, "MemberRoutes") ? "MemberRoutes" : "Restricted");
   service.isCompleted = base::isTrue(json, "TasksCompleted");
   return service;
 }

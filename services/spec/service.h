@@ -5,6 +5,7 @@
 // all else comes from clients. A value; pure.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -68,6 +69,7 @@ struct Service {
   bool hasUnfinishedStep = false;
   // Its job or step has completed in all slots, and must not run again until the spec is written.
   bool isCompleted = false;
+  bool hasMemberRoutes = false;  // a non-admin last changed its routeLabelsOf()
   // X-Registry-Auth of whoever wrote the spec, and the one before. Nobody is shown them.
   std::string auth;
   std::string previousAuth;
@@ -83,6 +85,9 @@ struct Service {
   bool isRestricted(std::string_view revision) const;
   bool operator==(const Service&) const = default;
 };
+
+// Returns the labels of the spec and of its containers that decide on routes and their protection.
+std::map<std::string, std::string> routeLabelsOf(const std::string& spec);
 
 // With this spec, and what is read of it. The template joins the others, of which only as
 // many are kept as there is room for.

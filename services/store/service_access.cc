@@ -163,7 +163,8 @@ base::Task<> ServiceAccess::enforce(allowlist::Verdict verdict,
 }
 
 base::Task<> ServiceAccess::admit(const Service& service) const {
-  return enforce(check(service), groupsOfService(service));
+  std::ranges::for_each(service.asked.ports, refusePort_);
+  co_await enforce(check(service), groupsOfService(service));
 }
 
 base::Task<> ServiceAccess::admitData(std::string_view spec) const {

@@ -5,6 +5,7 @@
 // A service is protected if its spec fails the allow-list, or if another service of its stack does.
 // A secret, config or volume is protected if such a service uses it.
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -80,6 +81,11 @@ class ServiceAccess {
   void requireRoom(const Usage& growth) const;
   // Counts the objects with this key prefix toward the limit on data.
   void countAsData(std::string_view prefix) { dataPrefixes_.emplace_back(prefix); }
+
+  // `refuse` throws if a non-admin may not publish the port.
+  void guardPorts(std::function<void(const ServicePort&)> refuse) {
+    refusePort_ = std::move(refuse);
+  }
 
   // Judge the spec of a request, and that of a service which droverd may have made.
   allowlist::Verdict check(const Service& service) const;

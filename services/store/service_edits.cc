@@ -215,6 +215,7 @@ base::Task<std::string> ServiceEdits::createService(ServiceSpec spec, std::strin
     co_await parts_.access.admit(service);
     parts_.access.requireRoom(parts_.access.growth(nullptr, service));
     service.templates.front().isRestricted = true;
+    service.hasMemberRoutes = true;
   }
   tryContainer(service);
   refuseNewErrors(stored, nullptr);
@@ -330,7 +331,9 @@ base::Task<> ServiceEdits::updateService(std::string reference, ServiceSpec spec
     co_await parts_.access.admit(judged);
   }
   std::function<void(Service&)> change = [this, &next, &update, &judged](Service& now) {
+    const std::map<std::string, std::string> routes = routeLabelsOf(now.spec);
     apply(now, next, update);
+    if (routeLabelsOf(now.spec) != routes) now.hasMemberRoutes = update.rights == Rights::member;
     if (update.rights == Rights::member) {
       // The autoscaler or an automatic rollback may have changed it since it was judged.
       if (now.revision != judged.revision || (update.rollsBack && now.spec != judged.spec))

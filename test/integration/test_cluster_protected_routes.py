@@ -4,7 +4,7 @@ import pytest
 
 from harness import access
 from harness.engine import wait_until
-from harness.services import ask
+from harness.services import ask, service
 from test_cluster_allow_list import cluster, image_id, leave_nothing, member  # noqa: F401
 
 PROTECTED = "--label=io.drover.protected=true"
@@ -41,7 +41,7 @@ def test_a_route_that_names_a_protected_container_is_refused_or_not_served(clust
     serve(one.api, "inner", cause, f"--env=constraint:node=={two.name}")
     late = [f"--label={key}={value}" for key, value in own_route("late", service="inner").items()]
     assert "container inner is protected" in access.refusal(member, "create", *late, "busybox")
-    serve(one.api, "door", PROTECTED, **own_route("door", service="inner"))
+    serve(one.api, "door", **own_route("door", service="inner"))
     for node in cluster:
         wait_until(lambda: responses(node, "door.test") == {"inner"}, 30)  # noqa: B023
         await_refusal(node, "early")
@@ -60,6 +60,46 @@ def test_a_member_can_neither_use_nor_join_nor_redefine_a_protected_traefik_serv
     await_refusal(one, "mine")
     wait_until(lambda: responses(one, "admin.test", 6) == {"panel"}, 30)
     assert not {"panel", "twin"} & responses(one, "mine.test", 4)
+    assert "only an admin can publish port 80" in access.refusal(member, "create", "--publish=80:8080", "busybox")
+    assert "drover.author" not in member.docker("inspect", "twin") + member.docker("ps", "--format={{.Labels}}")
+
+
+def test_the_routes_of_a_service_are_those_of_whoever_changed_them_last(cluster, member):  # noqa: F811
+    one = cluster[0]
+    serve(one.api, "panel", PROTECTED, **{"traefik.http.routers.admin.rule": "Host(`admin.test`)",
+                                          "traefik.http.services.admin.loadbalancer.server.port": 8080})
+    service(one, "side", "--label=traefik.http.routers.side.rule=Host(`side.test`)",
+            "--label=traefik.http.routers.side.service=admin")
+    update = ("service", "update", "--detach", "--no-resolve-image", "side")
+    member.docker(*update, "--replicas=2")
+    wait_until(lambda: responses(one, "side.test") == {"panel"}, 30)
+    member.docker(*update, "--label-add=traefik.http.routers.side.priority=5")
+    await_refusal(one, "side")
+    one.docker(*update, "--env-add=A=1")
+    assert one.api.get("/services/side").json()["Spec"]["TaskTemplate"]["ContainerSpec"]["Env"] == ["A=1"]
+    await_refusal(one, "side")
+    one.docker(*update, "--label-rm=traefik.http.routers.side.priority")
+    wait_until(lambda: responses(one, "side.test") == {"panel"}, 30)
+
+
+def test_an_image_gives_no_admins_container_a_route_to_a_protected_one(cluster, member):  # noqa: F811
+    one = cluster[0]
+    member.docker("create", "--name=source", "busybox")
+    changes = [f"--change=LABEL {key}={value}" for key, value in own_route("planted", service="inner").items()]
+    member.docker("commit", *changes, "source", "planted")
+    one.docker("run", "--detach", "--init", "planted", "sleep", "1d")
+    serve(one.api, "inner", PROTECTED)
+    await_refusal(one, "planted")
+
+
+def test_an_admins_backup_container_changes_no_route(cluster, member):  # noqa: F811
+    one = cluster[0]
+    serve(member, "inner", "--volume=data:/data")
+    serve(member, "door", **own_route("door", service="inner"))
+    one.docker("create", "--volume=data:/data:ro", "--volume=/tmp:/backup", image_id(one.api), "true")
+    member.docker("create", "busybox")
+    one.docker("restart", "--time=0", "inner")  # its node judges it again
+    wait_until(lambda: responses(one, "door.test") == {"inner"}, 30)
 
 
 def test_a_member_cannot_route_a_service_to_a_protected_clone(cluster, member):  # noqa: F811

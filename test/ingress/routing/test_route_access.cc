@@ -10,7 +10,7 @@
 
 namespace {
 
-enum class Trust { none, isProtected, isPrivileged };
+enum class Trust { member, protectedMember, admin, protectedAdmin };
 
 struct RoutedCluster {
   // Containers that are added earlier are older.
@@ -26,8 +26,8 @@ struct RoutedCluster {
     served.address = "169.254.200.2";
     served.reach = {{80, 61'000}};
     served.facts = &own;
-    served.isProtected = trust != Trust::none;
-    served.isPrivileged = trust == Trust::isPrivileged;
+    served.isProtected = trust == Trust::protectedMember || trust == Trust::protectedAdmin;
+    served.isMembers = trust == Trust::member || trust == Trust::protectedMember;
   }
 
   ingress::Route route(const std::string& name) {
@@ -61,13 +61,13 @@ labels::Labels traefikRouter(const std::string& name, const std::string& service
 
 }  // namespace
 
-Test(route_access, only_a_privileged_container_can_name_a_protected_one) {
-  for (const Trust trust : {Trust::none, Trust::isProtected, Trust::isPrivileged}) {
+Test(route_access, only_an_admin_can_name_a_protected_container) {
+  for (const Trust trust : {Trust::member, Trust::protectedMember, Trust::admin}) {
     RoutedCluster cluster;
     cluster.add("door", trust,
                 {{"io.drover.lb.x.host", "x.test"}, {"io.drover.lb.x.service", "inner"}});
-    cluster.add("inner", Trust::isProtected, {});
-    const bool isAllowed = trust == Trust::isPrivileged;
+    cluster.add("inner", Trust::protectedAdmin, {});
+    const bool isAllowed = trust == Trust::admin;
     cr_expect_eq(cluster.backends("x"), isAllowed ? "inner " : "");
     cr_expect_eq(cluster.route("x").problem.starts_with("container inner is protected"),
                  !isAllowed);
@@ -77,43 +77,81 @@ Test(route_access, only_a_privileged_container_can_name_a_protected_one) {
 Test(route_access, a_project_can_route_within_itself) {
   RoutedCluster cluster;
   const labels::Labels project{{"com.docker.compose.project", "shop"}};
-  cluster.add("web", Trust::isPrivileged, traefikRouter("web", "web", project));
-  cluster.add("own", Trust::isProtected, traefikRouter("own", "web", project));
-  cluster.add("foreign", Trust::isProtected, traefikRouter("foreign", "web"));
+  cluster.add("web", Trust::protectedAdmin, traefikRouter("web", "web", project));
+  cluster.add("own", Trust::protectedMember, traefikRouter("own", "web", project));
+  cluster.add("foreign", Trust::member, traefikRouter("foreign", "web"));
   cr_expect_eq(cluster.backends("own"), "web ");
   cr_expect_eq(cluster.backends("foreign"), "");
 }
 
-Test(route_access, protected_containers_with_equal_labels_share_a_route_that_nobody_else_joins) {
-  RoutedCluster cluster;
-  cluster.add("early", Trust::none,
-              traefikRouter("web", "web", {{"traefik.http.routers.web.priority", "7"}}));
-  cluster.add("one", Trust::isProtected, traefikRouter("web", "web"));
-  cluster.add("two", Trust::isProtected, traefikRouter("web", "web"));
-  cr_expect_eq(cluster.backends("web"), "one two ");
-  cr_expect_neq(cluster.route("web").router.priority, 7);
+Test(route_access, a_member_neither_joins_nor_redefines_a_protected_route) {
+  for (const Trust trust : {Trust::member, Trust::protectedMember}) {
+    RoutedCluster cluster;
+    cluster.add("early", trust,
+                traefikRouter("web", "web", {{"traefik.http.routers.web.priority", "7"}}));
+    cluster.add("one", Trust::protectedAdmin, traefikRouter("web", "web"));
+    cluster.add("two", Trust::protectedAdmin, traefikRouter("web", "web"));
+    cr_expect_eq(cluster.backends("web"), "one two ");
+    cr_expect_neq(cluster.route("web").router.priority, 7);
+    cr_expect_eq(cluster.backends("web@member"), "early ");
+  }
 }
 
-Test(route_access, a_weighted_service_does_not_lead_to_a_protected_container) {
+Test(route_access, a_members_names_do_not_change_the_guards_of_a_protected_route) {
   RoutedCluster cluster;
-  cluster.add("web", Trust::isPrivileged, traefikRouter("web", "web"));
-  cluster.add("split", Trust::none,
+  cluster.add("panel2", Trust::member,
+              {{"traefik.http.routers.auth.rule", "Host(`mine.test`)"},
+               {"traefik.http.routers.auth.middlewares", "auth"},
+               {"traefik.http.middlewares.auth.ipallowlist.sourcerange", "0.0.0.0/0"},
+               {"traefik.http.middlewares.inner.ipallowlist.sourcerange", "0.0.0.0/0"}});
+  cluster.all["panel2"].workload = "panel";
+  cluster.add(
+      "gate", Trust::admin,
+      traefikRouter("gate", "gate",
+                    {{"traefik.http.middlewares.auth.chain.middlewares", "inner"},
+                     {"traefik.http.middlewares.inner.ipallowlist.sourcerange", "192.0.2.0/24"}}));
+  cluster.add(
+      "panel", Trust::protectedAdmin,
+      traefikRouter("panel", "panel", {{"traefik.http.routers.panel.middlewares", "auth"}}));
+  cr_expect_eq(cluster.route("panel").steps.at(0).words.at(0), "192.0.2.0/24");
+  cr_expect_eq(cluster.route("auth").steps.at(0).words.at(0), "0.0.0.0/0");
+  cr_expect(std::ranges::any_of(cluster.plan.warnings, [](const std::string& each) {
+    return each.starts_with("members can remove middleware auth");
+  }));
+  cluster.all.erase("gate");
+  cr_expect_eq(cluster.route("panel").problem, "there is no middleware auth");
+}
+
+Test(route_access, a_protected_container_does_not_join_a_members_route) {
+  RoutedCluster cluster;
+  cluster.add("mine", Trust::member, {{"io.drover.lb.web.host", "mine.test"}});
+  cluster.add("fallback", Trust::protectedAdmin, {{"io.drover.lb.web.port", "80"}});
+  cr_expect_eq(cluster.backends("web"), "fallback ");
+  cr_expect_eq(cluster.backends("web@member"), "mine ");
+}
+
+Test(route_access, a_members_weighted_service_does_not_lead_to_a_protected_container) {
+  RoutedCluster cluster;
+  cluster.add("web", Trust::protectedAdmin, traefikRouter("web", "web"));
+  cluster.add("split", Trust::member,
               traefikRouter("mine", "both",
                             {{"traefik.http.services.both.weighted.services[0].name", "web"},
                              {"traefik.http.services.both.weighted.services[0].weight", "1"}}));
-  cluster.add("front", Trust::isPrivileged, traefikRouter("front", "both"));
+  cluster.add("front", Trust::admin, traefikRouter("front", "both"));
   cr_expect_eq(cluster.backends("mine"), "");
   cr_expect(cluster.route("front").problem.find("labels of split") != std::string::npos);
 }
 
-Test(route_access, a_middleware_that_members_can_replace_draws_a_warning) {
+Test(route_access, a_member_does_not_answer_an_admins_forward_authentication) {
   RoutedCluster cluster;
-  cluster.add("rules", Trust::none,
-              {{"traefik.http.middlewares.lan.ipallowlist.sourcerange", "192.0.2.0/24"}});
-  cluster.add("web", Trust::isPrivileged,
-              traefikRouter("web", "web", {{"traefik.http.routers.web.middlewares", "lan"}}));
-  cr_expect_eq(cluster.route("web").steps.size(), 1U);
-  cr_expect(std::ranges::any_of(cluster.plan.warnings, [](const std::string& each) {
-    return each.starts_with("members can replace middleware lan");
-  }));
+  cluster.add("fake", Trust::member,
+              {{"io.drover.lb.fake.host", "sso.test"}, {"io.drover.lb.fake.path", "/other"}});
+  cluster.add(
+      "panel", Trust::protectedAdmin,
+      traefikRouter("panel", "panel",
+                    {{"traefik.http.routers.panel.middlewares", "login"},
+                     {"traefik.http.middlewares.login.forwardauth.address", "http://sso.test/"}}));
+  cr_expect(cluster.route("panel").problem.ends_with("for forward authentication"));
+  cluster.add("sso", Trust::admin, traefikRouter("sso", "sso"));
+  cr_expect_eq(cluster.route("panel").problem, "");
 }
