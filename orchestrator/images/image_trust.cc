@@ -28,8 +28,9 @@ base::Task<bool> ImageTrust::isProtected(const docker::CreateRequest& request) c
   allowlist::Verdict verdict = judgeRequest(request, restrictions_.rules);
   if (!verdict.isAllowed()) co_return true;
   const docker::LabelPairs pairs = request.labels();
-  if (catalog::findLabel(pairs, docker::protectedTaskLabel)) co_return true;
-  std::vector<std::string> groups = allowlist::groupsOf({pairs.begin(), pairs.end()});
+  const std::map<std::string, std::string> given(pairs.begin(), pairs.end());
+  if (given.contains(docker::protectedTaskLabel)) co_return true;
+  std::vector<std::string> groups = allowlist::groupsOf(given);
   base::Task<> check =
       catalog::requireUnprotected(restrictions_, std::move(verdict.references), std::move(groups));
   const base::Status unprotected = co_await base::statusOf(std::move(check));

@@ -303,7 +303,7 @@ services:
 """})
     deploy(one, "infra", "--detach", cwd=tmp_path)
     for name in ("agent", "infra_a"):
-        wait_until(lambda: "can move the tag moved" in one.docker("service", "ps", "--no-trunc", name), 60,  # noqa: B023
+        wait_until(lambda: b"can move the tag" in one.api.cli("service", "ps", "--no-trunc", name).stdout, 60,  # noqa: B023
                    what=f"the refusal of {name}")
     assert one.docker("ps", "--all", "--quiet", "--filter=name=agent", "--filter=name=infra_a") == ""
     mount = {"Type": "image", "Source": "moved", "Target": "/tools"}
