@@ -104,6 +104,8 @@ std::string remainingGrants(Context& context) {
 }
 
 int showGrants(Context& context) {
+  if (context.has("revoke") && context.has("filter"))
+    throw UsageError("--revoke ends all grants, and takes no --filter");
   const std::string path = grantsPath(context.operands[0]);
   const rapidjson::Document grants = context.client.get(path);
   printList(context, base::elements(grants), grantColumns());

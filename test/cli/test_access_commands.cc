@@ -106,6 +106,7 @@ Test(access_commands, mistakes_are_reported_before_any_request) {
       {{"credential", "revoke", "--file", "-"}, "no certificate"},
       {{"user", "create", "a", "--password-stdin"}, "password is empty"},
       {{"registry", "add", "r", "-u", "a", "--env", "e"}, "use --password-stdin"},
+      {{"user", "grants", "a", "--revoke", "--filter", "KIND=role"}, "takes no --filter"},
       {{"user", "rm", "a"}, "canceled"}};
   for (const auto& [words, message] : cases) {
     const ScriptedCommand command(words, {inDev});
