@@ -47,6 +47,10 @@ bool hasInviterRole(const Invitation& invitation, const auth::Directory& directo
                                 [&](const std::string& each) { return directory.isRevoked(each); });
   }
   const auth::User* inviter = directory.user(invitation.inviter);
+  // Enabling a user whose account was stolen must not revive the thief's invitations.
+  if (inviter && !invitation.isForPassword() && !invitation.epoch.empty() &&
+      invitation.epoch != inviter->epoch)
+    return false;
   return inviter && !directory.isDisabled(*inviter) &&
          directory.roleOf(*inviter, invitation.environment) >= inviterRoleFor(invitation);
 }

@@ -16,7 +16,7 @@ struct Invitation {
   std::string tokenHash = {};    // SHA-256
   std::string environment = {};  // its ID; empty for the role admin and for a password link
   auth::Role role = auth::Role::none;
-  std::string user = {}, epoch = {};  // of a password link
+  std::string user = {}, epoch = {};  // of a password link; otherwise the inviter's epoch
   std::string createdBy = {};         // the inviter's name
   std::string inviter = {};           // the inviter's user ID, if there is one
   // For other inviters: the credential and the role bindings that their role may rest on.

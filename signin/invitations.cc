@@ -159,6 +159,8 @@ base::Task<std::string> Invitations::issue(Invitation& invitation,
   invitation.created = base::unixTime();
   invitation.createdBy = request.principal.name;
   invitation.inviter = request.principal.user;
+  const auth::User* inviter = site_.directory().user(invitation.inviter);
+  if (inviter && !invitation.isForPassword()) invitation.epoch = inviter->epoch;
   if (invitation.inviter.empty())
     invitation.grounds = groundsOf(invitation, request.principal, site_.directory());
   std::function<base::Task<>()> work = [&] {

@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "base/wall_clock.h"
 #include "services/webhooks/webhook.h"
+#include "signin/invitation.h"
 
 namespace proxy {
 namespace {
@@ -49,6 +50,13 @@ std::vector<ListedGrant> grantsOf(const auth::Site& site, const catalog::ApiRequ
                    "user:" + directory.displayName(*directory.user(each->user)),
                    auth::environmentName(directory, each->environment), "", each->createdBy,
                    auth::timeText(each->created), each->expires});
+  for (const auto& [id, each] : site.store.list(signin::invitationKind)) {
+    if (!each.isForPassword() && grants.includes(each.createdBy, each.environment) &&
+        signin::whyUnusable(each, directory, base::unixTime()).empty())
+      all.push_back({"invitation", id, "", auth::environmentName(directory, each.environment),
+                     std::string(auth::nameOf(each.role)), each.createdBy,
+                     auth::timeText(each.created)});
+  }
   addWebhooks(site, grants, all);
   // A misspelled name must not look like a user who has granted nothing.
   if (all.empty() && !directory.findUser(user))
@@ -108,10 +116,11 @@ base::Task<std::string> revokeGrants(auth::Site& site, const catalog::ApiRequest
 
 void addGrantRoutes(auth::Site& site) {
   catalog::ApiRoutes& routes = site.context.routes;
-  routes.addClusterWide({"GET", "/drover/access/grants", "user.read",
-                         "Lists the roles, credentials and webhooks that a user has granted, "
-                         "directly or through others. Query: `user`, who may have been removed."},
-                        [&site](const auto& request) { return listGrants(site, request); });
+  routes.addClusterWide(
+      {"GET", "/drover/access/grants", "user.read",
+       "Lists the roles, credentials, invitations and webhooks that a user has granted, "
+       "directly or through others. Query: `user`, who may have been removed."},
+      [&site](const auto& request) { return listGrants(site, request); });
   routes.addClusterWide(
       {"DELETE", "/drover/access/grants", "user.update", "Revokes those grants. Query: `user`."},
       [&site](const auto& request) { return revokeGrants(site, request); });

@@ -327,6 +327,15 @@ def test_an_invitation_ends_with_its_revocation_its_time_and_the_role_of_its_sen
     refused(accept(nodes[2], expired[1]), 403, "expired")
 
 
+def test_enabling_a_user_revives_no_invitation(nodes, admin):
+    name, _ = local_user(admin, "owner")
+    invitation, token = invite(access.certificate(nodes[0], User=name, Environment="default"))
+    assert [each["ID"] for each in admin.get(f"{ACCESS}/grants?user={name}").json()] == [invitation]
+    for is_disabled in (True, False):
+        assert admin.post(f"{ACCESS}/users/{name}/update", {"Disabled": is_disabled}).status == 200
+    refused(accept(nodes[0], token), 403, "not valid")
+
+
 def test_an_invitation_raises_the_role_of_a_user_and_never_lowers_it(nodes, admin):
     name, _ = local_user(admin, "operator")
     for role in ("member", "viewer"):

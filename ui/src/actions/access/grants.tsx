@@ -13,7 +13,7 @@ const grantsRoute = "/drover/access/grants";
 export const grantsField: Field = { label: "Also revoke what the user has granted", kind: "check" };
 
 function describe({ Kind, ID, Subject, Environment, Role }: Granted): string {
-  const what = Role ? `The role ${Role}` : `The ${Kind} ${ID.slice(0, 12)}`;
+  const what = Kind === "role" ? `The role ${Role}` : `The ${Kind} ${ID.slice(0, 12)}`;
   return [what, Subject && `of ${Subject}`, Environment && `in ${Environment}`].filter(Boolean).join(" ");
 }
 
