@@ -88,15 +88,17 @@ base::Task<> AdminImages::confirm(std::string name, std::vector<std::string> ids
   co_await store(std::move(image));
 }
 
-base::Task<> AdminImages::allowRegistry(std::string name) {
-  if (name.empty()) co_return;
-  std::optional<AdminImage> image = find(name);
-  if (image && !std::exchange(image->allowsRegistry, true)) co_await store(std::move(*image));
+base::Task<> AdminImages::allowRegistry(std::string name, bool replacesBuild) {
+  std::optional<AdminImage> image = name.empty() ? std::nullopt : find(name);
+  if (!image) co_return;
+  image->allowsRegistry = true;
+  if (replacesBuild) image->ids.clear();
+  co_await store(std::move(*image));
 }
 
 base::Task<> AdminImages::notePull(std::string name) {
   AdminImage image{docker::listedImageName(name), {}, true};
-  if (!find(name)) co_await store(std::move(image));
+  co_await store(std::move(image));
 }
 
 // Only names that have a record, so that a member cannot add any.

@@ -37,7 +37,7 @@ class AdminImages {
   // These ignore a name that is not a tag. They log a failure, after which protected containers
   // are refused with the remedy.
   base::Task<> confirm(std::string name, std::vector<std::string> ids);
-  base::Task<> allowRegistry(std::string name);
+  base::Task<> allowRegistry(std::string name, bool replacesBuild);
   // These two let a pull replace a member's tag, which is known to be nobody's build.
   base::Task<> notePull(std::string name);
   base::Task<> noteMemberTag(std::string name, std::string id);

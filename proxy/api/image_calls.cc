@@ -389,9 +389,9 @@ base::Transfer::Inspect ImageCalls::registryRecorder(const catalog::Principal& c
                                                      std::string name) const {
   if (!parts_.adminImages.records(client)) return nullptr;
   return [&images = parts_.adminImages, name = std::move(name)](std::string_view bytes) {
-    const bool isDone = bytes.find(R"({"status":"Digest: sha256:)") != bytes.npos ||
-                        bytes.find(": digest: sha256:") != bytes.npos;
-    return images.allowRegistry(isDone ? name : "");
+    const bool isPulled = bytes.find(R"({"status":"Digest: sha256:)") != bytes.npos;
+    const bool isPushed = bytes.find(": digest: sha256:") != bytes.npos;
+    return images.allowRegistry(isPulled || isPushed ? name : "", isPulled);
   };
 }
 
