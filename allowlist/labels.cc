@@ -31,7 +31,8 @@ bool isDocumented(std::string_view key) {
 
 bool isBookkeeping(std::string_view key, std::string_view lowerKey) {
   if (lowerKey.starts_with(ownPrefix)) return !isDocumented(key);
-  return lowerKey == docker::protectionMarkLabel || lowerKey.starts_with("com.docker.swarm.task") ||
+  return lowerKey == docker::protectionMarkLabel || lowerKey == docker::protectedTaskLabel ||
+         lowerKey.starts_with("com.docker.swarm.task") ||
          lowerKey.starts_with("com.docker.swarm.service.") ||
          lowerKey.starts_with("com.docker.swarm.node.");
 }

@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "docker/asked_image.h"
 #include "docker/image_reference.h"
+#include "docker/protection.h"
 #include "labels/text.h"
 
 namespace orchestrator {
@@ -72,6 +73,7 @@ std::map<std::string, std::string> inheritedLabels(std::string_view inspection,
   std::map<std::string, std::string> inherited =
       base::textMap(base::child(base::parseJson(inspection), "Config"), "Labels");
   for (const auto& each : request.labels()) inherited.erase(each.first);
+  inherited.erase(docker::protectedTaskLabel);  // it counts only in a request
   return inherited;
 }
 
