@@ -14,6 +14,7 @@
 #include "ingress/routing/proxy_guards.h"
 #include "ingress/routing/route_rivals.h"
 #include "ingress/tls/ocsp.h"
+#include "overlay/model/network.h"
 
 namespace ingress {
 namespace {
@@ -329,6 +330,28 @@ void Balancer::refuseProtectedEntry(uint16_t first, uint16_t last,
                                       "route " +
                                       route.router.name +
                                       "; use the label io.drover.lb.NAME.host instead");
+    }
+  }
+}
+
+void Balancer::refuseLosingProtectedRoute(const std::string& service) const {
+  const AllServed& all = containers_.known();
+  for (const auto& [id, task] : all) {
+    const catalog::ContainerIndex::Entry* entry = parts_.index.find(id).entry;
+    const std::string* owner =
+        entry ? catalog::findLabel(entry->second.labels, overlay::serviceLabel) : nullptr;
+    if (!owner || *owner != service || task.isMembers) continue;
+    for (const Route* route : routesOf(plan_)) {
+      const auto isForeign = [&all, &task = task](const Server& each) {
+        const auto backend = all.find(each.container);
+        return backend != all.end() && backend->second.isProtected &&
+               (backend->second.stack.empty() || backend->second.stack != task.stack);
+      };
+      if (std::ranges::count(task.routes.routers, route->router.name, &labels::Router::name) > 0 &&
+          std::ranges::any_of(route->servers, isForeign))
+        throw base::ApiError(403, "only an admin can change the route labels of " + task.workload +
+                                      ", because its route " + route->router.name +
+                                      " leads to a protected container");
     }
   }
 }

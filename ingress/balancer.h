@@ -116,6 +116,9 @@ class Balancer {
   // For a non-admin who publishes these ports. Throws base::ApiError if one is the entrypoint of a
   // route to a protected container.
   void refuseProtectedEntry(uint16_t first, uint16_t last, std::string_view protocol) const;
+  // For a non-admin who changes the route labels of the service with this ID. Throws
+  // base::ApiError if they lead to a protected container, which they then could not.
+  void refuseLosingProtectedRoute(const std::string& service) const;
   // See proxy_guards.h.
   std::string whyForeignRoutesAreClosed() const;
   // Returns the routes of the running containers of these workloads.

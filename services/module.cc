@@ -89,9 +89,9 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Modul
       templates({c, c.records, c.index, directory, edits}) {
   directory.follow(c.feed);
   serveServices(directory, ingress.ports, ingress.containerPorts, ingress.balancer);
-  access.guardPorts([&balancer = ingress.balancer](const ServicePort& port) {
-    balancer.refuseProtectedEntry(port.published, port.published, port.protocol);
-  });
+  access.guardRoutes(
+      {std::bind_front(&ingress::Balancer::refuseProtectedEntry, &ingress.balancer),
+       std::bind_front(&ingress::Balancer::refuseLosingProtectedRoute, &ingress.balancer)});
   orchestrator.draining.setTaskPins(volumeHomes);
   if (swarmApi) overlay.dataPath.onWay(std::bind_front(&NodeEvents::reached, &nodeEvents));
   ingress.balancer.onExpiring(

@@ -9,6 +9,8 @@
 #include "docker/mount_source.h"
 #include "docker/protection.h"
 #include "docker/status_text.h"
+#include "labels/keys.h"
+#include "labels/text.h"
 #include "services/leader/container_end.h"
 #include "services/node/task_containers.h"
 #include "services/node/task_user.h"
@@ -37,6 +39,23 @@ std::vector<std::string> releasedSources(const Service& service, const Task& tas
     return std::ranges::count(kept, each) > 0 || docker::isSystemPath(each);
   });
   return released;
+}
+
+// A task keeps these labels when its service changes. Route labels of the service itself are read
+// with the service's current author.
+std::string withAccessMarks(std::string body, const Service& service, const ServiceAccess& access) {
+  const bool isProtected = access.needsTrustedImage(service);
+  if (!isProtected && !service.hasMemberEdits) return body;
+  docker::CreateRequest request(body);
+  if (isProtected) request.setLabel(docker::protectedTaskLabel, "true");
+  const auto isRouteLabel = [](const auto& each) {
+    const labels::Target target = labels::targetOf(labels::lowered(each.first));
+    return target == labels::Target::route || target == labels::Target::request;
+  };
+  if (service.hasMemberRoutes() && (body.find("VIRTUAL_HOST") != std::string::npos ||
+                                    std::ranges::any_of(request.labels(), isRouteLabel)))
+    request.setLabel(docker::authorLabel, docker::memberAuthor);
+  return request.body();
 }
 
 }  // namespace
@@ -80,7 +99,7 @@ base::Task<> TaskRunner::make(std::string id) {
   tasks_.enter(*task, State::preparing);
   std::string auth = service->auth;
   const bool isUpdate = service->status.isUnderWay();
-  const bool needsTrustedImage = parts_.access.needsTrustedImage(*service);
+  request.body = withAccessMarks(std::move(request.body), *service, parts_.access);
   labels::Policy policy = placement_.policyOn(*task, policyOf(*service, *task), task->node);
   std::string fault = std::move(request.fault);
   const TaskNode about = taskNode(parts_.nodes, task->node);
@@ -105,11 +124,6 @@ base::Task<> TaskRunner::make(std::string id) {
   const std::string user =
       isUpdate ? std::string(base::text(base::parseJson(request.body), "User")) : "";
   if (fault.empty()) {
-    if (needsTrustedImage) {
-      docker::CreateRequest marked(request.body);
-      marked.setLabel(docker::protectedTaskLabel, "true");
-      request.body = marked.body();
-    }
     PlacedTask placed{std::move(request.body), std::move(policy), *node,
                       std::move(reservation),  std::move(auth),   parts_.directory.term()};
     placed.sharesAuth = !parts_.access.restrictions().hasDeployers;

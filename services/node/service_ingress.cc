@@ -49,7 +49,7 @@ ingress::ServiceLabels labelsOf(const ServiceDirectory& directory) {
       if (given.value.IsString())
         all[id].emplace(base::asText(given.name), base::asText(given.value));
     }
-    if (service.hasMemberRoutes) all[id][docker::authorLabel] = docker::memberAuthor;
+    if (service.hasMemberRoutes()) all[id][docker::authorLabel] = docker::memberAuthor;
   }
   return all;
 }

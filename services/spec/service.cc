@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/digest.h"
 #include "labels/keys.h"
 #include "labels/text.h"
 #include "services/spec/spec_json.h"
@@ -86,6 +87,23 @@ std::map<std::string, std::string> routeLabelsOf(const std::string& spec) {
   return found;
 }
 
+namespace {
+
+std::string routeDigestOf(const std::string& spec) {
+  return base::sha256(
+      base::JsonWriter().object().members("Labels", routeLabelsOf(spec)).endObject().text());
+}
+
+}  // namespace
+
+bool Service::hasMemberRoutes() const {
+  return hasMemberEdits && (adoptedRoutes.empty() || adoptedRoutes != routeDigestOf(spec));
+}
+
+void Service::adoptRoutes() {
+  if (hasMemberEdits) adoptedRoutes = routeDigestOf(spec);
+}
+
 bool Service::isRestricted(std::string_view of) const {
   const auto known = std::ranges::find(templates, of, &Template::revision);
   return !templates.empty() && (known == templates.end() ? templates.front() : *known).isRestricted;
@@ -140,8 +158,9 @@ std::string encode(const Service& service) {
   if (service.isCompleted) json.member("TasksCompleted", true);
   json.member("Auth", service.auth).member("PreviousAuth", service.previousAuth);
   if (service.isRestricted(service.revision)) json.member("Restricted", true);
-  if (service.hasMemberRoutes != service.isRestricted(service.revision))
-    json.member("MemberRoutes", service.hasMemberRoutes);
+  if (service.hasMemberEdits != service.isRestricted(service.revision))
+    json.member("MemberRoutes", service.hasMemberEdits);
+  if (!service.adoptedRoutes.empty()) json.member("AdoptedRoutes", service.adoptedRoutes);
   json.list("Ports");
   for (const ServicePort& each : service.ports) writePort(json, each);
   json.endList().list("Templates");
@@ -186,8 +205,9 @@ std::optional<Service> decodeService(std::string_view id, uint64_t index, std::s
   }
   setSpec(service, specWithMode(ServiceSpec(spec)));
   service.templates.front().isRestricted = base::isTrue(json, "Restricted");
-  service.hasMemberRoutes =
+  service.hasMemberEdits =
       base::isTrue(json, base::member(json, "MemberRoutes") ? "MemberRoutes" : "Restricted");
+  service.adoptedRoutes = base::text(json, "AdoptedRoutes");
   service.isCompleted = base::isTrue(json, "TasksCompleted");
   return service;
 }

@@ -69,7 +69,10 @@ struct Service {
   bool hasUnfinishedStep = false;
   // Its job or step has completed in all slots, and must not run again until the spec is written.
   bool isCompleted = false;
-  bool hasMemberRoutes = false;  // a non-admin last changed its routeLabelsOf()
+  // Whether a non-admin has ever changed its routeLabelsOf(), and the digest of those that an admin
+  // has written since. A rollback to any others makes them a member's again.
+  bool hasMemberEdits = false;
+  std::string adoptedRoutes;
   // X-Registry-Auth of whoever wrote the spec, and the one before. Nobody is shown them.
   std::string auth;
   std::string previousAuth;
@@ -83,6 +86,8 @@ struct Service {
   // JSON; that of its spec if the revision is not known any more.
   std::string_view templateOf(std::string_view revision) const;
   bool isRestricted(std::string_view revision) const;
+  bool hasMemberRoutes() const;
+  void adoptRoutes();
   bool operator==(const Service&) const = default;
 };
 

@@ -93,8 +93,9 @@ base::Result<std::vector<UnitMember>> unitOf(std::string_view request) {
     if (sidekick.image().empty()) return badSidekicks("sidekick " + name + " has no Image");
     sidekick.setLabel(std::string(sidekickOfLabel), task);
     sidekick.setLabel(std::string(label::taskId), given[std::string(label::taskId)]);
-    if (given.contains(docker::protectedTaskLabel))
-      sidekick.setLabel(docker::protectedTaskLabel, "true");
+    for (const char* mark : {docker::protectedTaskLabel, docker::authorLabel}) {
+      if (given.contains(mark)) sidekick.setLabel(mark, given[mark]);
+    }
     joinNetworks(sidekick, name, main, labels::identityOf(given));
     all.push_back({names[name], std::move(sidekick)});
   }

@@ -6,6 +6,7 @@
 #include "allowlist/requests.h"
 #include "catalog/unprotected.h"
 #include "docker/create_request.h"
+#include "labels/decode.h"
 #include "orchestrator/images/image_rules.h"
 #include "services/spec/predefined_networks.h"
 #include "services/spec/sidekicks.h"
@@ -162,8 +163,23 @@ base::Task<> ServiceAccess::enforce(allowlist::Verdict verdict,
                                        std::move(groups));
 }
 
+// io.drover.host-config and sidekicks can publish ports too.
+void ServiceAccess::admitPorts(const Service& service) const {
+  if (!routeGuards_.publish) return;
+  for (const ServicePort& each : service.asked.ports)
+    routeGuards_.publish(each.published, each.published, each.protocol);
+  const base::Result<std::vector<UnitMember>> unit =
+      unitOf(firstRequestOf(service, [](const std::string& name) { return name; }));
+  if (!unit.ok()) return;
+  for (const UnitMember& member : unit.value()) {
+    const labels::Decoded asked = labels::decode(member.request);
+    for (const labels::PortRequest& each : asked.policy.ports)
+      routeGuards_.publish(each.first, each.last, labels::protocolName(each.protocol));
+  }
+}
+
 base::Task<> ServiceAccess::admit(const Service& service) const {
-  std::ranges::for_each(service.asked.ports, refusePort_);
+  admitPorts(service);
   co_await enforce(check(service), groupsOfService(service));
 }
 

@@ -82,9 +82,14 @@ class ServiceAccess {
   // Counts the objects with this key prefix toward the limit on data.
   void countAsData(std::string_view prefix) { dataPrefixes_.emplace_back(prefix); }
 
-  // `refuse` throws if a non-admin may not publish the port.
-  void guardPorts(std::function<void(const ServicePort&)> refuse) {
-    refusePort_ = std::move(refuse);
+  // The load balancer's checks of a non-admin's change, which throw.
+  struct RouteGuards {
+    std::function<void(uint16_t first, uint16_t last, std::string_view protocol)> publish;
+    std::function<void(const std::string& serviceId)> changeRoutes;
+  };
+  void guardRoutes(RouteGuards guards) { routeGuards_ = std::move(guards); }
+  void admitRouteChange(const Service& service) const {
+    if (routeGuards_.changeRoutes) routeGuards_.changeRoutes(service.id);
   }
 
   // Judge the spec of a request, and that of a service which droverd may have made.
@@ -100,13 +105,14 @@ class ServiceAccess {
   Known& known(const Service& service) const;
   std::string whyDataProtected(const DataObject& object) const;
   std::string networkName(const std::string& reference) const;
+  void admitPorts(const Service& service) const;
   int64_t requestedContainers(const Service& service) const;
   base::Task<> enforce(allowlist::Verdict verdict, std::vector<std::string> groups) const;
 
   Parts parts_;
   std::vector<std::string> dataPrefixes_;
   std::function<bool(const std::string&)> isStoredStackProtected_;
-  std::function<void(const ServicePort&)> refusePort_ = [](const ServicePort&) {};
+  RouteGuards routeGuards_;
   mutable std::map<std::string, Known> known_;  // by service ID, until it or the rules change
 };
 

@@ -215,7 +215,7 @@ base::Task<std::string> ServiceEdits::createService(ServiceSpec spec, std::strin
     co_await parts_.access.admit(service);
     parts_.access.requireRoom(parts_.access.growth(nullptr, service));
     service.templates.front().isRestricted = true;
-    service.hasMemberRoutes = true;
+    service.hasMemberEdits = true;
   }
   tryContainer(service);
   refuseNewErrors(stored, nullptr);
@@ -327,13 +327,18 @@ base::Task<> ServiceEdits::updateService(std::string reference, ServiceSpec spec
     co_await parts_.access.requireUnprotected(id);
     judged = service(id);
     apply(judged, next, update);
+    if (routeLabelsOf(judged.spec) != routeLabelsOf(service(id).spec))
+      parts_.access.admitRouteChange(judged);
     parts_.access.requireRoom(parts_.access.growth(&service(id), judged));
     co_await parts_.access.admit(judged);
   }
   std::function<void(Service&)> change = [this, &next, &update, &judged](Service& now) {
     const std::map<std::string, std::string> routes = routeLabelsOf(now.spec);
     apply(now, next, update);
-    if (routeLabelsOf(now.spec) != routes) now.hasMemberRoutes = update.rights == Rights::member;
+    if (routeLabelsOf(now.spec) != routes) {
+      now.hasMemberEdits = now.hasMemberEdits || update.rights == Rights::member;
+      if (update.rights == Rights::admin && !update.rollsBack) now.adoptRoutes();
+    }
     if (update.rights == Rights::member) {
       // The autoscaler or an automatic rollback may have changed it since it was judged.
       if (now.revision != judged.revision || (update.rollsBack && now.spec != judged.spec))

@@ -1,10 +1,12 @@
 """The route labels of a member send no request to a protected container, in whichever order both are created."""
 
+import json
+
 import pytest
 
 from harness import access
 from harness.engine import wait_until
-from harness.services import ask, service
+from harness.services import ask, await_running, service
 from test_cluster_allow_list import cluster, image_id, leave_nothing, member  # noqa: F401
 
 PROTECTED = "--label=io.drover.protected=true"
@@ -61,6 +63,9 @@ def test_a_member_can_neither_use_nor_join_nor_redefine_a_protected_traefik_serv
     wait_until(lambda: responses(one, "admin.test", 6) == {"panel"}, 30)
     assert not {"panel", "twin"} & responses(one, "mine.test", 4)
     assert "only an admin can publish port 80" in access.refusal(member, "create", "--publish=80:8080", "busybox")
+    nested = '--container-label=io.drover.host-config={"PortBindings":{"80/tcp":[{"HostPort":"80"}]}}'
+    assert "only an admin can publish port 80" in access.refusal(
+        member, "service", "create", "--detach", "--no-resolve-image", nested, "busybox")
     assert "drover.author" not in member.docker("inspect", "twin") + member.docker("ps", "--format={{.Labels}}")
 
 
@@ -73,13 +78,36 @@ def test_the_routes_of_a_service_are_those_of_whoever_changed_them_last(cluster,
     update = ("service", "update", "--detach", "--no-resolve-image", "side")
     member.docker(*update, "--replicas=2")
     wait_until(lambda: responses(one, "side.test") == {"panel"}, 30)
-    member.docker(*update, "--label-add=traefik.http.routers.side.priority=5")
+    change = (*update, "--label-add=traefik.http.routers.side.priority=5")
+    assert "leads to a protected container" in access.refusal(member, *change)
+    one.docker("stop", "--time=0", "panel")
+    wait_until(lambda: member.cli(*change).returncode == 0, 30)
+    one.docker("start", "panel")
     await_refusal(one, "side")
     one.docker(*update, "--env-add=A=1")
     assert one.api.get("/services/side").json()["Spec"]["TaskTemplate"]["ContainerSpec"]["Env"] == ["A=1"]
     await_refusal(one, "side")
     one.docker(*update, "--label-rm=traefik.http.routers.side.priority")
     wait_until(lambda: responses(one, "side.test") == {"panel"}, 30)
+
+
+def test_tasks_and_sidekicks_keep_the_author_of_their_labels(cluster, member):  # noqa: F811
+    one = cluster[0]
+    serve(one.api, "panel", PROTECTED, **{"traefik.http.routers.admin.rule": "Host(`admin.test`)",
+                                          "traefik.http.services.admin.loadbalancer.server.port": 8080})
+
+    def router(name):
+        return {f"traefik.http.routers.{name}.rule": f"Host(`{name}.test`)", f"traefik.http.routers.{name}.service": "admin"}
+
+    sidekicks = {"s": {"Image": "busybox", "Cmd": ["sleep", "1d"], "HostConfig": {"Init": True}, "Labels": router("kick")}}
+    given = router("main") | {"io.drover.task.sidekicks": json.dumps(sidekicks)}
+    service(member, "side", "--no-resolve-image", "--update-delay=1h", "--update-order=start-first",
+            *(f"--container-label={key}={value}" for key, value in given.items()), replicas=2)
+    await_running(one, "side", 2)
+    member.docker("service", "update", "--detach", "side", *(f"--container-label-rm={key}" for key in given))
+    for name in ("main", "kick"):
+        await_refusal(one, name)
+    assert "reserved" in access.refusal(member, "create", "--label=drover.protected-task=true", "busybox")
 
 
 def test_an_image_gives_no_admins_container_a_route_to_a_protected_one(cluster, member):  # noqa: F811
@@ -94,7 +122,7 @@ def test_an_image_gives_no_admins_container_a_route_to_a_protected_one(cluster, 
 
 def test_an_admins_backup_container_changes_no_route(cluster, member):  # noqa: F811
     one = cluster[0]
-    serve(member, "inner", "--volume=data:/data")
+    serve(member, "inner", "--volume=data:/data", f"--env=constraint:node=={one.name}")
     serve(member, "door", **own_route("door", service="inner"))
     one.docker("create", "--volume=data:/data:ro", "--volume=/tmp:/backup", image_id(one.api), "true")
     member.docker("create", "busybox")
