@@ -95,6 +95,12 @@ void addSteps(const std::vector<std::string>& names,
       route.problem = found ? "its middlewares refer to each other in a cycle"
                             : "there is no middleware " + name;
       if (name.ends_with("@file")) route.problem += "; define it with labels";
+      if (name.ends_with(ambiguousSuffix))
+        route.problem = "a member and an admin both define middleware " +
+                        name.substr(0, name.rfind('@')) + "; rename one";
+      if (!found && middlewares.find(name + memberSuffix))
+        route.problem = "only a member defines middleware " + name +
+                        ", and a route to a protected container needs an admin's definition";
       route.hasMistake = name.find('@') == std::string::npos;
       return;
     }
@@ -208,8 +214,15 @@ Route guardOf(const Step& step, const Served& definer, const AllServed& all,
   const auto isForeign = [&definer](const Served& each) {
     return each.isMembers && !definer.isMembers && !belongTogether(each, definer);
   };
+  // A member can also give a network alias to any unprotected container.
+  const bool hasProtectedServer = std::ranges::any_of(all, [&](const Container& each) {
+    return each.second.isProtected && !each.second.isMembers &&
+           isKnownAs(each.second, host, definer);
+  });
   std::vector<Member> asked;
   for (const Container& each : all) {
+    if (hasProtectedServer && !each.second.isProtected && !belongTogether(each.second, definer))
+      continue;
     const Served& served = each.second;
     if (served.standing == Served::Standing::out || served.address.empty()) continue;
     auto reach = served.reach.find(static_cast<uint16_t>(std::stoul(port)));

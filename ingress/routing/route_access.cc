@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <type_traits>
 #include <utility>
 
 #include "allowlist/inspections.h"
@@ -9,8 +11,6 @@
 
 namespace ingress {
 namespace {
-
-constexpr const char* memberSuffix = "@member";
 
 std::vector<std::string> groupsOfContainer(const catalog::ContainerFacts& facts) {
   return allowlist::groupsOf({facts.labels.begin(), facts.labels.end()});
@@ -25,7 +25,44 @@ std::string plainName(const std::string& name) {
 struct NameClaims {
   using ByName = std::map<std::string, std::vector<const Served*>>;
   ByName routers, services, middlewares;
+  std::set<const Served*> entrances;  // admins' containers whose routes lead to protected ones
 };
+
+// Returns a protected backend of the container's service of that name, or nullptr.
+const Served* protectedBackend(const Served& definer, const std::string& name, const AllServed& all,
+                               const NameClaims::ByName& services) {
+  if (const auto claim = services.find(name); claim != services.end()) return claim->second.front();
+  const auto own = std::ranges::find(definer.routes.services, name, &labels::RoutedService::name);
+  if (own == definer.routes.services.end() || own->isOwn()) return nullptr;
+  for (const auto& [part, weight] : own->weighted) {
+    if (const auto claim = services.find(part); claim != services.end())
+      return claim->second.front();
+  }
+  for (const auto& [id, each] : all) {
+    if (each.isProtected && each.facts && !own->target.empty() &&
+        own->target.means(each.facts->names, each.facts->labels))
+      return &each;
+  }
+  return nullptr;
+}
+
+void claimForEntrances(const AllServed& all, NameClaims& claims) {
+  for (const auto& [id, served] : all) {
+    if (served.isMembers || served.isProtected) continue;
+    for (const labels::Router& router : served.routes.routers) {
+      const Served* backend = protectedBackend(served, router.service, all, claims.services);
+      if (!backend) continue;
+      claims.entrances.insert(&served);
+      claims.routers[plainName(router.name)].push_back(backend);
+      for (const std::string& name : router.middlewares)
+        claims.middlewares[plainName(name)].push_back(backend);
+    }
+  }
+}
+
+bool isGuard(const labels::Middleware& middleware) {
+  return !middleware.chained.empty() || std::ranges::any_of(middleware.steps, labels::guardsAccess);
+}
 
 NameClaims claimsOf(const AllServed& all) {
   NameClaims claims;
@@ -41,6 +78,7 @@ NameClaims claimsOf(const AllServed& all) {
     for (const labels::Middleware& each : served.routes.middlewares)
       claims.middlewares[plainName(each.name)].push_back(&served);
   }
+  claimForEntrances(all, claims);
   for (size_t known = 0;
        std::exchange(known, claims.middlewares.size()) != claims.middlewares.size();) {
     for (const auto& [id, served] : all) {
@@ -61,29 +99,54 @@ class TakenNames {
   template <class Definition>
   TakenNames(const AllServed& all, const NameClaims::ByName& claims,
              std::vector<Definition> labels::Routes::*kind) {
+    std::map<std::string_view, std::vector<const Served*>> others;
     for (const auto& entry : all) {
       const Served& served = entry.second;
-      if (!served.isMembers) continue;
       const auto isReachable = [&served](const Served* each) { return mayRouteTo(served, *each); };
       for (const Definition& each : served.routes.*kind) {
         const auto claim = claims.find(plainName(each.name));
-        if (claim != claims.end() && !std::ranges::all_of(claim->second, isReachable))
-          definers_[each.name].push_back(&served);
+        if (claim == claims.end()) continue;
+        if (std::ranges::all_of(claim->second, isReachable)) {
+          others[each.name].push_back(&served);
+          continue;
+        }
+        Taken& taken = taken_[each.name];
+        taken.members.push_back(&served);
+        if constexpr (std::is_same_v<Definition, labels::Middleware>)
+          taken.isGuard = taken.isGuard || isGuard(each);
       }
+    }
+    for (auto& [name, taken] : taken_) taken.others = std::move(others[name]);
+  }
+
+  bool empty() const { return taken_.empty(); }
+
+  void renameDefinition(const Served& definer, std::string& name) const {
+    const auto found = taken_.find(name);
+    if (found != taken_.end() && std::ranges::count(found->second.members, &definer) > 0)
+      name += memberSuffix;
+  }
+
+  // A name means the definition in the user's own project, or else the only one, or else the
+  // admin's. That never silently replaces a member's guard.
+  void renameReference(const Served& user, std::string& name) const {
+    const auto found = taken_.find(name);
+    if (found == taken_.end()) return;
+    const Taken& taken = found->second;
+    const auto isOwn = [&user](const Served* each) { return belongTogether(user, *each); };
+    if (taken.others.empty() || (user.isMembers && std::ranges::any_of(taken.members, isOwn))) {
+      name += memberSuffix;
+    } else if (taken.isGuard && std::ranges::none_of(taken.others, isOwn)) {
+      name += ambiguousSuffix;
     }
   }
 
-  bool empty() const { return definers_.empty(); }
-
-  // A name that the user's own project does not define keeps meaning the admin's definition.
-  void rename(const Served& user, std::string& name) const {
-    const auto found = definers_.find(name);
-    const auto isOwn = [&user](const Served* each) { return belongTogether(user, *each); };
-    if (found != definers_.end() && std::ranges::any_of(found->second, isOwn)) name += memberSuffix;
-  }
-
  private:
-  NameClaims::ByName definers_;
+  struct Taken {
+    std::vector<const Served*> members, others;  // that define it
+    bool isGuard = false;                        // in a member's definition
+  };
+  std::map<std::string, Taken> taken_;
 };
 
 }  // namespace
@@ -115,20 +178,22 @@ void separateMemberNames(AllServed& all) {
       middlewares(all, claims.middlewares, &labels::Routes::middlewares);
   if (routers.empty() && services.empty() && middlewares.empty()) return;
   for (auto& [id, served] : all) {
-    if (!served.isMembers) continue;
+    if (!served.isMembers && (served.isProtected || claims.entrances.contains(&served))) continue;
     if (!served.labeled) served.labeled = served.routes;
     for (labels::Router& router : served.routes.routers) {
-      routers.rename(served, router.name);
-      services.rename(served, router.service);
-      for (std::string& each : router.middlewares) middlewares.rename(served, each);
+      routers.renameDefinition(served, router.name);
+      services.renameReference(served, router.service);
+      for (std::string& each : router.middlewares) middlewares.renameReference(served, each);
     }
     for (labels::RoutedService& service : served.routes.services) {
-      services.rename(served, service.name);
-      for (auto& [name, weight] : service.weighted) services.rename(served, name);
+      services.renameDefinition(served, service.name);
+      for (auto& [name, weight] : service.weighted) services.renameReference(served, name);
     }
     for (labels::Middleware& middleware : served.routes.middlewares) {
-      middlewares.rename(served, middleware.name);
-      for (std::string& each : middleware.chained) middlewares.rename(served, each);
+      // A protected route may use an admin's chain.
+      if (!served.isMembers && claims.middlewares.contains(plainName(middleware.name))) continue;
+      middlewares.renameDefinition(served, middleware.name);
+      for (std::string& each : middleware.chained) middlewares.renameReference(served, each);
     }
   }
 }

@@ -10,6 +10,10 @@
 
 namespace ingress {
 
+inline constexpr const char* memberSuffix = "@member";
+// Follows a reference that could mean an admin's middleware or a member's guard.
+inline constexpr const char* ambiguousSuffix = "@ambiguous";
+
 // Returns whether both are of one service, project or stack.
 bool belongTogether(const Served& first, const Served& second);
 // Returns false if a member wrote the labels of `from`, and `to` is a protected container that does

@@ -119,7 +119,7 @@ Test(route_access, a_members_names_do_not_change_the_guards_of_a_protected_route
     return each.starts_with("members can remove middleware auth");
   }));
   cluster.all.erase("gate");
-  cr_expect_eq(cluster.route("panel").problem, "there is no middleware auth");
+  cr_expect(cluster.route("panel").problem.starts_with("only a member defines middleware auth"));
 }
 
 Test(route_access, a_protected_container_does_not_join_a_members_route) {
@@ -154,4 +154,27 @@ Test(route_access, a_member_does_not_answer_an_admins_forward_authentication) {
   cr_expect(cluster.route("panel").problem.ends_with("for forward authentication"));
   cluster.add("sso", Trust::admin, traefikRouter("sso", "sso"));
   cr_expect_eq(cluster.route("panel").problem, "");
+}
+
+Test(route_access, an_admins_middleware_never_silently_replaces_a_members_guard) {
+  RoutedCluster cluster;
+  cluster.add("rules", Trust::member,
+              {{"traefik.http.middlewares.safe.ipallowlist.sourcerange", "192.0.2.0/24"}});
+  cluster.add("site", Trust::member,
+              traefikRouter("site", "site", {{"traefik.http.routers.site.middlewares", "safe"}}));
+  cluster.add("user", Trust::protectedAdmin,
+              traefikRouter("user", "user", {{"traefik.http.routers.user.middlewares", "safe"}}));
+  cr_expect_eq(cluster.route("site").steps.size(), 1U);
+  cluster.add("owner", Trust::protectedAdmin, {{"traefik.http.middlewares.safe.compress", "true"}});
+  cr_expect(cluster.route("site").problem.starts_with("a member and an admin both define"));
+  cr_expect_eq(cluster.route("user").problem, "");
+}
+
+Test(route_access, a_member_does_not_guard_an_admins_route_to_a_protected_container) {
+  RoutedCluster cluster;
+  cluster.add("panel", Trust::protectedAdmin, traefikRouter("panel", "panel"));
+  cluster.add("door", Trust::admin,
+              traefikRouter("door", "panel", {{"traefik.http.routers.door.middlewares", "g"}}));
+  cluster.add("open", Trust::member, {{"traefik.http.middlewares.g.compress", "true"}});
+  cr_expect(cluster.route("door").problem.starts_with("only a member defines middleware g"));
 }
