@@ -303,11 +303,12 @@ services:
 """})
     deploy(one, "infra", "--detach", cwd=tmp_path)
     for name in ("agent", "infra_a"):
-        wait_until(lambda: b"can move the tag" in one.api.cli("service", "ps", "--no-trunc", name).stdout, 60,  # noqa: B023
-                   what=f"the refusal of {name}")
+        wait_until(lambda name=name: b"can move the tag" in one.api.cli("service", "ps", "--no-trunc", name).stdout,
+                   60, what=f"the refusal of {name}")
     assert one.docker("ps", "--all", "--quiet", "--filter=name=agent", "--filter=name=infra_a") == ""
     mount = {"Type": "image", "Source": "moved", "Target": "/tools"}
-    response = one.api.post("/containers/create", {"Image": busybox, "HostConfig": {"Privileged": True, "Mounts": [mount]}})
+    body = {"Image": busybox, "HostConfig": {"Privileged": True, "Mounts": [mount]}}
+    response = one.api.post("/containers/create", body)
     assert response.status == 409 and b"must mount that image" in response.body, response.body
 
 

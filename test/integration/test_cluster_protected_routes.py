@@ -20,11 +20,13 @@ def serve(client, name, *options, **labels):
 
 
 def own_route(name, **options):
-    return {f"io.drover.lb.{name}.{key}": value for key, value in {"host": f"{name}.test", "port": 8080, **options}.items()}
+    options = {"host": f"{name}.test", "port": 8080, **options}
+    return {f"io.drover.lb.{name}.{key}": value for key, value in options.items()}
 
 
 def responses(node, host, count=1):
-    return set(ask(node.host, f"-o /dev/stdout -H Host:{host} http://{node.host.address}/ | head -c 12 | tr -d '\\n' | grep .", count))
+    first_word = "head -c 12 | tr -d '\\n' | grep ."
+    return set(ask(node.host, f"-H Host:{host} http://{node.host.address}/ | {first_word}", count))
 
 
 def await_refusal(node, route):
@@ -97,9 +99,11 @@ def test_tasks_and_sidekicks_keep_the_author_of_their_labels(cluster, member):  
                                           "traefik.http.services.admin.loadbalancer.server.port": 8080})
 
     def router(name):
-        return {f"traefik.http.routers.{name}.rule": f"Host(`{name}.test`)", f"traefik.http.routers.{name}.service": "admin"}
+        prefix = f"traefik.http.routers.{name}"
+        return {f"{prefix}.rule": f"Host(`{name}.test`)", f"{prefix}.service": "admin"}
 
-    sidekicks = {"s": {"Image": "busybox", "Cmd": ["sleep", "1d"], "HostConfig": {"Init": True}, "Labels": router("kick")}}
+    sidekicks = {"s": {"Image": "busybox", "Cmd": ["sleep", "1d"], "HostConfig": {"Init": True},
+                       "Labels": router("kick")}}
     given = router("main") | {"io.drover.task.sidekicks": json.dumps(sidekicks)}
     service(member, "side", "--no-resolve-image", "--update-delay=1h", "--update-order=start-first",
             *(f"--container-label={key}={value}" for key, value in given.items()), replicas=2)
