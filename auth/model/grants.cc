@@ -62,7 +62,7 @@ Grants::Grants(const Directory& directory, const std::string& user,
       const std::string grantee = granteeOf(directory, each.subject);
       if (names_.contains(grantee) || (!grantee.empty() && grantee == caller.name)) continue;
       bindings.push_back(&each);
-      // Whoever created it was a grantee, even if that binding is gone.
+      // The creator counts as a grantee, even if the creator's own binding was removed.
       grantees_.emplace(each.createdBy, each.environment);
       if (!grantee.empty()) grantees_.emplace(grantee, each.environment);
     }
@@ -83,7 +83,7 @@ bool Grants::includes(const std::string& creator, const std::string& environment
 bool Grants::includes(const std::string& creator, const std::vector<std::string>& sponsors,
                       const std::string& environment) const {
   if (includes(creator, environment)) return true;
-  // What the caller has granted is the caller's decision, whoever sponsored the caller.
+  // The caller's own grants are left out, regardless of the caller's sponsors.
   const auto sponsor = std::ranges::find_first_of(sponsors, names_);
   return sponsor != sponsors.end() && creator != caller_ &&
          std::find(sponsor, sponsors.end(), caller_) == sponsors.end();
