@@ -1,17 +1,16 @@
 #include "ingress/routing/balance_plan.h"
 
 #include <algorithm>
-#include <cctype>
-#include <cstdio>
 #include <string_view>
 #include <tuple>
 #include <unordered_map>
 #include <utility>
 
-#include "base/hash.h"
 #include "ingress/routing/conditions.h"
+#include "ingress/routing/forward_auth.h"
 #include "ingress/routing/own_guards.h"
 #include "ingress/routing/route_access.h"
+#include "ingress/routing/route_definitions.h"
 #include "ingress/routing/route_entries.h"
 #include "ingress/routing/route_rivals.h"
 #include "ingress/routing/route_servers.h"
@@ -26,64 +25,8 @@ using labels::Step;
 
 constexpr int maxChain = 8;  // middlewares within each other
 
-using Container = std::pair<const std::string, Served>;
-
 bool hasExited(const Served& served) {
   return served.standing == Served::Standing::out && served.state == "exited";
-}
-
-// What one thing is defined as, and by whom. `Shared`: the part of it that all have to agree on.
-template <class Thing, class Shared = Thing>
-class Definitions {
- public:
-  // `others` is asked for the names that this has no definition of.
-  Definitions(const char* kind, std::vector<std::string>& conflicts,
-              const Definitions* others = nullptr)
-      : kind_(kind), conflicts_(conflicts), others_(others) {}
-
-  void add(const Thing& thing, const Container& by) {
-    auto [known, isNew] = all_.try_emplace(thing.name, &thing, &by);
-    const Shared &first = *known->second.first, &other = thing;
-    if (isNew || first == other || !told_.insert(thing.name).second) return;
-    conflicts_.push_back(std::string(kind_) + " " + thing.name + " is defined by container " +
-                         known->second.second->second.name + ", and differently by " +
-                         by.second.name +
-                         ", whose definition is ignored while the first container runs");
-  }
-  const Thing* find(const std::string& name) const {
-    auto known = all_.find(name);
-    if (known != all_.end()) return known->second.first;
-    return others_ ? others_->find(name) : nullptr;
-  }
-  // The container whose definition counts; there must be one.
-  const Served& definer(const std::string& name) const { return all_.at(name).second->second; }
-  const auto& all() const { return all_; }
-
- private:
-  const char* kind_;
-  std::vector<std::string>& conflicts_;
-  const Definitions* others_;
-  std::unordered_map<std::string_view, std::pair<const Thing*, const Container*>> all_;
-  std::set<std::string> told_;
-};
-
-using Services = Definitions<labels::RoutedService, labels::ServiceOptions>;
-
-// Whether a container gets at another one by this name, as both are on a network.
-bool isKnownAs(const Served& asked, const std::string& name, const Served& by) {
-  if (!asked.facts || !by.facts) return false;
-  const catalog::ContainerFacts &its = *asked.facts, &own = *by.facts;
-  const std::string* service = catalog::findLabel(its.labels, "com.docker.swarm.service.name");
-  bool isOwnName = std::find(its.names.begin(), its.names.end(), name) != its.names.end() ||
-                   (service && *service == name);
-  return std::any_of(its.endpoints.begin(), its.endpoints.end(), [&](const auto& there) {
-    // On the default bridge there are no names.
-    bool isShared = there.network != "bridge" &&
-                    std::any_of(own.endpoints.begin(), own.endpoints.end(),
-                                [&](const auto& here) { return here.network == there.network; });
-    return isShared && (isOwnName || std::find(there.aliases.begin(), there.aliases.end(), name) !=
-                                         there.aliases.end());
-  });
 }
 
 // The order of steps is that of the names.
@@ -184,71 +127,6 @@ std::vector<const Router*> byPriority(const Definitions<Router>& routers,
     return !hasExited(routers.definer(each->name)) || guardsPath(*each, routers, middlewares);
   });
   return all;
-}
-
-// Its name as far as HAProxy takes that, for whoever reads its logs.
-std::string idOf(const std::string& name) {
-  constexpr size_t maxReadable = 40;
-  std::string id = name.substr(0, maxReadable);
-  for (char& each : id) {
-    if (!std::isalnum(static_cast<unsigned char>(each)) && each != '.' && each != '-') each = '_';
-  }
-  char hash[12];
-  std::snprintf(hash, sizeof hash, "_%08x", static_cast<unsigned>(base::hashOf(name) & UINT32_MAX));
-  return id + hash;
-}
-
-// Who is asked by a step: containers that the one that defines it knows by that name, or who serves
-// that host.
-Route guardOf(const Step& step, const Served& definer, const AllServed& all,
-              const std::vector<const Router*>& routers, const Definitions<Router>& definitions,
-              const Services& services, const Members& members) {
-  const std::string &host = step.words[1], &port = step.words[2];
-  Route guard;
-  guard.isGuard = true;
-  guard.router.name = "forwardauth " + step.words.back();
-  guard.id = idOf(guard.router.name);
-  guard.service.name = host + ":" + port;
-  guard.service.scheme = step.words[0];
-  // No member can answer in the place of an admin's server.
-  const auto isForeign = [&definer](const Served& each) {
-    return each.isMembers && !definer.isMembers && !belongTogether(each, definer);
-  };
-  // A member can also give a network alias to any unprotected container.
-  const bool hasProtectedServer = std::ranges::any_of(all, [&](const Container& each) {
-    return each.second.isProtected && !each.second.isMembers &&
-           isKnownAs(each.second, host, definer);
-  });
-  std::vector<Member> asked;
-  for (const Container& each : all) {
-    if (hasProtectedServer && !each.second.isProtected && !belongTogether(each.second, definer))
-      continue;
-    const Served& served = each.second;
-    if (served.standing == Served::Standing::out || served.address.empty()) continue;
-    auto reach = served.reach.find(static_cast<uint16_t>(std::stoul(port)));
-    if (reach != served.reach.end() && isKnownAs(served, host, definer) && !isForeign(served))
-      asked.push_back({&served,
-                       {each.first, served.address, reach->second, 1,
-                        served.standing == Served::Standing::stopping}});
-  }
-  // Names within a network have no dot, and are nobody else's to take.
-  bool isPublic = host.find('.') != host.npos;
-  for (const Router* listed : routers) {
-    if (!asked.empty() || !isPublic) break;
-    const Router& router = *listed;
-    bool isIts =
-        !router.isTcp && std::any_of(router.any.begin(), router.any.end(),
-                                     [&](const auto& each) { return exactHost(each) == host; });
-    const labels::RoutedService* service = services.find(router.service);
-    if (!isIts || !service || isForeign(definitions.definer(router.name))) continue;
-    asked = members.of(*service);
-    guard.service.scheme = service->scheme;
-  }
-  if (asked.empty())
-    guard.problem =
-        "no container " + host + " is available on port " + port + " for forward authentication";
-  guard.servers = chooseServers(std::move(asked), labels::Locality::any);
-  return guard;
 }
 
 // A weighted service speaks to its servers as its parts do, which have to be alike in that.
