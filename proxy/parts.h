@@ -11,6 +11,7 @@
 #include "apps/module.h"
 #include "audit/module.h"
 #include "auth/module.h"
+#include "catalog/rejoined_hosts.h"
 #include "diagnosis/module.h"
 #include "dns/module.h"
 #include "hooks/module.h"
@@ -78,6 +79,7 @@ struct Parts : Foundation {
 
   const Options options;
   catalog::Context context;
+  catalog::RejoinedHosts rejoinedHosts{context, context.records};
   audit::Module audit{context, options.settings, options.agent.stateDir};
   auth::Module auth{context, options.settings, options.listeners, options.settings.fenceAfter,
                     options.settings.networkPool};

@@ -1,6 +1,7 @@
 """The route labels of a member send no request to a protected container, in whichever order both are created."""
 
 import json
+import shutil
 
 import pytest
 
@@ -112,6 +113,59 @@ def test_tasks_and_sidekicks_keep_the_author_of_their_labels(cluster, member):  
     for name in ("main", "kick"):
         await_refusal(one, name)
     assert "reserved" in access.refusal(member, "create", "--label=drover.protected-task=true", "busybox")
+
+
+def test_removing_the_former_identity_of_a_host_leaves_its_routes(cluster):  # noqa: F811
+    one, two, _ = cluster
+    serve(one.api, "site", f"--env=constraint:node=={two.name}", **own_route("site"))
+    former = two.id()
+    two.kill_hard()
+    shutil.rmtree(two.state)
+    two.start()
+    two.joined(one)
+    wait_until(lambda: [each for each in one.api.get("/containers/json").json() if each["State"] == "running"], 30)
+    wait_until(lambda: responses(one, "site.test") == {"site"}, 30)
+    one.docker("node", "rm", "--force", former)
+    serve(one.api, "later", **own_route("later"))
+    for node in cluster:
+        wait_until(lambda: responses(node, "later.test") == {"later"}, 30)  # noqa: B023
+        assert "site" in [each["Name"] for each in node.api.get("/drover/balance").json()["Routes"]]
+        wait_until(lambda: responses(node, "site.test", 3) == {"site"}, 30)  # noqa: B023
+
+
+def test_upper_case_labels_and_a_rollback_keep_their_author(cluster, member):  # noqa: F811
+    one = cluster[0]
+    serve(one.api, "panel", PROTECTED, **{"traefik.http.routers.admin.rule": "Host(`admin.test`)",
+                                          "traefik.http.services.admin.loadbalancer.server.port": 8080})
+    target = "TRAEFIK.http.routers.side.service"
+    service(member, "side", "--no-resolve-image", "--update-failure-action=rollback", "--update-monitor=1h",
+            "--container-label=TRAEFIK.http.routers.side.rule=Host(`side.test`)",
+            f"--container-label={target}=admin", "--container-label=a.health=1")
+    await_refusal(one, "side")
+    one.docker("service", "update", "--detach", "--no-resolve-image", f"--container-label-rm={target}",
+               "--args=false", "side")
+    wait_until(lambda: inspect(one, "side").get("UpdateStatus", {}).get("State", "").startswith("rollback"), 60)
+    await_running(one, "side", 1)
+    await_refusal(one, "side")
+
+
+def test_a_network_alias_does_not_answer_an_admins_forward_authentication(cluster, member):  # noqa: F811
+    one = cluster[0]
+    one.docker("network", "create", "--driver=overlay", "--attachable", "proxy")
+    check = {"traefik.http.middlewares.login.forwardauth.address": "http://sso:8080/verify"}
+    serve(one.api, "sso", PROTECTED, "--network=proxy", **own_route("sso"), **check)  # responds with 404
+    serve(one.api, "panel", PROTECTED, **{"traefik.http.routers.admin.rule": "Host(`admin.test`)",
+                                          "traefik.http.routers.admin.middlewares": "login",
+                                          "traefik.http.services.admin.loadbalancer.server.port": 8080})
+    serve(one.api, "blog", **own_route("blog"))
+    member.docker("exec", "blog", "sh", "-c", "mkdir -p /w; echo ok > /w/verify")
+    member.docker("network", "connect", "--alias=sso", "proxy", "blog")
+    serve(one.api, "later", **own_route("later"))
+    for name in ("sso", "later"):
+        wait_until(lambda: responses(one, f"{name}.test") == {name}, 30)  # noqa: B023
+    assert "panel" not in responses(one, "admin.test", 6)
+    one.docker("exec", "sso", "sh", "-c", "echo ok > /w/verify")
+    assert responses(one, "admin.test", 6) == {"panel"}
 
 
 def test_an_image_gives_no_admins_container_a_route_to_a_protected_one(cluster, member):  # noqa: F811
