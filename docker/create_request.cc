@@ -363,7 +363,10 @@ void CreateRequest::setSearchDomains(const std::vector<std::string>& domains) {
 }
 
 void CreateRequest::dropPortBindings() {
-  if (!portBindings().empty()) document_.put(host(), "PortBindings", "{}");
+  if (portBindings().empty()) return;
+  document_.put(host(), "PortBindings", "{}");
+  // The document still shows the bindings until it is read again.
+  *this = CreateRequest(document_.text() + after());
 }
 
 void CreateRequest::dropLinks() {
