@@ -332,6 +332,14 @@ void readRouterLabels(const RouteSource& source, Routes& routes) {
     routes.warnings.clear();
     return;
   }
+  // The default router would take the name of this route.
+  const std::string ownRoute = "io.drover.lb." + baseName(source) + ".";
+  const auto isOwnRoute = [&ownRoute](const auto& each) {
+    return each.first.starts_with(ownRoute);
+  };
+  if (sorted.routers.empty() && sorted.services.empty() &&
+      std::ranges::any_of(source.labels, isOwnRoute))
+    isOfHttp = false;
   if (isOfHttp) complete(sorted.routers, sorted.services, source, "traefik.http", false);
   complete(sorted.tcpRouters, sorted.tcpServices, source, "traefik.tcp", true);
   complete(sorted.udpRouters, sorted.udpServices, source, "traefik.udp", true);

@@ -248,3 +248,11 @@ Test(routes, a_redirect_to_https_names_the_port_that_the_route_gives) {
     cr_expect_eq(routes.middlewares.at(0).steps.at(0).words.at(1), port, "%s", entry);
   }
 }
+
+Test(routes, a_middleware_adds_no_default_router_with_the_name_of_an_own_route) {
+  const Routes routes = routesOf(source({{"io.drover.lb.web-1.host", "a.test"},
+                                         {"traefik.http.middlewares.small.compress", "true"}}));
+  cr_assert_eq(routes.routers.size(), 1);
+  cr_expect_eq(routes.routers[0].any.at(0).at(0).value, "a.test");
+  cr_expect_eq(routes.middlewares.size(), 1);
+}
