@@ -1,5 +1,6 @@
 #include "monitoring/module.h"
 
+#include "docker/protection.h"
 #include "monitoring/gauges.h"
 #include "overlay/shown_networks.h"
 
@@ -13,7 +14,8 @@ void recordEvent(Module& module, std::string_view json) {
 
 void recordEngineEvent(Module& module, std::string_view json) {
   const overlay::Module& overlay = module.networks;
-  recordEvent(module, shownEvents(std::string(json), overlay.networks, overlay.hostNetworks));
+  recordEvent(module, shownEvents(docker::withoutProtectionMarks(std::string(json)),
+                                  overlay.networks, overlay.hostNetworks));
 }
 
 // Every node reports the events of services and nodes, so only the leader records them. The

@@ -70,6 +70,7 @@ def test_a_member_can_neither_use_nor_join_nor_redefine_a_protected_traefik_serv
     assert "only an admin can publish port 80" in access.refusal(
         member, "service", "create", "--detach", "--no-resolve-image", nested, "busybox")
     assert "drover.author" not in member.docker("inspect", "twin") + member.docker("ps", "--format={{.Labels}}")
+    assert b"drover.author" not in member.get("/drover/history/events").body
 
 
 def test_the_routes_of_a_service_are_those_of_whoever_changed_them_last(cluster, member):  # noqa: F811
