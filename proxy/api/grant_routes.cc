@@ -51,8 +51,10 @@ std::vector<ListedGrant> grantsOf(const auth::Site& site, const catalog::ApiRequ
                    auth::environmentName(directory, each->environment), "", each->createdBy,
                    auth::timeText(each->created), each->expires});
   for (const auto& [id, each] : site.store.list(signin::invitationKind)) {
-    if (!each.isForPassword() && grants.includes(each.createdBy, each.environment) &&
-        signin::whyUnusable(each, directory, base::unixTime()).empty())
+    // One whose sender has lost the role could be used again if the sender got it back.
+    const bool isOpen =
+        each.use.empty() && each.expires > base::unixTime() && !directory.isRevoked(id);
+    if (isOpen && !each.isForPassword() && grants.includes(each.createdBy, each.environment))
       all.push_back({"invitation", id, "", auth::environmentName(directory, each.environment),
                      std::string(auth::nameOf(each.role)), each.createdBy,
                      auth::timeText(each.created)});
