@@ -6,6 +6,7 @@
 #include "docker/pseudo_image.h"
 #include "docker/registry_auth.h"
 #include "labels/text.h"
+#include "orchestrator/images/image_rules.h"
 
 namespace apps {
 namespace {
@@ -81,8 +82,10 @@ void Checks::markRebuiltImage(const std::string& name, const JsonEdit& running, 
   if (!marked.empty()) spec.setMember(taskLabelsPath, imageIdLabel, textValue(marked));
 }
 
-base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, StackSpecs& wanted,
-                                   Plan& plan) {
+base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& request,
+                                   StackSpecs& wanted, Plan& plan) {
+  const ResolveImages mode = request.resolve;
+  std::set<std::string> builds;
   std::map<std::string, catalog::NodeReply> lookups;
   base::Scope asking(base::tellFaults(site_.context.log, "image lookups"));
   const StackSpecs live = stacks_.live(stack.name).specs;
@@ -105,7 +108,7 @@ base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, Stack
     if (docker::pseudoImageOf(image) != docker::PseudoImage::none) continue;  // droverd provides it
     const bool runs = !runningWith(name, image)[imagePath].IsNull();
     if (mode == ResolveImages::never || (mode == ResolveImages::changed && runs) ||
-        lookups.contains(image))
+        lookups.contains(image) || builds.contains(image))
       continue;
     base::HttpCall call = base::httpGet("/distribution/" + image + "/json", distributionTimeout,
                                         maxDistributionBytes);
@@ -113,6 +116,13 @@ base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, Stack
       call.headers = "X-Registry-Auth: " + auth + "\r\n";
     call.headers = docker::withStoredAuth(site_.context.restrictions.registryAuth, image,
                                           std::move(call.headers));
+    bool isBuild = false;
+    if (!request.isRestricted) isBuild = co_await site_.images.isUnpushedBuild(image, call.headers);
+    if (isBuild) {
+      builds.insert(image);
+      plan.warnings.push_back(orchestrator::whyNotResolved(image));
+      continue;
+    }
     base::HttpClient& engine = site_.context.nodeClient.clientFor(catalog::NodeClient::here());
     asking.spawn(catalog::receive(lookups[image], engine.call(std::move(call))));
   }
@@ -125,7 +135,7 @@ base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, Stack
     if (lookup != lookups.end() && lookup->second.done) {
       pinImage(spec, lookup->second.body);
     } else if (!running[imagePath].IsNull()) {
-      spec.set(imagePath, running[imagePath]);
+      if (!builds.contains(image)) spec.set(imagePath, running[imagePath]);
       if (spec[platformsPath].IsNull() && running[platformsPath].IsArray())
         spec.set(platformsPath, running[platformsPath]);
     }

@@ -3,9 +3,10 @@
 namespace apps {
 
 Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Module& overlay,
-               ingress::Module& ingress, services::Module& services, hooks::Module& hooks,
-               const StackSettings& settings, const std::string& stateDir)
-    : site{c, services, overlay, ingress.balancer},
+               ingress::Module& ingress, orchestrator::Module& orchestrator,
+               services::Module& services, hooks::Module& hooks, const StackSettings& settings,
+               const std::string& stateDir)
+    : site{c, services, overlay, ingress.balancer, orchestrator.localCreate.trust()},
       git(c.loop, services.directory, services.access),
       catalogs(c, git, stateDir),
       portProbes(c, services.directory, ingress.ports),

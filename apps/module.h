@@ -13,8 +13,8 @@ namespace apps {
 
 struct Module {
   Module(catalog::Context& c, scheduler::Module& placement, overlay::Module& overlay,
-         ingress::Module& ingress, services::Module& services, hooks::Module& hooks,
-         const StackSettings& settings, const std::string& stateDir);
+         ingress::Module& ingress, orchestrator::Module& orchestrator, services::Module& services,
+         hooks::Module& hooks, const StackSettings& settings, const std::string& stateDir);
 
   const Site site;
   Git git;

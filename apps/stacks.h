@@ -20,6 +20,7 @@ struct Site {
   services::Module& services;
   overlay::Module& overlay;
   const ingress::Balancer& balancer;
+  orchestrator::ImageTrust& images;
 };
 
 class Stacks {

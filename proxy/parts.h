@@ -109,8 +109,9 @@ struct Parts : Foundation {
                       storage, monitoring, providers,    options.settings};
   zones::Module zones{context, ingress, services, providers};
   alerts::Module alerts{context, overlay, ingress, services, hooks, storage, monitoring, providers};
-  apps::Module apps{context,  scheduler, overlay,          ingress,
-                    services, hooks,     options.settings, options.agent.stateDir};
+  apps::Module apps{context, scheduler,        overlay,
+                    ingress, orchestrator,     services,
+                    hooks,   options.settings, options.agent.stateDir};
   diagnosis::Module diagnosis{context,
                               overlay,
                               ingress,

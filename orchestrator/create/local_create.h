@@ -89,7 +89,7 @@ class LocalCreate {
 
   // `order` must outlive the task. Throws StreamError if the engine breaks off.
   base::Task<CreateAttempt> create(const CreateOrder& order);
-  const ImageTrust& trust() const { return trust_; }
+  ImageTrust& trust() { return trust_; }
 
   // `vacate` is awaited when a container was made that publishes ports, so that it can start.
   using Vacate =

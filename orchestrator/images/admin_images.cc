@@ -98,6 +98,8 @@ base::Task<> AdminImages::allowRegistry(std::string name, bool replacesBuild) {
 
 base::Task<> AdminImages::notePull(std::string name) {
   AdminImage image{docker::listedImageName(name), {}, true};
+  // Other nodes have the member's tag until they learn of this pull.
+  if (const std::optional<AdminImage> earlier = find(name)) image.memberId = earlier->memberId;
   co_await store(std::move(image));
 }
 

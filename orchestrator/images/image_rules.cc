@@ -49,12 +49,29 @@ std::string whyUnconfirmed(const std::string& image, const std::string& id, bool
   if (id.empty())
     return "no available node has the image that an admin built or tagged as " + image +
            "; build it again, or " + pull;
+  if (id.starts_with(image) || id.starts_with("sha256:" + image))
+    return "members of " + environment + " can create a tag that looks like the short ID " + image +
+           ", so a protected container needs the full ID " + id;
   return "members of " + environment + " can move the tag " + image +
          ", and a protected container cannot use it, because " +
          (wasSet ? "it has changed since an admin built or tagged it"
                  : "no admin built or tagged its image while there were members, and its registry "
                    "does not confirm it") +
          "; if you trust this image, run \"docker tag " + id + " " + image + "\", or else " + pull;
+}
+
+std::string whyMoved(const std::string& image, const std::string& built) {
+  return "cannot use the tag " + image +
+         ", because it has changed since an admin built or tagged it; run \"docker tag " + built +
+         " " + image + "\" to restore that image, or \"docker pull " + image +
+         "\" to use the registry's";
+}
+
+std::string whyNotResolved(const std::string& image) {
+  return "image " + image +
+         " is not pinned to a digest, because an admin has built or tagged it and its registry "
+         "does not have that image; push it, or run \"docker pull " +
+         image + "\" to use the registry's";
 }
 
 void useKnownImageId(docker::CreateRequest& request, const std::string& id) {

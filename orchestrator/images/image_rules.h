@@ -30,6 +30,12 @@ std::string pulledContent(std::string_view image, std::string_view progress);
 std::string whyUnconfirmed(const std::string& image, const std::string& id, bool wasSet,
                            const std::string& environment);
 
+// The same if a node still has the admin's image, whose ID is `built`.
+std::string whyMoved(const std::string& image, const std::string& built);
+
+// Returns why a service is not pinned to the digest that the registry has for an admin's build.
+std::string whyNotResolved(const std::string& image);
+
 // As docker::useImageId(), but a request that is by ID already keeps the name in its label.
 void useKnownImageId(docker::CreateRequest& request, const std::string& id);
 

@@ -12,6 +12,7 @@
 #include "docker/image_pull.h"
 #include "docker/image_reference.h"
 #include "docker/protection.h"
+#include "docker/pseudo_image.h"
 #include "docker/registry_auth.h"
 #include "labels/keys.h"
 #include "labels/text.h"
@@ -36,6 +37,39 @@ base::Task<bool> ImageTrust::isProtected(const docker::CreateRequest& request) c
   const base::Status unprotected = co_await base::statusOf(std::move(check));
   if (unprotected.code() != 403) unprotected.throwIfFailed();
   co_return !unprotected.ok();
+}
+
+// The registry is asked although no push was recorded, because BuildKit can push during the build.
+base::Task<bool> ImageTrust::isUnpushedBuild(std::string image, std::string headers) {
+  if (!isOn() || namesContent(image)) co_return false;
+  const std::optional<AdminImage> known = co_await adminImages_.findSettled(image);
+  if (!known || known->allowsRegistry) co_return false;
+  const std::string digest = co_await lookUpDigest(image, pullHeaders(image, std::move(headers)));
+  if (std::ranges::count(known->ids, digest) > 0) co_return false;
+  const Tagged tagged = co_await inspectTag(image);
+  if (isAnyOf(tagged, known->ids))
+    co_return !tagged.digests.contains(docker::imageRepository(image) + "@" + digest);
+  if (digest.empty()) co_return false;
+  refuseUnconfirmed(image, tagged, known->ids);
+}
+
+// Returns an empty string if the registry does not have the image or does not respond.
+base::Task<std::string> ImageTrust::lookUpDigest(std::string image, std::string headers) {
+  constexpr base::milliseconds timeout(15'000);
+  base::HttpCall call =
+      base::httpGet("/distribution/" + image + "/json", timeout, catalog::maxAnswer);
+  call.headers = std::move(headers);
+  const catalog::NodeClient client(local_);
+  const catalog::NodeReply reply =
+      co_await client.call(catalog::NodeClient::here(), std::move(call));
+  const rapidjson::Document json = base::parseJson(reply.done ? reply.body : "");
+  co_return std::string(base::text(base::child(json, "Descriptor"), "digest"));
+}
+
+bool ImageTrust::isAnyOf(const Tagged& tagged, const std::vector<std::string>& ids) const {
+  return !tagged.id.empty() && std::ranges::any_of(ids, [&](const std::string& id) {
+    return id == tagged.id || locator_.isSameImage(id, tagged.id);
+  });
 }
 
 base::Task<ImageTrust::Tagged> ImageTrust::inspectTag(std::string image) {
@@ -64,14 +98,10 @@ base::Task<ImageTrust::Tagged> ImageTrust::inspectTag(std::string image) {
 // every image's ID as one.
 base::Task<bool> ImageTrust::isFromRegistry(Tagged tagged, std::string headers) {
   constexpr size_t maxRemembered = 1'000;
-  constexpr base::milliseconds lookupTimeout(30'000);
   for (const std::string& digest : tagged.digests) {
     if (!digest.ends_with(tagged.id) || inRegistry_.contains(digest)) co_return true;
-    base::HttpCall call =
-        base::httpGet("/distribution/" + digest + "/json", lookupTimeout, catalog::maxAnswer);
-    call.headers = headers;
-    const base::HttpReply reply = co_await local_.engine().call(std::move(call));
-    if (reply.status != 200) continue;
+    const std::string found = co_await lookUpDigest(digest, headers);
+    if (found.empty()) continue;
     if (inRegistry_.size() >= maxRemembered) inRegistry_.clear();
     inRegistry_.insert(digest);
     co_return true;
@@ -84,16 +114,22 @@ base::Task<bool> ImageTrust::isFromRegistry(Tagged tagged, std::string headers) 
 base::Task<std::string> ImageTrust::confirmedImage(std::string image, std::string headers) {
   const std::optional<AdminImage> known = co_await adminImages_.findSettled(image);
   const Tagged tagged = co_await inspectTag(image);
-  const auto isTagged = [&](const std::string& id) {
-    return id == tagged.id || locator_.isSameImage(id, tagged.id);
-  };
-  if (known && !tagged.id.empty() && std::ranges::any_of(known->ids, isTagged)) co_return tagged.id;
+  if (known && isAnyOf(tagged, known->ids)) co_return tagged.id;
   bool mayPull = !known || known->allowsRegistry;
-  if (mayPull && !tagged.id.empty() && !(known && isTagged(known->memberId)))
+  if (mayPull && !tagged.id.empty() && !(known && isAnyOf(tagged, {known->memberId})))
     mayPull = co_await isFromRegistry(tagged, std::move(headers));
   if (mayPull) co_return std::string();
-  throw base::ApiError(409, whyUnconfirmed(image, tagged.id, known && !known->ids.empty(),
-                                           restrictions_.rules.environment));
+  refuseUnconfirmed(image, tagged, known ? known->ids : std::vector<std::string>());
+}
+
+void ImageTrust::refuseUnconfirmed(const std::string& image, const Tagged& tagged,
+                                   const std::vector<std::string>& adminIds) const {
+  const auto remaining = std::ranges::find_if(
+      adminIds, [this](const std::string& id) { return !locator_.recordedImages(id).empty(); });
+  if (remaining != adminIds.end() && !tagged.id.empty())
+    throw base::ApiError(409, whyMoved(image, *remaining));
+  throw base::ApiError(
+      409, whyUnconfirmed(image, tagged.id, !adminIds.empty(), restrictions_.rules.environment));
 }
 
 base::Task<base::Result<ImageTrust::Choice>> ImageTrust::choose(
@@ -112,7 +148,9 @@ base::Task<base::Result<ImageTrust::Choice>> ImageTrust::choose(
                                       "digest or its full ID");
     }
     if (!choice.isProtected || image.empty() || namesContent(image)) co_return choice;
-    if (!pullsAlways) choice.confirmed = co_await confirmedImage(image, headers);
+    // droverd imports a pseudo-image itself, in the place of a pull.
+    if (!pullsAlways && docker::pseudoImageOf(image) == docker::PseudoImage::none)
+      choice.confirmed = co_await confirmedImage(image, headers);
   } catch (const base::ApiError& refusal) {
     co_return base::Status(refusal.status(), refusal.what());
   }
@@ -168,7 +206,9 @@ base::Task<base::Status> ImageTrust::pin(docker::CreateRequest& request, Choice 
   const auto isRouteLabel = [](const auto& each) {
     return labels::targetOf(labels::lowered(each.first)) == labels::Target::route;
   };
-  if (std::ranges::any_of(inheritedLabels(reply.body, request), isRouteLabel))
+  if (std::ranges::any_of(inheritedLabels(reply.body, request), isRouteLabel) ||
+      std::ranges::any_of(base::texts(base::child(base::parseJson(reply.body), "Config"), "Env"),
+                          [](const std::string& each) { return each.starts_with("VIRTUAL_HOST"); }))
     request.setLabel(docker::authorLabel, docker::memberAuthor);
   base::Task<> check = requireAllowedLabels(request, reply.body);
   co_return co_await base::statusOf(std::move(check));

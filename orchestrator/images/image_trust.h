@@ -7,6 +7,7 @@
 
 #include <set>
 #include <string>
+#include <vector>
 
 #include "base/status.h"
 #include "catalog/locator.h"
@@ -40,8 +41,11 @@ class ImageTrust {
   base::Task<base::Result<Choice>> choose(const docker::CreateRequest& request,
                                           std::string platform, std::string headers,
                                           bool pullsAlways);
-  // Throws base::ApiError if that cannot be told now.
+  // These two throw base::ApiError if that cannot be told now.
   base::Task<bool> isProtected(const docker::CreateRequest& request) const;
+  // Returns whether the registry's digest of this tag would replace an image that an admin built.
+  // Throws base::ApiError with status 409 if the tag no longer means that image.
+  base::Task<bool> isUnpushedBuild(std::string image, std::string headers);
 
   // Replaces the request's image with its ID. Fails with 404 if this engine does not have it, and
   // with 403 if an unprotected container would inherit labels that members may not set.
@@ -56,9 +60,13 @@ class ImageTrust {
     std::string id;                 // empty if no node that responds has the tag
     std::set<std::string> digests;  // of the tag's repository
   };
+  bool isAnyOf(const Tagged& tagged, const std::vector<std::string>& ids) const;
   base::Task<Tagged> inspectTag(std::string image);
+  base::Task<std::string> lookUpDigest(std::string image, std::string headers);
   base::Task<bool> isFromRegistry(Tagged tagged, std::string headers);
   base::Task<std::string> confirmedImage(std::string image, std::string headers);
+  [[noreturn]] void refuseUnconfirmed(const std::string& image, const Tagged& tagged,
+                                      const std::vector<std::string>& adminIds) const;
   base::Task<> requireAllowedLabels(const docker::CreateRequest& request, std::string inspection);
 
   docker::LocalEngine& local_;

@@ -27,6 +27,7 @@ class ImageCalls {
     ObjectCalls& objects;
     AllNodes& all;
     orchestrator::AdminImages& adminImages;
+    orchestrator::ImageTrust& trust;
   };
   explicit ImageCalls(Parts parts) : parts_(parts) {}
 

@@ -288,8 +288,45 @@ def test_a_protected_container_runs_the_image_that_an_admin_built(cluster, membe
     assert "it has changed since" in error_of(one.api, "create", PRIVILEGE, image)
     member.docker("rmi", image)
     assert "build it again" in error_of(one.api, "create", PRIVILEGE, image)
+    earlier = build(one, image, "earlier")
+    assert "needs the full ID" in error_of(one.api, "create", PRIVILEGE, earlier[7:19])
+    one.docker("tag", image, "kept")
     one.docker("pull", image)
     assert one.docker("run", "--rm", PRIVILEGE, image) == "old"
+    member.docker("tag", "kept", image)
+    assert one.docker("run", "--rm", PRIVILEGE, image) == "old"
+
+
+def test_a_service_runs_the_image_that_an_admin_built(cluster, member, registry, tmp_path):
+    one, image = cluster[0], f"{registry}/site"
+    write(tmp_path, {"compose.yaml": f"""
+services:
+  web: {{image: "{image}", init: true, command: sh -c "cat /v; sleep 1d", cap_add: [NET_ADMIN]}}
+"""})
+
+    def await_output(name, word):
+        def output():
+            running = one.docker("ps", "--quiet", f"--filter=name={name}").split()
+            return [one.docker("logs", each) for each in running]
+
+        wait_until(lambda: output() == [word], 60, what=output)
+
+    command = ("stack", "deploy", "shop")
+    publish(one, image, "old")
+    plugin.run(one, *command, cwd=tmp_path)
+    await_output("shop_web", "old")
+    for word in ("new", "newer"):
+        build(one, image, word)
+        assert "is not pinned to a digest" in "".join(plugin.run(one, *command, cwd=tmp_path))
+        await_output("shop_web", word)
+    one.docker("service", "create", "--detach", "--init", "--name=plain", image, "sh", "-c", "cat /v; sleep 1d")
+    await_output("plain", "newer")
+
+    member.docker("pull", image)
+    assert "it has changed since" in plugin.error(one, *command, cwd=tmp_path)
+    one.docker("pull", image)
+    plugin.run(one, *command, cwd=tmp_path)
+    await_output("shop_web", "old")
 
 
 def test_a_moved_tag_reaches_no_task_of_a_protected_service_or_new_stack(one, member, busybox, tmp_path):
