@@ -38,7 +38,11 @@ std::string withoutNode(const cluster::Nodes& nodes, const std::string& name) {
 ProtectionCheck::ProtectionCheck(catalog::Context& c, ContainerVerdicts& containers,
                                  const overlay::NetworkDirectory& networks,
                                  services::Module& services)
-    : c_(c), containers_(containers), networks_(networks), services_(services) {
+    : c_(c),
+      containers_(containers),
+      networks_(networks),
+      services_(services),
+      projects_(c, std::bind_front(&ProtectionCheck::isProjectProtected, this)) {
   c.restrictions.listeners.emplace_back([this] { ofServices_.clear(); });
   services.directory.onChange([this](const services::ServiceDirectory::Change& change) {
     if (change.service) ofServices_.erase(change.service->id);
@@ -58,6 +62,13 @@ base::Task<std::string> ProtectionCheck::whyGroupProtected(std::string name) {
   Dependency group{DependencyKind::group, std::move(name)};
   Search search;
   co_return co_await why(std::move(group), search);
+}
+
+base::Task<bool> ProtectionCheck::isProjectProtected(std::string name) {
+  Dependency group{DependencyKind::group, std::move(name)};
+  Search search{.asksEngines = false, .followsMounts = false};
+  const std::string reason = co_await why(std::move(group), search);
+  co_return !reason.empty();
 }
 
 base::Task<std::map<std::string, bool>> ProtectionCheck::areProtected(
@@ -161,6 +172,7 @@ base::Task<Finding> ProtectionCheck::examine(Dependency object, const Search& se
       break;
     case DependencyKind::group:
       finding.why = services_.access.whyStackProtected(object.name);
+      if (finding.why.empty()) finding.why = projects_.whyProtected(object.name);
       addContainers(finding, object);
       break;
   }

@@ -1,11 +1,15 @@
 """The ways in which a non-admin's request reaches an object that it does not name, and what viewers can read."""
 
 import json
+import shutil
+import sqlite3
+import tempfile
 import time
 
 from harness import access
+from harness.cluster import await_agreement
 from harness.engine import wait_until
-from harness.services import service
+from harness.services import ask, service
 from test_cluster_allow_list import (  # noqa: F401
     SLEEP, cluster, created, image_id, leave_nothing, member, refused, run_on, viewer)
 
@@ -53,6 +57,48 @@ def test_an_admins_backup_container_stops_no_service_and_locks_no_project(cluste
     member.docker("exec", "db", "true")
     for client, name in ((member, "theirs"), (one.api, "ours")):
         client.docker("service", "update", "--quiet", "--no-resolve-image", "--force", name)
+
+
+def stored_keys(node):
+    with tempfile.TemporaryDirectory() as directory:
+        for file in node.state.glob("drover.db*"):
+            shutil.copy(file, directory)
+        try:
+            return [key for key, in sqlite3.connect(f"{directory}/drover.db").execute("SELECT key FROM object")]
+        except sqlite3.DatabaseError:  # written during the copy
+            return []
+
+
+def test_a_project_stays_protected_after_a_restart_without_its_privileged_node(cluster, member):  # noqa: F811
+    one, two, three = cluster
+    for project, privileges in (("shop", {"CapAdd": ["NET_ADMIN"]}), ("blog", {})):
+        labels = {"com.docker.compose.project": project}
+        run_on(one, two, f"{project}-db", Labels=labels, HostConfig=privileges)
+        run_on(one, one, f"{project}-web", Labels=labels)
+    wait_until(lambda: sum(key.startswith("protected-project/") for key in stored_keys(one)) == 2, 30)
+    for node in (two, three, one):  # the third would pass on the records of the second
+        node.kill_hard()
+    try:
+        one.start()
+        wait_until(lambda: member.cli("exec", "blog-web", "true").returncode == 0, 60)
+        assert "has not reported its containers" in access.refusal(member, "exec", "shop-web", "true")
+    finally:
+        two.start()
+        three.start()
+        await_agreement(cluster, 60)
+
+
+def test_ranchers_balancer_can_be_protected_and_serves_on_its_own_node(cluster, member):  # noqa: F811
+    one = cluster[0]
+    one.docker("run", "--detach", "--init", "--label=tier=back", "--expose=8080", "busybox", "sh", "-c",
+               "mkdir /w; echo back > /w/index.html; exec httpd -f -p 8080 -h /w")
+    rules = {"port_rules": [{"source_port": 8091, "target_port": 8080, "selector": "tier=back"}]}
+    for name in ("first", "second"):
+        one.docker("run", "--detach", f"--name={name}", PROTECTED, f"--env=constraint:node=={one.name}",
+                   "--publish=8091:8091", f"--label=io.rancher.lb_config={json.dumps(rules)}",
+                   "rancher/lb-service-haproxy:v0.9.14")
+        wait_until(lambda: ask(one.host, f"http://{one.host.address}:8091/") == ["back"], 30)
+        one.docker("rm", "--force", name)
 
 
 def test_an_owners_prune_leaves_protected_objects(cluster):  # noqa: F811
