@@ -83,6 +83,9 @@ base::Task<> StackAccess::admit(const StackSpecs& wanted, const Change& change) 
   const bool stays = change.action != Change::Action::remove;
   if (change.kind == "service" && stays) {
     const services::Service service = serviceOf(wanted.services.at(change.name));
+    const services::Service* running = stacks_.service(change.name);
+    if (running && services::routeLabelsOf(running->spec) != services::routeLabelsOf(service.spec))
+      access.admitRouteChange(*running);
     co_await access.admit(service);
   }
   if (change.kind == "network") {

@@ -7,6 +7,7 @@
 #include "base/digest.h"
 #include "labels/keys.h"
 #include "labels/text.h"
+#include "services/spec/sidekicks.h"
 #include "services/spec/spec_json.h"
 
 namespace services {
@@ -74,8 +75,7 @@ std::map<std::string, std::string> routeLabelsOf(const std::string& spec) {
   const auto add = [&found](const char* prefix, const rapidjson::Value& owner) {
     for (const auto& [key, value] : base::textMap(owner, "Labels")) {
       const labels::Target target = labels::targetOf(labels::lowered(key));
-      if (target == labels::Target::route || target == labels::Target::request ||
-          key == "io.drover.protected")
+      if (target == labels::Target::route || key == sidekicksLabel || key == "io.drover.protected")
         found[prefix + key] = value;
     }
   };

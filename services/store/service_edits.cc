@@ -334,10 +334,20 @@ base::Task<> ServiceEdits::updateService(std::string reference, ServiceSpec spec
   }
   std::function<void(Service&)> change = [this, &next, &update, &judged](Service& now) {
     const std::map<std::string, std::string> routes = routeLabelsOf(now.spec);
+    // The admin's labels stay trusted, so that a rollback to them restores their routes.
+    if (update.rights == Rights::member && !now.hasMemberEdits &&
+        routeLabelsOf(judged.spec) != routes) {
+      now.hasMemberEdits = true;
+      now.adoptRoutes();
+    }
+    const bool wereMembers = now.hasMemberRoutes();
     apply(now, next, update);
-    if (routeLabelsOf(now.spec) != routes) {
+    if (const auto changed = routeLabelsOf(now.spec); changed != routes) {
       now.hasMemberEdits = now.hasMemberEdits || update.rights == Rights::member;
-      if (update.rights == Rights::admin && !update.rollsBack) now.adoptRoutes();
+      // An admin who changes one label has not vouched for the others.
+      const bool keepsMembers =
+          wereMembers && std::ranges::find_first_of(changed, routes) != changed.end();
+      if (update.rights == Rights::admin && !update.rollsBack && !keepsMembers) now.adoptRoutes();
     }
     if (update.rights == Rights::member) {
       // The autoscaler or an automatic rollback may have changed it since it was judged.
