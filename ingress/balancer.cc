@@ -317,14 +317,9 @@ bool Balancer::keepsEntries(std::set<uint16_t> published) const {
 
 void Balancer::refuseProtectedEntry(uint16_t first, uint16_t last,
                                     std::string_view protocol) const {
-  const auto isProtected = [this](const Server& each) {
-    const auto found = containers_.known().find(each.container);
-    return found != containers_.known().end() && found->second.isProtected;
-  };
   for (const Route& route : protocol == "udp" ? plan_.udpRoutes : plan_.routes) {
     for (const Entry& each : route.entries) {
-      if (each.port >= first && each.port <= last &&
-          std::ranges::any_of(route.servers, isProtected))
+      if (each.port >= first && each.port <= last && route.isProtected)
         throw base::ApiError(403, "only an admin can publish port " + std::to_string(each.port) +
                                       ", on which drover's load balancer serves the protected "
                                       "route " +
@@ -335,25 +330,11 @@ void Balancer::refuseProtectedEntry(uint16_t first, uint16_t last,
 }
 
 void Balancer::refuseLosingProtectedRoute(const std::string& service) const {
-  const AllServed& all = containers_.known();
-  for (const auto& [id, task] : all) {
-    const catalog::ContainerIndex::Entry* entry = parts_.index.find(id).entry;
-    const std::string* owner =
-        entry ? catalog::findLabel(entry->second.labels, overlay::serviceLabel) : nullptr;
-    if (!owner || *owner != service || task.isMembers) continue;
-    for (const Route* route : routesOf(plan_)) {
-      const auto isForeign = [&all, &task = task](const Server& each) {
-        const auto backend = all.find(each.container);
-        return backend != all.end() && backend->second.isProtected &&
-               (backend->second.stack.empty() || backend->second.stack != task.stack);
-      };
-      if (std::ranges::count(task.routes.routers, route->router.name, &labels::Router::name) > 0 &&
-          std::ranges::any_of(route->servers, isForeign))
-        throw base::ApiError(403, "only an admin can change the route labels of " + task.workload +
-                                      ", because its route " + route->router.name +
-                                      " leads to a protected container");
-    }
-  }
+  const auto found = plan_.trustedServices.find(service);
+  if (found == plan_.trustedServices.end()) return;
+  throw base::ApiError(403,
+                       "only an admin can change the route labels of this service, because route " +
+                           found->second + " needs them, and leads to a protected container");
 }
 
 labels::Routes Balancer::runningRoutesOf(

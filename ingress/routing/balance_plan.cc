@@ -9,6 +9,7 @@
 #include "ingress/routing/conditions.h"
 #include "ingress/routing/forward_auth.h"
 #include "ingress/routing/own_guards.h"
+#include "ingress/routing/protected_routes.h"
 #include "ingress/routing/route_access.h"
 #include "ingress/routing/route_definitions.h"
 #include "ingress/routing/route_entries.h"
@@ -42,8 +43,7 @@ void addSteps(const std::vector<std::string>& names,
         route.problem = "a member and an admin both define middleware " +
                         name.substr(0, name.rfind('@')) + "; rename one";
       if (!found && middlewares.find(name + memberSuffix))
-        route.problem = "only a member defines middleware " + name +
-                        ", and a route to a protected container needs an admin's definition";
+        route.problem = whyNoMemberMiddleware(name);
       route.hasMistake = name.find('@') == std::string::npos;
       return;
     }
@@ -173,20 +173,6 @@ std::vector<Member> allowedBackends(const Served& definer, const Services& servi
     warnings.push_back("router " + route.router.name + ": " + why);
   }
   return backends;
-}
-
-// A member can remove a container that is not protected, and with it the middleware.
-void warnOfOpenMiddlewares(const Router& router, const Served& definer,
-                           const Definitions<labels::Middleware>& middlewares,
-                           std::vector<std::string>& warnings) {
-  for (const std::string& name : router.middlewares) {
-    if (!definer.isProtected || !middlewares.find(name)) continue;
-    const Served& owner = middlewares.definer(name);
-    if (!owner.isProtected && !belongTogether(owner, definer))
-      warnings.push_back("members can remove middleware " + name + " of the protected router " +
-                         router.name + "; give " + owner.workload +
-                         " the label io.drover.protected=true");
-  }
 }
 
 }  // namespace
@@ -333,6 +319,11 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
   std::vector<Entry> known = entries;
   std::map<std::string, Route> guards;  // by the name of the middleware
   const std::vector<const Router*> ordered = byPriority(routers, middlewares);
+  // The first route that names a port decides its protocol, and members come last in that.
+  for (const Router* router : ordered) {
+    if (router->entries.empty() || routers.definer(router->name).isMembers) continue;
+    for (const std::string& name : router->entries) entryNamed(known, name);
+  }
   for (const Router* router : ordered) {
     Route route;
     route.router = *router;
@@ -340,9 +331,9 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
     takeService(services, route);
     addSteps(route.router.middlewares, middlewares, 0, route);
     const Served& definer = routers.definer(router->name);
-    warnOfOpenMiddlewares(*router, definer, middlewares, plan.warnings);
     std::vector<Member> backends =
         allowedBackends(definer, services, members, route, plan.warnings);
+    checkProtectedRoute(definer, backends, services, middlewares, route, plan);
     if (const auto others = guarded.find(router->name);
         others != guarded.end() && !plan.conflicts.empty())
       protectBackends(others->second, middlewares, route, backends);
@@ -358,10 +349,12 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
                          {Step::Kind::redirectScheme, {"https", "", "permanent"}});
     for (Step& step : route.steps) {
       if (step.kind != Step::Kind::forwardAuth) continue;
+      const Served& author = middlewares.definer(step.words.back());
+      if (route.isProtected) step.words.back() += "@protected";
       auto [guard, isNew] = guards.try_emplace(step.words.back());
       if (isNew)
-        guard->second = guardOf(step, middlewares.definer(guard->first), all, ordered, routers,
-                                services, members);
+        guard->second =
+            guardOf(step, author, route.isProtected, all, ordered, routers, services, members);
       if (!guard->second.problem.empty()) {
         route.problem = guard->second.problem;
         route.hasMistake = step.words[1].find('.') == std::string::npos;
@@ -371,6 +364,8 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
     route.servers = chooseServers(std::move(backends), route.service.locality);
     (route.router.isUdp ? plan.udpRoutes : plan.routes).push_back(std::move(route));
   }
+  reserveProtectedEntries(routers, plan.routes);
+  reserveProtectedEntries(routers, plan.udpRoutes);
   shareGuards(plan.routes, siblingsOf(defining));
   for (Route& route : plan.routes) {
     if (route.id.empty()) route.id = idOf(route.router.name);

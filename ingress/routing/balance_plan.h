@@ -82,6 +82,7 @@ struct Route {
   bool isOverridden = false;   // the user has given that router its priority
   std::string partOf;          // the router of which it serves some requests, with more guards
   std::set<std::string> guardedRouters;  // other proxies' routers that apply its guards
+  bool isProtected = false;              // a protected container defines its router or serves it
 };
 
 struct BalancePlan {
@@ -92,6 +93,8 @@ struct BalancePlan {
   std::vector<Entry> opened;          // also without a route
   bool hasGuards = false;
   std::set<std::string> externalHosts;  // whose addresses it needs
+  // The IDs of the services whose labels a protected route needs, with the name of that route.
+  std::map<std::string, std::string> trustedServices;
 
   // That HAProxy is to listen on.
   std::set<uint16_t> ports() const;

@@ -176,7 +176,9 @@ std::string whyGuardIsAmbiguous(const labels::Routes& routes, const AllServed& a
       if (differs && !isOwn(user.workload) && usesMiddleware(user, own.name) &&
           !ownerFor(user, owners))
         return user.workload + " uses middleware " + own.name + " of " + owners.front()->workload +
-               ", and would respond with 503 beside a second definition; rename this one";
+               (user.isProtected ? ", and is protected"
+                                 : ", and would respond with 503 beside a second definition") +
+               "; rename this one";
     }
   }
   return {};

@@ -168,7 +168,13 @@ bool mayRouteTo(const Served& from, const Served& to) {
 
 std::string whyNoRouteTo(const Served& from, const Served& to) {
   return "container " + to.name + " is protected, and a member wrote the labels of " +
-         from.workload + "; only an admin can route requests to it";
+         from.workload + "; to route requests there, an admin must create " + from.workload +
+         " again";
+}
+
+std::string whyNoMemberMiddleware(const std::string& name) {
+  return "only a member defines middleware " + plainName(name) +
+         ", and a route to a protected container needs an admin's definition";
 }
 
 void separateMemberNames(AllServed& all) {

@@ -20,6 +20,7 @@ bool belongTogether(const Served& first, const Served& second);
 // not belong together with it.
 bool mayRouteTo(const Served& from, const Served& to);
 std::string whyNoRouteTo(const Served& from, const Served& to);
+std::string whyNoMemberMiddleware(const std::string& name);
 
 // Renames a member's router, service or middleware to NAME@member if a protected container defines
 // that name or uses that middleware. It then neither replaces nor conflicts with the other one. The

@@ -37,17 +37,34 @@ Members::Members(const AllServed& all, const HostAddresses& addresses) : address
     for (const labels::RoutedService& service : container.second.routes.services) {
       if (service.target.empty()) {
         add(service, container);
-        continue;
+      } else {
+        addTargets(service, container.second, all);
       }
-      for (const auto& other : all) {
-        const catalog::ContainerFacts* facts = other.second.facts;
-        if (!facts || !service.target.means(facts->names, facts->labels)) continue;
-        if (mayRouteTo(container.second, other.second)) {
-          add(service, other);
-        } else {
-          refusals_[service.name] = whyNoRouteTo(container.second, other.second);
-        }
-      }
+    }
+  }
+}
+
+void Members::addTargets(const labels::RoutedService& service, const Served& definer,
+                         const AllServed& all) {
+  std::vector<const AllServed::value_type*> targets;
+  const Served* protectedTarget = nullptr;
+  for (const auto& each : all) {
+    const catalog::ContainerFacts* facts = each.second.facts;
+    if (!facts || !service.target.means(facts->names, facts->labels)) continue;
+    if (!mayRouteTo(definer, each.second)) {
+      refusals_[service.name] = whyNoRouteTo(definer, each.second);
+      continue;
+    }
+    targets.push_back(&each);
+    if (each.second.isProtected && !each.second.isMembers) protectedTarget = &each.second;
+  }
+  for (const AllServed::value_type* each : targets) {
+    if (!protectedTarget || mayRouteTo(each->second, *protectedTarget)) {
+      add(service, *each);
+    } else {
+      refusals_[service.name] = "a member's container " + each->second.name +
+                                " cannot share the requests of the protected container " +
+                                protectedTarget->name;
     }
   }
 }

@@ -36,6 +36,8 @@ class Members {
 
  private:
   void add(const labels::RoutedService& service, const AllServed::value_type& container);
+  void addTargets(const labels::RoutedService& service, const Served& definer,
+                  const AllServed& all);
 
   const HostAddresses& addresses_;
   std::unordered_map<std::string_view, std::vector<Member>> byService_;

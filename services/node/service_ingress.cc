@@ -43,13 +43,14 @@ ingress::ServicePorts portsOf(const ServiceDirectory& directory) {
 ingress::ServiceLabels labelsOf(const ServiceDirectory& directory) {
   ingress::ServiceLabels all;
   for (const auto& [id, service] : directory.services()) {
+    // Also without route labels, because a selector or a name can lead to its tasks.
+    if (service.hasMemberRoutes()) all[id][docker::authorLabel] = docker::memberAuthor;
     if (!labels::mayAskForRoutes(service.spec)) continue;
     const rapidjson::Document spec = base::parseJson(service.spec);
     for (const auto& given : part(spec, "Labels").GetObject()) {
       if (given.value.IsString())
         all[id].emplace(base::asText(given.name), base::asText(given.value));
     }
-    if (service.hasMemberRoutes()) all[id][docker::authorLabel] = docker::memberAuthor;
   }
   return all;
 }

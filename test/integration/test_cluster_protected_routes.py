@@ -7,7 +7,7 @@ import pytest
 
 from harness import access
 from harness.engine import wait_until
-from harness.services import ask, await_running, service
+from harness.services import ask, await_running, inspect, service
 from test_cluster_allow_list import cluster, image_id, leave_nothing, member  # noqa: F401
 
 PROTECTED = "--label=io.drover.protected=true"
@@ -88,7 +88,14 @@ def test_the_routes_of_a_service_are_those_of_whoever_changed_them_last(cluster,
     wait_until(lambda: member.cli(*change).returncode == 0, 30)
     one.docker("start", "panel")
     await_refusal(one, "side")
-    one.docker(*update, "--env-add=A=1")
+    member.docker("service", "rollback", "--detach", "side")
+    wait_until(lambda: responses(one, "side.test") == {"panel"}, 30)
+    one.docker("stop", "--time=0", "panel")
+    assert "only an admin can publish port 80" in access.refusal(member, "create", "--publish=80:8080", "busybox")
+    wait_until(lambda: member.cli(*change).returncode == 0, 30)
+    one.docker("start", "panel")
+    await_refusal(one, "side")
+    one.docker(*update, "--env-add=A=1", "--label-add=traefik.http.routers.side.priority=6")
     assert one.api.get("/services/side").json()["Spec"]["TaskTemplate"]["ContainerSpec"]["Env"] == ["A=1"]
     await_refusal(one, "side")
     one.docker(*update, "--label-rm=traefik.http.routers.side.priority")

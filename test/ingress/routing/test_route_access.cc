@@ -18,6 +18,7 @@ struct RoutedCluster {
     catalog::ContainerFacts& own = facts.emplace_back();
     own.names = {name};
     own.labels = {given.begin(), given.end()};
+    own.endpoints.emplace_back().network = "proxy";
     ingress::Served& served = all[name];
     served.name = served.workload = name;
     served.created = std::ssize(all);
@@ -177,4 +178,64 @@ Test(route_access, a_member_does_not_guard_an_admins_route_to_a_protected_contai
               traefikRouter("door", "panel", {{"traefik.http.routers.door.middlewares", "g"}}));
   cluster.add("open", Trust::member, {{"traefik.http.middlewares.g.compress", "true"}});
   cr_expect(cluster.route("door").problem.starts_with("only a member defines middleware g"));
+}
+
+Test(route_access, a_members_middleware_is_refused_however_a_route_reaches_a_protected_container) {
+  RoutedCluster cluster;
+  cluster.add("panel", Trust::protectedAdmin, traefikRouter("panel", "panel"));
+  cluster.add("split", Trust::admin,
+              {{"traefik.http.services.both.weighted.services[0].name", "panel"},
+               {"traefik.http.services.both.weighted.services[0].weight", "1"}});
+  cluster.add("door", Trust::admin,
+              traefikRouter("door", "both",
+                            {{"traefik.http.routers.door.middlewares", "outer"},
+                             {"traefik.http.middlewares.outer.chain.middlewares", "g"}}));
+  cluster.add("open", Trust::member, {{"traefik.http.middlewares.g.compress", "true"}});
+  cr_expect(cluster.route("door").problem.starts_with("only a member defines middleware g"));
+}
+
+Test(route_access, an_alias_of_an_unprotected_container_does_not_authenticate_a_protected_route) {
+  RoutedCluster cluster;
+  cluster.add(
+      "panel", Trust::protectedAdmin,
+      traefikRouter("panel", "panel",
+                    {{"traefik.http.routers.panel.middlewares", "login"},
+                     {"traefik.http.middlewares.login.forwardauth.address", "http://sso/"}}));
+  cluster.add("blog", Trust::admin, {});
+  cluster.facts.back().endpoints.back().aliases = {"sso"};
+  cr_expect(cluster.route("panel").problem.ends_with("io.drover.protected=true"));
+  cluster.add("auth-sso-1", Trust::admin, {{"com.docker.compose.service", "sso"}});
+  cluster.facts.back().endpoints.back().aliases = {"sso"};
+  cr_expect_eq(cluster.backends("forwardauth login@protected"), "auth-sso-1 ");
+  cluster.add("sso", Trust::protectedAdmin, {});
+  cr_expect_eq(cluster.backends("forwardauth login@protected"), "sso ");
+}
+
+Test(route_access, a_member_neither_changes_nor_takes_the_port_of_a_protected_route) {
+  RoutedCluster cluster;
+  cluster.add("tls", Trust::member,
+              {{"io.drover.lb.tls.host", "tls.test"},
+               {"io.drover.lb.tls.path", "/first"},
+               {"io.drover.lb.tls.entry", "8081/tls"}});
+  cluster.add("panel", Trust::protectedAdmin,
+              {{"io.drover.lb.panel.host", "panel.test"}, {"io.drover.lb.panel.entry", "8081"}});
+  cr_expect(cluster.route("panel").entries.at(0).kind == ingress::Entry::Kind::http);
+  for (const auto& [name, trust] : {std::pair{"a", Trust::member}, {"db", Trust::protectedAdmin}}) {
+    const std::string router = std::string("traefik.tcp.routers.") + name;
+    cluster.add(name, trust,
+                {{router + ".rule", "HostSNI(`*`)"}, {router + ".entrypoints", "5432/tcp"}});
+  }
+  cr_expect(cluster.route("tcp/a").entries.empty());
+  cr_expect_eq(cluster.route("tcp/db").entries.size(), 1U);
+}
+
+Test(route_access, a_members_container_does_not_join_a_protected_target) {
+  RoutedCluster cluster;
+  cluster.add("door", Trust::admin,
+              {{"io.drover.lb.x.host", "x.test"}, {"io.drover.lb.x.service", "shop/api"}});
+  const labels::Labels api{{"io.rancher.stack_service.name", "shop/api"}};
+  cluster.add("theirs", Trust::member, api);
+  cr_expect_eq(cluster.backends("x"), "theirs ");
+  cluster.add("ours", Trust::protectedAdmin, api);
+  cr_expect_eq(cluster.backends("x"), "ours ");
 }
