@@ -232,10 +232,11 @@ Test(route_access, a_member_neither_changes_nor_takes_the_port_of_a_protected_ro
 Test(route_access, a_members_container_does_not_join_a_protected_target) {
   RoutedCluster cluster;
   cluster.add("door", Trust::admin,
-              {{"io.drover.lb.x.host", "x.test"}, {"io.drover.lb.x.service", "shop/api"}});
-  const labels::Labels api{{"io.rancher.stack_service.name", "shop/api"}};
-  cluster.add("theirs", Trust::member, api);
+              {{"io.drover.lb.x.host", "x.test"}, {"io.drover.lb.x.service", "api"}});
+  cluster.add("theirs", Trust::member, {});
+  cluster.facts.back().names = {"api"};
   cr_expect_eq(cluster.backends("x"), "theirs ");
-  cluster.add("ours", Trust::protectedAdmin, api);
+  cluster.add("ours", Trust::protectedAdmin, {});
+  cluster.facts.back().names = {"api"};
   cr_expect_eq(cluster.backends("x"), "ours ");
 }
