@@ -35,6 +35,7 @@ bool isForeign(const Served& server, const Served& definer) {
 
 // A member can rename an unprotected container and give it aliases, but cannot change this name.
 bool hasServiceName(const Served& served, const std::string& name) {
+  if (name.find('.') != name.npos) return false;  // an admin's route may serve that host
   if (served.workload != served.name)
     return served.workload == name || served.workload == served.stack + "_" + name;
   const std::string* service =

@@ -136,7 +136,9 @@ void ServedContainers::readRoutes(const std::string& id) {
   served.stack = stack ? *stack : "";
   served.hasOwnLabels = std::ranges::any_of(
       source.labels, [](const auto& each) { return each.first.starts_with("io.drover.lb."); });
-  served.isMembers = hasMemberAuthor(source.labels) ||
+  // A container without route labels has no source, but a selector or a name can lead to it.
+  const std::string* author = catalog::findLabel(entry->second.labels, docker::authorLabel);
+  served.isMembers = (author && *author == docker::memberAuthor) ||
                      (service != services_.end() && hasMemberAuthor(service->second));
   served.invalid.clear();
   served.labeled.reset();

@@ -123,6 +123,17 @@ def test_tasks_and_sidekicks_keep_the_author_of_their_labels(cluster, member):  
     assert "reserved" in access.refusal(member, "create", "--label=drover.protected-task=true", "busybox")
 
 
+def test_a_selector_gives_a_member_no_share_of_a_protected_container(cluster, member):  # noqa: F811
+    one = cluster[0]
+    serve(member, "theirs", tier="back")
+    rules = {"port_rules": [{"source_port": 80, "hostname": "api.test", "target_port": 8080, "selector": "tier=back"}]}
+    one.docker("run", "--detach", "--publish=80:80", f"--label=io.rancher.lb_config={json.dumps(rules)}",
+               "rancher/lb-service-haproxy:v0.9.14")
+    wait_until(lambda: responses(one, "api.test") == {"theirs"}, 30)
+    serve(one.api, "ours", PROTECTED, tier="back")
+    wait_until(lambda: responses(one, "api.test", 6) == {"ours"}, 30)
+
+
 def test_removing_the_former_identity_of_a_host_leaves_its_routes(cluster):  # noqa: F811
     one, two, _ = cluster
     serve(one.api, "site", f"--env=constraint:node=={two.name}", **own_route("site"))
