@@ -142,6 +142,10 @@ void checkLabelObject(Check& check, const rapidjson::Value& object) {
 }  // namespace
 
 void checkLabelMap(Check& check, const std::map<std::string, std::string>& given) {
+  // A container's record holds 4,096 labels, and must not lose those of its author or project.
+  constexpr size_t maxLabels = 1'000;
+  if (given.size() > maxLabels && !check.isStored())
+    return check.refuse("set more than 1000 labels");
   bool hasRoutes = false;
   for (const auto& [key, value] : given) {
     const Check::Within within(check, key);

@@ -163,6 +163,11 @@ def test_a_viewer_sees_every_string_of_an_inspection_but_the_secret_ones(cluster
         assert b"io.drover.host-config" in body and f'\\"{SECRET}'.encode() not in body, path
 
 
+def test_a_member_cannot_crowd_out_the_labels_of_a_record(member):  # noqa: F811
+    labels = {f"a{number}": "" for number in range(4096)}
+    refused(member.post("/containers/create", {"Image": "busybox", "Labels": labels}), "1000 labels")
+
+
 def test_inspect_tries_every_kind_of_object_for_a_member(member):  # noqa: F811
     assert "no such object" in access.refusal(member, "inspect", "missing").lower()
 
