@@ -41,9 +41,10 @@ void chooseEntries(const std::vector<Entry>& configured, std::vector<Entry>& kno
   for (const std::string& name : router.entries) {
     const Entry* entry = entryNamed(known, name);
     if (!entry) why = "there is no entrypoint " + name + " (setting lb_entrypoints)";
-    if (entry && !fits(*entry, router)) why = "entrypoint " + name + " has a different protocol";
-    if (entry && fits(*entry, router) && std::ranges::count(route.entries, *entry) == 0)
-      route.entries.push_back(*entry);
+    const bool isUsable = entry && fits(*entry, router) &&
+                          (entry->kind == Entry::Kind::tls || !name.ends_with("/tls"));
+    if (entry && !isUsable) why = "entrypoint " + name + " has a different protocol";
+    if (isUsable && std::ranges::count(route.entries, *entry) == 0) route.entries.push_back(*entry);
   }
   if (router.entries.empty() && (router.isUdp || (router.isTcp && !router.isTls))) {
     why = "a TCP or UDP router must specify its entrypoint";

@@ -220,6 +220,7 @@ Test(route_access, a_member_neither_changes_nor_takes_the_port_of_a_protected_ro
   cluster.add("panel", Trust::protectedAdmin,
               {{"io.drover.lb.panel.host", "panel.test"}, {"io.drover.lb.panel.entry", "8081"}});
   cr_expect(cluster.route("panel").entries.at(0).kind == ingress::Entry::Kind::http);
+  cr_expect(cluster.route("tls").problem.ends_with("has a different protocol"));
   for (const auto& [name, trust] : {std::pair{"a", Trust::member}, {"db", Trust::protectedAdmin}}) {
     const std::string router = std::string("traefik.tcp.routers.") + name;
     cluster.add(name, trust,
