@@ -42,7 +42,7 @@ ProtectionCheck::ProtectionCheck(catalog::Context& c, ContainerVerdicts& contain
       containers_(containers),
       networks_(networks),
       services_(services),
-      projects_(c, std::bind_front(&ProtectionCheck::isProjectProtected, this)) {
+      stored_(c, std::bind_front(&ProtectionCheck::isProtectedByRecords, this)) {
   c.restrictions.listeners.emplace_back([this] { ofServices_.clear(); });
   services.directory.onChange([this](const services::ServiceDirectory::Change& change) {
     if (change.service) ofServices_.erase(change.service->id);
@@ -64,10 +64,9 @@ base::Task<std::string> ProtectionCheck::whyGroupProtected(std::string name) {
   co_return co_await why(std::move(group), search);
 }
 
-base::Task<bool> ProtectionCheck::isProjectProtected(std::string name) {
-  Dependency group{DependencyKind::group, std::move(name)};
-  Search search{.asksEngines = false, .followsMounts = false};
-  const std::string reason = co_await why(std::move(group), search);
+base::Task<bool> ProtectionCheck::isProtectedByRecords(Dependency object) {
+  Search search{.asksEngines = false};
+  const std::string reason = co_await why(std::move(object), search);
   co_return !reason.empty();
 }
 
@@ -160,6 +159,7 @@ base::Task<Finding> ProtectionCheck::examine(Dependency object, const Search& se
       if (!search.followsMounts) break;
       if (finding.why.empty())
         finding.why = services_.access.whyProtected({allowlist::Reference::Kind::volume, name, ""});
+      if (finding.why.empty()) finding.why = stored_.whyProtected({DependencyKind::volume, name});
       if (!belongsToWorkload(name)) addContainers(finding, {DependencyKind::volume, name});
       break;
     }
@@ -172,7 +172,7 @@ base::Task<Finding> ProtectionCheck::examine(Dependency object, const Search& se
       break;
     case DependencyKind::group:
       finding.why = services_.access.whyStackProtected(object.name);
-      if (finding.why.empty()) finding.why = projects_.whyProtected(object.name);
+      if (finding.why.empty()) finding.why = stored_.whyProtected(object);
       addContainers(finding, object);
       break;
   }

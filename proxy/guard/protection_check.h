@@ -9,7 +9,7 @@
 #include <string>
 
 #include "proxy/guard/container_verdicts.h"
-#include "proxy/guard/protected_projects.h"
+#include "proxy/guard/stored_protection.h"
 #include "services/module.h"
 
 namespace proxy {
@@ -42,7 +42,7 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   base::Task<std::string> whyNotRemovable(Dependency object);
 
  private:
-  base::Task<bool> isProjectProtected(std::string name);
+  base::Task<bool> isProtectedByRecords(Dependency object);
   base::Task<std::string> follow(Finding start, Search& search);
   base::Task<Finding> examine(Dependency object, const Search& search, bool honorsExceptions);
   base::Task<Finding> examineNetwork(std::string name, bool asksEngines, bool honorsExceptions);
@@ -60,7 +60,7 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   const overlay::NetworkDirectory& networks_;
   services::Module& services_;
   std::map<std::string, std::vector<Dependency>> ofServices_;  // by ID, until it changes
-  ProtectedProjects projects_;
+  StoredProtection stored_;
 };
 
 }  // namespace proxy

@@ -75,13 +75,15 @@ def test_a_project_stays_protected_after_a_restart_without_its_privileged_node(c
         labels = {"com.docker.compose.project": project}
         run_on(one, two, f"{project}-db", Labels=labels, HostConfig=privileges)
         run_on(one, one, f"{project}-web", Labels=labels)
-    wait_until(lambda: sum(key.startswith("protected-project/") for key in stored_keys(one)) == 2, 30)
+    run_on(one, two, "vault", HostConfig={"CapAdd": ["NET_ADMIN"], "Binds": ["keys:/keys"]})
+    wait_until(lambda: sum(key.startswith("protected/") for key in stored_keys(one)) == 3, 30)
     for node in (two, three, one):  # the third would pass on the records of the second
         node.kill_hard()
     try:
         one.start()
         wait_until(lambda: member.cli("exec", "blog-web", "true").returncode == 0, 60)
         assert "has not reported its containers" in access.refusal(member, "exec", "shop-web", "true")
+        refused(member.get("/drover/volumes/keys/snapshots/latest/archive"), "has not reported its containers")
     finally:
         two.start()
         three.start()
