@@ -41,16 +41,14 @@ std::set<std::string> variablesOf(const std::string& stack, const Source& source
   return docker::searchFiles(source.files, optionsOf(stack, source)).variables();
 }
 
-void warnOfExistingVolumes(const catalog::ObjectIndex& held, Draft& draft) {
+void warnOfExistingVolumes(const catalog::ObjectIndex& held, std::string_view risk, Draft& draft) {
   for (const auto& service : draft.content.specs.services) {
     const JsonEdit spec(service.second);
     for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
       const std::string name(base::text(mount, "Source"));
       if (base::member(at(mount, "VolumeOptions.Labels"), stackLabel) &&
           !held.holders(docker::ObjectKind::volume, name).empty())
-        draft.plan.warnings.push_back("volume " + name +
-                                      " exists, and its data may need the passwords of an earlier "
-                                      "installation; give them with --set, or remove the volume");
+        draft.plan.warnings.push_back(("volume " + name + " exists, and ").append(risk));
     }
   }
 }
@@ -99,7 +97,16 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
   co_await checks_.resolveImages(draft.stack, request, draft.content.specs, draft.plan);
   checks_.pinLoopbackPorts(draft.content.specs, draft.plan);
   if (draft.revision.origin && draft.stack.revisions.empty())
-    warnOfExistingVolumes(site_.context.objects, draft);
+    warnOfExistingVolumes(site_.context.objects,
+                          "its data may need the passwords of an earlier "
+                          "installation; give them with --set, or remove the volume",
+                          draft);
+  if (site_.context.restrictions.hasDeployers && !request.isRestricted &&
+      draft.stack.revisions.empty())
+    warnOfExistingVolumes(site_.context.objects,
+                          "a member may have changed it or may still use it; check with \"docker "
+                          "ps --filter volume=NAME\"",
+                          draft);
   const std::vector<StackSpecs> deployed = stacks_.sinceDeployed(draft.stack);
   draft.revision.replicas =
       changedReplicas(draft.content.specs, deployed.empty() ? nullptr : &deployed.back());
