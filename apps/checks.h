@@ -16,9 +16,9 @@ class Checks {
 
   // Pins each image to the digest that its registry has. An image that is not looked up, or whose
   // lookup fails, keeps the digest with which it runs. Throws base::ApiError if a stack that runs
-  // would get an image that can be found nowhere. An admin's deploy does not pin an image that an
-  // admin has built and not pushed. The arguments must outlive the task.
-  base::Task<> resolveImages(const Stack& stack, const DeployRequest& request, StackSpecs& wanted,
+  // would get an image that can be found nowhere, or if a pin would replace an admin's build. The
+  // arguments must outlive the task.
+  base::Task<> resolveImages(const Stack& stack, ResolveImages mode, StackSpecs& wanted,
                              Plan& plan);
 
   // Gives each service with a loopback port a constraint on its node, which is this one at first.

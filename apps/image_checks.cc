@@ -6,7 +6,6 @@
 #include "docker/pseudo_image.h"
 #include "docker/registry_auth.h"
 #include "labels/text.h"
-#include "orchestrator/images/image_rules.h"
 
 namespace apps {
 namespace {
@@ -82,10 +81,8 @@ void Checks::markRebuiltImage(const std::string& name, const JsonEdit& running, 
   if (!marked.empty()) spec.setMember(taskLabelsPath, imageIdLabel, textValue(marked));
 }
 
-base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& request,
-                                   StackSpecs& wanted, Plan& plan) {
-  const ResolveImages mode = request.resolve;
-  std::set<std::string> builds;
+base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, StackSpecs& wanted,
+                                   Plan& plan) {
   std::map<std::string, catalog::NodeReply> lookups;
   base::Scope asking(base::tellFaults(site_.context.log, "image lookups"));
   const StackSpecs live = stacks_.live(stack.name).specs;
@@ -108,7 +105,7 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
     if (docker::pseudoImageOf(image) != docker::PseudoImage::none) continue;  // droverd provides it
     const bool runs = !runningWith(name, image)[imagePath].IsNull();
     if (mode == ResolveImages::never || (mode == ResolveImages::changed && runs) ||
-        lookups.contains(image) || builds.contains(image))
+        lookups.contains(image))
       continue;
     base::HttpCall call = base::httpGet("/distribution/" + image + "/json", distributionTimeout,
                                         maxDistributionBytes);
@@ -116,17 +113,11 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
       call.headers = "X-Registry-Auth: " + auth + "\r\n";
     call.headers = docker::withStoredAuth(site_.context.restrictions.registryAuth, image,
                                           std::move(call.headers));
-    bool isBuild = false;
-    if (!request.isRestricted) isBuild = co_await site_.images.isUnpushedBuild(image, call.headers);
-    if (isBuild) {
-      builds.insert(image);
-      plan.warnings.push_back(orchestrator::whyNotResolved(image));
-      continue;
-    }
     base::HttpClient& engine = site_.context.nodeClient.clientFor(catalog::NodeClient::here());
     asking.spawn(catalog::receive(lookups[image], engine.call(std::move(call))));
   }
   while (!asking.empty()) co_await asking.taskEnded().wait();
+  std::map<std::string, std::string> resolved;  // the credentials, by the name with its digest
   for (auto& [name, text] : wanted.services) {
     JsonEdit spec(text);
     const std::string image = plainText(spec[imagePath]);
@@ -134,8 +125,10 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
     auto lookup = lookups.find(image);
     if (lookup != lookups.end() && lookup->second.done) {
       pinImage(spec, lookup->second.body);
+      if (image.find('@') == image.npos)
+        resolved.emplace(plainText(spec[imagePath]), stack.authFor(image));
     } else if (!running[imagePath].IsNull()) {
-      if (!builds.contains(image)) spec.set(imagePath, running[imagePath]);
+      spec.set(imagePath, running[imagePath]);
       if (spec[platformsPath].IsNull() && running[platformsPath].IsArray())
         spec.set(platformsPath, running[platformsPath]);
     }
@@ -154,6 +147,10 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
           " could not be looked up in its registry, so no new digest is pinned: " +
           lookup->second.why());
     text = spec.text();
+  }
+  for (const auto& each : resolved) {
+    const std::string why = co_await site_.images.whyReplacesBuild(each.first, each.second);
+    if (!why.empty()) throw base::ApiError(409, why);
   }
 }
 

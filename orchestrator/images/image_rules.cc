@@ -67,11 +67,11 @@ std::string whyMoved(const std::string& image, const std::string& built) {
          "\" to use the registry's";
 }
 
-std::string whyNotResolved(const std::string& image) {
-  return "image " + image +
-         " is not pinned to a digest, because an admin has built or tagged it and its registry "
-         "does not have that image; push it, or run \"docker pull " +
-         image + "\" to use the registry's";
+std::string whyNotPinned(const std::string& image) {
+  return "an admin has built " + image +
+         " and has not pushed it, so tasks would run the registry's image instead; run \"docker "
+         "push " +
+         image + "\" to use the build, or \"docker pull " + image + "\" to discard it";
 }
 
 void useKnownImageId(docker::CreateRequest& request, const std::string& id) {

@@ -33,8 +33,8 @@ std::string whyUnconfirmed(const std::string& image, const std::string& id, bool
 // The same if a node still has the admin's image, whose ID is `built`.
 std::string whyMoved(const std::string& image, const std::string& built);
 
-// Returns why a service is not pinned to the digest that the registry has for an admin's build.
-std::string whyNotResolved(const std::string& image);
+// Returns why a service cannot get the registry's image while the tag means an admin's build.
+std::string whyNotPinned(const std::string& image);
 
 // As docker::useImageId(), but a request that is by ID already keeps the name in its label.
 void useKnownImageId(docker::CreateRequest& request, const std::string& id);

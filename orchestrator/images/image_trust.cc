@@ -1,6 +1,7 @@
 #include "orchestrator/images/image_trust.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "allowlist/containers.h"
 #include "allowlist/inspections.h"
@@ -39,31 +40,22 @@ base::Task<bool> ImageTrust::isProtected(const docker::CreateRequest& request) c
   co_return !unprotected.ok();
 }
 
-// The registry is asked although no push was recorded, because BuildKit can push during the build.
-base::Task<bool> ImageTrust::isUnpushedBuild(std::string image, std::string headers) {
-  if (!isOn() || namesContent(image)) co_return false;
-  const std::optional<AdminImage> known = co_await adminImages_.findSettled(image);
-  if (!known || known->allowsRegistry) co_return false;
-  const std::string digest = co_await lookUpDigest(image, pullHeaders(image, std::move(headers)));
-  if (std::ranges::count(known->ids, digest) > 0) co_return false;
-  const Tagged tagged = co_await inspectTag(image);
-  if (isAnyOf(tagged, known->ids))
-    co_return !tagged.digests.contains(docker::imageRepository(image) + "@" + digest);
-  if (digest.empty()) co_return false;
-  refuseUnconfirmed(image, tagged, known->ids);
-}
-
-// Returns an empty string if the registry does not have the image or does not respond.
-base::Task<std::string> ImageTrust::lookUpDigest(std::string image, std::string headers) {
-  constexpr base::milliseconds timeout(15'000);
-  base::HttpCall call =
-      base::httpGet("/distribution/" + image + "/json", timeout, catalog::maxAnswer);
-  call.headers = std::move(headers);
-  const catalog::NodeClient client(local_);
-  const catalog::NodeReply reply =
-      co_await client.call(catalog::NodeClient::here(), std::move(call));
-  const rapidjson::Document json = base::parseJson(reply.done ? reply.body : "");
-  co_return std::string(base::text(base::child(json, "Descriptor"), "digest"));
+// The registry is asked although no push was recorded, because BuildKit can push during the build,
+// and an admin can confirm an image that was pulled.
+base::Task<std::string> ImageTrust::whyReplacesBuild(std::string pinned, std::string auth) {
+  std::optional<docker::ImageReference> reference = docker::parseImageReference(pinned);
+  if (!isOn() || !reference || reference->tag.empty() || reference->digest.empty())
+    co_return std::string();
+  const std::string digest = std::exchange(reference->digest, {}), tag = reference->familiar();
+  const std::optional<AdminImage> known = co_await adminImages_.findSettled(tag);
+  if (!known || known->allowsRegistry) co_return std::string();
+  Tagged tagged = co_await inspectTag(tag);
+  if (!isAnyOf(tagged, known->ids) ||
+      tagged.digests.contains(docker::imageRepository(tag) + "@" + digest))
+    co_return std::string();
+  std::string headers = pullHeaders(tag, auth.empty() ? "" : "X-Registry-Auth: " + auth + "\r\n");
+  const bool isPushed = co_await isFromRegistry(std::move(tagged), std::move(headers));
+  co_return isPushed ? std::string() : whyNotPinned(tag);
 }
 
 bool ImageTrust::isAnyOf(const Tagged& tagged, const std::vector<std::string>& ids) const {
@@ -98,10 +90,14 @@ base::Task<ImageTrust::Tagged> ImageTrust::inspectTag(std::string image) {
 // every image's ID as one.
 base::Task<bool> ImageTrust::isFromRegistry(Tagged tagged, std::string headers) {
   constexpr size_t maxRemembered = 1'000;
+  constexpr base::milliseconds lookupTimeout(30'000);
   for (const std::string& digest : tagged.digests) {
     if (!digest.ends_with(tagged.id) || inRegistry_.contains(digest)) co_return true;
-    const std::string found = co_await lookUpDigest(digest, headers);
-    if (found.empty()) continue;
+    base::HttpCall call =
+        base::httpGet("/distribution/" + digest + "/json", lookupTimeout, catalog::maxAnswer);
+    call.headers = headers;
+    const base::HttpReply reply = co_await local_.engine().call(std::move(call));
+    if (reply.status != 200) continue;
     if (inRegistry_.size() >= maxRemembered) inRegistry_.clear();
     inRegistry_.insert(digest);
     co_return true;

@@ -43,9 +43,9 @@ class ImageTrust {
                                           bool pullsAlways);
   // These two throw base::ApiError if that cannot be told now.
   base::Task<bool> isProtected(const docker::CreateRequest& request) const;
-  // Returns whether the registry's digest of this tag would replace an image that an admin built.
-  // Throws base::ApiError with status 409 if the tag no longer means that image.
-  base::Task<bool> isUnpushedBuild(std::string image, std::string headers);
+  // Returns the remedy if `pinned`, a tag with a digest, would run in the place of an image that an
+  // admin has built under that tag and not pushed. Nothing tells which of the two is newer.
+  base::Task<std::string> whyReplacesBuild(std::string pinned, std::string auth);
 
   // Replaces the request's image with its ID. Fails with 404 if this engine does not have it, and
   // with 403 if an unprotected container would inherit labels that members may not set.
@@ -62,7 +62,6 @@ class ImageTrust {
   };
   bool isAnyOf(const Tagged& tagged, const std::vector<std::string>& ids) const;
   base::Task<Tagged> inspectTag(std::string image);
-  base::Task<std::string> lookUpDigest(std::string image, std::string headers);
   base::Task<bool> isFromRegistry(Tagged tagged, std::string headers);
   base::Task<std::string> confirmedImage(std::string image, std::string headers);
   [[noreturn]] void refuseUnconfirmed(const std::string& image, const Tagged& tagged,

@@ -16,7 +16,6 @@
 #include "docker/registry_auth.h"
 #include "docker/status_text.h"
 #include "docker/version.h"
-#include "orchestrator/images/image_rules.h"
 #include "proxy/api/chosen_answer.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
@@ -431,18 +430,9 @@ base::Task<> ImageCalls::pull(Exchange& exchange, RouteMatch match) {
   }
 }
 
-// The Docker CLI pins a service to the digest in this response, and keeps the tag after an error.
 base::Task<> ImageCalls::distribution(Exchange& exchange, RouteMatch match) {
-  const std::string image = base::decodePath(match.object).value_or("");
-  if (parts_.adminImages.records(exchange.principal)) {
-    std::string headers;
-    if (const auto auth = exchange.request().find("X-Registry-Auth"))
-      headers.append("X-Registry-Auth: ").append(*auth).append("\r\n");
-    const bool isBuild = co_await parts_.trust.isUnpushedBuild(image, std::move(headers));
-    if (isBuild) throw base::ApiError(409, orchestrator::whyNotResolved(image));
-  }
-  RelayOptions options = withStoredAuth(exchange, image);
-  co_await parts_.local.passWith(exchange, match, std::move(options));
+  return parts_.local.passWith(
+      exchange, match, withStoredAuth(exchange, base::decodePath(match.object).value_or("")));
 }
 
 RelayOptions ImageCalls::withStoredAuth(Exchange& exchange, std::string_view image) const {

@@ -27,7 +27,6 @@ class ImageCalls {
     ObjectCalls& objects;
     AllNodes& all;
     orchestrator::AdminImages& adminImages;
-    orchestrator::ImageTrust& trust;
   };
   explicit ImageCalls(Parts parts) : parts_(parts) {}
 

@@ -59,6 +59,11 @@ void refuseTakenPorts(const ServiceCalls::Parts& parts, const services::ServiceS
     throw ApiError(409, why);
 }
 
+std::string imageOfSpec(const rapidjson::Value& spec) {
+  return std::string(
+      base::text(base::child(base::child(spec, "TaskTemplate"), "ContainerSpec"), "Image"));
+}
+
 }  // namespace
 
 // ---- services
@@ -103,6 +108,9 @@ base::Task<> ServiceCalls::create(Exchange& exchange, RouteMatch) {
   std::string body = co_await readBody(exchange, maxSpec);
   services::ServiceSpec spec(understoodObject(body, docker::serviceSpecType));
   const std::vector<std::string> warnings = co_await warningsFor(spec);
+  const std::string replacesBuild =
+      co_await parts_.images.whyReplacesBuild(imageOfSpec(spec.json), auth);
+  if (!replacesBuild.empty()) throw ApiError(409, replacesBuild);
   refuseBesideContainers(parts_, parts_.directory, spec);
   refuseTakenPorts(parts_, spec, nullptr);
   services::refuseBrokenRoutes(spec, nullptr, parts_.balancer);
@@ -143,7 +151,15 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
   std::string service = objectOf(match);
   std::string body = co_await readBody(exchange, maxSpec);
   services::ServiceSpec spec(understoodObject(body, docker::serviceSpecType));
-  const std::vector<std::string> warnings = co_await warningsFor(spec);
+  std::vector<std::string> warnings = co_await warningsFor(spec);
+  const std::string image = update.rollsBack ? "" : imageOfSpec(spec.json);
+  const std::string replacesBuild = co_await parts_.images.whyReplacesBuild(image, update.auth);
+  if (!replacesBuild.empty()) {
+    // The Docker CLI also sends the present image with any other change.
+    if (image != imageOfSpec(base::parseJson(parts_.edits.service(service).spec)))
+      throw ApiError(409, replacesBuild);
+    warnings.push_back(replacesBuild);
+  }
   std::string answer = scheduler::withWarnings(R"({"Warnings":null})", warnings) + "\n";
   guardService(exchange, parts_.edits.service(service));
   refuseBesideContainers(parts_, parts_.directory, spec);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "ingress/balancer.h"
+#include "orchestrator/images/image_trust.h"
 #include "orchestrator/move/draining.h"
 #include "overlay/model/network_directory.h"
 #include "proxy/api/api_context.h"
@@ -22,6 +23,7 @@ class ServiceCalls {
     services::ServiceEdits& edits;
     const orchestrator::Draining& draining;
     const ingress::Balancer& balancer;
+    orchestrator::ImageTrust& images;
   };
   // All must outlive it.
   explicit ServiceCalls(Parts parts) : parts_(parts) {}

@@ -297,7 +297,7 @@ def test_a_protected_container_runs_the_image_that_an_admin_built(cluster, membe
     assert one.docker("run", "--rm", PRIVILEGE, image) == "old"
 
 
-def test_a_service_runs_the_image_that_an_admin_built(cluster, member, registry, tmp_path):
+def test_no_service_gets_the_registrys_image_in_the_place_of_an_admins_build(cluster, member, registry, tmp_path):
     one, image = cluster[0], f"{registry}/site"
     write(tmp_path, {"compose.yaml": f"""
 services:
@@ -315,18 +315,20 @@ services:
     publish(one, image, "old")
     plugin.run(one, *command, cwd=tmp_path)
     await_output("shop_web", "old")
-    for word in ("new", "newer"):
-        build(one, image, word)
-        assert "is not pinned to a digest" in "".join(plugin.run(one, *command, cwd=tmp_path))
-        await_output("shop_web", word)
-    one.docker("service", "create", "--detach", "--init", "--name=plain", image, "sh", "-c", "cat /v; sleep 1d")
-    await_output("plain", "newer")
-
-    member.docker("pull", image)
-    assert "it has changed since" in plugin.error(one, *command, cwd=tmp_path)
-    one.docker("pull", image)
+    build(one, image, "new")
+    create = ("service", "create", "--detach", "--with-registry-auth", "--name=plain", image)
+    assert "has not pushed it" in plugin.error(one, *command, cwd=tmp_path)
+    assert all("has not pushed it" in error_of(client, *create) for client in (one.api, member.api))
+    one.api.call("POST", f"/images/{image}/push?tag=latest", headers=LOGIN, timeout=120)
     plugin.run(one, *command, cwd=tmp_path)
-    await_output("shop_web", "old")
+    await_output("shop_web", "new")
+
+    one.docker("tag", image, image)
+    build(one, "next", "newer")
+    member.docker("tag", "next", image)
+    member.api.call("POST", f"/images/{image}/push?tag=latest", headers=LOGIN, timeout=120)
+    plugin.run(one, *command, cwd=tmp_path)
+    await_output("shop_web", "newer")
 
 
 def test_a_moved_tag_reaches_no_task_of_a_protected_service_or_new_stack(one, member, busybox, tmp_path):
