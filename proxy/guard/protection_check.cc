@@ -160,7 +160,9 @@ base::Task<Finding> ProtectionCheck::examine(Dependency object, const Search& se
       if (finding.why.empty())
         finding.why = services_.access.whyProtected({allowlist::Reference::Kind::volume, name, ""});
       if (finding.why.empty()) finding.why = stored_.whyProtected({DependencyKind::volume, name});
-      if (!belongsToWorkload(name)) addContainers(finding, {DependencyKind::volume, name});
+      if (belongsToGroup(name)) break;
+      addServices(finding, {allowlist::Reference::Kind::volume, name, ""});
+      if (!belongsToService(name)) addContainers(finding, {DependencyKind::volume, name});
       break;
     }
     case DependencyKind::service:
@@ -268,9 +270,9 @@ base::Task<Finding> ProtectionCheck::examineVolume(std::string name, bool asksEn
   co_return finding;
 }
 
-// Such a volume is judged with its project or service. Otherwise an admin's backup container would
-// make a service's next task a protected one, which is rejected.
-bool ProtectionCheck::belongsToWorkload(const std::string& volume) const {
+// A volume is judged with its project, stack or service. Otherwise an admin's backup container
+// would make a service's next task a protected one, which is rejected.
+bool ProtectionCheck::belongsToGroup(const std::string& volume) const {
   const std::string key = std::string(docker::recordsOf(docker::ObjectKind::volume)) + volume;
   for (const cluster::Node& node : c_.nodes.nodes()) {
     const cluster::Record* record = c_.records.find(node.id, key);
@@ -278,6 +280,10 @@ bool ProtectionCheck::belongsToWorkload(const std::string& volume) const {
         !allowlist::groupsOf(base::textMap(base::parseJson(record->value), "Labels")).empty())
       return true;
   }
+  return false;
+}
+
+bool ProtectionCheck::belongsToService(const std::string& volume) const {
   // A task's volume can have a name from a template.
   for (const std::string& id : containers_.containersOf({DependencyKind::volume, volume})) {
     const auto* entry = c_.index.find(id).entry;
@@ -313,6 +319,11 @@ void ProtectionCheck::addContainers(Finding& finding, const Dependency& object) 
   }
 }
 
+void ProtectionCheck::addServices(Finding& finding, const allowlist::Reference& used) const {
+  for (std::string& id : services_.access.servicesProtecting(used))
+    finding.dependencies.push_back({DependencyKind::service, std::move(id)});
+}
+
 Finding ProtectionCheck::examineService(const std::string& id) {
   const services::Service* service = services_.directory.service(id).object;
   if (!service) return {};
@@ -334,8 +345,9 @@ Finding ProtectionCheck::examineService(const std::string& id) {
 Finding ProtectionCheck::examineData(const Dependency& object) const {
   using Kind = allowlist::Reference::Kind;
   const bool isSecret = object.kind == DependencyKind::secret;
-  Finding finding{
-      services_.access.whyProtected({isSecret ? Kind::secret : Kind::config, object.name, ""})};
+  const allowlist::Reference reference{isSecret ? Kind::secret : Kind::config, object.name, ""};
+  Finding finding{services_.access.whyProtected(reference)};
+  addServices(finding, reference);
   const services::DataKind kind =
       isSecret ? services::DataKind::secret : services::DataKind::config;
   if (const services::DataObject* data = services_.directory.data(kind, object.name).object)

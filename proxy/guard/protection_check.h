@@ -47,10 +47,12 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   base::Task<Finding> examine(Dependency object, const Search& search, bool honorsExceptions);
   base::Task<Finding> examineNetwork(std::string name, bool asksEngines, bool honorsExceptions);
   base::Task<Finding> examineVolume(std::string name, bool asksEngines);
-  bool belongsToWorkload(const std::string& volume) const;
+  bool belongsToGroup(const std::string& volume) const;
+  bool belongsToService(const std::string& volume) const;
   const services::Service* serviceOf(const std::string& container) const;
   Dependency judgedAs(std::string container) const;
   void addContainers(Finding& finding, const Dependency& object) const;
+  void addServices(Finding& finding, const allowlist::Reference& used) const;
   Finding examineService(const std::string& id);
   Finding examineData(const Dependency& object) const;
   void addNetwork(Finding& finding, std::string_view inspection, bool honorsExceptions) const;

@@ -43,8 +43,7 @@ std::vector<std::string> releasedSources(const Service& service, const Task& tas
 
 // A task keeps these labels when its service changes. Route labels of the service itself are read
 // with the service's current author.
-std::string withAccessMarks(std::string body, const Service& service, const ServiceAccess& access) {
-  const bool isProtected = access.needsTrustedImage(service);
+std::string withAccessMarks(std::string body, const Service& service, bool isProtected) {
   if (!isProtected && !service.hasMemberEdits) return body;
   docker::CreateRequest request(body);
   if (isProtected) request.setLabel(docker::protectedTaskLabel, "true");
@@ -99,19 +98,26 @@ base::Task<> TaskRunner::make(std::string id) {
   tasks_.enter(*task, State::preparing);
   std::string auth = service->auth;
   const bool isUpdate = service->status.isUnderWay();
-  request.body = withAccessMarks(std::move(request.body), *service, parts_.access);
   labels::Policy policy = placement_.policyOn(*task, policyOf(*service, *task), task->node);
   std::string fault = std::move(request.fault);
   const TaskNode about = taskNode(parts_.nodes, task->node);
+  const auto findAgain = [&] {
+    task = tasks_.find(id);
+    service = task ? parts_.directory.service(task->service).object : nullptr;
+    if (!service) fault = "its service was removed";
+  };
   if (fault.empty() && service->isRestricted(task->revision)) {
     base::Task<> admission = parts_.access.admitTask(*service, *task, about);
     const base::Status admitted = co_await base::statusOf(std::move(admission));
     fault = admitted.why();
-    task = tasks_.find(id);
-    if (!task) co_return;
-    service = parts_.directory.service(task->service).object;
-    if (!service) fault = "its service was removed";
+    findAgain();
   }
+  if (fault.empty()) {
+    const bool isProtected = co_await parts_.access.needsTrustedImage(*service, task->revision);
+    findAgain();
+    if (service) request.body = withAccessMarks(std::move(request.body), *service, isProtected);
+  }
+  if (!task) co_return;
   if (fault.empty()) {
     const Delivery send = [&](const Service& of, const Task& now) {
       return parts_.files.send(of, now, about, *node);

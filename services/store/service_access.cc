@@ -51,6 +51,17 @@ bool mentions(const Service& service, const std::string& id) {
          service.previous.find(id) != std::string::npos;
 }
 
+bool isData(const allowlist::Reference& reference) {
+  using Kind = allowlist::Reference::Kind;
+  return reference.kind == Kind::secret || reference.kind == Kind::config;
+}
+
+const DataObject* dataOf(const ServiceDirectory& directory, const allowlist::Reference& reference) {
+  if (!isData(reference)) return nullptr;
+  const bool isSecret = reference.kind == allowlist::Reference::Kind::secret;
+  return directory.data(isSecret ? DataKind::secret : DataKind::config, reference.name).object;
+}
+
 }  // namespace
 
 ServiceAccess::ServiceAccess(Parts parts) : parts_(parts) {
@@ -102,10 +113,34 @@ std::string ServiceAccess::whyProtected(const Service& service) const {
   return own.empty() ? whyStackProtected(known(service).stack) : own;
 }
 
-bool ServiceAccess::needsTrustedImage(const Service& service) const {
-  if (!parts_.restrictions.hasDeployers) return false;
-  return !whyProtected(service).empty() ||
-         (isStoredStackProtected_ && isStoredStackProtected_(known(service).stack));
+std::vector<std::string> ServiceAccess::servicesProtecting(
+    const allowlist::Reference& reference) const {
+  const DataObject* object = dataOf(parts_.directory, reference);
+  std::vector<std::string> users;
+  for (const auto& [id, each] : parts_.directory.services()) {
+    const bool isUser = reference.kind == allowlist::Reference::Kind::volume
+                            ? std::ranges::count(known(each).volumes, reference.name) > 0
+                            : object && mentions(each, object->id);
+    if (!isUser) continue;
+    if (each.isRestricted(each.revision)) return {};
+    users.push_back(id);
+  }
+  return users;
+}
+
+// A task's create request shows its networks and volumes, but not its secrets and configs.
+base::Task<bool> ServiceAccess::needsTrustedImage(const Service& service,
+                                                  const std::string& revision) const {
+  if (!parts_.restrictions.hasDeployers) co_return false;
+  if (!whyProtected(service).empty() ||
+      (isStoredStackProtected_ && isStoredStackProtected_(known(service).stack)))
+    co_return true;
+  if (service.isRestricted(revision)) co_return false;
+  std::vector<allowlist::Reference> data = judge(service).references;
+  std::erase_if(data, [](const allowlist::Reference& each) { return !isData(each); });
+  base::Task<> check = catalog::requireUnprotected(parts_.restrictions, std::move(data));
+  const base::Status unprotected = co_await base::statusOf(std::move(check));
+  co_return !unprotected.ok();
 }
 
 std::string ServiceAccess::whyStackProtected(const std::string& stack) const {
@@ -118,10 +153,15 @@ std::string ServiceAccess::whyStackProtected(const std::string& stack) const {
 }
 
 std::string ServiceAccess::whyDataProtected(const DataObject& object) const {
-  std::string why = allowlist::judgeLabels(object.labels, parts_.restrictions.rules).refusal;
-  if (why.empty() && object.labels.contains(stackNamespaceLabel))
-    why = whyStackProtected(object.labels.at(stackNamespaceLabel));
-  if (!why.empty()) return why;
+  const allowlist::Verdict labels =
+      allowlist::judgeLabels(object.labels, parts_.restrictions.rules);
+  if (!labels.isAllowed())
+    return object.name + " has " + labels.refusedFields.front() +
+           ", which is not on the allow-list";
+  if (object.labels.contains(stackNamespaceLabel)) {
+    std::string why = whyStackProtected(object.labels.at(stackNamespaceLabel));
+    if (!why.empty()) return why;
+  }
   if (const std::string user = parts_.directory.otherUserOf(object); !user.empty())
     return user + " uses it";
   for (const auto& [id, each] : parts_.directory.services()) {
@@ -140,10 +180,8 @@ std::string ServiceAccess::whyProtected(const allowlist::Reference& reference) c
           !whyProtected(each).empty())
         return "the protected service " + each.asked.name + " mounts it";
     }
-  } else if (reference.kind == Kind::secret || reference.kind == Kind::config) {
-    const DataKind kind = reference.kind == Kind::secret ? DataKind::secret : DataKind::config;
-    const DataObject* object = parts_.directory.data(kind, reference.name).object;
-    if (object) return whyDataProtected(*object);
+  } else if (const DataObject* object = dataOf(parts_.directory, reference)) {
+    return whyDataProtected(*object);
   }
   return {};
 }
@@ -198,9 +236,7 @@ base::Task<> ServiceAccess::admitTask(const Service& service, const Task& task,
   // too.
   const bool isAdopted = !whyStackProtected(known(service).stack).empty();
   std::erase_if(verdict.references, [isAdopted](const allowlist::Reference& each) {
-    using Kind = allowlist::Reference::Kind;
-    return each.kind == Kind::secret || each.kind == Kind::config ||
-           (isAdopted && each.kind != Kind::container);
+    return isData(each) || (isAdopted && each.kind != allowlist::Reference::Kind::container);
   });
   return enforce(std::move(verdict), {});
 }

@@ -55,9 +55,15 @@ class ServiceAccess {
   // For a secret, a config or a volume. Any other kind is not protected by a service.
   std::string whyProtected(const allowlist::Reference& reference) const;
 
-  // Returns whether members must not choose the image of the service's next task. That includes
-  // the services of a protected stack whose first deploy has not created all of them yet.
-  bool needsTrustedImage(const Service& service) const;
+  // Returns the IDs of the services whose protection extends to a secret, a config or a volume,
+  // whatever its cause is. There are none if a member's service uses the object too, so that an
+  // admin's backup service does not lock members out.
+  std::vector<std::string> servicesProtecting(const allowlist::Reference& reference) const;
+
+  // Returns whether members must not choose the image of a task. That includes the services of a
+  // protected stack whose first deploy has not created all of them yet. The arguments must exist
+  // when the task starts.
+  base::Task<bool> needsTrustedImage(const Service& service, const std::string& revision) const;
   void askStoredStacks(std::function<bool(const std::string& stack)> isProtected) {
     isStoredStackProtected_ = std::move(isProtected);
   }

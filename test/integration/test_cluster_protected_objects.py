@@ -59,6 +59,23 @@ def test_an_admins_backup_container_stops_no_service_and_locks_no_project(cluste
         client.docker("service", "update", "--quiet", "--no-resolve-image", "--force", name)
 
 
+def test_a_service_that_uses_a_protected_object_protects_its_other_data(cluster, member):  # noqa: F811
+    one = cluster[0]
+    for name, labels in (("top", {"io.drover.protected": "true"}), ("other", {}), ("common", {})):
+        assert one.api.post("/secrets/create", {"Name": name, "Labels": labels, "Data": "eA=="}).status == 201
+    one.docker("volume", "create", "--opt=type=tmpfs", "--opt=device=tmpfs", "nfs")
+    local = ("--no-resolve-image", f"--constraint=node.hostname=={one.name}")
+    service(member, "theirs", *local, "--secret=common", "--mount=src=site,dst=/d")
+    service(one, "by-secret", *local, "--secret=top", "--secret=common", "--mount=src=payroll,dst=/d")
+    service(one, "by-volume", *local, "--secret=other", "--mount=src=nfs,dst=/n", "--mount=src=site,dst=/d,ro",
+            image=image_id(one.api))
+    assert "top has Labels.io.drover.protected" in access.refusal(member, "create", "--volume=payroll:/d", "busybox", "true")
+    assert "volume nfs" in access.refusal(member, "service", "create", "--detach", "--secret=other", "busybox")
+    member.docker("service", "update", "--quiet", "--no-resolve-image", "--force", "theirs")
+    wait_until(lambda: "can move the tag" in one.docker("service", "ps", "--no-trunc", "by-secret"), 60)
+    one.docker("service", "rm", "theirs", "by-secret", "by-volume")
+
+
 def stored_keys(node):
     with tempfile.TemporaryDirectory() as directory:
         for file in node.state.glob("drover.db*"):
