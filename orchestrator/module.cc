@@ -36,7 +36,7 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Modul
           [this](cluster::Node source) { return catchUp.with({std::move(source)}); }),
       names(c.loop, c.nodeClient, c.nodes, c.claims, c.locator, c.index, placement.scheduler,
             c.log),
-      nameConflicts(c.loop, c.nodeClient, c.nodes, c.index, c.log),
+      nameConflicts(c.loop, c.nodeClient, c.nodes, c.index, c.restrictions, c.log),
       renames({c.nodeClient, c.nodes, c.index, names}),
       placements(stateDir + "/placements", c.index, c.log),
       adminImages(c),

@@ -4,7 +4,10 @@
 // was created first keeps it, of equal ones the one with the lesser id. Every node sees it so; the
 // owner of the other one renames it, if it is still so after a second: news of a container that was
 // removed, or renamed, may come later than that of the next one with its name.
+//
+// Where there are members, a protected container keeps the name before any other.
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -15,6 +18,7 @@
 #include "catalog/container_index.h"
 #include "catalog/node_client.h"
 #include "catalog/record_feed.h"
+#include "catalog/restrictions.h"
 #include "cluster/nodes.h"
 
 namespace orchestrator {
@@ -23,7 +27,8 @@ class NameConflicts {
  public:
   // All must outlive it.
   NameConflicts(base::Loop& loop, catalog::NodeClient nodeClient, const cluster::Nodes& nodes,
-                const catalog::ContainerIndex& index, base::Log& log);
+                const catalog::ContainerIndex& index, const catalog::Restrictions& restrictions,
+                base::Log& log);
 
   // Settles from now on what comes of the containers that the feed tells of. The feed must be
   // closed before this goes; `index` must follow it already.
@@ -31,7 +36,9 @@ class NameConflicts {
 
  private:
   void settle(const std::vector<std::string>& names);
-  std::vector<std::string> younger(const std::string& name) const;
+  bool hasConflict(const std::string& name) const;
+  std::vector<std::string> losers(const std::string& name,
+                                  const std::map<std::string, bool>& isProtected) const;
   base::Task<> settleLater(std::string name);
   base::Task<> giveWay(std::string id, std::string name);
 
@@ -39,6 +46,7 @@ class NameConflicts {
   catalog::NodeClient nodeClient_;
   const cluster::Nodes& nodes_;
   const catalog::ContainerIndex& index_;
+  const catalog::Restrictions& restrictions_;
   base::Log& log_;
   std::set<std::string> settling_;
   base::Scope tasks_;

@@ -88,6 +88,7 @@ def stored_keys(node):
 
 def test_a_project_stays_protected_after_a_restart_without_its_privileged_node(cluster, member):  # noqa: F811
     one, two, three = cluster
+    run_on(one, one, "early")
     for project, privileges in (("shop", {"CapAdd": ["NET_ADMIN"]}), ("blog", {})):
         labels = {"com.docker.compose.project": project}
         run_on(one, two, f"{project}-db", Labels=labels, HostConfig=privileges)
@@ -101,10 +102,13 @@ def test_a_project_stays_protected_after_a_restart_without_its_privileged_node(c
         wait_until(lambda: member.cli("exec", "blog-web", "true").returncode == 0, 60)
         assert "has not reported its containers" in access.refusal(member, "exec", "shop-web", "true")
         refused(member.get("/drover/volumes/keys/snapshots/latest/archive"), "has not reported its containers")
+        member.docker("rename", "early", "vault")
     finally:
         two.start()
         three.start()
         await_agreement(cluster, 60)
+    wait_until(lambda: one.direct.docker("ps", "--quiet", "--filter=name=vault_"), 60)
+    assert two.direct.get("/containers/vault/json").json()["Name"] == "/vault"
 
 
 def test_ranchers_balancer_can_be_protected_and_serves_on_its_own_node(cluster, member):  # noqa: F811
