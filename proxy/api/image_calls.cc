@@ -230,7 +230,8 @@ base::Task<> ImageCalls::tag(Exchange& exchange, RouteMatch match) {
       docker::parseImageReference(query.value("repo"), query.value("tag"));
   std::vector<std::string> ids(1);
   const bool isAdmins = parts_.adminImages.records(exchange.principal);
-  if (name && (isAdmins || parts_.adminImages.find(name->listed())))
+  const bool movesTag = name && parts_.locator.isTag(name->listed());
+  if (name && (isAdmins || movesTag || parts_.adminImages.find(name->listed())))
     ids[0] = co_await idOn(holders.front(), std::string(match.object));
   catalog::CallFor call = callForCopies(exchange, match);
   docker::ContainerListCache::Change change(parts_.lists, match.route().effect, match.object);
@@ -239,6 +240,13 @@ base::Task<> ImageCalls::tag(Exchange& exchange, RouteMatch match) {
   change.answered(200, {});
   catalog::Chosen chosen = catalog::chooseChange(catalog::outcomesOf(replies));
   if (name && chosen.status == 201 && !ids[0].empty()) {
+    // Until the records agree, the client's next push or create could find the earlier image.
+    std::function<bool()> isMoved = [&] {
+      const std::string meant = parts_.locator.meaning(name->listed());
+      return meant == ids[0] || parts_.locator.isSameImage(meant, ids[0]);
+    };
+    if (movesTag)
+      co_await parts_.causality.untilRecords(std::move(isMoved), catalog::lookupTimeout);
     if (isAdmins) {
       co_await parts_.adminImages.confirm(name->listed(), std::move(ids));
     } else if (!exchange.principal.isAdmin()) {

@@ -7,6 +7,7 @@
 
 #include "base/status.h"
 #include "catalog/stale_tags.h"
+#include "cluster/causality.h"
 #include "docker/filtered_query.h"
 #include "orchestrator/create/container_create.h"
 #include "orchestrator/images/admin_images.h"
@@ -27,6 +28,7 @@ class ImageCalls {
     ObjectCalls& objects;
     AllNodes& all;
     orchestrator::AdminImages& adminImages;
+    cluster::Causality& causality;
   };
   explicit ImageCalls(Parts parts) : parts_(parts) {}
 
