@@ -1,5 +1,6 @@
 #include "apps/planner.h"
 
+#include <set>
 #include "apps/model/json_edit.h"
 #include "apps/model/loopback.h"
 #include "apps/model/lost_variables.h"
@@ -42,12 +43,13 @@ std::set<std::string> variablesOf(const std::string& stack, const Source& source
 }
 
 void warnOfExistingVolumes(const catalog::ObjectIndex& held, std::string_view risk, Draft& draft) {
+  std::set<std::string> warned;
   for (const auto& service : draft.content.specs.services) {
     const JsonEdit spec(service.second);
     for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
       const std::string name(base::text(mount, "Source"));
       if (base::member(at(mount, "VolumeOptions.Labels"), stackLabel) &&
-          !held.holders(docker::ObjectKind::volume, name).empty())
+          !held.holders(docker::ObjectKind::volume, name).empty() && warned.insert(name).second)
         draft.plan.warnings.push_back(("volume " + name + " exists, and ").append(risk));
     }
   }
