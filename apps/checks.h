@@ -18,7 +18,7 @@ class Checks {
   // lookup fails, keeps the digest with which it runs. Throws base::ApiError if a stack that runs
   // would get an image that can be found nowhere, or if a pin would replace an admin's build. The
   // arguments must outlive the task.
-  base::Task<> resolveImages(const Stack& stack, ResolveImages mode, StackSpecs& wanted,
+  base::Task<> resolveImages(const Stack& stack, const DeployRequest& request, StackSpecs& wanted,
                              Plan& plan);
 
   // Gives each service with a loopback port a constraint on its node, which is this one at first.

@@ -81,8 +81,9 @@ void Checks::markRebuiltImage(const std::string& name, const JsonEdit& running, 
   if (!marked.empty()) spec.setMember(taskLabelsPath, imageIdLabel, textValue(marked));
 }
 
-base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, StackSpecs& wanted,
-                                   Plan& plan) {
+base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& request,
+                                   StackSpecs& wanted, Plan& plan) {
+  const ResolveImages mode = request.resolve;
   std::map<std::string, catalog::NodeReply> lookups;
   base::Scope asking(base::tellFaults(site_.context.log, "image lookups"));
   const StackSpecs live = stacks_.live(stack.name).specs;
@@ -117,7 +118,8 @@ base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, Stack
     asking.spawn(catalog::receive(lookups[image], engine.call(std::move(call))));
   }
   while (!asking.empty()) co_await asking.taskEnded().wait();
-  std::map<std::string, std::string> resolved;  // the credentials, by the name with its digest
+  // The credentials, by the name with its digest.
+  std::map<std::string, std::string> resolved, kept;
   for (auto& [name, text] : wanted.services) {
     JsonEdit spec(text);
     const std::string image = plainText(spec[imagePath]);
@@ -129,6 +131,8 @@ base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, Stack
         resolved.emplace(plainText(spec[imagePath]), stack.authFor(image));
     } else if (!running[imagePath].IsNull()) {
       spec.set(imagePath, running[imagePath]);
+      if (image.find('@') == image.npos)
+        kept.emplace(plainText(spec[imagePath]), stack.authFor(image));
       if (spec[platformsPath].IsNull() && running[platformsPath].IsArray())
         spec.set(platformsPath, running[platformsPath]);
     }
@@ -149,8 +153,14 @@ base::Task<> Checks::resolveImages(const Stack& stack, ResolveImages mode, Stack
     text = spec.text();
   }
   for (const auto& each : resolved) {
-    const std::string why = co_await site_.images.whyReplacesBuild(each.first, each.second);
+    const std::string why =
+        co_await site_.images.whyReplacesBuild(each.first, each.second, !request.isRestricted);
     if (!why.empty()) throw base::ApiError(409, why);
+  }
+  for (const auto& each : kept) {
+    std::string why =
+        co_await site_.images.whyReplacesBuild(each.first, each.second, !request.isRestricted);
+    if (!why.empty()) plan.warnings.push_back(std::move(why));
   }
 }
 

@@ -96,7 +96,7 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
   checkVariables(request, loaded.warnings, draft);
   co_await mounts_.map(request, project, loaded.json, draft);
   draft.commit.reset();
-  co_await checks_.resolveImages(draft.stack, request.resolve, draft.content.specs, draft.plan);
+  co_await checks_.resolveImages(draft.stack, request, draft.content.specs, draft.plan);
   checks_.pinLoopbackPorts(draft.content.specs, draft.plan);
   if (draft.revision.origin && draft.stack.revisions.empty())
     warnOfExistingVolumes(site_.context.objects,

@@ -42,20 +42,42 @@ base::Task<bool> ImageTrust::isProtected(const docker::CreateRequest& request) c
 
 // The registry is asked although no push was recorded, because BuildKit can push during the build,
 // and an admin can confirm an image that was pulled.
-base::Task<std::string> ImageTrust::whyReplacesBuild(std::string pinned, std::string auth) {
+base::Task<std::string> ImageTrust::whyReplacesBuild(std::string pinned, std::string auth,
+                                                     bool isAdmin) {
   std::optional<docker::ImageReference> reference = docker::parseImageReference(pinned);
   if (!isOn() || !reference || reference->tag.empty() || reference->digest.empty())
     co_return std::string();
   const std::string digest = std::exchange(reference->digest, {}), tag = reference->familiar();
   const std::optional<AdminImage> known = co_await adminImages_.findSettled(tag);
   if (!known || known->allowsRegistry) co_return std::string();
-  Tagged tagged = co_await inspectTag(tag);
-  if (!isAnyOf(tagged, known->ids) ||
-      tagged.digests.contains(docker::imageRepository(tag) + "@" + digest))
+  const std::string repository = docker::imageRepository(tag), headers = lookupHeaders(tag, auth);
+  const Tagged tagged = co_await inspectTag(tag);
+  if (isAnyOf(tagged, known->ids)) {
+    if (tagged.digests.contains(repository + "@" + digest)) co_return std::string();
+    const bool isPushed = co_await isFromRegistry(tagged, headers);
+    co_return isPushed ? std::string() : whyNotPinned(tag);
+  }
+  if (!isAdmin) co_return std::string();
+  const bool wasPushed = co_await isAnyFromRegistry(known->ids, repository, headers);
+  co_return wasPushed ? std::string() : whyRefused(tag, tagged, known->ids);
+}
+
+base::Task<std::string> ImageTrust::whyIgnoresRegistry(std::string image, std::string auth) {
+  // A name without a slash is a local one, unless it is an official image's.
+  if (!isOn() || namesContent(image) || image.find('/') == image.npos) co_return std::string();
+  const std::optional<AdminImage> known = co_await adminImages_.findSettled(image);
+  if (!known) co_return std::string();
+  const Tagged tagged = co_await inspectTag(image);
+  if (!isAnyOf(tagged, known->ids)) co_return std::string();
+  const std::string digest = co_await digestInRegistry(image, lookupHeaders(image, auth));
+  if (digest.empty() || tagged.digests.contains(docker::imageRepository(image) + "@" + digest))
     co_return std::string();
-  std::string headers = pullHeaders(tag, auth.empty() ? "" : "X-Registry-Auth: " + auth + "\r\n");
-  const bool isPushed = co_await isFromRegistry(std::move(tagged), std::move(headers));
-  co_return isPushed ? std::string() : whyNotPinned(tag);
+  co_return "the tasks run the image that an admin built or tagged as " + image +
+      ", and the registry has another one; to use that, give --image " + image + "@" + digest;
+}
+
+std::string ImageTrust::lookupHeaders(std::string_view image, const std::string& auth) const {
+  return pullHeaders(image, auth.empty() ? "" : "X-Registry-Auth: " + auth + "\r\n");
 }
 
 bool ImageTrust::isAnyOf(const Tagged& tagged, const std::vector<std::string>& ids) const {
@@ -64,7 +86,11 @@ bool ImageTrust::isAnyOf(const Tagged& tagged, const std::vector<std::string>& i
   });
 }
 
-base::Task<ImageTrust::Tagged> ImageTrust::inspectTag(std::string image) {
+base::Task<ImageTrust::Tagged> ImageTrust::inspectTag(const std::string& image) {
+  return inspect(image, docker::imageRepository(image));
+}
+
+base::Task<ImageTrust::Tagged> ImageTrust::inspect(std::string image, std::string repository) {
   const std::string object = base::encodeQueryValue(image);
   const catalog::Locator::Holders holders = co_await locator_.holders(catalog::Kind::image, object);
   if (holders.up.empty() && !holders.fault.empty()) throw base::ApiError(503, holders.fault);
@@ -78,29 +104,55 @@ base::Task<ImageTrust::Tagged> ImageTrust::inspectTag(std::string image) {
     tagged.id = base::text(json, "Id");
     // A copy from another node has no digest.
     for (std::string& each : base::texts(json, "RepoDigests")) {
-      if (docker::imageRepository(each) == docker::imageRepository(image))
-        tagged.digests.insert(std::move(each));
+      if (docker::imageRepository(each) == repository) tagged.digests.insert(std::move(each));
     }
     if (!tagged.digests.empty()) break;
   }
   co_return tagged;
 }
 
+base::Task<std::string> ImageTrust::digestInRegistry(std::string image, std::string headers) {
+  constexpr base::milliseconds lookupTimeout(30'000);
+  base::HttpCall call =
+      base::httpGet("/distribution/" + image + "/json", lookupTimeout, catalog::maxAnswer);
+  call.headers = std::move(headers);
+  const base::HttpReply reply = co_await local_.engine().call(std::move(call));
+  if (reply.status != 200) co_return std::string();
+  co_return std::string(
+      base::text(base::child(base::parseJson(reply.body), "Descriptor"), "digest"));
+}
+
+base::Task<bool> ImageTrust::isInRegistry(std::string digest, std::string headers) {
+  constexpr size_t maxRemembered = 1'000;
+  if (inRegistry_.contains(digest)) co_return true;
+  const std::string found = co_await digestInRegistry(digest, std::move(headers));
+  if (found.empty()) co_return false;
+  if (inRegistry_.size() >= maxRemembered) inRegistry_.clear();
+  inRegistry_.insert(std::move(digest));
+  co_return true;
+}
+
 // The classic image store has a digest only after a pull or a push. The containerd store lists
 // every image's ID as one.
 base::Task<bool> ImageTrust::isFromRegistry(Tagged tagged, std::string headers) {
-  constexpr size_t maxRemembered = 1'000;
-  constexpr base::milliseconds lookupTimeout(30'000);
   for (const std::string& digest : tagged.digests) {
-    if (!digest.ends_with(tagged.id) || inRegistry_.contains(digest)) co_return true;
-    base::HttpCall call =
-        base::httpGet("/distribution/" + digest + "/json", lookupTimeout, catalog::maxAnswer);
-    call.headers = headers;
-    const base::HttpReply reply = co_await local_.engine().call(std::move(call));
-    if (reply.status != 200) continue;
-    if (inRegistry_.size() >= maxRemembered) inRegistry_.clear();
-    inRegistry_.insert(digest);
-    co_return true;
+    if (!digest.ends_with(tagged.id)) co_return true;
+    const bool isThere = co_await isInRegistry(digest, headers);
+    if (isThere) co_return true;
+  }
+  co_return false;
+}
+
+// The containerd store lists no digest for an image that has lost its tag.
+base::Task<bool> ImageTrust::isAnyFromRegistry(std::vector<std::string> ids, std::string repository,
+                                               std::string headers) {
+  for (const std::string& id : ids) {
+    Tagged image = co_await inspect(id, repository);
+    std::string digest = repository;
+    digest.append("@").append(id);
+    bool isThere = co_await isFromRegistry(std::move(image), headers);
+    if (!isThere) isThere = co_await isInRegistry(std::move(digest), headers);
+    if (isThere) co_return true;
   }
   co_return false;
 }
@@ -115,17 +167,16 @@ base::Task<std::string> ImageTrust::confirmedImage(std::string image, std::strin
   if (mayPull && !tagged.id.empty() && !(known && isAnyOf(tagged, {known->memberId})))
     mayPull = co_await isFromRegistry(tagged, std::move(headers));
   if (mayPull) co_return std::string();
-  refuseUnconfirmed(image, tagged, known ? known->ids : std::vector<std::string>());
+  throw base::ApiError(409,
+                       whyRefused(image, tagged, known ? known->ids : std::vector<std::string>()));
 }
 
-void ImageTrust::refuseUnconfirmed(const std::string& image, const Tagged& tagged,
+std::string ImageTrust::whyRefused(const std::string& image, const Tagged& tagged,
                                    const std::vector<std::string>& adminIds) const {
   const auto remaining = std::ranges::find_if(
       adminIds, [this](const std::string& id) { return !locator_.recordedImages(id).empty(); });
-  if (remaining != adminIds.end() && !tagged.id.empty())
-    throw base::ApiError(409, whyMoved(image, *remaining));
-  throw base::ApiError(
-      409, whyUnconfirmed(image, tagged.id, !adminIds.empty(), restrictions_.rules.environment));
+  if (remaining != adminIds.end() && !tagged.id.empty()) return whyMoved(image, *remaining);
+  return whyUnconfirmed(image, tagged.id, !adminIds.empty(), restrictions_.rules.environment);
 }
 
 base::Task<base::Result<ImageTrust::Choice>> ImageTrust::choose(

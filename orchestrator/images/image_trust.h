@@ -44,8 +44,12 @@ class ImageTrust {
   // These two throw base::ApiError if that cannot be told now.
   base::Task<bool> isProtected(const docker::CreateRequest& request) const;
   // Returns the remedy if `pinned`, a tag with a digest, would run in the place of an image that an
-  // admin has built under that tag and not pushed. Nothing tells which of the two is newer.
-  base::Task<std::string> whyReplacesBuild(std::string pinned, std::string auth);
+  // admin has built under that tag and not pushed. Nothing tells which of the two is newer. A
+  // member decides on an unprotected image by moving the tag; only an admin can discard the build.
+  base::Task<std::string> whyReplacesBuild(std::string pinned, std::string auth, bool isAdmin);
+  // Returns a warning if protected containers get an admin's build for `image`, a tag without a
+  // digest, while the registry has another image under that tag.
+  base::Task<std::string> whyIgnoresRegistry(std::string image, std::string auth);
 
   // Replaces the request's image with its ID. Fails with 404 if this engine does not have it, and
   // with 403 if an unprotected container would inherit labels that members may not set.
@@ -61,11 +65,19 @@ class ImageTrust {
     std::set<std::string> digests;  // of the tag's repository
   };
   bool isAnyOf(const Tagged& tagged, const std::vector<std::string>& ids) const;
-  base::Task<Tagged> inspectTag(std::string image);
+  std::string lookupHeaders(std::string_view image, const std::string& auth) const;
+  // `image` is a tag of `repository`, or an ID.
+  base::Task<Tagged> inspect(std::string image, std::string repository);
+  base::Task<Tagged> inspectTag(const std::string& image);
+  // Returns an empty string if the registry does not have the image, or does not respond.
+  base::Task<std::string> digestInRegistry(std::string image, std::string headers);
+  base::Task<bool> isInRegistry(std::string digest, std::string headers);
   base::Task<bool> isFromRegistry(Tagged tagged, std::string headers);
+  base::Task<bool> isAnyFromRegistry(std::vector<std::string> ids, std::string repository,
+                                     std::string headers);
   base::Task<std::string> confirmedImage(std::string image, std::string headers);
-  [[noreturn]] void refuseUnconfirmed(const std::string& image, const Tagged& tagged,
-                                      const std::vector<std::string>& adminIds) const;
+  std::string whyRefused(const std::string& image, const Tagged& tagged,
+                         const std::vector<std::string>& adminIds) const;
   base::Task<> requireAllowedLabels(const docker::CreateRequest& request, std::string inspection);
 
   docker::LocalEngine& local_;

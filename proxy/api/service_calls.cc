@@ -108,8 +108,8 @@ base::Task<> ServiceCalls::create(Exchange& exchange, RouteMatch) {
   std::string body = co_await readBody(exchange, maxSpec);
   services::ServiceSpec spec(understoodObject(body, docker::serviceSpecType));
   const std::vector<std::string> warnings = co_await warningsFor(spec);
-  const std::string replacesBuild =
-      co_await parts_.images.whyReplacesBuild(imageOfSpec(spec.json), auth);
+  const std::string replacesBuild = co_await parts_.images.whyReplacesBuild(
+      imageOfSpec(spec.json), auth, exchange.principal.isAdmin());
   if (!replacesBuild.empty()) throw ApiError(409, replacesBuild);
   refuseBesideContainers(parts_, parts_.directory, spec);
   refuseTakenPorts(parts_, spec, nullptr);
@@ -153,12 +153,21 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
   services::ServiceSpec spec(understoodObject(body, docker::serviceSpecType));
   std::vector<std::string> warnings = co_await warningsFor(spec);
   const std::string image = update.rollsBack ? "" : imageOfSpec(spec.json);
-  const std::string replacesBuild = co_await parts_.images.whyReplacesBuild(image, update.auth);
+  const std::string replacesBuild =
+      co_await parts_.images.whyReplacesBuild(image, update.auth, exchange.principal.isAdmin());
   if (!replacesBuild.empty()) {
     // The Docker CLI also sends the present image with any other change.
     if (image != imageOfSpec(base::parseJson(parts_.edits.service(service).spec)))
       throw ApiError(409, replacesBuild);
     warnings.push_back(replacesBuild);
+  }
+  // Docker CLI 29 sends the tag of --image without its digest.
+  if (parts_.images.isOn() && exchange.principal.isAdmin() && image.find('@') == image.npos) {
+    base::Task<> check = parts_.edits.access().requireUnprotected(service);
+    const base::Status unprotected = co_await base::statusOf(std::move(check));
+    std::string warning;
+    if (!unprotected.ok()) warning = co_await parts_.images.whyIgnoresRegistry(image, update.auth);
+    if (!warning.empty()) warnings.push_back(std::move(warning));
   }
   std::string answer = scheduler::withWarnings(R"({"Warnings":null})", warnings) + "\n";
   guardService(exchange, parts_.edits.service(service));

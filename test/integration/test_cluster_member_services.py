@@ -124,11 +124,15 @@ def update(api, name, body, query=""):
     return api.post(f"/services/{name}/update?version={version}{query}", body)
 
 
+def push(node, image):
+    pushed = node.api.call("POST", f"/images/{image}/push?tag=latest", headers=LOGIN, timeout=120)
+    assert b"digest: " in pushed.body, pushed.body
+
+
 def publish(node, image, word):
     """Pushes an image that prints the word, and leaves no copy of it."""
     build(node, image, word)
-    pushed = node.api.call("POST", f"/images/{image}/push?tag=latest", headers=LOGIN, timeout=120)
-    assert b"digest: " in pushed.body, pushed.body
+    push(node, image)
     node.docker("rmi", image)
 
 
@@ -319,16 +323,26 @@ services:
     create = ("service", "create", "--detach", "--with-registry-auth", "--name=plain", image)
     assert "has not pushed it" in plugin.error(one, *command, cwd=tmp_path)
     assert all("has not pushed it" in error_of(client, *create) for client in (one.api, member.api))
-    one.api.call("POST", f"/images/{image}/push?tag=latest", headers=LOGIN, timeout=120)
+    assert "has not pushed it" in plugin.run(one, *command, "--resolve-image=never", cwd=tmp_path)[1]
+    built = image_id(one.api, image)
+    member.docker("pull", image)
+    assert "has changed since an admin built" in plugin.error(one, *command, cwd=tmp_path)
+    one.docker("tag", built, image)
+    push(one, image)
     plugin.run(one, *command, cwd=tmp_path)
     await_output("shop_web", "new")
 
     one.docker("tag", image, image)
     build(one, "next", "newer")
     member.docker("tag", "next", image)
-    member.api.call("POST", f"/images/{image}/push?tag=latest", headers=LOGIN, timeout=120)
+    push(member, image)
     plugin.run(one, *command, cwd=tmp_path)
     await_output("shop_web", "newer")
+
+    build(one, image, "local")
+    update = one.api.cli("service", "update", "--detach", "--no-resolve-image", f"--image={image}", "shop_web")
+    assert b"the registry has another one" in update.stderr, update
+    await_output("shop_web", "local")
 
 
 def test_a_moved_tag_reaches_no_task_of_a_protected_service_or_new_stack(one, member, busybox, tmp_path):
