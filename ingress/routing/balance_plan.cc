@@ -317,7 +317,8 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
   plan.externalHosts = members.externalHosts();
   plan.routes.reserve(routers.all().size());
   std::vector<Entry> known = entries;
-  std::map<std::string, Route> guards;  // by the name of the middleware
+  std::map<std::string, Route> candidates;  // by the name of the middleware
+  std::map<std::string, Route> guards;      // those of them that a route uses
   const std::vector<const Router*> ordered = byPriority(routers, middlewares);
   // The first route that names a port decides its protocol, and members come last in that.
   for (const Router* router : ordered) {
@@ -350,16 +351,25 @@ BalancePlan balancePlan(const AllServed& all, const std::vector<Entry>& entries,
     for (Step& step : route.steps) {
       if (step.kind != Step::Kind::forwardAuth) continue;
       const Served& author = middlewares.definer(step.words.back());
-      if (route.isProtected) step.words.back() += "@protected";
-      auto [guard, isNew] = guards.try_emplace(step.words.back());
-      if (isNew)
-        guard->second =
-            guardOf(step, author, route.isProtected, all, ordered, routers, services, members);
-      if (!guard->second.problem.empty()) {
-        route.problem = guard->second.problem;
+      const auto guardFor = [&](bool isProtected) -> const Route& {
+        Step named = step;
+        if (isProtected) named.words.back() += "@protected";
+        const auto [guard, isNew] = candidates.try_emplace(named.words.back());
+        if (isNew)
+          guard->second =
+              guardOf(named, author, isProtected, all, ordered, routers, services, members);
+        return guard->second;
+      };
+      // A protected route needs its own guard only if it may ask fewer servers.
+      const Route &open = guardFor(false), &allowed = guardFor(route.isProtected);
+      const Route& guard =
+          allowed.servers == open.servers && allowed.problem == open.problem ? open : allowed;
+      guards.try_emplace(guard.router.name, guard);
+      if (!guard.problem.empty()) {
+        route.problem = guard.problem;
         route.hasMistake = step.words[1].find('.') == std::string::npos;
       }
-      step.words.back() = guard->second.id;
+      step.words.back() = guard.id;
     }
     route.servers = chooseServers(std::move(backends), route.service.locality);
     (route.router.isUdp ? plan.udpRoutes : plan.routes).push_back(std::move(route));

@@ -10,8 +10,8 @@
 namespace ingress {
 
 // Returns the route to the containers that `definer` knows by the step's host name, or else to
-// those that serve that host. For a protected route they must be protected or belong together with
-// `definer`, because a member can give any other container that name and enter it.
+// those that serve that host. For a protected route they must be protected, belong together with
+// `definer` or have that name as their service's, because a member can rename any other container.
 Route guardOf(const labels::Step& step, const Served& definer, bool isProtected,
               const AllServed& all, const std::vector<const labels::Router*>& routers,
               const Definitions<labels::Router>& definitions, const Services& services,

@@ -208,7 +208,7 @@ Test(route_access, an_alias_of_an_unprotected_container_does_not_authenticate_a_
   cluster.facts.back().endpoints.back().aliases = {"sso"};
   cr_expect_eq(cluster.backends("forwardauth login@protected"), "auth-sso-1 ");
   cluster.add("sso", Trust::protectedAdmin, {});
-  cr_expect_eq(cluster.backends("forwardauth login@protected"), "sso ");
+  cr_expect_eq(cluster.backends("forwardauth login"), "sso ");
 }
 
 Test(route_access, a_member_neither_changes_nor_takes_the_port_of_a_protected_route) {
