@@ -110,9 +110,14 @@ base::Task<> NodeMoves::requireEmpty(std::string action) {
   // Older engines ignore the type and measure every container and volume.
   if (!hasUserData(lists)) lists.diskUsage = co_await askEngine("/system/df?type=build-cache");
   if (const std::string left = leftoversOf(lists, replicas); !left.empty())
-    throw base::ApiError(409, action + ": it still has " + left +
-                                  "; remove or move its containers, run \"docker system prune "
-                                  "--all --volumes\" on its engine, and remove its named volumes");
+    throw base::ApiError(
+        409, action + ": it still has " + left +
+                 "; remove or move its containers, run \"docker system prune "
+                 "--all --volumes\" on its engine, and remove its named volumes" +
+                 (replicas.empty()
+                      ? ""
+                      : "; to move a replica, exclude this node with the label "
+                        "io.drover.replica.constraint on the volume's container or service"));
 }
 
 base::Task<std::string> NodeMoves::askEngine(std::string target) {
