@@ -1,5 +1,6 @@
 #include "apps/stack_access.h"
 
+#include <algorithm>
 #include "allowlist/inspections.h"
 #include "allowlist/requests.h"
 #include "apps/model/json_edit.h"
@@ -16,14 +17,15 @@ std::string joinedRefusals(const std::vector<std::string>& refusals) {
 
 StackAccess::StackAccess(Site site, const Stacks& stacks) : site_(site), stacks_(stacks) {
   site.services.access.countAsData(contentKind.prefix);
-  site.services.access.askStoredStacks([this](const std::string& name) {
+  site.services.access.judgeStoredStacksWith([this](const std::string& name) {
     const Stack* stack = stacks_.find(name);
+    if (!stack || stack->revisions.empty() || stack->current().state == Revision::State::deployed)
+      return allowlist::Verdict();
     try {
-      if (stack) requireAllowed(name, stack->current());
-    } catch (const base::ApiError& error) {
-      return error.status() == 403;
+      return judge(stack->current());
+    } catch (const base::ApiError&) {
+      return allowlist::Verdict();  // its content has not arrived, so nothing of it was created
     }
-    return false;
   });
 }
 
@@ -44,21 +46,28 @@ services::Service StackAccess::serviceOf(const std::string& text) const {
   return service;
 }
 
-void StackAccess::requireAllowed(const std::string& stack, const Revision& revision) const {
+allowlist::Verdict StackAccess::judge(const Revision& revision) const {
   const allowlist::Rules& rules = site_.context.restrictions.rules;
   const StackSpecs specs = stacks_.content(revision).specs;
-  auto require = [&](const std::string& name, const allowlist::Verdict& verdict) {
-    if (!verdict.isAllowed())
-      catalog::refuseProtected("stack " + stack, name + ": " + verdict.refusal);
+  allowlist::Verdict whole;
+  auto add = [&whole](const std::string& name, allowlist::Verdict part) {
+    if (whole.isAllowed() && !part.isAllowed()) whole.refusal = name + ": " + part.refusal;
+    std::ranges::move(part.references, std::back_inserter(whole.references));
   };
   for (const auto& [name, spec] : specs.services)
-    require(name, site_.services.access.check(serviceOf(spec)));
+    add(name, site_.services.access.check(serviceOf(spec)));
   for (const auto& [name, request] : specs.networks)
-    require(name, allowlist::checkBody(allowlist::Body::network, request, rules));
+    add(name, allowlist::checkBody(allowlist::Body::network, request, rules));
   for (const DataNames& names : dataKinds) {
     for (const auto& [name, data] : specs.data(names.kind))
-      require(name, allowlist::checkBody(allowlist::Body::data, data.spec, rules));
+      add(name, allowlist::checkBody(allowlist::Body::data, data.spec, rules));
   }
+  return whole;
+}
+
+void StackAccess::requireAllowed(const std::string& stack, const Revision& revision) const {
+  const allowlist::Verdict verdict = judge(revision);
+  if (!verdict.isAllowed()) catalog::refuseProtected("stack " + stack, verdict.refusal);
 }
 
 base::Task<> StackAccess::requireUnprotected(std::string name) const {

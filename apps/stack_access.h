@@ -27,6 +27,7 @@ class StackAccess {
   void requireRoom(const StackSpecs& wanted, const Changes& changes, size_t contentBytes) const;
 
  private:
+  allowlist::Verdict judge(const Revision& revision) const;
   base::Task<> admit(const StackSpecs& wanted, const Change& change) const;
   services::Service serviceOf(const std::string& spec) const;
 

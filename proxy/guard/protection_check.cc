@@ -28,6 +28,19 @@ std::string withoutNode(const cluster::Nodes& nodes, const std::string& name) {
   return named ? named->name : name;
 }
 
+bool isWrittenByMember(const services::Service& service) {
+  return service.isRestricted(service.revision);
+}
+
+// These services may be protected by something else that they use. That extends to an object only
+// if no member's service uses it too, so that an admin's backup service locks no member out.
+void addAdminsServices(Finding& finding, const std::vector<const services::Service*>& users) {
+  for (const services::Service* each : users) {
+    if (!isWrittenByMember(*each))
+      finding.dependencies.push_back({DependencyKind::service, each->id});
+  }
+}
+
 [[noreturn]] void throwUndecided(const std::string& subject, const catalog::NodeReply& reply) {
   throw base::ApiError(503, "cannot tell whether " + subject + " is protected: node " +
                                 reply.node.name + " is not responding: " + reply.why());
@@ -47,14 +60,23 @@ ProtectionCheck::ProtectionCheck(catalog::Context& c, ContainerVerdicts& contain
   services.directory.onChange([this](const services::ServiceDirectory::Change& change) {
     if (change.service) ofServices_.erase(change.service->id);
   });
+  services.access.judgeTasksWith(std::bind_front(&ProtectionCheck::whyProtectedApartFrom, this));
 }
 
 base::Task<std::string> ProtectionCheck::whyProtected(allowlist::Reference reference) {
+  return whyProtectedApartFrom(std::move(reference), "", "");
+}
+
+base::Task<std::string> ProtectionCheck::whyProtectedApartFrom(allowlist::Reference reference,
+                                                               std::string serviceId,
+                                                               std::string stack) {
   allowlist::Verdict verdict;
   verdict.references.push_back(std::move(reference));
   Finding start;
   start.add("", verdict, {});
   Search search;
+  search.cleared.insert({DependencyKind::service, std::move(serviceId)});
+  search.cleared.insert({DependencyKind::group, std::move(stack)});
   co_return co_await follow(std::move(start), search);
 }
 
@@ -156,13 +178,7 @@ base::Task<Finding> ProtectionCheck::examine(Dependency object, const Search& se
         break;
       if (object.kind == DependencyKind::volume)
         finding = co_await examineVolume(name, search.asksEngines);
-      if (!search.followsMounts) break;
-      if (finding.why.empty())
-        finding.why = services_.access.whyProtected({allowlist::Reference::Kind::volume, name, ""});
-      if (finding.why.empty()) finding.why = stored_.whyProtected({DependencyKind::volume, name});
-      if (belongsToGroup(name)) break;
-      addServices(finding, {allowlist::Reference::Kind::volume, name, ""});
-      if (!belongsToService(name)) addContainers(finding, {DependencyKind::volume, name});
+      if (search.followsMounts) addMounters(finding, name, search);
       break;
     }
     case DependencyKind::service:
@@ -173,9 +189,7 @@ base::Task<Finding> ProtectionCheck::examine(Dependency object, const Search& se
       finding = examineData(object);
       break;
     case DependencyKind::group:
-      finding.why = services_.access.whyStackProtected(object.name);
-      if (finding.why.empty()) finding.why = stored_.whyProtected(object);
-      addContainers(finding, object);
+      finding = examineGroup(object);
       break;
   }
   co_return finding;
@@ -270,8 +284,53 @@ base::Task<Finding> ProtectionCheck::examineVolume(std::string name, bool asksEn
   co_return finding;
 }
 
+Finding ProtectionCheck::examineGroup(const Dependency& group) const {
+  Finding finding{services_.access.whyStackProtected(group.name)};
+  if (finding.why.empty()) finding.why = stored_.whyProtected(group);
+  if (!finding.why.empty()) return finding;
+  allowlist::Verdict revision = services_.access.judgeStoredStack(group.name);
+  finding.why = std::exchange(revision.refusal, {});
+  finding.add("", revision, {});
+  for (std::string& id : services_.access.servicesOf(group.name))
+    finding.dependencies.push_back({DependencyKind::service, std::move(id)});
+  addContainers(finding, group);
+  return finding;
+}
+
 // A volume is judged with its project, stack or service. Otherwise an admin's backup container
 // would make a service's next task a protected one, which is rejected.
+void ProtectionCheck::addMounters(Finding& finding, const std::string& name,
+                                  const Search& search) const {
+  const Dependency volume{DependencyKind::volume, name};
+  if (finding.why.empty()) finding.why = stored_.whyProtected(volume);
+  std::set<const services::Service*> mounting;
+  for (const std::string& id : containers_.containersOf(volume)) mounting.insert(serviceOf(id));
+  std::vector<const services::Service*> users;
+  bool isMembers = false;
+  for (const auto& [id, each] : services_.directory.services()) {
+    if (!mounting.contains(&each) && !services_.access.mayMount(each, name)) continue;
+    users.push_back(&each);
+    isMembers =
+        isMembers ||
+        (isWrittenByMember(each) &&
+         (mounting.contains(&each) || refersTo(each, allowlist::Reference::Kind::volume, name)));
+    if (finding.why.empty() && !search.cleared.contains({DependencyKind::service, id}) &&
+        !services_.access.whyProtected(each).empty())
+      finding.why = "the protected service " + each.asked.name + " mounts it";
+  }
+  if (belongsToGroup(name)) return;
+  if (!isMembers) addAdminsServices(finding, users);
+  if (!belongsToService(name)) addContainers(finding, volume);
+}
+
+// Only such references were checked when a member wrote the spec.
+bool ProtectionCheck::refersTo(const services::Service& service, allowlist::Reference::Kind kind,
+                               const std::string& name) const {
+  return std::ranges::any_of(services_.access.judge(service).references, [&](const auto& each) {
+    return each.kind == kind && each.name == name;
+  });
+}
+
 bool ProtectionCheck::belongsToGroup(const std::string& volume) const {
   const std::string key = std::string(docker::recordsOf(docker::ObjectKind::volume)) + volume;
   for (const cluster::Node& node : c_.nodes.nodes()) {
@@ -319,11 +378,6 @@ void ProtectionCheck::addContainers(Finding& finding, const Dependency& object) 
   }
 }
 
-void ProtectionCheck::addServices(Finding& finding, const allowlist::Reference& used) const {
-  for (std::string& id : services_.access.servicesProtecting(used))
-    finding.dependencies.push_back({DependencyKind::service, std::move(id)});
-}
-
 Finding ProtectionCheck::examineService(const std::string& id) {
   const services::Service* service = services_.directory.service(id).object;
   if (!service) return {};
@@ -345,13 +399,20 @@ Finding ProtectionCheck::examineService(const std::string& id) {
 Finding ProtectionCheck::examineData(const Dependency& object) const {
   using Kind = allowlist::Reference::Kind;
   const bool isSecret = object.kind == DependencyKind::secret;
-  const allowlist::Reference reference{isSecret ? Kind::secret : Kind::config, object.name, ""};
-  Finding finding{services_.access.whyProtected(reference)};
-  addServices(finding, reference);
   const services::DataKind kind =
       isSecret ? services::DataKind::secret : services::DataKind::config;
-  if (const services::DataObject* data = services_.directory.data(kind, object.name).object)
-    finding.add("", {}, data->labels);
+  const services::DataObject* data = services_.directory.data(kind, object.name).object;
+  if (!data) return {};
+  Finding finding{services_.access.whyDataProtected(*data)};
+  finding.add("", {}, data->labels);
+  std::vector<const services::Service*> users;
+  for (const auto& [id, each] : services_.directory.services()) {
+    if (!services::ServiceAccess::mayUse(each, *data)) continue;
+    if (isWrittenByMember(each) && refersTo(each, isSecret ? Kind::secret : Kind::config, data->id))
+      return finding;
+    users.push_back(&each);
+  }
+  addAdminsServices(finding, users);
   return finding;
 }
 

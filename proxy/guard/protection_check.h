@@ -42,6 +42,8 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   base::Task<std::string> whyNotRemovable(Dependency object);
 
  private:
+  base::Task<std::string> whyProtectedApartFrom(allowlist::Reference reference,
+                                                std::string serviceId, std::string stack);
   base::Task<bool> isProtectedByRecords(Dependency object);
   base::Task<std::string> follow(Finding start, Search& search);
   base::Task<Finding> examine(Dependency object, const Search& search, bool honorsExceptions);
@@ -52,7 +54,10 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   const services::Service* serviceOf(const std::string& container) const;
   Dependency judgedAs(std::string container) const;
   void addContainers(Finding& finding, const Dependency& object) const;
-  void addServices(Finding& finding, const allowlist::Reference& used) const;
+  void addMounters(Finding& finding, const std::string& name, const Search& search) const;
+  bool refersTo(const services::Service& service, allowlist::Reference::Kind kind,
+                const std::string& name) const;
+  Finding examineGroup(const Dependency& group) const;
   Finding examineService(const std::string& id);
   Finding examineData(const Dependency& object) const;
   void addNetwork(Finding& finding, std::string_view inspection, bool honorsExceptions) const;

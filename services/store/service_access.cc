@@ -1,6 +1,8 @@
 #include "services/store/service_access.h"
 
 #include <algorithm>
+#include <charconv>
+#include <set>
 
 #include "allowlist/inspections.h"
 #include "allowlist/requests.h"
@@ -27,17 +29,23 @@ std::vector<std::string> groupsOfService(const Service& service) {
   return groups;
 }
 
-std::string firstRequestOf(const Service& service, const NetworkName& networkName) {
+std::string requestIn(const Service& service, uint64_t slot, const TaskNode& node,
+                      const NetworkName& networkName) {
   Task task;
   task.id = "task";
-  task.slot = 1;
+  task.slot = slot;
+  task.node = node.id;
   task.revision = service.revision;
-  return requestOf(service, task, {}, networkName).body;
+  return requestOf(service, task, node, networkName).body;
 }
 
-std::vector<std::string> volumesOfFirstTask(const Service& service) {
+std::string firstRequestOf(const Service& service, const NetworkName& networkName) {
+  return requestIn(service, 1, {}, networkName);
+}
+
+std::vector<std::string> volumesIn(const Service& service, uint64_t slot, const TaskNode& node) {
   const base::Result<std::vector<UnitMember>> unit =
-      unitOf(firstRequestOf(service, [](const std::string& name) { return name; }));
+      unitOf(requestIn(service, slot, node, [](const std::string& name) { return name; }));
   std::vector<std::string> volumes;
   if (!unit.ok()) return volumes;
   for (const UnitMember& each : unit.value())
@@ -45,21 +53,21 @@ std::vector<std::string> volumesOfFirstTask(const Service& service) {
   return volumes;
 }
 
-// A rollback brings back what the previous spec uses.
-bool mentions(const Service& service, const std::string& id) {
-  return service.spec.find(id) != std::string::npos ||
-         service.previous.find(id) != std::string::npos;
+// Returns slot 1, and the first few numbers in the name.
+std::set<uint64_t> slotsThatMayName(std::string_view volume) {
+  constexpr size_t maxSlots = 8;
+  std::set<uint64_t> slots{1};
+  const char* end = volume.data() + volume.size();
+  for (const char* at = volume.data(); at < end && slots.size() < maxSlots; at++) {
+    uint32_t slot = 0;
+    if (std::from_chars(at, end, slot).ec == std::errc() && slot > 0) slots.insert(slot);
+  }
+  return slots;
 }
 
 bool isData(const allowlist::Reference& reference) {
   using Kind = allowlist::Reference::Kind;
   return reference.kind == Kind::secret || reference.kind == Kind::config;
-}
-
-const DataObject* dataOf(const ServiceDirectory& directory, const allowlist::Reference& reference) {
-  if (!isData(reference)) return nullptr;
-  const bool isSecret = reference.kind == allowlist::Reference::Kind::secret;
-  return directory.data(isSecret ? DataKind::secret : DataKind::config, reference.name).object;
 }
 
 }  // namespace
@@ -97,7 +105,7 @@ ServiceAccess::Known& ServiceAccess::known(const Service& service) const {
   if (isNew) {
     entry->second.stack =
         base::text(part(base::parseJson(service.spec), "Labels"), stackNamespaceLabel);
-    entry->second.volumes = volumesOfFirstTask(service);
+    entry->second.volumes = volumesIn(service, 1, {});
   }
   return entry->second;
 }
@@ -113,32 +121,53 @@ std::string ServiceAccess::whyProtected(const Service& service) const {
   return own.empty() ? whyStackProtected(known(service).stack) : own;
 }
 
-std::vector<std::string> ServiceAccess::servicesProtecting(
-    const allowlist::Reference& reference) const {
-  const DataObject* object = dataOf(parts_.directory, reference);
-  std::vector<std::string> users;
+std::vector<std::string> ServiceAccess::servicesOf(const std::string& stack) const {
+  std::vector<std::string> ids;
   for (const auto& [id, each] : parts_.directory.services()) {
-    const bool isUser = reference.kind == allowlist::Reference::Kind::volume
-                            ? std::ranges::count(known(each).volumes, reference.name) > 0
-                            : object && mentions(each, object->id);
-    if (!isUser) continue;
-    if (each.isRestricted(each.revision)) return {};
-    users.push_back(id);
+    if (known(each).stack == stack) ids.push_back(id);
   }
-  return users;
+  return ids;
+}
+
+bool ServiceAccess::mayMount(const Service& service, const std::string& volume) const {
+  if (std::ranges::count(known(service).volumes, volume) > 0) return true;
+  if (known(service).volumes.empty() || service.spec.find("{{") == std::string::npos) return false;
+  std::vector<TaskNode> nodes(1);
+  if (isGlobal(service.asked.mode) || service.spec.find(".Node") != std::string::npos) {
+    for (const cluster::NodeView& each : parts_.nodes.nodeViews())
+      nodes.push_back(
+          {std::string(each.id.text()), each.name, each.record.os, each.record.architecture});
+  }
+  const std::set<uint64_t> slots =
+      isGlobal(service.asked.mode) ? std::set<uint64_t>{0} : slotsThatMayName(volume);
+  for (const TaskNode& node : nodes) {
+    for (const uint64_t slot : slots) {
+      if (std::ranges::count(volumesIn(service, slot, node), volume) > 0) return true;
+    }
+  }
+  return false;
+}
+
+bool ServiceAccess::mayUse(const Service& service, const DataObject& object) {
+  return service.spec.find(object.id) != std::string::npos ||
+         service.previous.find(object.id) != std::string::npos;
+}
+
+allowlist::Verdict ServiceAccess::judgeStoredStack(const std::string& stack) const {
+  return judgeStoredStack_ ? judgeStoredStack_(stack) : allowlist::Verdict();
 }
 
 // A task's create request shows its networks and volumes, but not its secrets and configs.
 base::Task<bool> ServiceAccess::needsTrustedImage(const Service& service,
                                                   const std::string& revision) const {
   if (!parts_.restrictions.hasDeployers) co_return false;
-  if (!whyProtected(service).empty() ||
-      (isStoredStackProtected_ && isStoredStackProtected_(known(service).stack)))
-    co_return true;
-  if (service.isRestricted(revision)) co_return false;
-  std::vector<allowlist::Reference> data = judge(service).references;
-  std::erase_if(data, [](const allowlist::Reference& each) { return !isData(each); });
-  base::Task<> check = catalog::requireUnprotected(parts_.restrictions, std::move(data));
+  if (!whyProtected(service).empty()) co_return true;
+  std::vector<allowlist::Reference> data;
+  if (!service.isRestricted(revision))
+    std::ranges::copy_if(judge(service).references, std::back_inserter(data), isData);
+  std::vector<std::string> groups = groupsOfService(service);
+  base::Task<> check =
+      catalog::requireUnprotected(parts_.restrictions, std::move(data), std::move(groups));
   const base::Status unprotected = co_await base::statusOf(std::move(check));
   co_return !unprotected.ok();
 }
@@ -165,23 +194,8 @@ std::string ServiceAccess::whyDataProtected(const DataObject& object) const {
   if (const std::string user = parts_.directory.otherUserOf(object); !user.empty())
     return user + " uses it";
   for (const auto& [id, each] : parts_.directory.services()) {
-    if (mentions(each, object.id) && !whyProtected(each).empty())
+    if (mayUse(each, object) && !whyProtected(each).empty())
       return "the protected service " + each.asked.name + " uses it";
-  }
-  return {};
-}
-
-std::string ServiceAccess::whyProtected(const allowlist::Reference& reference) const {
-  using Kind = allowlist::Reference::Kind;
-  if (reference.name.empty()) return {};
-  if (reference.kind == Kind::volume) {
-    for (const auto& [id, each] : parts_.directory.services()) {
-      if (std::ranges::count(known(each).volumes, reference.name) > 0 &&
-          !whyProtected(each).empty())
-        return "the protected service " + each.asked.name + " mounts it";
-    }
-  } else if (const DataObject* object = dataOf(parts_.directory, reference)) {
-    return whyDataProtected(*object);
   }
   return {};
 }
@@ -192,10 +206,6 @@ base::Task<> ServiceAccess::enforce(allowlist::Verdict verdict,
   for (const std::string& each : groups) {
     if (const std::string why = whyStackProtected(each); !why.empty())
       catalog::refuseProtected("stack " + each, why);
-  }
-  for (const allowlist::Reference& each : verdict.references) {
-    if (const std::string why = whyProtected(each); !why.empty())
-      catalog::refuseProtected(std::string(each.field).append(": ") + each.name, why);
   }
   co_await catalog::requireUnprotected(parts_.restrictions, std::move(verdict.references),
                                        std::move(groups));
@@ -234,11 +244,22 @@ base::Task<> ServiceAccess::admitTask(const Service& service, const Task& task,
   // A name can come to mean another object, and the ID of a secret or config cannot. If an admin
   // has added a privileged service to the stack since, its own volumes and networks are protected
   // too.
-  const bool isAdopted = !whyStackProtected(known(service).stack).empty();
+  const std::string id = service.id, stack = known(service).stack;
+  const bool isAdopted = !whyStackProtected(stack).empty();
   std::erase_if(verdict.references, [isAdopted](const allowlist::Reference& each) {
     return isData(each) || (isAdopted && each.kind != allowlist::Reference::Kind::container);
   });
-  return enforce(std::move(verdict), {});
+  if (!verdict.isAllowed()) throw base::ApiError(403, verdict.refusal);
+  std::vector<allowlist::Reference> foreign;
+  for (allowlist::Reference& each : verdict.references) {
+    if (whyProtectedApartFrom_) {
+      const std::string own = each.kind == allowlist::Reference::Kind::container ? "" : stack;
+      const std::string why = co_await whyProtectedApartFrom_(each, id, own);
+      if (why.empty()) continue;
+    }
+    foreign.push_back(std::move(each));
+  }
+  co_await catalog::requireUnprotected(parts_.restrictions, std::move(foreign));
 }
 
 base::Task<> ServiceAccess::requireUnprotected(std::string serviceId) const {

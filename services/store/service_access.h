@@ -3,7 +3,8 @@
 // Decides what non-admins may do with services, secrets and configs.
 //
 // A service is protected if its spec fails the allow-list, or if another service of its stack does.
-// A secret, config or volume is protected if such a service uses it.
+// A secret or config is protected if such a service uses it. proxy::ProtectionCheck adds the
+// protection that passes through other objects.
 
 #include <functional>
 #include <map>
@@ -52,21 +53,29 @@ class ServiceAccess {
   std::string whyProtected(const Service& service) const;
   const std::string& refusalOf(const Service& service) const;  // of its own spec
   std::string whyStackProtected(const std::string& stack) const;
-  // For a secret, a config or a volume. Any other kind is not protected by a service.
-  std::string whyProtected(const allowlist::Reference& reference) const;
+  std::string whyDataProtected(const DataObject& object) const;
 
-  // Returns the IDs of the services whose protection extends to a secret, a config or a volume,
-  // whatever its cause is. There are none if a member's service uses the object too, so that an
-  // admin's backup service does not lock members out.
-  std::vector<std::string> servicesProtecting(const allowlist::Reference& reference) const;
+  // ---- What catalog::ProtectedObjects follows.
+
+  std::vector<std::string> servicesOf(const std::string& stack) const;
+  // Returns whether a task in any slot, on any node, would mount the volume.
+  bool mayMount(const Service& service, const std::string& volume) const;
+  // Returns whether the service uses the secret or config, or may do so after a rollback.
+  static bool mayUse(const Service& service, const DataObject& object);
+  // Judges a stack's stored revision while that is not deployed, and its services may not exist.
+  allowlist::Verdict judgeStoredStack(const std::string& stack) const;
+  void judgeStoredStacksWith(std::function<allowlist::Verdict(const std::string& stack)> judge) {
+    judgeStoredStack_ = std::move(judge);
+  }
+  // Returns why an object is protected, apart from the service that refers to it and its stack.
+  using ProtectionApartFrom = std::function<base::Task<std::string>(
+      allowlist::Reference reference, std::string serviceId, std::string stack)>;
+  void judgeTasksWith(ProtectionApartFrom judge) { whyProtectedApartFrom_ = std::move(judge); }
 
   // Returns whether members must not choose the image of a task. That includes the services of a
   // protected stack whose first deploy has not created all of them yet. The arguments must exist
   // when the task starts.
   base::Task<bool> needsTrustedImage(const Service& service, const std::string& revision) const;
-  void askStoredStacks(std::function<bool(const std::string& stack)> isProtected) {
-    isStoredStackProtected_ = std::move(isProtected);
-  }
 
   // ---- These throw base::ApiError with status 403. Call them only for non-admins.
 
@@ -105,11 +114,10 @@ class ServiceAccess {
  private:
   struct Known {
     std::string stack;
-    std::vector<std::string> volumes;
+    std::vector<std::string> volumes;    // of its first task
     std::optional<std::string> refusal;  // of its own spec, once it was judged
   };
   Known& known(const Service& service) const;
-  std::string whyDataProtected(const DataObject& object) const;
   std::string networkName(const std::string& reference) const;
   void admitPorts(const Service& service) const;
   int64_t requestedContainers(const Service& service) const;
@@ -117,7 +125,8 @@ class ServiceAccess {
 
   Parts parts_;
   std::vector<std::string> dataPrefixes_;
-  std::function<bool(const std::string&)> isStoredStackProtected_;
+  std::function<allowlist::Verdict(const std::string&)> judgeStoredStack_;
+  ProtectionApartFrom whyProtectedApartFrom_;
   RouteGuards routeGuards_;
   mutable std::map<std::string, Known> known_;  // by service ID, until it or the rules change
 };

@@ -345,6 +345,27 @@ services:
     await_output("shop_web", "local")
 
 
+def test_a_stack_is_protected_by_what_a_service_without_tasks_uses(one, member, busybox, tmp_path):
+    one.docker("network", "create", "--driver=overlay", "--label=io.drover.protected=true", "inner")
+    build(one, "tool", "admin")
+    build(one, "theirs", "planted")
+    member.docker("tag", "theirs", "tool")
+    write(tmp_path, {"compose.yaml": f"""
+services:
+  db: {{image: tool, init: true, command: sleep 1d, volumes: ["data:/d"]}}
+  web: {{image: "{busybox}", command: sleep 1d, depends_on: [db], networks: [inner], deploy: {{replicas: 0}}}}
+volumes: {{data: }}
+networks: {{inner: {{external: true}}}}
+"""})
+    deploy(one, "books", "--detach", cwd=tmp_path)
+    wait_until(lambda: b"has changed since" in one.api.cli("service", "ps", "--no-trunc", "books_db").stdout, 60)
+    assert one.docker("ps", "--all", "--quiet", "--filter=name=books_db") == ""
+    build(one, "tool", "admin")
+    deploy(one, "books", cwd=tmp_path)
+    assert "network inner" in error_of(member.api, "create", "--volume=books_data:/d", "busybox", "true")
+    assert "network inner" in error_of(member.api, "service", "update", "--detach", "--args=id", "books_db")
+
+
 def test_a_moved_tag_reaches_no_task_of_a_protected_service_or_new_stack(one, member, busybox, tmp_path):
     build(one, "fake", "planted")
     member.docker("tag", "fake", "moved")

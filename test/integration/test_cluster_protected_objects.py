@@ -70,10 +70,31 @@ def test_a_service_that_uses_a_protected_object_protects_its_other_data(cluster,
     service(one, "by-volume", *local, "--secret=other", "--mount=src=nfs,dst=/n", "--mount=src=site,dst=/d,ro",
             image=image_id(one.api))
     assert "top has Labels.io.drover.protected" in access.refusal(member, "create", "--volume=payroll:/d", "busybox", "true")
+    service(member, "note", *local, "--label=id=" + member.get("/secrets/other").json()["ID"], replicas=0)
     assert "volume nfs" in access.refusal(member, "service", "create", "--detach", "--secret=other", "busybox")
     member.docker("service", "update", "--quiet", "--no-resolve-image", "--force", "theirs")
     wait_until(lambda: "can move the tag" in one.docker("service", "ps", "--no-trunc", "by-secret"), 60)
-    one.docker("service", "rm", "theirs", "by-secret", "by-volume")
+    one.docker("service", "rm", "theirs", "note", "by-secret", "by-volume")
+
+
+def test_the_volumes_of_all_slots_and_nodes_of_a_protected_service_are_protected(cluster, member):  # noqa: F811
+    one, two, _ = cluster
+    service(one, "pg", "--no-resolve-image", PROTECTED, "--mount=src=pg-{{.Task.Slot}},dst=/d",
+            "--mount=src=log-{{.Node.Hostname}},dst=/l", image=image_id(one.api), replicas=0)
+    for name in ("pg-1", "pg-270", f"log-{two.name}"):
+        assert "service pg mounts it" in access.refusal(member, "create", f"--volume={name}:/d", "busybox", "true")
+    for name in ("pg-mine", "log-mine"):
+        member.docker("create", f"--volume={name}:/d", "busybox", "true")
+
+
+def test_a_members_service_gets_new_tasks_after_an_admin_has_protected_it(cluster, member):  # noqa: F811
+    one = cluster[0]
+    service(member, "site", "--no-resolve-image", "--mount=src=pages,dst=/d", image=image_id(member))
+    first = wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=site"), 60)
+    one.docker("service", "update", "--quiet", "--no-resolve-image", "--label-add=io.drover.protected=true", "site")
+    assert "service site mounts it" in access.refusal(member, "create", "--volume=pages:/d", "busybox", "true")
+    one.docker("kill", first)
+    wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=site") not in ("", first), 60)
 
 
 def stored_keys(node):
