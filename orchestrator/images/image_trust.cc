@@ -63,17 +63,20 @@ base::Task<std::string> ImageTrust::whyReplacesBuild(std::string pinned, std::st
 }
 
 base::Task<std::string> ImageTrust::whyIgnoresRegistry(std::string image, std::string auth) {
+  constexpr base::milliseconds warningTimeout(3'000);
   // A name without a slash is a local one, unless it is an official image's.
   if (!isOn() || namesContent(image) || image.find('/') == image.npos) co_return std::string();
   const std::optional<AdminImage> known = co_await adminImages_.findSettled(image);
   if (!known) co_return std::string();
   const Tagged tagged = co_await inspectTag(image);
   if (!isAnyOf(tagged, known->ids)) co_return std::string();
-  const std::string digest = co_await digestInRegistry(image, lookupHeaders(image, auth));
+  const std::string digest =
+      co_await digestInRegistry(image, lookupHeaders(image, auth), warningTimeout);
   if (digest.empty() || tagged.digests.contains(docker::imageRepository(image) + "@" + digest))
     co_return std::string();
   co_return "the tasks run the image that an admin built or tagged as " + image +
-      ", and the registry has another one; to use that, give --image " + image + "@" + digest;
+      ", and the registry has another one; to use that, run \"docker pull " + image +
+      "\" and update the service with --force";
 }
 
 std::string ImageTrust::lookupHeaders(std::string_view image, const std::string& auth) const {
@@ -111,10 +114,10 @@ base::Task<ImageTrust::Tagged> ImageTrust::inspect(std::string image, std::strin
   co_return tagged;
 }
 
-base::Task<std::string> ImageTrust::digestInRegistry(std::string image, std::string headers) {
-  constexpr base::milliseconds lookupTimeout(30'000);
+base::Task<std::string> ImageTrust::digestInRegistry(std::string image, std::string headers,
+                                                     base::milliseconds timeout) {
   base::HttpCall call =
-      base::httpGet("/distribution/" + image + "/json", lookupTimeout, catalog::maxAnswer);
+      base::httpGet("/distribution/" + image + "/json", timeout, catalog::maxAnswer);
   call.headers = std::move(headers);
   const base::HttpReply reply = co_await local_.engine().call(std::move(call));
   if (reply.status != 200) co_return std::string();
@@ -124,8 +127,9 @@ base::Task<std::string> ImageTrust::digestInRegistry(std::string image, std::str
 
 base::Task<bool> ImageTrust::isInRegistry(std::string digest, std::string headers) {
   constexpr size_t maxRemembered = 1'000;
+  constexpr base::milliseconds lookupTimeout(30'000);
   if (inRegistry_.contains(digest)) co_return true;
-  const std::string found = co_await digestInRegistry(digest, std::move(headers));
+  const std::string found = co_await digestInRegistry(digest, std::move(headers), lookupTimeout);
   if (found.empty()) co_return false;
   if (inRegistry_.size() >= maxRemembered) inRegistry_.clear();
   inRegistry_.insert(std::move(digest));

@@ -70,7 +70,8 @@ class ImageTrust {
   base::Task<Tagged> inspect(std::string image, std::string repository);
   base::Task<Tagged> inspectTag(const std::string& image);
   // Returns an empty string if the registry does not have the image, or does not respond.
-  base::Task<std::string> digestInRegistry(std::string image, std::string headers);
+  base::Task<std::string> digestInRegistry(std::string image, std::string headers,
+                                           base::milliseconds timeout);
   base::Task<bool> isInRegistry(std::string digest, std::string headers);
   base::Task<bool> isFromRegistry(Tagged tagged, std::string headers);
   base::Task<bool> isAnyFromRegistry(std::vector<std::string> ids, std::string repository,
