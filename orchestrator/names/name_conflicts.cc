@@ -85,7 +85,7 @@ base::Task<> NameConflicts::giveWay(std::string id, std::string name) {
   cluster::Node here = catalog::NodeClient::here();
   catalog::NodeReply reply = co_await nodeClient_.rename(std::move(here), id, other);
   if (reply.done) {
-    log_.warn("two containers had the same name, renamed the newer one",
+    log_.warn("two containers had the same name, renamed one of them",
               {{"name", name}, {"container", id}, {"renamed", other}});
   } else {
     log_.warn("cannot resolve a name conflict of two containers",
