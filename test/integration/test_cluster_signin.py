@@ -18,7 +18,7 @@ from urllib.parse import parse_qsl, urlsplit
 
 import pytest
 
-from harness import access, identity_mocks, identity_servers
+from harness import access, identity_mocks, identity_servers, plugin
 from harness.access import Web, create
 from harness.cluster import await_agreement, await_voters, clustered
 from harness.engine import wait_until
@@ -280,6 +280,7 @@ def test_local_passwords_can_be_turned_off(nodes, admin):
         assert Web(node).get("/drover/login").json()["Providers"] == []
         refused(with_password(node, name), 403, "local_passwords")
         refused(accept(node, invite(admin)[1], User=unique("twin"), Password=PASSWORD), 403, "local_passwords")
+        assert "local_passwords differs" in plugin.drover(nodes[0], "doctor", "--no-containers", status=None)
     finally:
         node.stop()
         node.command = usual
