@@ -78,6 +78,19 @@ void refuseNewErrors(const ServiceSpec& spec, const Service* stored) {
   if (!errors.empty()) throw ApiError(400, errors.front());
 }
 
+// Returns the task template without what an image watch, a webhook or a forced update changes.
+// Nobody has reviewed a member's template by causing one of those.
+ServiceSpec authoredPart(const std::string& spec) {
+  ServiceSpec part(memberText(base::parseJson(spec), "TaskTemplate"));
+  if (!part.json.IsObject()) return part;
+  part.json.RemoveMember("ForceUpdate");
+  part.json.RemoveMember("Placement");
+  if (const auto container = part.json.FindMember("ContainerSpec");
+      container != part.json.MemberEnd() && container->value.IsObject())
+    container->value.RemoveMember("Image");
+  return part;
+}
+
 }  // namespace
 
 std::string registryOfSpec(std::string_view spec) {
@@ -278,7 +291,10 @@ void ServiceEdits::takeSpec(Service& service, const ServiceSpec& spec, const Upd
                  (returns || task.second.state == State::running);
         });
       });
+  const bool staysMembers = service.isRestricted(service.revision) &&
+                            authoredPart(before).json == authoredPart(spec.text()).json;
   setSpec(service, spec);
+  if (staysMembers) service.templates.front().isRestricted = true;
   tryContainer(service);
   if (service.asked.name != name)
     refuse(501, "Unimplemented", "renaming services is not supported");
@@ -389,7 +405,9 @@ base::Task<> ServiceEdits::replaceData(std::string before, std::string next) {
       std::string spec = now.spec;
       for (size_t at = 0; (at = spec.find(before, at)) != std::string::npos; at += next.size())
         spec.replace(at, before.size(), next);
+      const bool isMembers = now.isRestricted(now.revision);
       takeSpec(now, ServiceSpec(spec), Update());
+      if (isMembers) now.templates.front().isRestricted = true;
       now.written = now.index + 1;
     };
     try {

@@ -190,6 +190,23 @@ def test_each_task_is_judged_with_the_values_of_its_templates(one, member):
                what=lambda: one.docker("service", "ps", "--no-trunc", "web"))
     assert list(await_running(one, "web", 1, 60)) == [1]
 
+    # An image watch and a webhook make the same update.
+    one.docker("tag", "busybox", "busybox:next")
+    one.docker("service", "update", "--detach", "--no-resolve-image", "--force", "--image=busybox:next",
+               "--update-parallelism=0", "web")
+
+    def errors():
+        tasks = one.docker("service", "ps", "--no-trunc", "--format={{.Image}} {{.Error}}", "web").splitlines()
+        return [each for each in tasks if each.startswith("busybox:next")]
+
+    wait_until(lambda: any("volume slot2 is protected" in each for each in errors()), 60, what=errors)
+
+
+def test_a_slot_without_a_task_does_not_open_a_protected_containers_volume(one, member, busybox):
+    one.docker("create", "--label=io.drover.protected=true", "--volume=pg2:/d", busybox, "true")
+    service(member, "pg", "--no-resolve-image", "--env=PEER=pg2", "--mount=source=pg{{.Task.Slot}},target=/d")
+    assert "volume pg2 is protected" in error_of(member.api, "create", "--volume=pg2:/d", "busybox", "true")
+
 
 def test_limits_count_services_and_requested_replicas(cluster, member):
     update_environment(cluster, Limits={"containers": 3, "services": 1})
