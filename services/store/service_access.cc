@@ -191,8 +191,10 @@ std::string ServiceAccess::whyDataProtected(const DataObject& object) const {
     std::string why = whyStackProtected(object.labels.at(stackNamespaceLabel));
     if (!why.empty()) return why;
   }
-  if (const std::string user = parts_.directory.otherUserOf(object); !user.empty())
-    return user + " uses it";
+  std::string user = parts_.directory.otherUserOf(object);
+  if (user.empty() && secretUser_ && parts_.directory.all(DataKind::secret).contains(object.id))
+    user = secretUser_(object.name);
+  if (!user.empty()) return user + " uses it";
   for (const auto& [id, each] : parts_.directory.services()) {
     if (mayUse(each, object) && !whyProtected(each).empty())
       return "the protected service " + each.asked.name + " uses it";

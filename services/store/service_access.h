@@ -94,6 +94,8 @@ class ServiceAccess {
   Usage growth(const Service* before, const Service& after) const;
   // Refuses a growth that exceeds a limit of the environment.
   void requireRoom(const Usage& growth) const;
+  // Protects the secrets for which `user` returns what uses them. Admins can still remove them.
+  void protectSecretsOf(ServiceDirectory::SecretUser user) { secretUser_ = std::move(user); }
   // Counts the objects with this key prefix toward the limit on data.
   void countAsData(std::string_view prefix) { dataPrefixes_.emplace_back(prefix); }
 
@@ -127,6 +129,7 @@ class ServiceAccess {
   std::vector<std::string> dataPrefixes_;
   std::function<allowlist::Verdict(const std::string&)> judgeStoredStack_;
   ProtectionApartFrom whyProtectedApartFrom_;
+  ServiceDirectory::SecretUser secretUser_;
   RouteGuards routeGuards_;
   mutable std::map<std::string, Known> known_;  // by service ID, until it or the rules change
 };
