@@ -122,11 +122,17 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
 // A dry run lists the refusals in its plan.
 base::Task<> Planner::judge(const DeployRequest& request, const StackSpecs& wanted, Draft& draft) {
   draft.plan.refusals = co_await access_.refusalsOf(wanted, draft.plan.changes);
-  if (!draft.plan.refusals.empty() && !request.isDryRun)
-    throw base::ApiError(403, joinedRefusals(draft.plan.refusals));
+  if (!draft.plan.refusals.empty() && !request.isDryRun) {
+    const bool wasRestricted = request.git && request.git->isRestricted;
+    throw base::ApiError(
+        403, joinedRefusals(draft.plan.refusals) +
+                 (wasRestricted
+                      ? "\nthe stack's commits have the rights of a member, because a member has "
+                        "deployed it; an admin can end that by deploying it with --git again"
+                      : ""));
+  }
   access_.requireRoom(wanted, draft.plan.changes, encode(draft.content).size());
   draft.revision.isRestricted = true;
-  if (draft.stack.git) draft.stack.git->isRestricted = true;
 }
 
 base::Task<> Planner::plan(const DeployRequest& request, Draft& draft) {
@@ -188,6 +194,8 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
     isNeeded = variablesOf(request.stack, stacks_.content(draft.stack.current()).source) !=
                variablesOf(request.stack, draft.content.source);
   }
+  if (request.isRestricted && draft.stack.git && (isNeeded || !request.isSync))
+    draft.stack.git->isRestricted = true;
   if (!site_.context.leadership.hasQuorum())
     throw base::ApiError(503, "cannot change stack " + request.stack +
                                   ": no quorum; restore the nodes that are down, or remove them "

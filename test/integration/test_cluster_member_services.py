@@ -587,6 +587,19 @@ def test_a_members_variable_selects_no_file_of_an_admins_repository(one, member,
         assert plan(member, "site", {"Variables": {"OTHER": "1"}}).status == 200
 
 
+def test_an_admins_git_link_keeps_its_token_and_its_rights(one, member, tmp_path):
+    one.docker("secret", "create", "token", "-", input=b"t")
+    with git_server(one.host, tmp_path) as git:
+        git.commit("site", {"compose.yaml": f"services: {{app: {{{SLEEPER}}}}}"})
+        deploy(one, "site", "--git", git.url("site"), "--ca", git.ca, "--secret=token", "--poll=off")
+        for command in (("secret", "rm", "token"), ("service", "create", "--detach", "--secret=token", "busybox")):
+            assert "link of stack site uses it" in error_of(member.api, *command)
+        assert "No changes" in plugin.drover(member, "stack", "sync", "site")
+        git.commit("site", {"compose.yaml": f"services: {{app: {{{SLEEPER}, cap_add: [NET_ADMIN]}}}}"})
+        plugin.run(one, "stack", "sync", "--detach", "site")
+    one.docker("secret", "rm", "token")
+
+
 def test_a_member_restores_a_snapshot_although_the_workers_image_was_replaced(cluster, member):
     member.docker("run", "--rm", "--volume=notes:/d", "busybox", "sh", "-c", "echo kept >/d/f")
     plugin.run(member, "volume", "snapshot", "notes", timeout=240)
