@@ -1,6 +1,7 @@
 #include "storage/new_volumes.h"
 
 #include "base/url.h"
+#include "storage/jobs/volume_access.h"
 
 namespace storage {
 namespace {
@@ -22,6 +23,26 @@ base::Task<bool> deviceHasFiles(Site& site, std::string name) {
   throw base::ApiError(409, error + "; provide its directory or device on node " +
                                 site.peers.nameOf(site.peers.self()) +
                                 ", and run the command again");
+}
+
+// Members could read the copy of a protected volume, and a volume cannot get a label later.
+base::Task<std::string> definitionOfCopy(Site& site, std::string source, std::string name,
+                                         Job& job) {
+  base::Status unprotected;
+  if (site.context.restrictions.hasDeployers) {
+    base::Task<> check = requireUnprotectedVolume(site, std::move(source));
+    unprotected = co_await base::statusOf(std::move(check));
+  }
+  base::JsonWriter json;
+  json.object().member("Name", name);
+  if (!unprotected.ok()) {
+    const std::map<std::string, std::string> labels{{"io.drover.protected", "true"}};
+    json.members("Labels", labels);
+    job.warnings.push_back(
+        "volume " + name +
+        " has the label io.drover.protected=true, because members cannot use its source");
+  }
+  co_return json.endObject().text();
 }
 
 }  // namespace
@@ -108,7 +129,7 @@ base::Task<> restoreUnderName(Site& site, Operations& operations,
     if (returns) volume.initializedTargets = each.volume.initializedTargets;
     if (!returns) {
       volume.name = name;
-      volume.definition = base::JsonWriter().object().member("Name", name).endObject().text();
+      volume.definition = co_await definitionOfCopy(site, each.volume.id, name, job);
     }
     volume.restore = restoreIntoNew(each.volume.id, each.snapshot.id);
     if (site.volumes.named(volume.name))

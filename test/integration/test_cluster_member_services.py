@@ -610,3 +610,8 @@ def test_a_member_restores_a_snapshot_although_the_workers_image_was_replaced(cl
             node.direct.docker("tag", "busybox", tag)  # as a member's `docker load` would
     plugin.run(member, "volume", "restore", "notes", "--to", "notes2", timeout=240)
     assert member.docker("run", "--rm", "--volume=notes2:/d", "busybox", "cat", "/d/f") == "kept"
+
+    one = cluster[0]
+    one.docker("create", "--label=io.drover.protected=true", "--volume=notes:/d", image_id(one.api, "busybox"), "true")
+    assert "io.drover.protected" in plugin.run(one, "volume", "restore", "notes", "--to", "notes3", timeout=240)[1]
+    assert "volume notes3 is protected" in error_of(member.api, "create", "--volume=notes3:/d", "busybox", "true")
