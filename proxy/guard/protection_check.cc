@@ -10,7 +10,6 @@
 #include "docker/internal_objects.h"
 #include "orchestrator/names/node_name.h"
 #include "services/spec/predefined_networks.h"
-#include "services/spec/task_volumes.h"
 
 namespace proxy {
 namespace {
@@ -138,15 +137,23 @@ base::Task<std::string> ProtectionCheck::whyNotRemovable(Dependency object) {
 // Dependencies form cycles, such as from a container to its project and back.
 base::Task<std::string> ProtectionCheck::follow(Finding start, Search& search) {
   if (!start.why.empty()) co_return std::move(start.why);
-  std::vector<Dependency> waiting = std::move(start.dependencies);
+  std::vector<std::pair<Dependency, std::string>> waiting;  // with the last service on its path
+  for (Dependency& each : start.dependencies) waiting.emplace_back(std::move(each), "");
   std::set<Dependency> seen;
   while (!waiting.empty()) {
-    Dependency next = std::move(waiting.back());
+    Dependency next = std::move(waiting.back().first);
+    std::string through = std::move(waiting.back().second);
     waiting.pop_back();
     if (next.name.empty() || search.cleared.contains(next) || !seen.insert(next).second) continue;
+    const services::Service* service = next.kind == DependencyKind::service
+                                           ? services_.directory.service(next.name).object
+                                           : nullptr;
+    const std::string onward = service ? service->asked.name : through;
     Finding found = co_await examine(std::move(next), search, true);
-    if (!found.why.empty()) co_return std::move(found.why);
-    std::ranges::move(found.dependencies, std::back_inserter(waiting));
+    if (!found.why.empty())
+      co_return through.empty() ? found.why
+                                : found.why + "; service " + through + " depends on that";
+    for (Dependency& each : found.dependencies) waiting.emplace_back(std::move(each), onward);
   }
   search.cleared.merge(seen);
   co_return std::string();
@@ -297,30 +304,46 @@ Finding ProtectionCheck::examineGroup(const Dependency& group) const {
   return finding;
 }
 
-// A volume is judged with its project, stack or service. Otherwise an admin's backup container
-// would make a service's next task a protected one, which is rejected.
+// A volume is judged with the project, stack or service that uses it. Otherwise an admin's backup
+// container or service would make a service's next task a protected one, which is rejected.
 void ProtectionCheck::addMounters(Finding& finding, const std::string& name,
                                   const Search& search) const {
   const Dependency volume{DependencyKind::volume, name};
   if (finding.why.empty()) finding.why = stored_.whyProtected(volume);
+  const std::set<std::string> groups = groupsOfVolume(name);
+  const auto isInGroup = [&groups](const std::map<std::string, std::string>& labels) {
+    return std::ranges::any_of(allowlist::groupsOf(labels), [&groups](const std::string& each) {
+      return groups.contains(each);
+    });
+  };
+  bool hasOwner = false, belongsToService = false;
   std::set<const services::Service*> mounting;
-  for (const std::string& id : containers_.containersOf(volume)) mounting.insert(serviceOf(id));
+  for (const std::string& id : containers_.containersOf(volume)) {
+    mounting.insert(serviceOf(id));
+    if (const auto* entry = c_.index.find(id).entry)
+      hasOwner = hasOwner || isInGroup({entry->second.labels.begin(), entry->second.labels.end()});
+  }
   std::vector<const services::Service*> users;
-  bool isMembers = false;
+  std::string protectedUser;
   for (const auto& [id, each] : services_.directory.services()) {
     if (!mounting.contains(&each) && !services_.access.mayMount(each, name)) continue;
     users.push_back(&each);
-    isMembers =
-        isMembers ||
-        (isWrittenByMember(each) &&
-         (mounting.contains(&each) || refersTo(each, allowlist::Reference::Kind::volume, name)));
-    if (finding.why.empty() && !search.cleared.contains({DependencyKind::service, id}) &&
-        !services_.access.whyProtected(each).empty())
-      finding.why = "the protected service " + each.asked.name + " mounts it";
+    const bool isProtected = !search.cleared.contains({DependencyKind::service, id}) &&
+                             !services_.access.whyProtected(each).empty();
+    if (isProtected) protectedUser = each.asked.name;
+    if (!mounting.contains(&each) && !refersTo(each, allowlist::Reference::Kind::volume, name))
+      continue;
+    belongsToService = !catalog::isContainerId(name);  // the form of an anonymous volume's name
+    hasOwner = hasOwner ||
+               (!isProtected && (isWrittenByMember(each) ||
+                                 isInGroup(base::textMap(base::parseJson(each.spec), "Labels"))));
   }
-  if (belongsToGroup(name)) return;
-  if (!isMembers) addAdminsServices(finding, users);
-  if (!belongsToService(name)) addContainers(finding, volume);
+  if (!hasOwner) {
+    if (finding.why.empty() && !protectedUser.empty())
+      finding.why = "the protected service " + protectedUser + " mounts it";
+    addAdminsServices(finding, users);
+  }
+  if (groups.empty() && !belongsToService) addContainers(finding, volume);
 }
 
 // Only such references were checked when a member wrote the spec.
@@ -331,29 +354,17 @@ bool ProtectionCheck::refersTo(const services::Service& service, allowlist::Refe
   });
 }
 
-bool ProtectionCheck::belongsToGroup(const std::string& volume) const {
+std::set<std::string> ProtectionCheck::groupsOfVolume(const std::string& volume) const {
   const std::string key = std::string(docker::recordsOf(docker::ObjectKind::volume)) + volume;
+  std::set<std::string> groups;
   for (const cluster::Node& node : c_.nodes.nodes()) {
     const cluster::Record* record = c_.records.find(node.id, key);
-    if (record &&
-        !allowlist::groupsOf(base::textMap(base::parseJson(record->value), "Labels")).empty())
-      return true;
+    if (!record) continue;
+    for (std::string& each :
+         allowlist::groupsOf(base::textMap(base::parseJson(record->value), "Labels")))
+      groups.insert(std::move(each));
   }
-  return false;
-}
-
-bool ProtectionCheck::belongsToService(const std::string& volume) const {
-  // A task's volume can have a name from a template.
-  for (const std::string& id : containers_.containersOf({DependencyKind::volume, volume})) {
-    const auto* entry = c_.index.find(id).entry;
-    if (entry && catalog::findLabel(entry->second.labels, services::label::serviceId) &&
-        !catalog::isContainerId(volume))  // an anonymous volume's name has the same form
-      return true;
-  }
-  return std::ranges::any_of(services_.directory.services(), [&volume](const auto& each) {
-    return each.second.spec.find(volume) != std::string::npos &&
-           services::namedVolumesOf(each.second).contains(volume);
-  });
+  return groups;
 }
 
 const services::Service* ProtectionCheck::serviceOf(const std::string& container) const {

@@ -49,8 +49,7 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   base::Task<Finding> examine(Dependency object, const Search& search, bool honorsExceptions);
   base::Task<Finding> examineNetwork(std::string name, bool asksEngines, bool honorsExceptions);
   base::Task<Finding> examineVolume(std::string name, bool asksEngines);
-  bool belongsToGroup(const std::string& volume) const;
-  bool belongsToService(const std::string& volume) const;
+  std::set<std::string> groupsOfVolume(const std::string& volume) const;
   const services::Service* serviceOf(const std::string& container) const;
   Dependency judgedAs(std::string container) const;
   void addContainers(Finding& finding, const Dependency& object) const;

@@ -283,8 +283,11 @@ base::Task<> ServiceAccess::requireUnprotected(DataKind kind, std::string id) co
   for (const auto& [service, each] : parts_.directory.services()) {
     if (each.spec.find(object->id) != std::string::npos) users.push_back(service);
   }
-  std::vector<allowlist::Reference> none;
-  co_await catalog::requireUnprotected(parts_.restrictions, std::move(none), std::move(groups));
+  std::vector<allowlist::Reference> itself(1);
+  itself.front().kind = kind == DataKind::secret ? allowlist::Reference::Kind::secret
+                                                 : allowlist::Reference::Kind::config;
+  itself.front().name = id;
+  co_await catalog::requireUnprotected(parts_.restrictions, std::move(itself), std::move(groups));
   // A rotation updates these services.
   for (const std::string& each : users) co_await requireUnprotected(each);
 }

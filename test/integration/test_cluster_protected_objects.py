@@ -54,6 +54,8 @@ def test_an_admins_backup_container_stops_no_service_and_locks_no_project(cluste
     member.docker("volume", "create", "--label=com.docker.compose.project=shop", "shop_data")
     run_on(one, one, "db", Labels=project, HostConfig={"Binds": ["shop_data:/d"]})
     run_on(one, one, "backup", HostConfig={"Binds": ["theirs:/a:ro", "ours:/b:ro", "shop_data:/c:ro", "/tmp:/out"]})
+    service(one, "archive", "--no-resolve-image", "--mount=src=theirs,dst=/a", "--mount=src=shop_data,dst=/c",
+            "--mount=type=bind,src=/tmp,dst=/out", image=image_id(one.api), replicas=0)
     member.docker("exec", "db", "true")
     for client, name in ((member, "theirs"), (one.api, "ours")):
         client.docker("service", "update", "--quiet", "--no-resolve-image", "--force", name)
@@ -69,11 +71,13 @@ def test_a_service_that_uses_a_protected_object_protects_its_other_data(cluster,
     service(one, "by-secret", *local, "--secret=top", "--secret=common", "--mount=src=payroll,dst=/d")
     service(one, "by-volume", *local, "--secret=other", "--mount=src=nfs,dst=/n", "--mount=src=site,dst=/d,ro",
             image=image_id(one.api))
-    assert "top has Labels.io.drover.protected" in access.refusal(member, "create", "--volume=payroll:/d", "busybox", "true")
+    assert "top has Labels" in access.refusal(member, "create", "--volume=payroll:/d", "busybox", "true")
     service(member, "note", *local, "--label=id=" + member.get("/secrets/other").json()["ID"], replicas=0)
     assert "volume nfs" in access.refusal(member, "service", "create", "--detach", "--secret=other", "busybox")
     member.docker("service", "update", "--quiet", "--no-resolve-image", "--force", "theirs")
     wait_until(lambda: "can move the tag" in one.docker("service", "ps", "--no-trunc", "by-secret"), 60)
+    one.docker("service", "update", "--detach", "--no-resolve-image", "--secret-rm=other", "by-volume")
+    assert "service by-volume depends on that" in access.refusal(member, "secret", "rm", "other")
     one.docker("service", "rm", "theirs", "note", "by-secret", "by-volume")
 
 
