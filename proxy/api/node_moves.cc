@@ -114,10 +114,10 @@ base::Task<> NodeMoves::requireEmpty(std::string action) {
         409, action + ": it still has " + left +
                  "; remove or move its containers, run \"docker system prune "
                  "--all --volumes\" on its engine, and remove its named volumes" +
-                 (replicas.empty()
-                      ? ""
-                      : "; to move a replica, exclude this node with the label "
-                        "io.drover.replica.constraint on the volume's container or service"));
+                 (replicas.empty() ? ""
+                                   : "; to move a replica, exclude this node with the label "
+                                     "io.drover.replica.constraint; the snapshots of a removed "
+                                     "volume stay for storage_keep_removed"));
 }
 
 base::Task<std::string> NodeMoves::askEngine(std::string target) {
