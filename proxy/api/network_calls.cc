@@ -14,6 +14,7 @@
 #include "docker/query.h"
 #include "docker/request_types.h"
 #include "orchestrator/names/node_name.h"
+#include "orchestrator/names/reserved_names.h"
 #include "overlay/model/endpoint_config.h"
 #include "overlay/model/network_request.h"
 #include "overlay/model/network_status.h"
@@ -233,12 +234,15 @@ base::Task<> NetworkCalls::create(Exchange& exchange, RouteMatch match) {
   std::optional<overlay::Network> asked;
   const base::Head& head = exchange.request();
   std::string request = base::readAsGo(body, docker::networkCreateType).text;
+  const std::string wanted = orchestrator::requestedName(request).value_or("");
+  const std::optional<orchestrator::NodeName> onNode =
+      orchestrator::parseNodeName(parts_.nodes, wanted);
+  orchestrator::checkUnreserved(onNode ? onNode->name : wanted).throwIfFailed();
   // The right to create a network does not include that of removing one.
-  if (isFromCompose(head) && exchange.principal.isAdmin() &&
-      !find(orchestrator::requestedName(request).value_or(""))) {
+  if (isFromCompose(head) && exchange.principal.isAdmin() && !find(wanted)) {
     const std::optional<cluster::Node> node = co_await removeKeptNetwork(parts_, request);
     if (node) {
-      const std::string name = node->name + "/" + orchestrator::requestedName(request).value_or("");
+      const std::string name = node->name + "/" + wanted;
       co_await createOfEngine(exchange, match, orchestrator::withText(request, "Name", name),
                               std::string());
       co_return;

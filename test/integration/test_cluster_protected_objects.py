@@ -22,6 +22,7 @@ def test_no_client_can_give_an_object_a_reserved_name(cluster, member):  # noqa:
     for client in (member, cluster[0].api):
         assert "reserved" in access.refusal(client, "rename", "plain", "drover.storage.mine")
         assert "drover's own" in access.refusal(client, "volume", "create", "drover.storage.mine")
+        assert "drover's own" in access.refusal(client, "network", "create", "drover.storage.mine")
         assert "reserved" in access.refusal(client, "tag", "busybox", "docker.io/library/drover.storage.mine")
         assert "reserved" in access.refusal(client, "commit", "plain", "drover.storage.mine")
     assert member.get("/containers/plain/json").status == 200
