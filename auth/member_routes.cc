@@ -132,6 +132,12 @@ base::Task<std::string> addMember(Site& site, const catalog::ApiRequest& request
   co_await site.addRights(std::move(action), std::move(work));
   base::JsonWriter json;
   writeBinding(json.object(), site.directory(), binding);
+  const Subject& subject = binding.subject;
+  const User* user = subject.provider.empty()
+                         ? site.directory().user(subject.pinned)
+                         : site.directory().externalUser(subject.provider, subject.pinned);
+  if (user && subject.kind == Subject::Kind::user && !binding.environment.empty())
+    json.member("EffectiveRole", nameOf(site.directory().roleOf(*user, binding.environment)));
   co_return json.members("Unreachable", unreachable).endObject().text() + "\n";
 }
 

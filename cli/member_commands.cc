@@ -20,6 +20,11 @@ int addMember(Context& context) {
     context.out << printable(textOf(added, "Subject") + " has the role " + role + " in " +
                              (environment.empty() ? "the whole cluster" : environment))
                 << "\n";
+  const std::string effective = textOf(added, "EffectiveRole");
+  if (!effective.empty() && effective != role)
+    context.err << printable("WARNING: " + textOf(added, "Subject") + " is still " + effective +
+                             " through another role binding; see \"docker drover member ls\"")
+                << "\n";
   return reportUnreachable(context, added);
 }
 

@@ -6,7 +6,7 @@ import sqlite3
 import tempfile
 import time
 
-from harness import access
+from harness import access, plugin
 from harness.cluster import await_agreement
 from harness.engine import wait_until
 from harness.services import ask, service
@@ -210,6 +210,11 @@ def test_a_viewer_sees_every_string_of_an_inspection_but_the_secret_ones(cluster
         wait_until(lambda: SECRET.encode() in one.api.get(path).body, 30, what=path)  # noqa: B023
         body = viewer.get(path).body
         assert b"io.drover.host-config" in body and f'\\"{SECRET}'.encode() not in body, path
+
+
+def test_lowering_a_role_warns_of_a_higher_one_that_remains(cluster):  # noqa: F811
+    plugin.run(cluster[0], "user", "create", "anna", "--admin", "--password-stdin", input=b"a password for this case")
+    assert "is still admin" in plugin.run(cluster[0], "member", "add", "user:anna", "--role=viewer")[1]
 
 
 def test_a_member_cannot_crowd_out_the_labels_of_a_record(member):  # noqa: F811
