@@ -85,7 +85,13 @@ void Catalogs::addRoutes(catalog::ApiRoutes& routes) {
              [this](Request request) { return refreshNamed(request.object); });
   routes.add({"DELETE", "/drover/catalogs/{name}", "catalog.remove",
               "Removes a catalog. Installed applications stay.", 0, 204},
-             [this](Request request) { return remove(request.object); });
+             [this](Request request) {
+               if (!request.principal.isAdmin() && named(request.object).remote.hasAdminsSecret())
+                 throw base::ApiError(403,
+                                      "catalog " + request.object +
+                                          " has an admin's secret, so only an admin can remove it");
+               return remove(request.object);
+             });
   routes.add({"GET", "/drover/templates", "catalog.read",
               "Lists the templates. Parameters: `search`, `catalog`."},
              [this](Request request) { return listTemplates(request); });

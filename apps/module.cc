@@ -24,8 +24,11 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Modul
   addStackRoutes(*this);
   // A token that can push would let a member write what is deployed with an admin's rights.
   services.access.protectSecretsOf([this, &c](const std::string& secret) -> std::string {
-    const auto isAdmins = [&secret](const GitRemote& remote) {
-      return remote.secret == secret && !remote.isRestricted;
+    const auto isAdmins = [&](const GitRemote& remote) {
+      if (!remote.hasAdminsSecret()) return false;
+      const services::DataObject* used =
+          site.services.directory.data(services::DataKind::secret, remote.secret).object;
+      return used && used->name == secret;
     };
     for (const auto& [id, each] : stacks.all()) {
       if (each.git && isAdmins(each.git->remote)) return "an admin's link of stack " + each.name;

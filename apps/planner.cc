@@ -121,6 +121,8 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
 
 // A dry run lists the refusals in its plan.
 base::Task<> Planner::judge(const DeployRequest& request, const StackSpecs& wanted, Draft& draft) {
+  if (const Stack* stored = stacks_.find(request.stack))
+    requireAdminsLinkStays(*stored, draft.stack.git);
   draft.plan.refusals = co_await access_.refusalsOf(wanted, draft.plan.changes);
   if (!draft.plan.refusals.empty() && !request.isDryRun) {
     const bool wasRestricted = request.git && request.git->isRestricted;

@@ -15,6 +15,13 @@ std::string joinedRefusals(const std::vector<std::string>& refusals) {
   return text;
 }
 
+void requireAdminsLinkStays(const Stack& stack, const std::optional<GitLink>& next) {
+  if (stack.git && stack.git->remote.hasAdminsSecret() && !(next && next->remote.hasAdminsSecret()))
+    throw base::ApiError(403, "stack " + stack.name + " follows " + stack.git->remote.text() +
+                                  " with an admin's secret, so only an admin can remove it or "
+                                  "deploy it from another source");
+}
+
 StackAccess::StackAccess(Site site, const Stacks& stacks) : site_(site), stacks_(stacks) {
   site.services.access.countAsData(contentKind.prefix);
   site.services.access.judgeStoredStacksWith([this](const std::string& name) {

@@ -35,6 +35,10 @@ class StackAccess {
   const Stacks& stacks_;
 };
 
+// Refuses a non-admin's change that would end an admin's Git link, and with it the protection of
+// its secret. `next` is the link after the change.
+void requireAdminsLinkStays(const Stack& stack, const std::optional<GitLink>& next);
+
 std::string joinedRefusals(const std::vector<std::string>& refusals);
 
 }  // namespace apps

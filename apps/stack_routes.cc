@@ -239,6 +239,8 @@ void addStackRoutes(Module& m) {
               "Removes a stack's services, networks, secrets, configs and revisions. Volumes stay.",
               0, 204},
              [&m](const Request& request) {
+               const Stack* stack = m.stacks.find(request.object);
+               if (stack && !request.principal.isAdmin()) requireAdminsLinkStays(*stack, {});
                return withoutBody(m.edits.remove(request.object, request.liftsProtection,
                                                  services::rightsOf(request.principal)));
              });

@@ -19,6 +19,8 @@ struct GitRemote {
   bool operator==(const GitRemote&) const = default;
 
   bool isSsh() const { return !url.starts_with("https://"); }
+  // Such a secret is protected for as long as the remote is in use.
+  bool hasAdminsSecret() const { return !secret.empty() && !isRestricted; }
   // Returns URL#REF:DIR, without the parts that are empty.
   std::string text() const;
 };

@@ -588,12 +588,15 @@ def test_a_members_variable_selects_no_file_of_an_admins_repository(one, member,
 
 
 def test_an_admins_git_link_keeps_its_token_and_its_rights(one, member, tmp_path):
-    one.docker("secret", "create", "token", "-", input=b"t")
+    token = one.docker("secret", "create", "token", "-", input=b"t")
     with git_server(one.host, tmp_path) as git:
         git.commit("site", {"compose.yaml": f"services: {{app: {{{SLEEPER}}}}}"})
-        deploy(one, "site", "--git", git.url("site"), "--ca", git.ca, "--secret=token", "--poll=off")
+        deploy(one, "site", "--git", git.url("site"), "--ca", git.ca, f"--secret={token}", "--poll=off")
         for command in (("secret", "rm", "token"), ("service", "create", "--detach", "--secret=token", "busybox")):
             assert "link of stack site uses it" in error_of(member.api, *command)
+        write(tmp_path / "local", {"compose.yaml": f"services: {{app: {{{SLEEPER}}}}}"})
+        for command in (("rm", "--force"), ("deploy", "-f", "compose.yaml")):
+            assert "an admin's secret" in plugin.error(member, "stack", *command, "site", cwd=tmp_path / "local")
         assert "No changes" in plugin.drover(member, "stack", "sync", "site")
         git.commit("site", {"compose.yaml": f"services: {{app: {{{SLEEPER}, cap_add: [NET_ADMIN]}}}}"})
         plugin.run(one, "stack", "sync", "--detach", "site")
