@@ -10,6 +10,7 @@
 #include "docker/internal_objects.h"
 #include "orchestrator/names/node_name.h"
 #include "services/spec/predefined_networks.h"
+#include "services/spec/task_volumes.h"
 
 namespace proxy {
 namespace {
@@ -25,6 +26,25 @@ Finding withNetworks(ContainerVerdicts::Judged container) {
 std::string withoutNode(const cluster::Nodes& nodes, const std::string& name) {
   const std::optional<orchestrator::NodeName> named = orchestrator::parseNodeName(nodes, name);
   return named ? named->name : name;
+}
+
+bool writesTo(const cluster::Records& records, const catalog::ContainerIndex::Entry& container,
+              const std::string& volume) {
+  const cluster::Record* record = records.find(
+      container.second.owner, std::string(catalog::containerRecords) + container.first);
+  if (!record) return true;
+  const rapidjson::Document json = base::parseJson(record->value);
+  return std::ranges::any_of(
+      base::elements(json, "Mounts"), [&volume](const rapidjson::Value& each) {
+        return base::text(each, "Name") == volume && base::isTrue(each, "RW");
+      });
+}
+
+bool writesTo(const services::Service& service, const std::string& volume) {
+  services::Task first;
+  first.slot = 1;
+  first.revision = service.revision;
+  return std::ranges::count(services::volumesOf(service, first).written, volume) > 0;
 }
 
 bool isWrittenByMember(const services::Service& service) {
@@ -306,6 +326,7 @@ Finding ProtectionCheck::examineGroup(const Dependency& group) const {
 
 // A volume is judged with the project, stack or service that uses it. Otherwise an admin's backup
 // container or service would make a service's next task a protected one, which is rejected.
+// While its project is down, only a writer takes it over.
 void ProtectionCheck::addMounters(Finding& finding, const std::string& name,
                                   const Search& search) const {
   const Dependency volume{DependencyKind::volume, name};
@@ -317,11 +338,14 @@ void ProtectionCheck::addMounters(Finding& finding, const std::string& name,
     });
   };
   bool hasOwner = false, belongsToService = false;
+  bool hasWriter = false;
   std::set<const services::Service*> mounting;
   for (const std::string& id : containers_.containersOf(volume)) {
     mounting.insert(serviceOf(id));
-    if (const auto* entry = c_.index.find(id).entry)
-      hasOwner = hasOwner || isInGroup({entry->second.labels.begin(), entry->second.labels.end()});
+    const auto* entry = c_.index.find(id).entry;
+    if (!entry || groups.empty()) continue;
+    hasOwner = hasOwner || isInGroup({entry->second.labels.begin(), entry->second.labels.end()});
+    hasWriter = hasWriter || writesTo(c_.records, *entry, name);
   }
   std::vector<const services::Service*> users;
   std::string protectedUser;
@@ -331,6 +355,7 @@ void ProtectionCheck::addMounters(Finding& finding, const std::string& name,
     const bool isProtected = !search.cleared.contains({DependencyKind::service, id}) &&
                              !services_.access.whyProtected(each).empty();
     if (isProtected) protectedUser = each.asked.name;
+    hasWriter = hasWriter || (!groups.empty() && writesTo(each, name));
     if (!mounting.contains(&each) && !refersTo(each, allowlist::Reference::Kind::volume, name))
       continue;
     belongsToService = !catalog::isContainerId(name);  // the form of an anonymous volume's name
@@ -338,12 +363,13 @@ void ProtectionCheck::addMounters(Finding& finding, const std::string& name,
                (!isProtected && (isWrittenByMember(each) ||
                                  isInGroup(base::textMap(base::parseJson(each.spec), "Labels"))));
   }
+  if (!groups.empty() && (hasOwner || !hasWriter)) return;
   if (!hasOwner) {
     if (finding.why.empty() && !protectedUser.empty())
       finding.why = "the protected service " + protectedUser + " mounts it";
     addAdminsServices(finding, users);
   }
-  if (groups.empty() && !belongsToService) addContainers(finding, volume);
+  if (!belongsToService) addContainers(finding, volume);
 }
 
 // Only such references were checked when a member wrote the spec.

@@ -62,6 +62,15 @@ def test_an_admins_backup_container_stops_no_service_and_locks_no_project(cluste
         client.docker("service", "update", "--quiet", "--no-resolve-image", "--force", name)
 
 
+def test_only_a_protected_writer_takes_over_the_volume_of_a_project_that_is_down(cluster, member):  # noqa: F811
+    one = cluster[0]
+    for name in ("read", "written"):
+        one.docker("volume", "create", "--label=com.docker.compose.project=former", f"{one.name}/{name}")
+    run_on(one, one, "db", HostConfig={"Binds": ["read:/a:ro", "written:/b", "/tmp:/out"]})
+    refused(member.post("/containers/create", SLEEP | {"HostConfig": {"Binds": ["written:/v"]}}), "container db has")
+    member.docker("create", "--volume=read:/v", "busybox", "true")
+
+
 def test_a_service_that_uses_a_protected_object_protects_its_other_data(cluster, member):  # noqa: F811
     one = cluster[0]
     for name, labels in (("top", {"io.drover.protected": "true"}), ("other", {}), ("common", {})):
