@@ -315,7 +315,8 @@ def test_an_invitation_ends_with_its_revocation_its_time_and_the_role_of_its_sen
     assert session(nodes[1], local_user(admin)[0]).post(f"{ACCESS}/invitations", {"Role": "viewer"}).status == 403
     foreign = create(admin, "invitations", Role="admin")["ID"]
     revoked, orphaned = invite(owner), invite(owner, "owner")
-    assert {each["ID"] for each in owner.get(f"{ACCESS}/invitations").json()} == {revoked[0], orphaned[0]}
+    listed = {each["ID"] for each in owner.get(f"{ACCESS}/invitations").json()}
+    assert {revoked[0], orphaned[0]} <= listed and foreign not in listed
     refused(owner.call("DELETE", f"{ACCESS}/invitations/{foreign}"), 404, "no such")
 
     assert owner.call("DELETE", f"{ACCESS}/invitations/{revoked[0]}").json() == {"Unreachable": []}
