@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "allowlist/rules.h"
+#include "auth/model/garbage.h"
 #include "auth/request_body.h"
 #include "auth/routes.h"
 #include "base/wall_clock.h"
@@ -51,6 +52,7 @@ void applyChanges(const RequestBody& body, Environment& environment) {
   applyLimits(body.value("Limits"), environment.limits);
   environment.requiresMajority =
       body.flag("RequireMajority").value_or(environment.requiresMajority);
+  if (body.flag("ForgetMembers").value_or(false)) environment.hadMembers = false;
 }
 
 void auditChanges(const RequestBody& body, const catalog::ApiRequest& request) {
@@ -139,8 +141,17 @@ base::Task<std::string> createEnvironment(Site& site, const catalog::ApiRequest&
 }
 
 base::Task<std::string> updateEnvironment(Site& site, const catalog::ApiRequest& request) {
-  const RequestBody body(request.body, {"Allow", "Disallow", "Limits", "RequireMajority"});
+  const RequestBody body(request.body,
+                         {"Allow", "Disallow", "Limits", "RequireMajority", "ForgetMembers"});
   const Environment current = environmentOf(site, request);
+  if (body.flag("ForgetMembers").value_or(false)) {
+    if (hasMemberBinding(site.directory(), current.id))
+      throw base::ApiError(
+          409,
+          "environment " + current.name +
+              " still has a member or an owner; remove them, and try again after a few seconds");
+    request.extras.audited["ForgetMembers"] = "true";
+  }
   request.extras.audited["Environment"] = current.name;
   auditChanges(body, request);
   auto change = [&](std::optional<Environment>& stored) {
@@ -221,7 +232,7 @@ void addEnvironmentRoutes(Site& site) {
       [&site](const auto& request) { return createEnvironment(site, request); });
   routes.addClusterWide({"POST", "/drover/access/environments/{id}/update", "environment.update",
                          "Changes an environment. Query: `version`. Body: `Allow`, `Disallow`, "
-                         "`Limits`, `RequireMajority`.",
+                         "`Limits`, `RequireMajority`, `ForgetMembers`.",
                          maxRequestBody},
                         [&site](const auto& request) { return updateEnvironment(site, request); });
   routes.addClusterWide(

@@ -1,6 +1,7 @@
 #include "auth/module.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "auth/model/garbage.h"
 #include "auth/routes.h"
@@ -51,6 +52,24 @@ base::Task<std::vector<std::string>> spentOnAllNodes(const Site& site) {
                   [&](const std::string& id) { return !std::ranges::binary_search(theirs, id); });
   }
   co_return spent;
+}
+
+base::Task<> noteMembers(Site& site) {
+  std::vector<Environment> unmarked;
+  for (const auto& [id, each] : site.directory().environments()) {
+    if (!each.hadMembers && !site.directory().isRevoked(id) &&
+        hasMemberBinding(site.directory(), id))
+      unmarked.push_back(each);
+  }
+  for (const Environment& each : unmarked) {
+    std::function<bool(std::optional<Environment>&)> mark =
+        [&each](std::optional<Environment>& stored) {
+          if (!stored && each.id != cluster::defaultEnvironment) return false;
+          if (!stored) stored = each;
+          return !std::exchange(stored->hadMembers, true);
+        };
+    co_await site.store.update(environmentKind, each.id, mark, catalog::Wait::quorum, each.name);
+  }
 }
 
 base::Task<> eraseKeys(catalog::ObjectStore& store, std::vector<std::string> keys) {
@@ -117,7 +136,7 @@ void Module::updateRestrictions() {
       highest = std::max(highest, binding.role);
   }
   restrictions.hasNonAdmins = highest != Role::none;
-  restrictions.hasDeployers = highest >= Role::member;
+  restrictions.hasDeployers = found && (own.hadMembers || hasMemberBinding(directory, own.id));
   restrictions.registryAuth.clear();
   for (const auto& [id, registry] : directory.registries()) {
     if (registry.environment == own.id && !directory.isRevoked(id))
@@ -159,6 +178,7 @@ base::Task<> Module::collect() {
     keys.push_back(agent.findObject(signOutKind.key(id)) ? signOutKind.key(id)
                                                          : revocationKind.key(id));
   try {
+    co_await noteMembers(site);  // before their bindings are erased
     co_await eraseKeys(site.store, std::move(keys));
   } catch (const base::ApiError& error) {
     if (error.status() != 503) throw;

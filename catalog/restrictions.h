@@ -47,7 +47,7 @@ struct Restrictions {
   allowlist::Rules rules;
   Limits limits;
   bool hasNonAdmins = false;                        // a role binding applies to the environment
-  bool hasDeployers = false;                        // one of them has the role member or owner
+  bool hasDeployers = false;                        // it has or has had a member or an owner
   std::map<std::string, std::string> registryAuth;  // X-Registry-Auth, by registry host
 
   std::vector<std::function<void()>> listeners;  // called after each change

@@ -78,6 +78,7 @@ int updateEnvironment(Context& context) {
   json.members("Disallow", context.values("disallow"));
   writeLimits(context, json);
   if (turnsOn || turnsOff) json.member("RequireMajority", turnsOn);
+  if (context.has("forget-members")) json.member("ForgetMembers", true);
   const rapidjson::Document updated = context.client.post(
       accessPath("environments", context.operands[0]) + "/update", json.endObject().text());
   if (!printedAsJson(context, updated)) context.out << context.operands[0] << "\n";
@@ -122,29 +123,31 @@ Commands environmentCommands() {
       "Limit containers, networks, services, objects or data (such as data=64MiB)", true};
   constexpr Option majority{"--require-majority", "",
                             "Refuse requests on a node that is cut off from the majority"};
-  return {{"env create",
-           "NAME",
-           "Create an environment",
-           {allow, forceOption, formatOption, limit, majority},
-           createEnvironment},
-          {"env update",
-           "ENV",
-           "Change an environment's exceptions and limits",
-           {allow,
-            {"--disallow", "EXCEPTION", "Remove an exception", true},
-            forceOption,
-            formatOption,
-            limit,
-            {"--no-require-majority", "", "Undo --require-majority"},
-            majority},
-           updateEnvironment},
-          {"env ls", "", "List environments", listOptions(), listEnvironments},
-          {"env inspect",
-           "ENV",
-           "Show an environment's nodes, exceptions and limits",
-           {formatOption},
-           inspectEnvironment},
-          {"env rm", "ENV...", "Remove empty environments", {forceOption}, removeEnvironments}};
+  return {
+      {"env create",
+       "NAME",
+       "Create an environment",
+       {allow, forceOption, formatOption, limit, majority},
+       createEnvironment},
+      {"env update",
+       "ENV",
+       "Change an environment's exceptions and limits",
+       {allow,
+        {"--disallow", "EXCEPTION", "Remove an exception", true},
+        forceOption,
+        {"--forget-members", "", "Trust the tags and route labels that former members have left"},
+        formatOption,
+        limit,
+        {"--no-require-majority", "", "Undo --require-majority"},
+        majority},
+       updateEnvironment},
+      {"env ls", "", "List environments", listOptions(), listEnvironments},
+      {"env inspect",
+       "ENV",
+       "Show an environment's nodes, exceptions and limits",
+       {formatOption},
+       inspectEnvironment},
+      {"env rm", "ENV...", "Remove empty environments", {forceOption}, removeEnvironments}};
 }
 
 }  // namespace cli

@@ -65,4 +65,10 @@ std::vector<std::string> spentRevocations(const Directory& directory, int64_t no
   return ids;
 }
 
+bool hasMemberBinding(const Directory& directory, const std::string& environment) {
+  return std::ranges::any_of(directory.bindings(), [&environment](const auto& each) {
+    return each.second.environment == environment && each.second.role >= Role::member;
+  });
+}
+
 }  // namespace auth

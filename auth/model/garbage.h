@@ -27,4 +27,8 @@ std::vector<std::string> spentRevocations(
     const Directory& directory, int64_t now,
     const std::function<bool(const std::string& target)>& isStored);
 
+// Returns whether the environment has a binding of a member or an owner. One that was removed
+// counts until it is collected.
+bool hasMemberBinding(const Directory& directory, const std::string& environment);
+
 }  // namespace auth

@@ -58,6 +58,7 @@ std::optional<Environment> decodeEnvironment(std::string_view id, const Stored& 
   }
   environment.requiresMajority = base::isTrue(in.json, "RequireMajority");
   environment.created = in.time("Created");
+  environment.hadMembers = base::isTrue(in.json, "HadMembers");
   if (environment.name.empty()) return std::nullopt;
   return environment;
 }
@@ -68,6 +69,7 @@ std::string encodeEnvironment(const Environment& environment) {
   json.object("Limits");
   for (const auto& [name, member] : limitNames) json.member(name, environment.limits.*member);
   json.endObject().member("RequireMajority", environment.requiresMajority);
+  if (environment.hadMembers) json.member("HadMembers", true);
   return json.member("Created", environment.created).endObject().text();
 }
 

@@ -49,6 +49,8 @@ struct Environment {
   catalog::Limits limits = {};
   bool requiresMajority = false;
   int64_t created = 0;
+  // Their tags and route labels outlast members and owners, so the rules against them do too.
+  bool hadMembers = false;
 };
 
 inline constexpr std::pair<const char*, uint64_t catalog::Limits::*> limitNames[] = {

@@ -3,6 +3,7 @@
 import os
 import subprocess
 
+from harness import plugin
 from harness.access import ACCESS_ARGS, RemoteEndpoint, account, create, move, refusal, remove, token
 from harness.cluster import await_agreement, await_voters, form
 from harness.endpoint import Endpoint
@@ -111,3 +112,19 @@ def test_any_node_serves_any_environment(start_node, tmp_path):
     finally:
         for node in (two, third):
             node.direct.docker("load", "-i", image)
+
+
+def test_a_moved_tag_stays_untrusted_after_the_last_member_is_removed(start_node):
+    node = start_node(3, *ACCESS_ARGS)
+    node.docker("swarm", "init")
+    account(node, "contractor", "member").docker("tag", "busybox", "moved")
+    forget = ("env", "update", "default", "--forget-members")
+    assert "still has a member" in plugin.error(node, *forget)
+    plugin.run(node, "account", "rm", "--force", "contractor")
+    # The wrong version keeps this request from changing anything once the binding is collected.
+    probe = "/drover/access/environments/default/update?version=99"
+    wait_until(lambda: "still has a member" not in node.api.post(probe, {"ForgetMembers": True}).message, 60)
+    create = ("create", "--cap-add=NET_ADMIN", "moved", "true")
+    assert "can move the tag" in refusal(node.api, *create)
+    plugin.run(node, *forget)
+    node.docker(*create)
