@@ -14,6 +14,7 @@ import sqlite3
 import subprocess
 import tempfile
 import time
+from datetime import datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -181,7 +182,13 @@ def lost_fields(expected, actual, path=""):
     if isinstance(expected, dict) and isinstance(actual, dict):
         return [each for key in expected for each in lost_fields(expected[key], actual.get(key), f"{path}/{key}")]
     was_never_filled = expected == "" and "/TLSInfo/CertIssuer" in path
-    return [] if expected == actual or was_never_filled else [f"{path}: {expected} became {actual}"]
+    # The leader marks an environment that has members.
+    is_marked = path.startswith("/environments/") and path.endswith("/Version") and actual == expected + 1
+    # A release stored the end of the upload. The first check of the target replaces it with the snapshot's time.
+    is_checked = path.endswith("/LastBackup") and expected and actual and (
+        timedelta() <= datetime.fromisoformat(expected) - datetime.fromisoformat(actual) <= timedelta(minutes=2))
+    is_kept = expected == actual or was_never_filled or is_marked or is_checked
+    return [] if is_kept else [f"{path}: {expected} became {actual}"]
 
 
 def await_view(node, expected, view=view):
