@@ -219,6 +219,9 @@ base::Task<> Login::accept(Attempt& attempt, const Invitation& invitation, auth:
 base::Task<std::string> Login::complete(Attempt& attempt, const auth::RequestBody& body,
                                         auth::User user, std::optional<Invitation> invitation) {
   if (invitation) {
+    const std::string only = body.text("Environment");
+    if (!only.empty() && !directory_.environment(only))
+      throw base::ApiError(404, "No such environment: " + only.substr(0, 64));
     if (!user.id.empty()) activeUser(directory_, user.id);
     std::function<base::Task<>()> work = [&] { return accept(attempt, *invitation, user); };
     co_await deps_.site.addRights("accept the invitation", std::move(work));

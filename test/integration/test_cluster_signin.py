@@ -294,6 +294,7 @@ def test_an_invitation_raced_through_two_nodes_works_once(nodes, admin):
     assert accept(nodes[1], token).json()["Role"] == "operator"
     assert token not in admin.get(f"{ACCESS}/invitations").body.decode()
     refused(accept(nodes[1], token, User=local_user(admin)[0], Password=PASSWORD), 409, "exists")
+    refused(accept(nodes[1], token, User=unique("typo"), Password=PASSWORD, Environment="prdo"), 404, "prdo")
     names = [unique("racer") for _ in range(4)]
     with ThreadPoolExecutor(4) as pool:
         responses = pool.map(lambda node, name: accept(node, token, User=name, Password=PASSWORD), nodes[1:] * 2, names)
