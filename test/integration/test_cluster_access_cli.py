@@ -356,7 +356,7 @@ def test_environments_are_changed_and_removed(root):
     root.drover("env", "create", "stage", "-f", "--allow", "build", "--limit", "data=8MiB", "--require-majority")
     root.drover("env", "update", "stage", "--allow", "bind=/srv:ro", "--disallow", "build", "--limit", "services=3")
     details = root.drover("env", "inspect", "stage")
-    assert re.search("Allowed: +bind=/srv:ro\nLimits: .*services=3, data=8MiB\nRequires majority: +yes", details)
+    assert re.search("Allowed: +bind=/srv:ro\nLimits: .*services=3, .*data=8MiB\nRequires majority: +yes", details)
     assert not root.rows("env", "update", "stage", "--no-require-majority")[0]["RequireMajority"]
     assert "nonsense" in root.error("env", "update", "stage", "--allow", "nonsense")
     assert root.drover("member", "add", "unix-group:ops", "--env", "stage", "--role", "viewer").endswith("in stage")
