@@ -1,6 +1,7 @@
 #include "apps/planner.h"
 
 #include <set>
+
 #include "apps/model/json_edit.h"
 #include "apps/model/loopback.h"
 #include "apps/model/lost_variables.h"

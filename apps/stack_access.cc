@@ -1,6 +1,7 @@
 #include "apps/stack_access.h"
 
 #include <algorithm>
+
 #include "allowlist/inspections.h"
 #include "allowlist/requests.h"
 #include "apps/model/json_edit.h"
