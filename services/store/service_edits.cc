@@ -78,17 +78,16 @@ void refuseNewErrors(const ServiceSpec& spec, const Service* stored) {
   if (!errors.empty()) throw ApiError(400, errors.front());
 }
 
-// Returns the task template without what an image watch, a webhook or a forced update changes.
-// Nobody has reviewed a member's template by causing one of those.
-ServiceSpec authoredPart(const std::string& spec) {
-  ServiceSpec part(memberText(base::parseJson(spec), "TaskTemplate"));
-  if (!part.json.IsObject()) return part;
-  part.json.RemoveMember("ForceUpdate");
-  part.json.RemoveMember("Placement");
-  if (const auto container = part.json.FindMember("ContainerSpec");
-      container != part.json.MemberEnd() && container->value.IsObject())
-    container->value.RemoveMember("Image");
-  return part;
+// Returns the revision without what an image watch, a webhook or a forced update changes. Nobody
+// has reviewed a member's template by causing one of those.
+std::string authoredRevision(const std::string& text) {
+  ServiceSpec spec(text);
+  if (part(spec.json, "TaskTemplate").HasMember("ContainerSpec")) {
+    rapidjson::Value& task = spec.json["TaskTemplate"];
+    task.RemoveMember("ForceUpdate");
+    if (task["ContainerSpec"].IsObject()) task["ContainerSpec"].RemoveMember("Image");
+  }
+  return revisionOf(spec);
 }
 
 }  // namespace
@@ -292,7 +291,7 @@ void ServiceEdits::takeSpec(Service& service, const ServiceSpec& spec, const Upd
         });
       });
   const bool staysMembers = service.isRestricted(service.revision) &&
-                            authoredPart(before).json == authoredPart(spec.text()).json;
+                            authoredRevision(before) == authoredRevision(spec.text());
   setSpec(service, spec);
   if (staysMembers) service.templates.front().isRestricted = true;
   tryContainer(service);

@@ -202,6 +202,13 @@ def test_each_task_is_judged_with_the_values_of_its_templates(one, member):
     wait_until(lambda: any("volume slot2 is protected" in each for each in errors()), 60, what=errors)
 
 
+def test_an_admin_can_give_a_members_service_a_reserved_port(one, member, busybox):
+    service(member, "git", "--no-resolve-image", image=busybox, replicas=0)
+    one.docker("service", "update", "--detach", "--no-resolve-image", "--replicas=1",
+               "--publish-add=mode=host,published=22,target=22", "git")
+    assert list(await_running(one, "git", 1, 60)) == [1]
+
+
 def test_a_slot_without_a_task_does_not_open_a_protected_containers_volume(one, member, busybox):
     one.docker("create", "--label=io.drover.protected=true", "--volume=pg2:/d", busybox, "true")
     service(member, "pg", "--no-resolve-image", "--env=PEER=pg2", "--mount=source=pg{{.Task.Slot}},target=/d")
