@@ -1,5 +1,6 @@
 """The ways in which a non-admin's request reaches an object that it does not name, and what viewers can read."""
 
+import hashlib
 import json
 import shutil
 import sqlite3
@@ -111,14 +112,17 @@ def test_a_members_service_gets_new_tasks_after_an_admin_has_protected_it(cluste
     wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=site") not in ("", first), 60)
 
 
-def stored_keys(node):
+def stored_entries(node, subject):
+    """Returns how many nodes' entries for a protected project or volume the node has on its disk."""
+    prefix = f"protected/{hashlib.sha256(subject.encode()).hexdigest()[:32]}-"
     with tempfile.TemporaryDirectory() as directory:
         for file in node.state.glob("drover.db*"):
             shutil.copy(file, directory)
         try:
-            return [key for key, in sqlite3.connect(f"{directory}/drover.db").execute("SELECT key FROM object")]
+            keys = sqlite3.connect(f"{directory}/drover.db").execute("SELECT key FROM object").fetchall()
         except sqlite3.DatabaseError:  # written during the copy
-            return []
+            return 0
+    return sum(key.startswith(prefix) for key, in keys)
 
 
 def test_a_project_stays_protected_after_a_restart_without_its_privileged_node(cluster, member):  # noqa: F811
@@ -129,7 +133,7 @@ def test_a_project_stays_protected_after_a_restart_without_its_privileged_node(c
         run_on(one, two, f"{project}-db", Labels=labels, HostConfig=privileges)
         run_on(one, one, f"{project}-web", Labels=labels)
     run_on(one, two, "vault", HostConfig={"CapAdd": ["NET_ADMIN"], "Binds": ["keys:/keys"]})
-    wait_until(lambda: sum(key.startswith("protected/") for key in stored_keys(one)) == 3, 30)
+    wait_until(lambda: (stored_entries(one, "project shop"), stored_entries(one, "volume keys")) == (2, 1), 30)
     for node in (two, three, one):  # the third would pass on the records of the second
         node.kill_hard()
     try:
