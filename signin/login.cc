@@ -222,6 +222,11 @@ base::Task<std::string> Login::complete(Attempt& attempt, const auth::RequestBod
     const std::string only = body.text("Environment");
     if (!only.empty() && !directory_.environment(only))
       throw base::ApiError(404, "No such environment: " + only.substr(0, 64));
+    // A new user has no other role, so the sign-in would fail after it has used up the invitation.
+    if (!only.empty() && user.id.empty() && !invitation->environment.empty() &&
+        directory_.environment(only)->id != invitation->environment)
+      throw base::ApiError(403, "the invitation is for another environment than " + only +
+                                    "; sign in without --env");
     if (!user.id.empty()) activeUser(directory_, user.id);
     std::function<base::Task<>()> work = [&] { return accept(attempt, *invitation, user); };
     co_await deps_.site.addRights("accept the invitation", std::move(work));

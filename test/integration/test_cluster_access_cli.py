@@ -246,6 +246,8 @@ def test_an_existing_user_accepts_an_invitation(root, laptop):
     laptop.login(revoked["Link"], "--user", name, password=PASSWORD, status=1)
     link = root.drover("invite", "create", "--env", "prod", "--role", "operator", "--valid-for", "1h")
     laptop.login(link, "--user", name, password=NEW_PASSWORD, status=1)
+    assert "another environment" in laptop.login(link, "--user", unique("eve"), "--env", "default", password=PASSWORD,
+                                                 status=1)[1]
     laptop.login(link, "--user", name, password=PASSWORD)
     assert laptop.whoami("drover-prod")["Role"] == "operator"
 
