@@ -115,8 +115,8 @@ class SpecJudge {
   void checkFiles(const rapidjson::Value& container) {
     for (const TaskFile& file : filesOf(container)) {
       const bool isSecret = file.kind == "secret";
-      const std::string field =
-          std::string(containerSpecPath) + (isSecret ? ".Secrets" : ".Configs");
+      std::string field(containerSpecPath);
+      field += isSecret ? ".Secrets" : ".Configs";
       if (file.mode > 0777) refuse(field, "use a file mode above 0777", "remove the special bits");
       if (file.object.empty()) continue;  // a stack has yet to create it
       verdict.references.push_back(
