@@ -78,8 +78,8 @@ void refuseNewErrors(const ServiceSpec& spec, const Service* stored) {
   if (!errors.empty()) throw ApiError(400, errors.front());
 }
 
-// Returns the revision without what an image watch, a webhook or a forced update changes. Nobody
-// has reviewed a member's template by causing one of those.
+// Returns the revision without what an image watch, a webhook or a forced update changes. An admin
+// who causes one of those has not reviewed a member's template.
 std::string authoredRevision(const std::string& text) {
   ServiceSpec spec(text);
   if (part(spec.json, "TaskTemplate").HasMember("ContainerSpec")) {
@@ -90,11 +90,22 @@ std::string authoredRevision(const std::string& text) {
   return revisionOf(spec);
 }
 
+std::string imageOf(std::string_view spec) {
+  return std::string(
+      base::text(part(part(base::parseJson(spec), "TaskTemplate"), "ContainerSpec"), "Image"));
+}
+
+// Scaling or restarting a service gives a member no say in what its tasks run, unless the spec has
+// placeholders, which the slot, the node or the labels fill in.
+bool changesTasks(const std::string& before, const std::string& after) {
+  return after.find("{{") != std::string::npos || imageOf(before) != imageOf(after) ||
+         authoredRevision(before) != authoredRevision(after);
+}
+
 }  // namespace
 
 std::string registryOfSpec(std::string_view spec) {
-  return docker::registryOf(
-      base::text(part(part(base::parseJson(spec), "TaskTemplate"), "ContainerSpec"), "Image"));
+  return docker::registryOf(imageOf(spec));
 }
 
 const Service& ServiceEdits::service(std::string_view reference) const {
@@ -356,6 +367,7 @@ base::Task<> ServiceEdits::updateService(std::string reference, ServiceSpec spec
       now.adoptRoutes();
     }
     const bool wereMembers = now.hasMemberRoutes();
+    const std::string before = now.spec;
     apply(now, next, update);
     if (const auto changed = routeLabelsOf(now.spec); changed != routes) {
       now.hasMemberEdits = now.hasMemberEdits || update.rights == Rights::member;
@@ -368,7 +380,7 @@ base::Task<> ServiceEdits::updateService(std::string reference, ServiceSpec spec
       // The autoscaler or an automatic rollback may have changed it since it was judged.
       if (now.revision != judged.revision || (update.rollsBack && now.spec != judged.spec))
         refuse(500, "Unknown", "update out of sequence");
-      now.templates.front().isRestricted = true;
+      if (changesTasks(before, now.spec)) now.templates.front().isRestricted = true;
     }
     choosePorts(now);
     if (isJob(now.asked.mode)) {
