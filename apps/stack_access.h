@@ -16,6 +16,7 @@ class StackAccess {
 
   // Refuses a stack of which a part is protected, or whose current revision has such a part.
   base::Task<> requireUnprotected(std::string stack) const;
+  allowlist::Verdict judge(const Revision& revision) const;
   // Refuses a revision that a member could not have written.
   void requireAllowed(const std::string& stack, const Revision& revision) const;
 
@@ -27,7 +28,6 @@ class StackAccess {
   void requireRoom(const StackSpecs& wanted, const Changes& changes, size_t contentBytes) const;
 
  private:
-  allowlist::Verdict judge(const Revision& revision) const;
   base::Task<> admit(const StackSpecs& wanted, const Change& change) const;
   services::Service serviceOf(const std::string& spec) const;
 

@@ -315,6 +315,24 @@ base::Task<> StackEdits::prune(Stack stack) {
                            {{"stack", stack.name}, {"reason", removed.why()}});
 }
 
+base::Task<> StackEdits::adoptTemplates(Stack stack) {
+  if (stack.current().isRestricted || !site_.context.restrictions.hasDeployers ||
+      access_.judge(stack.current()).isAllowed())
+    co_return;
+  const LiveStack live = stacks_.live(stack.name);
+  const StackSpecs wanted =
+      withKeptValues(stacks_.content(stack.current()).specs, live.specs, stack.current().replicas);
+  std::map<std::string, std::string> revisions;  // by service ID
+  for (const auto& [name, spec] : live.specs.services) {
+    const services::Service* service = stacks_.service(name);
+    if (service && service->isRestricted(service->revision) && wanted.services.contains(name) &&
+        !compareService(name, spec, wanted.services.at(name)).restarts)
+      revisions[service->id] = service->revision;
+  }
+  for (const auto& [id, revision] : revisions)
+    co_await site_.services.edits.adoptTemplate(id, revision);
+}
+
 base::Task<> StackEdits::setStopped(std::string name, bool isStopped, bool liftsProtection,
                                     services::Rights rights) {
   if (rights == services::Rights::member) co_await access_.requireUnprotected(name);

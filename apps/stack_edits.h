@@ -22,6 +22,9 @@ class StackEdits {
   base::Task<> apply(Stack stack, std::function<bool()> isWanted);
   // Removes the networks, secrets and configs that only earlier revisions have, if they are unused.
   base::Task<> prune(Stack stack);
+  // Makes the templates of an admin's protected revision the admin's, including those that the
+  // revision did not change. The tasks of a member's template cannot mount that revision's files.
+  base::Task<> adoptTemplates(Stack stack);
 
   // These also work on a stack without revisions.
   base::Task<> setStopped(std::string name, bool isStopped, bool liftsProtection,

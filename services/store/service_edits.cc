@@ -406,6 +406,13 @@ base::Task<> ServiceEdits::scaleService(std::string id, Count count) {
   co_await edit(std::move(id), std::move(change));
 }
 
+base::Task<> ServiceEdits::adoptTemplate(std::string id, std::string revision) {
+  std::function<void(Service&)> change = [&revision](Service& now) {
+    if (now.revision == revision) now.templates.front().isRestricted = false;
+  };
+  co_await edit(std::move(id), std::move(change));
+}
+
 base::Task<> ServiceEdits::replaceData(std::string before, std::string next) {
   std::vector<std::string> users;
   for (const auto& [id, each] : parts_.directory.services()) {

@@ -52,6 +52,8 @@ class ServiceEdits {
   using Count = std::function<uint64_t(uint64_t present)>;
   base::Task<> scaleService(std::string service, Count count);
   base::Task<> removeService(std::string service);
+  // Records that an admin has reviewed the template with this revision. No task is replaced.
+  base::Task<> adoptTemplate(std::string id, std::string revision);
   // Has services that use the secret or config `before` use `next`, by updates as they ask for.
   // Both are ids.
   base::Task<> replaceData(std::string before, std::string next);
