@@ -51,13 +51,27 @@ bool isWrittenByMember(const services::Service& service) {
   return service.isRestricted(service.revision);
 }
 
-// These services may be protected by something else that they use. That extends to an object only
-// if no member's service uses it too, so that an admin's backup service locks no member out.
-void addAdminsServices(Finding& finding, const std::vector<const services::Service*>& users) {
-  for (const services::Service* each : users) {
-    if (!isWrittenByMember(*each))
-      finding.dependencies.push_back({DependencyKind::service, each->id});
+// Only the references of a spec were checked when a member wrote it.
+bool refersToVolume(const allowlist::Verdict& spec, const std::string& name) {
+  return std::ranges::any_of(spec.references, [&name](const allowlist::Reference& each) {
+    return each.kind == allowlist::Reference::Kind::volume && each.name == name;
+  });
+}
+
+// These services may be protected by something else that they use.
+void addServices(Finding& finding, const std::vector<const services::Service*>& users) {
+  for (const services::Service* each : users)
+    finding.dependencies.push_back({DependencyKind::service, each->id});
+}
+
+// An object that only one service or stack of members uses is protected together with that owner.
+void addSoleOwner(Finding& finding, const std::vector<const services::Service*>& owners) {
+  std::set<std::string> stacks;
+  for (const services::Service* each : owners) {
+    const std::vector<std::string> groups = services::groupsOfService(*each);
+    stacks.insert(groups.empty() ? each->id : groups.front());
   }
+  if (stacks.size() == 1) addServices(finding, {owners.front()});
 }
 
 [[noreturn]] void throwUndecided(const std::string& subject, const catalog::NodeReply& reply) {
@@ -347,37 +361,30 @@ void ProtectionCheck::addMounters(Finding& finding, const std::string& name,
     hasOwner = hasOwner || isInGroup({entry->second.labels.begin(), entry->second.labels.end()});
     hasWriter = hasWriter || writesTo(c_.records, *entry, name);
   }
-  std::vector<const services::Service*> users;
+  std::vector<const services::Service*> admins, members;
   std::string protectedUser;
   for (const auto& [id, each] : services_.directory.services()) {
     if (!mounting.contains(&each) && !services_.access.mayMount(each, name)) continue;
-    users.push_back(&each);
+    if (!isWrittenByMember(each)) admins.push_back(&each);
     const bool isProtected = !search.cleared.contains({DependencyKind::service, id}) &&
                              !services_.access.whyProtected(each).empty();
     if (isProtected) protectedUser = each.asked.name;
     hasWriter = hasWriter || (!groups.empty() && writesTo(each, name));
-    if (!mounting.contains(&each) && !refersTo(each, allowlist::Reference::Kind::volume, name))
-      continue;
+    if (!mounting.contains(&each) && !refersToVolume(services_.access.judge(each), name)) continue;
     belongsToService = !catalog::isContainerId(name);  // the form of an anonymous volume's name
-    hasOwner = hasOwner ||
-               (!isProtected && (isWrittenByMember(each) ||
-                                 isInGroup(base::textMap(base::parseJson(each.spec), "Labels"))));
+    if (isProtected) continue;
+    if (isWrittenByMember(each)) members.push_back(&each);
+    hasOwner = hasOwner || isWrittenByMember(each) ||
+               isInGroup(base::textMap(base::parseJson(each.spec), "Labels"));
   }
   if (!groups.empty() && (hasOwner || !hasWriter)) return;
+  addSoleOwner(finding, members);
   if (!hasOwner) {
     if (finding.why.empty() && !protectedUser.empty())
       finding.why = "the protected service " + protectedUser + " mounts it";
-    addAdminsServices(finding, users);
+    addServices(finding, admins);
   }
   if (!belongsToService) addContainers(finding, volume);
-}
-
-// Only such references were checked when a member wrote the spec.
-bool ProtectionCheck::refersTo(const services::Service& service, allowlist::Reference::Kind kind,
-                               const std::string& name) const {
-  return std::ranges::any_of(services_.access.judge(service).references, [&](const auto& each) {
-    return each.kind == kind && each.name == name;
-  });
 }
 
 std::set<std::string> ProtectionCheck::groupsOfVolume(const std::string& volume) const {
@@ -434,22 +441,21 @@ Finding ProtectionCheck::examineService(const std::string& id) {
 }
 
 Finding ProtectionCheck::examineData(const Dependency& object) const {
-  using Kind = allowlist::Reference::Kind;
-  const bool isSecret = object.kind == DependencyKind::secret;
-  const services::DataKind kind =
-      isSecret ? services::DataKind::secret : services::DataKind::config;
+  const services::DataKind kind = object.kind == DependencyKind::secret
+                                      ? services::DataKind::secret
+                                      : services::DataKind::config;
   const services::DataObject* data = services_.directory.data(kind, object.name).object;
   if (!data) return {};
   Finding finding{services_.access.whyDataProtected(*data)};
   finding.add("", {}, data->labels);
-  std::vector<const services::Service*> users;
+  // An admin's backup service must not take a password away from the member's service that uses it.
+  const std::vector<const services::Service*> members = services_.access.memberServicesUsing(*data);
+  addSoleOwner(finding, members);
+  if (!members.empty()) return finding;
   for (const auto& [id, each] : services_.directory.services()) {
-    if (!services::ServiceAccess::mayUse(each, *data)) continue;
-    if (isWrittenByMember(each) && refersTo(each, isSecret ? Kind::secret : Kind::config, data->id))
-      return finding;
-    users.push_back(&each);
+    if (!isWrittenByMember(each) && services::ServiceAccess::mayUse(each, *data))
+      addServices(finding, {&each});
   }
-  addAdminsServices(finding, users);
   return finding;
 }
 

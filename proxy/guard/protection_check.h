@@ -54,8 +54,6 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   Dependency judgedAs(std::string container) const;
   void addContainers(Finding& finding, const Dependency& object) const;
   void addMounters(Finding& finding, const std::string& name, const Search& search) const;
-  bool refersTo(const services::Service& service, allowlist::Reference::Kind kind,
-                const std::string& name) const;
   Finding examineGroup(const Dependency& group) const;
   Finding examineService(const std::string& id);
   Finding examineData(const Dependency& object) const;

@@ -19,16 +19,6 @@ namespace {
 
 constexpr const char* stackNamespaceLabel = "com.docker.stack.namespace";
 
-std::vector<std::string> groupsOfService(const Service& service) {
-  const rapidjson::Document spec = base::parseJson(service.spec);
-  std::vector<std::string> groups = allowlist::groupsOf(base::textMap(spec, "Labels"));
-  for (std::string& each : allowlist::groupsOf(
-           base::textMap(part(part(spec, "TaskTemplate"), "ContainerSpec"), "Labels"))) {
-    if (std::ranges::count(groups, each) == 0) groups.push_back(std::move(each));
-  }
-  return groups;
-}
-
 std::string requestIn(const Service& service, uint64_t slot, const TaskNode& node,
                       const NetworkName& networkName) {
   Task task;
@@ -71,6 +61,16 @@ bool isData(const allowlist::Reference& reference) {
 }
 
 }  // namespace
+
+std::vector<std::string> groupsOfService(const Service& service) {
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  std::vector<std::string> groups = allowlist::groupsOf(base::textMap(spec, "Labels"));
+  for (std::string& each : allowlist::groupsOf(
+           base::textMap(part(part(spec, "TaskTemplate"), "ContainerSpec"), "Labels"))) {
+    if (std::ranges::count(groups, each) == 0) groups.push_back(std::move(each));
+  }
+  return groups;
+}
 
 ServiceAccess::ServiceAccess(Parts parts) : parts_(parts) {
   countAsData(serviceKind.prefix);
@@ -153,6 +153,20 @@ bool ServiceAccess::mayUse(const Service& service, const DataObject& object) {
          service.previous.find(object.id) != std::string::npos;
 }
 
+// A spec can contain an ID anywhere, but only its references were checked when a member wrote it.
+std::vector<const Service*> ServiceAccess::memberServicesUsing(const DataObject& object) const {
+  const auto isObject = [&object](const allowlist::Reference& each) {
+    return isData(each) && each.name == object.id;
+  };
+  std::vector<const Service*> users;
+  for (const auto& [id, each] : parts_.directory.services()) {
+    if (each.isRestricted(each.revision) && mayUse(each, object) && whyProtected(each).empty() &&
+        std::ranges::any_of(judge(each).references, isObject))
+      users.push_back(&each);
+  }
+  return users;
+}
+
 allowlist::Verdict ServiceAccess::judgeStoredStack(const std::string& stack) const {
   return judgeStoredStack_ ? judgeStoredStack_(stack) : allowlist::Verdict();
 }
@@ -192,7 +206,10 @@ std::string ServiceAccess::whyDataProtected(const DataObject& object) const {
     if (!why.empty()) return why;
   }
   std::string user = parts_.directory.otherUserOf(object);
-  if (user.empty() && secretUser_ && parts_.directory.all(DataKind::secret).contains(object.id))
+  if (!user.empty()) return user + " uses it";
+  // Protecting what members already know would only stop their services.
+  if (!memberServicesUsing(object).empty()) return {};
+  if (secretUser_ && parts_.directory.all(DataKind::secret).contains(object.id))
     user = secretUser_(object.name);
   if (!user.empty()) return user + " uses it";
   for (const auto& [id, each] : parts_.directory.services()) {
@@ -281,14 +298,14 @@ base::Task<> ServiceAccess::requireUnprotected(DataKind kind, std::string id) co
     catalog::refuseProtected(std::string(nameOf(kind)) + " " + object->name, why);
   std::vector<std::string> groups = allowlist::groupsOf(object->labels), users;
   for (const auto& [service, each] : parts_.directory.services()) {
-    if (each.spec.find(object->id) != std::string::npos) users.push_back(service);
+    if (mayUse(each, *object)) users.push_back(service);
   }
   std::vector<allowlist::Reference> itself(1);
   itself.front().kind = kind == DataKind::secret ? allowlist::Reference::Kind::secret
                                                  : allowlist::Reference::Kind::config;
   itself.front().name = id;
   co_await catalog::requireUnprotected(parts_.restrictions, std::move(itself), std::move(groups));
-  // A rotation updates these services.
+  // A rotation updates these services, and a rollback needs the object.
   for (const std::string& each : users) co_await requireUnprotected(each);
 }
 

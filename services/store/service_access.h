@@ -3,8 +3,9 @@
 // Decides what non-admins may do with services, secrets and configs.
 //
 // A service is protected if its spec fails the allow-list, or if another service of its stack does.
-// A secret or config is protected if such a service uses it. proxy::ProtectionCheck adds the
-// protection that passes through other objects.
+// A secret or config is protected if such a service uses it, unless members can already read it
+// through a service of their own. proxy::ProtectionCheck adds the protection that passes through
+// other objects.
 
 #include <functional>
 #include <map>
@@ -62,6 +63,9 @@ class ServiceAccess {
   bool mayMount(const Service& service, const std::string& volume) const;
   // Returns whether the service uses the secret or config, or may do so after a rollback.
   static bool mayUse(const Service& service, const DataObject& object);
+  // Returns the services of members that use the secret or config, without those that
+  // whyProtected() reports.
+  std::vector<const Service*> memberServicesUsing(const DataObject& object) const;
   // Judges a stack's stored revision while that is not deployed, and its services may not exist.
   allowlist::Verdict judgeStoredStack(const std::string& stack) const;
   void judgeStoredStacksWith(std::function<allowlist::Verdict(const std::string& stack)> judge) {
@@ -109,7 +113,7 @@ class ServiceAccess {
     if (routeGuards_.changeRoutes) routeGuards_.changeRoutes(service.id);
   }
 
-  // Judge the spec of a request, and that of a service which droverd may have made.
+  // Judge the spec of a request, and that of a service which droverd may have created.
   allowlist::Verdict check(const Service& service) const;
   allowlist::Verdict judge(const Service& service) const;
 
@@ -133,5 +137,8 @@ class ServiceAccess {
   RouteGuards routeGuards_;
   mutable std::map<std::string, Known> known_;  // by service ID, until it or the rules change
 };
+
+// Returns the stacks and Compose projects that the labels of the service and its tasks name.
+std::vector<std::string> groupsOfService(const Service& service);
 
 }  // namespace services
