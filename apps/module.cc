@@ -22,22 +22,6 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Modul
       deployer(site, stacks, portProbes, edits, delivery, hooks),
       gitSync(site, stacks, git, planner, access, hooks) {
   addStackRoutes(*this);
-  // A token that can push would let a member write what is deployed with an admin's rights.
-  services.access.protectSecretsOf([this, &c](const std::string& secret) -> std::string {
-    const auto isAdmins = [&](const GitRemote& remote) {
-      if (!remote.hasAdminsSecret()) return false;
-      const services::DataObject* used =
-          site.services.directory.data(services::DataKind::secret, remote.secret).object;
-      return used && used->name == secret;
-    };
-    for (const auto& [id, each] : stacks.all()) {
-      if (each.git && isAdmins(each.git->remote)) return "an admin's link of stack " + each.name;
-    }
-    for (const auto& [id, each] : c.store.list(catalogKind)) {
-      if (isAdmins(each.remote)) return "an admin's catalog " + each.name;
-    }
-    return {};
-  });
 }
 
 }  // namespace apps

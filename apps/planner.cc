@@ -163,6 +163,10 @@ base::Task<> Planner::plan(const DeployRequest& request, Draft& draft) {
   if (request.isRestricted) co_await judge(request, wanted, draft);
   if (!draft.plan.refusals.empty()) co_return;
   co_await checks_.check(wanted, live.specs, request.liftsProtection, draft.plan);
+  if (!request.isRestricted) {
+    std::vector<std::string> warnings = co_await access_.warningsOf(draft.stack, wanted);
+    std::ranges::move(warnings, std::back_inserter(draft.plan.warnings));
+  }
   if (!draft.plan.drift.empty() && !request.overwritesDrift && !request.isDryRun)
     throw base::ApiError(409, whyDriftBlocks(draft));
   co_await mounts_.check(request, live.specs, draft);

@@ -4,11 +4,38 @@
 
 #include "allowlist/inspections.h"
 #include "allowlist/requests.h"
+#include "apps/catalog_object.h"
 #include "apps/model/json_edit.h"
 #include "catalog/unprotected.h"
 #include "services/spec/spec_json.h"
+#include "services/store/protection_warnings.h"
 
 namespace apps {
+namespace {
+
+// A link or a catalog of each kind of user that reads from Git with one secret, or an empty string.
+struct SecretUsers {
+  std::string admins, members;
+};
+
+SecretUsers usersOfSecret(const Site& site, const Stacks& stacks, const std::string& secret) {
+  SecretUsers users;
+  const auto add = [&](const GitRemote& remote, std::string subject) {
+    if (remote.secret.empty()) return;
+    const services::DataObject* used =
+        site.services.directory.data(services::DataKind::secret, remote.secret).object;
+    if (used && used->name == secret)
+      (remote.isRestricted ? users.members : users.admins) = std::move(subject);
+  };
+  for (const auto& [id, each] : stacks.all()) {
+    if (each.git) add(each.git->remote, "link of stack " + each.name);
+  }
+  for (const auto& [id, each] : site.context.store.list(catalogKind))
+    add(each.remote, "catalog " + each.name);
+  return users;
+}
+
+}  // namespace
 
 std::string joinedRefusals(const std::vector<std::string>& refusals) {
   std::string text;
@@ -25,6 +52,12 @@ void requireAdminsLinkStays(const Stack& stack, const std::optional<GitLink>& ne
 
 StackAccess::StackAccess(Site site, const Stacks& stacks) : site_(site), stacks_(stacks) {
   site.services.access.countAsData(contentKind.prefix);
+  // A token that can push would let a member write what is deployed with an admin's rights. Members
+  // already know a token that their own link uses.
+  site.services.access.protectSecretsOf([this](const std::string& secret) {
+    const SecretUsers users = usersOfSecret(site_, stacks_, secret);
+    return users.admins.empty() || !users.members.empty() ? "" : "an admin's " + users.admins;
+  });
   site.services.access.judgeStoredStacksWith([this](const std::string& name) {
     const Stack* stack = stacks_.find(name);
     if (!stack || stack->revisions.empty() || stack->current().state == Revision::State::deployed)
@@ -139,6 +172,41 @@ base::Task<std::vector<std::string>> StackAccess::refusalsOf(const StackSpecs& w
           std::string(each.kind).append(" " + each.name).append(": " + admitted.why()));
   }
   co_return refusals;
+}
+
+std::string StackAccess::memberUserOfToken(const std::string& stack,
+                                           const GitRemote& remote) const {
+  const services::DataObject* token =
+      site_.services.directory.data(services::DataKind::secret, remote.secret).object;
+  if (!token) return {};
+  if (const auto services = site_.services.access.memberServicesUsing(*token); !services.empty())
+    return "service " + services.front()->asked.name;
+  const Stack* stored = stacks_.find(stack);
+  const bool wasMembers = stored && stored->git && stored->git->remote.isRestricted &&
+                          stored->git->remote.secret == remote.secret;
+  return wasMembers ? "earlier link" : usersOfSecret(site_, stacks_, token->name).members;
+}
+
+base::Task<std::vector<std::string>> StackAccess::warningsOf(const Stack& stack,
+                                                             const StackSpecs& wanted) const {
+  const catalog::Restrictions& restrictions = site_.context.restrictions;
+  if (!restrictions.hasDeployers) co_return std::vector<std::string>();
+  services::WantedServices planned;
+  for (const auto& [name, spec] : wanted.services) planned.services.push_back(serviceOf(spec));
+  for (const auto& [name, request] : wanted.networks) {
+    planned.isProtected =
+        planned.isProtected ||
+        !allowlist::checkBody(allowlist::Body::network, request, restrictions.rules).isAllowed();
+  }
+  std::vector<std::string> warnings = co_await services::protectionWarnings(
+      site_.services.access, site_.services.directory, site_.overlay.networks, std::move(planned));
+  if (stack.git && stack.git->remote.hasAdminsSecret()) {
+    const std::string user = memberUserOfToken(stack.name, stack.git->remote);
+    if (!user.empty())
+      warnings.push_back("members know secret " + stack.git->remote.secret + " through their " +
+                         user + "; if it can push to the repository, use a separate secret");
+  }
+  co_return warnings;
 }
 
 void StackAccess::requireRoom(const StackSpecs& wanted, const Changes& changes,

@@ -27,8 +27,14 @@ class StackAccess {
   // revision.
   void requireRoom(const StackSpecs& wanted, const Changes& changes, size_t contentBytes) const;
 
+  // Returns the warnings for an admin who deploys these specs, about their effect on members.
+  base::Task<std::vector<std::string>> warningsOf(const Stack& stack,
+                                                  const StackSpecs& wanted) const;
+
  private:
   base::Task<> admit(const StackSpecs& wanted, const Change& change) const;
+  // Returns the service, link or catalog of members that uses the remote's secret, if there is one.
+  std::string memberUserOfToken(const std::string& stack, const GitRemote& remote) const;
   services::Service serviceOf(const std::string& spec) const;
 
   Site site_;

@@ -20,6 +20,7 @@
 #include "services/spec/spec_json.h"
 #include "services/spec/volume_options.h"
 #include "services/store/clone.h"
+#include "services/store/protection_warnings.h"
 
 namespace proxy {
 namespace {
@@ -91,7 +92,8 @@ base::Task<> ServiceCalls::list(Exchange& exchange, RouteMatch match) {
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
 }
 
-base::Task<std::vector<std::string>> ServiceCalls::warningsFor(const services::ServiceSpec& spec) {
+base::Task<std::vector<std::string>> ServiceCalls::warningsFor(const services::ServiceSpec& spec,
+                                                               services::Rights rights) {
   std::vector<std::string> warnings =
       co_await services::volumeOptionWarnings(spec, parts_.locator, parts_.nodeClient);
   for (std::string& each : services::warningsOf(services::readSpec(spec)))
@@ -100,6 +102,17 @@ base::Task<std::vector<std::string>> ServiceCalls::warningsFor(const services::S
     warnings.push_back(std::move(each));
   for (std::string& each : services::routeConflictWarnings(spec, parts_.balancer))
     warnings.push_back(std::move(each));
+  const services::ServiceAccess& access = parts_.edits.access();
+  if (rights == services::Rights::member || !access.restrictions().hasDeployers) co_return warnings;
+  services::WantedServices wanted;
+  try {
+    wanted.services.push_back(parts_.edits.check(spec));
+  } catch (const ApiError&) {
+    co_return warnings;  // the edit refuses it in its own words
+  }
+  std::vector<std::string> ofMembers = co_await services::protectionWarnings(
+      access, parts_.directory, parts_.networks, std::move(wanted));
+  std::ranges::move(ofMembers, std::back_inserter(warnings));
   co_return warnings;
 }
 
@@ -107,14 +120,14 @@ base::Task<> ServiceCalls::create(Exchange& exchange, RouteMatch) {
   std::string auth(exchange.request().find("X-Registry-Auth").value_or(""));
   std::string body = co_await readBody(exchange, maxSpec);
   services::ServiceSpec spec(understoodObject(body, docker::serviceSpecType));
-  const std::vector<std::string> warnings = co_await warningsFor(spec);
+  const services::Rights rights = services::rightsOf(exchange.principal);
+  const std::vector<std::string> warnings = co_await warningsFor(spec, rights);
   const std::string replacesBuild = co_await parts_.images.whyReplacesBuild(
       imageOfSpec(spec.json), auth, exchange.principal.isAdmin());
   if (!replacesBuild.empty()) throw ApiError(409, replacesBuild);
   refuseBesideContainers(parts_, parts_.directory, spec);
   refuseTakenPorts(parts_, spec, nullptr);
   services::refuseBrokenRoutes(spec, nullptr, parts_.balancer);
-  const services::Rights rights = services::rightsOf(exchange.principal);
   std::string id = co_await parts_.edits.createService(std::move(spec), std::move(auth), rights);
   base::JsonWriter json;
   std::string answer =
@@ -151,7 +164,7 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
   std::string service = objectOf(match);
   std::string body = co_await readBody(exchange, maxSpec);
   services::ServiceSpec spec(understoodObject(body, docker::serviceSpecType));
-  std::vector<std::string> warnings = co_await warningsFor(spec);
+  std::vector<std::string> warnings = co_await warningsFor(spec, update.rights);
   const std::string image = update.rollsBack ? "" : imageOfSpec(spec.json);
   const std::string replacesBuild =
       co_await parts_.images.whyReplacesBuild(image, update.auth, exchange.principal.isAdmin());

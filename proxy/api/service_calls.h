@@ -42,7 +42,8 @@ class ServiceCalls {
   base::Task<> taskLogs(Exchange& exchange, RouteMatch match);
 
  private:
-  base::Task<std::vector<std::string>> warningsFor(const services::ServiceSpec& spec);
+  base::Task<std::vector<std::string>> warningsFor(const services::ServiceSpec& spec,
+                                                   services::Rights rights);
   const services::Task& task(std::string_view reference) const;
   std::vector<services::Task> remainingOn(const std::string& node) const;
   std::map<std::string, std::string> whyTasksStay(const std::vector<std::string>& nodes) const;

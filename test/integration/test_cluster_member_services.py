@@ -390,6 +390,26 @@ networks: {{inner: {{external: true}}}}
     assert "network inner" in error_of(member.api, "service", "update", "--detach", "--args=id", "books_db")
 
 
+def test_a_members_stack_keeps_its_files_after_an_admin_has_protected_it(one, member, busybox, tmp_path):
+    def files(agent):
+        write(tmp_path, {"page": "hello", "compose.yaml": f"""
+services:
+  web: {{image: "{busybox}", init: true, command: sleep 1d, volumes: ["./page:/page:ro"]}}
+  agent: {{image: busybox, deploy: {{replicas: 0}}, {agent}}}
+"""})
+
+    files("command: id")
+    deploy(member, "site", cwd=tmp_path)
+    service(member.api, "guest", "--no-resolve-image", "--network=site_default", replicas=0)
+    for number in range(11):  # a stack keeps ten revisions
+        files(f"command: sleep {number}, cap_add: [NET_ADMIN]")
+        output = "".join(plugin.run(one, "stack", "deploy", "site", cwd=tmp_path))
+        assert ("network site_default becomes protected, and so does service guest" in output) == (number == 0)
+        assert ("service site_agent becomes protected" in output) == (number == 0)
+    one.docker("service", "update", "--quiet", "--no-resolve-image", "--force", "site_web")
+    one.docker("service", "rm", "guest")
+
+
 def test_a_moved_tag_reaches_no_task_of_a_protected_service_or_new_stack(one, member, busybox, tmp_path):
     build(one, "fake", "planted")
     member.docker("tag", "fake", "moved")
@@ -608,6 +628,17 @@ def test_an_admins_git_link_keeps_its_token_and_its_rights(one, member, tmp_path
         git.commit("site", {"compose.yaml": f"services: {{app: {{{SLEEPER}, cap_add: [NET_ADMIN]}}}}"})
         plugin.run(one, "stack", "sync", "--detach", "site")
     one.docker("secret", "rm", "token")
+
+
+def test_an_admins_git_link_takes_no_token_away_from_a_members_link(cluster, one, member, tmp_path):
+    member.docker("secret", "create", "shared", "-", input=b"t")
+    update_environment(cluster, Allow=["external"])
+    with git_server(one.host, tmp_path) as git:
+        git.commit("site", {"compose.yaml": f"services: {{app: {{{SLEEPER}}}}}"})
+        link = ("stack", "deploy", "--git", git.url("site"), "--ca", git.ca, "--secret=shared", "--poll=off")
+        plugin.run(member, *link, "theirs")
+        assert "through their link of stack theirs" in "".join(plugin.run(one, *link, "ours"))
+        assert "No changes" in plugin.drover(member, "stack", "sync", "theirs")
 
 
 def test_a_member_restores_a_snapshot_although_the_workers_image_was_replaced(cluster, member):

@@ -92,6 +92,51 @@ def test_a_service_that_uses_a_protected_object_protects_its_other_data(cluster,
     one.docker("service", "rm", "theirs", "note", "by-secret", "by-volume")
 
 
+def test_a_members_service_protects_its_own_data_once_its_stack_is_protected(cluster, member):  # noqa: F811
+    one, stack = cluster[0], "--label=com.docker.stack.namespace=bank"
+    one.docker("secret", "create", "pin", "-", input=b"1")
+    one.docker("network", "create", "--driver=overlay", PROTECTED, "edge")
+    service(member, "db", "--no-resolve-image", stack, "--secret=pin", "--mount=src=ledger,dst=/d",
+            image=image_id(member), replicas=0)
+    service(one, "web", "--no-resolve-image", stack, "--network=edge", replicas=0)
+    assert "network edge" in access.refusal(member, "create", "--volume=ledger:/d", "busybox", "true")
+    assert "network edge" in access.refusal(member, "service", "create", "--detach", "--secret=pin", "busybox")
+    one.docker("service", "scale", "db=1")
+
+
+def warnings_of(node, *args):
+    result = node.api.cli("service", *args)
+    assert result.returncode == 0, result.stderr
+    return (result.stdout + result.stderr).decode()
+
+
+def test_an_admins_backup_service_takes_no_password_away_from_members(cluster, member):  # noqa: F811
+    one = cluster[0]
+    member.docker("secret", "create", "password", "-", input=b"1")
+    service(member, "db", "--no-resolve-image", "--label=com.docker.stack.namespace=shop", "--secret=password")
+    assert "members keep their access to secret password, because their service db uses it" in warnings_of(
+        one, "create", "--detach", "--no-resolve-image", "--name=dump", "--replicas=0", "--secret=password",
+        "--mount=type=bind,src=/tmp,dst=/out", image_id(one.api))
+    member.docker("service", "update", "--quiet", "--no-resolve-image", "--force", "db")
+    secret = member.get("/secrets/password").json()
+    rotated = {"Name": "password", "Labels": {"io.drover.rotate": "true"}, "Data": "Mg=="}
+    refused(member.post(f"/secrets/password/update?version={secret['Version']['Index']}", rotated), "service dump")
+    member.docker("service", "rm", "db")
+    assert "service dump uses it" in access.refusal(member, "service", "create", "-d", "--secret=password", "busybox")
+
+
+def test_scaling_or_restarting_leaves_a_service_the_admins(cluster, member):  # noqa: F811
+    one = cluster[0]
+    one.docker("secret", "create", "key", "-", input=b"1")
+    service(one, "api", "--no-resolve-image", "--secret=key", replicas=0)
+    member.docker("service", "scale", "--detach", "api=0")
+    member.docker("service", "update", "--detach", "--no-resolve-image", "--force", "api")
+    assert "secret key becomes protected, and so does service api" in warnings_of(
+        one, "create", "--detach", "--no-resolve-image", "--name=root", "--replicas=0", "--secret=key", PROTECTED,
+        image_id(one.api))
+    assert "service root uses it" in access.refusal(member, "service", "create", "-d", "--secret=key", "busybox")
+
+
 def test_the_volumes_of_all_slots_and_nodes_of_a_protected_service_are_protected(cluster, member):  # noqa: F811
     one, two, _ = cluster
     service(one, "pg", "--no-resolve-image", PROTECTED, "--mount=src=pg-{{.Task.Slot}},dst=/d",
