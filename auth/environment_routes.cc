@@ -78,6 +78,7 @@ void writeEnvironment(base::JsonWriter& json, const Site& site, const Environmen
   json.members("Allow", environment.exceptions).object("Limits");
   for (const auto& [name, member] : limitNames) json.member(name, environment.limits.*member);
   json.endObject().member("RequireMajority", environment.requiresMajority);
+  json.member("HadMembers", environment.hadMembers);
   json.members("Nodes", nodeNames(site, environment));
   json.member("CreatedAt", environment.created > 0 ? timeText(environment.created)
                                                    : site.context.agent.config().createdAt);

@@ -105,6 +105,7 @@ int inspectEnvironment(Context& context) {
                 {"Allowed", field("Allow")},
                 {"Limits", limitsText},
                 {"Requires majority", yesNoField("RequireMajority")},
+                {"Has had members", yesNoField("HadMembers")},
                 {"Created", dateField("CreatedAt")}});
   return exitSuccess;
 }

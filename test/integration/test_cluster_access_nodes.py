@@ -126,5 +126,6 @@ def test_a_moved_tag_stays_untrusted_after_the_last_member_is_removed(start_node
     wait_until(lambda: "still has a member" not in node.api.post(probe, {"ForgetMembers": True}).message, 60)
     create = ("create", "--cap-add=NET_ADMIN", "moved", "true")
     assert "can move the tag" in refusal(node.api, *create)
-    plugin.run(node, *forget)
+    assert plugin.rows(node, "env", "inspect", "default")[0]["HadMembers"]
+    assert not plugin.rows(node, *forget)[0]["HadMembers"]
     node.docker(*create)
