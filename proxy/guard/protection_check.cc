@@ -11,6 +11,7 @@
 #include "orchestrator/names/node_name.h"
 #include "services/spec/predefined_networks.h"
 #include "services/spec/task_volumes.h"
+#include "storage/jobs/volume_access.h"
 
 namespace proxy {
 namespace {
@@ -83,11 +84,12 @@ void addSoleOwner(Finding& finding, const std::vector<const services::Service*>&
 
 ProtectionCheck::ProtectionCheck(catalog::Context& c, ContainerVerdicts& containers,
                                  const overlay::NetworkDirectory& networks,
-                                 services::Module& services)
+                                 services::Module& services, const storage::Directory& volumes)
     : c_(c),
       containers_(containers),
       networks_(networks),
       services_(services),
+      volumes_(volumes),
       stored_(c, std::bind_front(&ProtectionCheck::isProtectedByRecords, this)) {
   c.restrictions.listeners.emplace_back([this] { ofServices_.clear(); });
   services.directory.onChange([this](const services::ServiceDirectory::Change& change) {
@@ -300,6 +302,9 @@ base::Task<Finding> ProtectionCheck::examineVolume(std::string name, bool asksEn
   Finding finding;
   const std::string subject = "volume " + name;
   if (docker::isInternalName(name)) finding.why = subject + " is drover's own";
+  if (const storage::Volume* stored = volumes_.named(name))
+    finding.add(subject, storage::judgeDefinition(*stored, c_.restrictions.rules),
+                base::textMap(base::parseJson(stored->definition), "Labels"));
   const std::vector<cluster::Node> nodes = c_.nodes.nodes();
   std::vector<catalog::NodeReply> replies(nodes.size());
   if (asksEngines) {

@@ -11,6 +11,7 @@
 #include "proxy/guard/container_verdicts.h"
 #include "proxy/guard/stored_protection.h"
 #include "services/module.h"
+#include "storage/worker/directory.h"
 
 namespace proxy {
 
@@ -18,7 +19,8 @@ class ProtectionCheck : public catalog::ProtectedObjects {
  public:
   // All must outlive it.
   ProtectionCheck(catalog::Context& c, ContainerVerdicts& containers,
-                  const overlay::NetworkDirectory& networks, services::Module& services);
+                  const overlay::NetworkDirectory& networks, services::Module& services,
+                  const storage::Directory& volumes);
 
   // These honor the exceptions volume= and network=.
   base::Task<std::string> whyProtected(allowlist::Reference reference) override;
@@ -63,6 +65,7 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   ContainerVerdicts& containers_;
   const overlay::NetworkDirectory& networks_;
   services::Module& services_;
+  const storage::Directory& volumes_;
   std::map<std::string, std::vector<Dependency>> ofServices_;  // by ID, until it changes
   StoredProtection stored_;
 };

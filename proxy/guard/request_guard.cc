@@ -69,14 +69,15 @@ struct FilterReset {
 
 struct RequestGuard::Members {
   Members(catalog::Context& c, overlay::Module& overlay, orchestrator::Module& orchestrator,
-          services::Module& services, size_t maxBody, bool swarmApi)
+          services::Module& services, const storage::Directory& volumes, size_t maxBody,
+          bool swarmApi)
       : c(c),
         networks(overlay.networks),
         services(services),
         maxBody(maxBody),
         swarmApi(swarmApi),
         containers(c, orchestrator.successors),
-        protection(c, containers, networks, services) {}
+        protection(c, containers, networks, services, volumes) {}
 
   base::Task<> describe(Exchange& exchange, const RouteMatch& match, const GuardedRoute& route);
   void checkRoute(const Exchange& exchange, const RouteMatch& match,
@@ -103,8 +104,9 @@ struct RequestGuard::Members {
 
 RequestGuard::RequestGuard(catalog::Context& c, overlay::Module& overlay,
                            orchestrator::Module& orchestrator, services::Module& services,
-                           size_t maxBody, bool swarmApi)
-    : members_(std::make_unique<Members>(c, overlay, orchestrator, services, maxBody, swarmApi)) {
+                           const storage::Directory& volumes, size_t maxBody, bool swarmApi)
+    : members_(std::make_unique<Members>(c, overlay, orchestrator, services, volumes, maxBody,
+                                         swarmApi)) {
   c.restrictions.protectedObjects = &members_->protection;
 }
 

@@ -10,6 +10,7 @@
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
 #include "services/module.h"
+#include "storage/worker/directory.h"
 
 namespace proxy {
 
@@ -20,7 +21,8 @@ class RequestGuard {
 
   // All must outlive it. Without `swarmApi`, the engine would serve the routes of swarm mode.
   RequestGuard(catalog::Context& c, overlay::Module& overlay, orchestrator::Module& orchestrator,
-               services::Module& services, size_t maxBody, bool swarmApi);
+               services::Module& services, const storage::Directory& volumes, size_t maxBody,
+               bool swarmApi);
   ~RequestGuard();
 
   // Checks the request, replaces its target and body with what was checked, and calls `handle`.

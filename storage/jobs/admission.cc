@@ -13,8 +13,15 @@ base::Task<std::optional<Restore>> Admission::checkLabels(labels::Labels given) 
   const labels::StoragePolicy& policy = decoded.policy;
   if (policy.restoreVolume.empty()) co_return std::nullopt;
   // The allow-list has checked the label only as the name of a volume that exists.
-  if (site_.context.restrictions.hasDeployers && !site_.volumes.named(policy.restoreVolume))
-    co_await requireUnprotectedVolume(site_, policy.restoreVolume);
+  if (site_.context.restrictions.hasDeployers && !site_.volumes.named(policy.restoreVolume)) {
+    base::Task<> check = requireUnprotectedVolume(site_, policy.restoreVolume);
+    const base::Status unprotected = co_await base::statusOf(std::move(check));
+    if (unprotected.code() == 403)
+      throw base::ApiError(403, "the removed volume " + policy.restoreVolume +
+                                    " is protected, so io.drover.restore.from cannot name it; an "
+                                    "admin can restore it with \"docker drover volume restore\"");
+    unprotected.throwIfFailed();
+  }
   const RestoreSource source = co_await findSource(
       site_, site_.volumes.namedOrRemoved(policy.restoreVolume), policy.restoreSnapshot);
   co_return restoreIntoNew(source.volume.id, source.snapshot.id);

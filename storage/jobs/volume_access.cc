@@ -4,9 +4,7 @@
 #include "catalog/unprotected.h"
 
 namespace storage {
-namespace {
 
-// No engine has a removed volume, so it is judged by the request that would create it again.
 allowlist::Verdict judgeDefinition(const Volume& volume, const allowlist::Rules& rules) {
   const rapidjson::Document definition = base::parseJson(volume.definition);
   base::JsonWriter inspection;
@@ -17,8 +15,6 @@ allowlist::Verdict judgeDefinition(const Volume& volume, const allowlist::Rules&
   inspection.members("Options", base::textMap(definition, "DriverOpts"));
   return allowlist::judgeVolume(inspection.endObject().text(), rules);
 }
-
-}  // namespace
 
 base::Task<> requireUnprotectedVolume(Site& site, std::string reference) {
   using Kind = allowlist::Reference::Kind;

@@ -9,6 +9,10 @@
 
 namespace storage {
 
+// Judges a volume by the request that would create it again, because no engine has one that is
+// lost or removed.
+allowlist::Verdict judgeDefinition(const Volume& volume, const allowlist::Rules& rules);
+
 // Throws base::ApiError with status 403 if the volume is protected, or a container that uses it.
 // `reference` is a name or an ID, and may mean a removed volume that still has snapshots.
 base::Task<> requireUnprotectedVolume(Site& site, std::string reference);

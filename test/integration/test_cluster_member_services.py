@@ -656,3 +656,21 @@ def test_a_member_restores_a_snapshot_although_the_workers_image_was_replaced(cl
     one.docker("create", "--label=io.drover.protected=true", "--volume=notes:/d", image_id(one.api, "busybox"), "true")
     assert "io.drover.protected" in plugin.run(one, "volume", "restore", "notes", "--to", "notes3", timeout=240)[1]
     assert "volume notes3 is protected" in error_of(member.api, "create", "--volume=notes3:/d", "busybox", "true")
+
+
+def test_a_lost_volume_stays_protected_by_its_label(cluster, one, member, busybox):
+    home = cluster[1]
+    mount = ("src=vault,dst=/d,volume-label=io.drover.protected=true,"
+             "volume-label=io.drover.snapshot.schedule=1h,volume-label=io.drover.replica.count=1")
+    one.docker("run", "--rm", f"--env=constraint:node=={home.name}", "--mount", mount, busybox, "touch", "/d/f")
+    plugin.run(one, "volume", "snapshot", "vault", timeout=240)
+    home.stop()
+    for each in home.direct.docker("ps", "--all", "--quiet").split():
+        home.direct.docker("rm", "--force", each)
+    home.direct.docker("volume", "rm", "vault")
+    home.start()
+    wait_until(lambda: ("vault", "lost") in [(each["Name"], each["State"]) for each in plugin.rows(one, "volume", "ls")],
+               90)
+    for command in (("volume", "create", "--label=io.drover.restore.from=vault", "copy"), ("volume", "rm", "vault"),
+                    ("service", "create", "--detach", "--mount=src=vault,dst=/d", "busybox")):
+        assert "volume vault is protected" in error_of(member.api, *command)
