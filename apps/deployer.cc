@@ -191,7 +191,6 @@ base::Task<> Deployer::finish(const Stack& stack, std::string error) {
   std::map<std::string, std::string> warnings;
   if (error.empty()) {
     warnings = portWarnings(revision);
-    co_await edits_.adoptTemplates(stack);
     co_await edits_.prune(stack);
   } else {
     error = redactionFor(revision, stacks_.content(revision).source).apply(std::move(error));

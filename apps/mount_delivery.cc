@@ -99,8 +99,7 @@ void MountDelivery::requireReadable(const services::TaskTrees& task) const {
   }
   throw base::ApiError(403,
                        "the task's mounted files are in no revision of its stack that members "
-                       "may read; deploy the stack again, or have an admin change the service, "
-                       "for example with --env-add");
+                       "may read; deploy the stack again");
 }
 
 base::Task<> MountDelivery::deliver(services::TaskTrees task, cluster::Node node) {

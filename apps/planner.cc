@@ -195,7 +195,8 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
     const Revision& current = draft.stack.current();
     isNeeded = current.state != Revision::State::deployed || current.origin != revision.origin ||
                current.rollsBackOnFailure != revision.rollsBackOnFailure ||
-               stacks_.content(current).source != draft.content.source;
+               stacks_.content(current).source != draft.content.source ||
+               (!request.isRestricted && !access_.adoptableServices(current).empty());
   } else if (!isNeeded) {
     // A later --set applies to the files of the current revision.
     isNeeded = variablesOf(request.stack, stacks_.content(draft.stack.current()).source) !=

@@ -174,17 +174,17 @@ base::Task<std::vector<std::string>> StackAccess::refusalsOf(const StackSpecs& w
   co_return refusals;
 }
 
-std::string StackAccess::memberUserOfToken(const std::string& stack,
-                                           const GitRemote& remote) const {
-  const services::DataObject* token =
-      site_.services.directory.data(services::DataKind::secret, remote.secret).object;
-  if (!token) return {};
-  if (const auto services = site_.services.access.memberServicesUsing(*token); !services.empty())
-    return "service " + services.front()->asked.name;
-  const Stack* stored = stacks_.find(stack);
-  const bool wasMembers = stored && stored->git && stored->git->remote.isRestricted &&
-                          stored->git->remote.secret == remote.secret;
-  return wasMembers ? "earlier link" : usersOfSecret(site_, stacks_, token->name).members;
+std::vector<const services::Service*> StackAccess::adoptableServices(
+    const Revision& revision) const {
+  std::vector<const services::Service*> adoptable;
+  if (!site_.context.restrictions.hasDeployers) return adoptable;
+  const StackSpecs specs = stacks_.content(revision).specs;
+  for (const auto& each : specs.services) {
+    const services::Service* service = stacks_.service(each.first);
+    if (service && service->isRestricted(service->revision)) adoptable.push_back(service);
+  }
+  if (!adoptable.empty() && judge(revision).isAllowed()) adoptable.clear();
+  return adoptable;
 }
 
 base::Task<std::vector<std::string>> StackAccess::warningsOf(const Stack& stack,

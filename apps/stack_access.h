@@ -16,7 +16,6 @@ class StackAccess {
 
   // Refuses a stack of which a part is protected, or whose current revision has such a part.
   base::Task<> requireUnprotected(std::string stack) const;
-  allowlist::Verdict judge(const Revision& revision) const;
   // Refuses a revision that a member could not have written.
   void requireAllowed(const std::string& stack, const Revision& revision) const;
 
@@ -27,11 +26,15 @@ class StackAccess {
   // revision.
   void requireRoom(const StackSpecs& wanted, const Changes& changes, size_t contentBytes) const;
 
+  // Returns the services of a revision that fails the allow-list whose templates are still
+  // members'. They become the admin's when an admin deploys that revision.
+  std::vector<const services::Service*> adoptableServices(const Revision& revision) const;
   // Returns the warnings for an admin who deploys these specs, about their effect on members.
   base::Task<std::vector<std::string>> warningsOf(const Stack& stack,
                                                   const StackSpecs& wanted) const;
 
  private:
+  allowlist::Verdict judge(const Revision& revision) const;
   base::Task<> admit(const StackSpecs& wanted, const Change& change) const;
   // Returns the service, link or catalog of members that uses the remote's secret, if there is one.
   std::string memberUserOfToken(const std::string& stack, const GitRemote& remote) const;

@@ -156,6 +156,21 @@ base::Task<> StackEdits::applyService(const Stack& stack, const LiveStack& live,
   co_await edits.createService(std::move(first), std::move(update.auth), update.rights);
 }
 
+// The tasks of a member's template cannot mount the files of a protected revision.
+base::Task<> StackEdits::adoptTemplates(const Stack& stack, const StackSpecs& wanted) {
+  if (stack.current().isRestricted) co_return;
+  const StackSpecs live = stacks_.live(stack.name).specs;
+  std::map<std::string, std::string> revisions;  // by service ID
+  for (const services::Service* each : access_.adoptableServices(stack.current())) {
+    const std::string& name = each->asked.name;
+    if (live.services.contains(name) &&
+        !compareService(name, live.services.at(name), wanted.services.at(name)).restarts)
+      revisions[each->id] = each->revision;
+  }
+  for (const auto& [id, revision] : revisions)
+    co_await site_.services.edits.adoptTemplate(id, revision);
+}
+
 base::Task<> StackEdits::awaitJob(std::string name, const std::function<bool()>& isWanted) {
   const services::Instant since = base::wallTime();
   while (isWanted()) {
@@ -241,6 +256,7 @@ base::Task<> StackEdits::apply(Stack stack, std::function<bool()> isWanted) {
     if (!applied.ok()) failure = {applied.code(), "service " + name + ": " + applied.why()};
   }
   failure.throwIfFailed();
+  co_await adoptTemplates(stack, wanted);
   for (const Rotation& each : rotations)
     co_await site_.services.dataEdits.finishRotation(each.kind, each.before, each.after);
 }
@@ -313,24 +329,6 @@ base::Task<> StackEdits::prune(Stack stack) {
   if (!removed.ok())
     site_.context.log.warn("failed to remove an object that a stack no longer has",
                            {{"stack", stack.name}, {"reason", removed.why()}});
-}
-
-base::Task<> StackEdits::adoptTemplates(Stack stack) {
-  if (stack.current().isRestricted || !site_.context.restrictions.hasDeployers ||
-      access_.judge(stack.current()).isAllowed())
-    co_return;
-  const LiveStack live = stacks_.live(stack.name);
-  const StackSpecs wanted =
-      withKeptValues(stacks_.content(stack.current()).specs, live.specs, stack.current().replicas);
-  std::map<std::string, std::string> revisions;  // by service ID
-  for (const auto& [name, spec] : live.specs.services) {
-    const services::Service* service = stacks_.service(name);
-    if (service && service->isRestricted(service->revision) && wanted.services.contains(name) &&
-        !compareService(name, spec, wanted.services.at(name)).restarts)
-      revisions[service->id] = service->revision;
-  }
-  for (const auto& [id, revision] : revisions)
-    co_await site_.services.edits.adoptTemplate(id, revision);
 }
 
 base::Task<> StackEdits::setStopped(std::string name, bool isStopped, bool liftsProtection,

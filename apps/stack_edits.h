@@ -22,9 +22,6 @@ class StackEdits {
   base::Task<> apply(Stack stack, std::function<bool()> isWanted);
   // Removes the networks, secrets and configs that only earlier revisions have, if they are unused.
   base::Task<> prune(Stack stack);
-  // Makes the templates of an admin's protected revision the admin's, including those that the
-  // revision did not change. The tasks of a member's template cannot mount that revision's files.
-  base::Task<> adoptTemplates(Stack stack);
 
   // These also work on a stack without revisions.
   base::Task<> setStopped(std::string name, bool isStopped, bool liftsProtection,
@@ -42,6 +39,7 @@ class StackEdits {
                          std::vector<Rotation>& rotations);
   base::Task<> applyService(const Stack& stack, const LiveStack& live, std::string name,
                             std::string wanted);
+  base::Task<> adoptTemplates(const Stack& stack, const StackSpecs& wanted);
   base::Task<> awaitJob(std::string name, const std::function<bool()>& isWanted);
   base::Task<base::Status> removeUnused(StackSpecs objects, services::Rights rights);
   base::Task<> removeData(services::DataKind kind, std::string name, services::Rights rights);

@@ -410,6 +410,20 @@ services:
     one.docker("service", "rm", "guest")
 
 
+def test_an_admins_deploy_takes_over_a_stack_whose_exception_was_withdrawn(cluster, one, member, busybox, tmp_path):
+    write(tmp_path, {"page": "hello", "compose.yaml": f"""
+services:
+  web: {{image: "{busybox}", init: true, command: sleep 1d, volumes: ["./page:/page:ro"], cap_add: [NET_ADMIN]}}
+"""})
+    update_environment(cluster, Allow=["cap=NET_ADMIN"])
+    deploy(member, "site", cwd=tmp_path)
+    update_environment(cluster, Disallow=["cap=NET_ADMIN"])
+    one.docker("kill", one.docker("ps", "--quiet", "--filter=name=site_web"))
+    wait_until(lambda: "CapAdd" in one.docker("service", "ps", "--no-trunc", "site_web"), 60)
+    deploy(one, "site", cwd=tmp_path)
+    assert one.docker("exec", one.docker("ps", "--quiet", "--filter=name=site_web"), "cat", "/page") == "hello"
+
+
 def test_a_moved_tag_reaches_no_task_of_a_protected_service_or_new_stack(one, member, busybox, tmp_path):
     build(one, "fake", "planted")
     member.docker("tag", "fake", "moved")
