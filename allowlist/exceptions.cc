@@ -74,6 +74,8 @@ constexpr ExceptionKind exceptionKinds[] = {
     {"bind", "an absolute path without . and .., optionally followed by :ro", isBindException},
     {"volume", "the name of a volume", isObjectName},
     {"network", "the name of a network", isObjectName},
+    {"secret", "the name of a secret", isObjectName},
+    {"config", "the name of a config", isObjectName},
     {"subnet", "a subnet, such as 192.168.50.0/24", isSubnetException},
     {"cap", "a capability, such as NET_ADMIN", isObjectName},
     {"device", "an absolute path without . and ..", isCleanPath},

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "allowlist/exceptions.h"
 #include "allowlist/inspections.h"
 #include "allowlist/requests.h"
 #include "apps/catalog_object.h"
@@ -13,26 +14,25 @@
 namespace apps {
 namespace {
 
-// A link or a catalog of each kind of user that reads from Git with one secret, or an empty string.
-struct SecretUsers {
-  std::string admins, members;
-};
-
-SecretUsers usersOfSecret(const Site& site, const Stacks& stacks, const std::string& secret) {
-  SecretUsers users;
-  const auto add = [&](const GitRemote& remote, std::string subject) {
-    if (remote.secret.empty()) return;
+// Returns a link or a catalog that reads from Git with the secret and has these rights, or an empty
+// string.
+std::string userOfSecret(const Site& site, const Stacks& stacks, const std::string& secret,
+                         services::Rights rights, const std::string& exceptStack = "") {
+  const auto uses = [&](const GitRemote& remote) {
+    if (remote.secret.empty() || remote.isRestricted != (rights == services::Rights::member))
+      return false;
     const services::DataObject* used =
         site.services.directory.data(services::DataKind::secret, remote.secret).object;
-    if (used && used->name == secret)
-      (remote.isRestricted ? users.members : users.admins) = std::move(subject);
+    return used && used->name == secret;
   };
   for (const auto& [id, each] : stacks.all()) {
-    if (each.git) add(each.git->remote, "link of stack " + each.name);
+    if (each.name != exceptStack && each.git && uses(each.git->remote))
+      return "link of stack " + each.name;
   }
-  for (const auto& [id, each] : site.context.store.list(catalogKind))
-    add(each.remote, "catalog " + each.name);
-  return users;
+  for (const auto& [id, each] : site.context.store.list(catalogKind)) {
+    if (uses(each.remote)) return "catalog " + each.name;
+  }
+  return {};
 }
 
 }  // namespace
@@ -52,11 +52,10 @@ void requireAdminsLinkStays(const Stack& stack, const std::optional<GitLink>& ne
 
 StackAccess::StackAccess(Site site, const Stacks& stacks) : site_(site), stacks_(stacks) {
   site.services.access.countAsData(contentKind.prefix);
-  // A token that can push would let a member write what is deployed with an admin's rights. Members
-  // already know a token that their own link uses.
+  // A token that can push would let a member write what is deployed with an admin's rights.
   site.services.access.protectSecretsOf([this](const std::string& secret) {
-    const SecretUsers users = usersOfSecret(site_, stacks_, secret);
-    return users.admins.empty() || !users.members.empty() ? "" : "an admin's " + users.admins;
+    const std::string user = userOfSecret(site_, stacks_, secret, services::Rights::admin);
+    return user.empty() ? user : "an admin's " + user;
   });
   site.services.access.judgeStoredStacksWith([this](const std::string& name) {
     const Stack* stack = stacks_.find(name);
@@ -198,14 +197,20 @@ base::Task<std::vector<std::string>> StackAccess::warningsOf(const Stack& stack,
         planned.isProtected ||
         !allowlist::checkBody(allowlist::Body::network, request, restrictions.rules).isAllowed();
   }
+  const services::DataObject* token =
+      stack.git && stack.git->remote.hasAdminsSecret()
+          ? site_.services.directory.data(services::DataKind::secret, stack.git->remote.secret)
+                .object
+          : nullptr;
+  const std::string tokenName = token ? token->name : "";
+  planned.token = tokenName;
   std::vector<std::string> warnings = co_await services::protectionWarnings(
       site_.services.access, site_.services.directory, site_.overlay.networks, std::move(planned));
-  if (stack.git && stack.git->remote.hasAdminsSecret()) {
-    const std::string user = memberUserOfToken(stack.name, stack.git->remote);
-    if (!user.empty())
-      warnings.push_back("members know secret " + stack.git->remote.secret + " through their " +
-                         user + "; if it can push to the repository, use a separate secret");
-  }
+  const std::string user =
+      userOfSecret(site_, stacks_, tokenName, services::Rights::member, stack.name);
+  if (!user.empty() && !allowlist::hasException(restrictions.rules, "secret=" + tokenName))
+    warnings.push_back("secret " + tokenName + " is protected, so the members' " + user +
+                       " can no longer use it; give this stack a secret of its own");
   co_return warnings;
 }
 

@@ -36,8 +36,6 @@ class StackAccess {
  private:
   allowlist::Verdict judge(const Revision& revision) const;
   base::Task<> admit(const StackSpecs& wanted, const Change& change) const;
-  // Returns the service, link or catalog of members that uses the remote's secret, if there is one.
-  std::string memberUserOfToken(const std::string& stack, const GitRemote& remote) const;
   services::Service serviceOf(const std::string& spec) const;
 
   Site site_;

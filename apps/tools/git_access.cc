@@ -6,6 +6,7 @@
 #include "apps/model/git_host.h"
 #include "base/api_error.h"
 #include "base/host_addresses.h"
+#include "catalog/unprotected.h"
 
 namespace apps {
 
@@ -16,7 +17,8 @@ base::Task<std::string> admitRemote(base::Loop& loop, const services::ServiceAcc
     throw base::ApiError(
         403, "URL: " + allowlist::refusalText(rules, "read from Git servers", "external"));
   if (!remote.secret.empty())
-    co_await access.requireUnprotected(services::DataKind::secret, remote.secret);
+    co_await catalog::requireUnprotected(access.restrictions(), allowlist::Reference::Kind::secret,
+                                         remote.secret);
   const std::string host = gitHostOf(remote.url).name;
   const std::vector<std::string> addresses = co_await base::addressesOfHost(loop, host);
   if (addresses.empty())

@@ -41,38 +41,11 @@ bool writesTo(const cluster::Records& records, const catalog::ContainerIndex::En
       });
 }
 
-bool writesTo(const services::Service& service, const std::string& volume) {
-  services::Task first;
-  first.slot = 1;
-  first.revision = service.revision;
-  return std::ranges::count(services::volumesOf(service, first).written, volume) > 0;
-}
-
-bool isWrittenByMember(const services::Service& service) {
-  return service.isRestricted(service.revision);
-}
-
 // Only the references of a spec were checked when a member wrote it.
 bool refersToVolume(const allowlist::Verdict& spec, const std::string& name) {
   return std::ranges::any_of(spec.references, [&name](const allowlist::Reference& each) {
     return each.kind == allowlist::Reference::Kind::volume && each.name == name;
   });
-}
-
-// These services may be protected by something else that they use.
-void addServices(Finding& finding, const std::vector<const services::Service*>& users) {
-  for (const services::Service* each : users)
-    finding.dependencies.push_back({DependencyKind::service, each->id});
-}
-
-// An object that only one service or stack of members uses is protected together with that owner.
-void addSoleOwner(Finding& finding, const std::vector<const services::Service*>& owners) {
-  std::set<std::string> stacks;
-  for (const services::Service* each : owners) {
-    const std::vector<std::string> groups = services::groupsOfService(*each);
-    stacks.insert(groups.empty() ? each->id : groups.front());
-  }
-  if (stacks.size() == 1) addServices(finding, {owners.front()});
 }
 
 [[noreturn]] void throwUndecided(const std::string& subject, const catalog::NodeReply& reply) {
@@ -343,53 +316,48 @@ Finding ProtectionCheck::examineGroup(const Dependency& group) const {
   return finding;
 }
 
-// A volume is judged with the project, stack or service that uses it. Otherwise an admin's backup
-// container or service would make a service's next task a protected one, which is rejected.
-// While its project is down, only a writer takes it over.
-void ProtectionCheck::addMounters(Finding& finding, const std::string& name,
-                                  const Search& search) const {
-  const Dependency volume{DependencyKind::volume, name};
-  if (finding.why.empty()) finding.why = stored_.whyProtected(volume);
+VolumeUsers ProtectionCheck::usersOfVolume(const std::string& name, const Search& search) const {
   const std::set<std::string> groups = groupsOfVolume(name);
-  const auto isInGroup = [&groups](const std::map<std::string, std::string>& labels) {
+  const auto isInProject = [&groups](const std::map<std::string, std::string>& labels) {
     return std::ranges::any_of(allowlist::groupsOf(labels), [&groups](const std::string& each) {
       return groups.contains(each);
     });
   };
-  bool hasOwner = false, belongsToService = false;
-  bool hasWriter = false;
+  // The name of an anonymous volume has the form of a container's ID.
+  VolumeUsers users{.isAnonymous = catalog::isContainerId(name), .hasProject = !groups.empty()};
   std::set<const services::Service*> mounting;
-  for (const std::string& id : containers_.containersOf(volume)) {
+  for (const std::string& id : containers_.containersOf({DependencyKind::volume, name})) {
     mounting.insert(serviceOf(id));
     const auto* entry = c_.index.find(id).entry;
-    if (!entry || groups.empty()) continue;
-    hasOwner = hasOwner || isInGroup({entry->second.labels.begin(), entry->second.labels.end()});
-    hasWriter = hasWriter || writesTo(c_.records, *entry, name);
+    if (!entry || !users.hasProject) continue;
+    if (isInProject({entry->second.labels.begin(), entry->second.labels.end()}))
+      users.hasContainerInProject = true;
+    if (writesTo(c_.records, *entry, name)) users.hasWritingContainer = true;
   }
-  std::vector<const services::Service*> admins, members;
-  std::string protectedUser;
+  const services::ServiceAccess& access = services_.access;
   for (const auto& [id, each] : services_.directory.services()) {
-    if (!mounting.contains(&each) && !services_.access.mayMount(each, name)) continue;
-    if (!isWrittenByMember(each)) admins.push_back(&each);
-    const bool isProtected = !search.cleared.contains({DependencyKind::service, id}) &&
-                             !services_.access.whyProtected(each).empty();
-    if (isProtected) protectedUser = each.asked.name;
-    hasWriter = hasWriter || (!groups.empty() && writesTo(each, name));
-    if (!mounting.contains(&each) && !refersToVolume(services_.access.judge(each), name)) continue;
-    belongsToService = !catalog::isContainerId(name);  // the form of an anonymous volume's name
-    if (isProtected) continue;
-    if (isWrittenByMember(each)) members.push_back(&each);
-    hasOwner = hasOwner || isWrittenByMember(each) ||
-               isInGroup(base::textMap(base::parseJson(each.spec), "Labels"));
+    if (!mounting.contains(&each) && !access.mayMount(each, name)) continue;
+    VolumeUsers::Service user{id, each.asked.name};
+    user.isProtected = !search.cleared.contains({DependencyKind::service, id}) &&
+                       !access.whyProtected(each).empty();
+    user.isInProject = isInProject(base::textMap(base::parseJson(each.spec), "Labels"));
+    user.writes = !services::onlyReads(each, name);
+    user.isConfirmed = mounting.contains(&each) || refersToVolume(access.judge(each), name);
+    users.services.push_back(std::move(user));
   }
-  if (!groups.empty() && (hasOwner || !hasWriter)) return;
-  addSoleOwner(finding, members);
-  if (!hasOwner) {
-    if (finding.why.empty() && !protectedUser.empty())
-      finding.why = "the protected service " + protectedUser + " mounts it";
-    addServices(finding, admins);
-  }
-  if (!belongsToService) addContainers(finding, volume);
+  return users;
+}
+
+void ProtectionCheck::addMounters(Finding& finding, const std::string& name,
+                                  const Search& search) const {
+  const Dependency volume{DependencyKind::volume, name};
+  if (finding.why.empty()) finding.why = stored_.whyProtected(volume);
+  VolumeProtectors protectors = protectorsOf(usersOfVolume(name, search));
+  if (finding.why.empty() && !protectors.protectedService.empty())
+    finding.why = "the protected service " + protectors.protectedService + " mounts it";
+  for (std::string& id : protectors.services)
+    finding.dependencies.push_back({DependencyKind::service, std::move(id)});
+  if (protectors.includesContainers) addContainers(finding, volume);
 }
 
 std::set<std::string> ProtectionCheck::groupsOfVolume(const std::string& volume) const {
@@ -450,16 +418,14 @@ Finding ProtectionCheck::examineData(const Dependency& object) const {
                                       ? services::DataKind::secret
                                       : services::DataKind::config;
   const services::DataObject* data = services_.directory.data(kind, object.name).object;
-  if (!data) return {};
+  if (!data || allowlist::hasException(c_.restrictions.rules,
+                                       std::string(services::nameOf(kind)) + "=" + data->name))
+    return {};
   Finding finding{services_.access.whyDataProtected(*data)};
   finding.add("", {}, data->labels);
-  // An admin's backup service must not take a password away from the member's service that uses it.
-  const std::vector<const services::Service*> members = services_.access.memberServicesUsing(*data);
-  addSoleOwner(finding, members);
-  if (!members.empty()) return finding;
   for (const auto& [id, each] : services_.directory.services()) {
-    if (!isWrittenByMember(each) && services::ServiceAccess::mayUse(each, *data))
-      addServices(finding, {&each});
+    if (services::ServiceAccess::mayUse(each, *data))
+      finding.dependencies.push_back({DependencyKind::service, id});
   }
   return finding;
 }

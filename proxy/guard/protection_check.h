@@ -10,6 +10,7 @@
 
 #include "proxy/guard/container_verdicts.h"
 #include "proxy/guard/stored_protection.h"
+#include "proxy/guard/volume_users.h"
 #include "services/module.h"
 #include "storage/worker/directory.h"
 
@@ -22,7 +23,7 @@ class ProtectionCheck : public catalog::ProtectedObjects {
                   const overlay::NetworkDirectory& networks, services::Module& services,
                   const storage::Directory& volumes);
 
-  // These honor the exceptions volume= and network=.
+  // These honor the exceptions volume=, network=, secret= and config=.
   base::Task<std::string> whyProtected(allowlist::Reference reference) override;
   base::Task<std::string> whyGroupProtected(std::string name) override;
   base::Task<std::map<std::string, bool>> areProtected(std::vector<std::string> ids) override;
@@ -55,6 +56,7 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   const services::Service* serviceOf(const std::string& container) const;
   Dependency judgedAs(std::string container) const;
   void addContainers(Finding& finding, const Dependency& object) const;
+  VolumeUsers usersOfVolume(const std::string& name, const Search& search) const;
   void addMounters(Finding& finding, const std::string& name, const Search& search) const;
   Finding examineGroup(const Dependency& group) const;
   Finding examineService(const std::string& id);

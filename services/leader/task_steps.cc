@@ -113,7 +113,7 @@ base::Task<> TaskRunner::make(std::string id) {
     findAgain();
   }
   if (fault.empty()) {
-    const bool isProtected = co_await parts_.access.needsTrustedImage(*service, task->revision);
+    const bool isProtected = co_await parts_.access.needsTrustedImage(*service);
     findAgain();
     if (service) request.body = withAccessMarks(std::move(request.body), *service, isProtected);
   }

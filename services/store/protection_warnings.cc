@@ -3,11 +3,12 @@
 #include <algorithm>
 #include <map>
 #include <optional>
-#include <set>
 
+#include "allowlist/exceptions.h"
 #include "allowlist/inspections.h"
 #include "catalog/unprotected.h"
 #include "services/spec/spec_json.h"
+#include "services/spec/task_volumes.h"
 
 namespace services {
 namespace {
@@ -16,10 +17,14 @@ using ReferenceKind = allowlist::Reference::Kind;
 
 // An object that is protected along with the wanted services.
 struct Claim {
-  std::string subject;    // as in "secret token"
-  bool isOfStack = true;  // otherwise the services only use it
+  std::string kind, name;   // as users know them
+  bool isOnlyRead = false;  // a volume of another stack, or of none
 };
 using Claims = std::map<std::pair<ReferenceKind, std::string>, Claim>;
+
+DataKind dataKindOf(ReferenceKind kind) {
+  return kind == ReferenceKind::secret ? DataKind::secret : DataKind::config;
+}
 
 bool overlap(const std::vector<std::string>& some, const std::vector<std::string>& others) {
   return std::ranges::find_first_of(some, others) != some.end();
@@ -38,15 +43,29 @@ std::optional<std::vector<std::string>> groupsOfMount(const Service& service,
   return std::nullopt;
 }
 
-std::string staysOpen(const std::string& subject, const std::string& service) {
-  return "members keep their access to " + subject + ", because their service " + service +
-         " uses it";
+bool isVolumeOfOwnStack(const Service& service, const std::string& volume) {
+  const auto groups = groupsOfMount(service, volume);
+  return groups && overlap(*groups, groupsOfService(service));
 }
 
-std::string becomesProtected(const std::string& subject, const std::string& service) {
-  return subject + " becomes protected, and so does service " + service +
-         ", which refers to it; members can then only view that service and its stack, and their "
-         "new tasks may be rejected until the reference is removed";
+bool writes(const Service& service, const std::string& volume) {
+  return groupsOfMount(service, volume) && !onlyReads(service, volume);
+}
+
+std::string staysOpen(const Claim& claim, const std::string& service) {
+  return "members keep their access to volume " + claim.name + ", because service " + service +
+         " writes it";
+}
+
+std::string becomesProtected(const Claim& claim, const std::string& service) {
+  std::string text = claim.kind + " " + claim.name + " becomes protected, and so does service " +
+                     service +
+                     ", which refers to it: members can then only view that service and its stack, "
+                     "and their new tasks may be rejected; remove that reference";
+  if (claim.kind != "service")
+    text += ", or let members keep the " + claim.kind +
+            " with \"docker drover env update ENV --allow " + claim.kind + "=" + claim.name + "\"";
+  return text;
 }
 
 class SharedObjects {
@@ -62,48 +81,70 @@ class SharedObjects {
   void claimNetworks(const overlay::NetworkDirectory& networks) {
     for (const auto& [id, each] : networks.all()) {
       if (overlap(allowlist::groupsOf(each.labels), groups_))
-        claims_[{ReferenceKind::network, each.name}] = {"network " + each.name};
+        claims_[{ReferenceKind::network, each.name}] = {"network", each.name};
+    }
+  }
+
+  void claimData(ReferenceKind as, const std::string& reference) {
+    const DataKind kind = dataKindOf(as);
+    if (const DataObject* data = directory_.data(kind, reference).object)
+      claims_[{as, data->id}] = {std::string(nameOf(kind)), data->name};
+  }
+
+  // The stored spec is the one to which a rollback returns.
+  void claimDataOfStored(const Service& service) {
+    for (const ReferenceKind kind : {ReferenceKind::secret, ReferenceKind::config}) {
+      for (const auto& [id, each] : directory_.all(dataKindOf(kind))) {
+        if (ServiceAccess::mayUse(service, each)) claimData(kind, id);
+      }
     }
   }
 
   void claimObjectsOf(const Service& service) {
     for (const ReferenceKind kind : {ReferenceKind::service, ReferenceKind::container})
-      claims_[{kind, service.asked.name}] = {"service " + service.asked.name};
+      claims_[{kind, service.asked.name}] = {"service", service.asked.name};
     for (const allowlist::Reference& each : access_.judge(service).references) {
-      if (each.kind == ReferenceKind::volume) {
-        if (const auto groups = groupsOfMount(service, each.name))
-          claims_[{each.kind, each.name}] = {"volume " + each.name, overlap(*groups, groups_)};
-      }
-      if (each.kind != ReferenceKind::secret && each.kind != ReferenceKind::config) continue;
-      const DataKind kind =
-          each.kind == ReferenceKind::secret ? DataKind::secret : DataKind::config;
-      if (const DataObject* data = directory_.data(kind, each.name).object)
-        claims_[{each.kind, each.name}] = {std::string(nameOf(kind)) + " " + data->name,
-                                           overlap(allowlist::groupsOf(data->labels), groups_)};
+      if (each.kind == ReferenceKind::secret || each.kind == ReferenceKind::config)
+        claimData(each.kind, each.name);
+      if (each.kind == ReferenceKind::volume) claimVolume(service, each.name);
     }
   }
 
   // Returns the warnings that apply if this service of another stack is unprotected so far.
   std::vector<std::string> warningsAbout(const Service& other) const {
-    const std::string& name = other.asked.name;
-    const bool isMembers = other.isRestricted(other.revision);
     std::vector<std::string> warnings;
     for (const allowlist::Reference& each : access_.judge(other).references) {
       const auto found = claims_.find({each.kind, each.name});
       if (found == claims_.end()) continue;
       const Claim& claim = found->second;
-      const bool isVolume = each.kind == ReferenceKind::volume;
-      const auto mount = isVolume ? groupsOfMount(other, each.name) : std::nullopt;
-      // A backup of another stack's volume changes nothing for that stack.
-      if (mount && overlap(*mount, groupsOfService(other))) continue;
-      const bool isShared = !claim.isOfStack && isMembers && (mount || !isVolume);
-      warnings.push_back(isShared ? staysOpen(claim.subject, name)
-                                  : becomesProtected(claim.subject, name));
+      if (allowlist::hasException(access_.restrictions().rules, claim.kind + "=" + claim.name))
+        continue;
+      if (each.kind != ReferenceKind::volume || !isKeptByItsUsers(claim)) {
+        warnings.push_back(becomesProtected(claim, other.asked.name));
+      } else if (writes(other, claim.name) && !isVolumeOfOwnStack(other, claim.name)) {
+        warnings.push_back(staysOpen(claim, other.asked.name));
+      }
     }
     return warnings;
   }
 
  private:
+  void claimVolume(const Service& service, const std::string& volume) {
+    if (!groupsOfMount(service, volume)) return;
+    const auto claim =
+        claims_.try_emplace({ReferenceKind::volume, volume}, Claim{"volume", volume, true}).first;
+    if (isVolumeOfOwnStack(service, volume) || writes(service, volume))
+      claim->second.isOnlyRead = false;
+  }
+
+  // See proxy/guard/volume_users.h.
+  bool isKeptByItsUsers(const Claim& volume) const {
+    return std::ranges::any_of(directory_.services(), [&](const auto& each) {
+      return !isInStack(each.second) && (isVolumeOfOwnStack(each.second, volume.name) ||
+                                         (volume.isOnlyRead && writes(each.second, volume.name)));
+    });
+  }
+
   const ServiceAccess& access_;
   const ServiceDirectory& directory_;
   const std::vector<std::string> groups_;
@@ -145,15 +186,19 @@ base::Task<std::vector<std::string>> protectionWarnings(const ServiceAccess& acc
   std::vector<std::string> warnings;
   if (!access.restrictions().hasDeployers || wanted.services.empty()) co_return warnings;
   const bool isProtected = co_await willBeProtected(access, wanted);
-  if (!isProtected) co_return warnings;
+  if (!isProtected && wanted.token.empty()) co_return warnings;
 
   SharedObjects shared(access, directory, groupsOfService(wanted.services.front()));
-  std::map<std::string, const Service*> stack;  // by name, as the services will be
-  for (const Service& each : wanted.services) stack.emplace(each.asked.name, &each);
-  for (const auto& [id, each] : directory.services()) {
-    if (shared.isInStack(each)) stack.emplace(each.asked.name, &each);
+  if (!wanted.token.empty()) shared.claimData(ReferenceKind::secret, wanted.token);
+  std::map<std::string, const Service*> stack;  // by name, as its protected services will be
+  if (isProtected) {
+    for (const Service& each : wanted.services) stack.emplace(each.asked.name, &each);
+    for (const auto& [id, each] : directory.services()) {
+      if (shared.isInStack(each)) stack.emplace(each.asked.name, &each);
+      if (stack.contains(each.asked.name)) shared.claimDataOfStored(each);
+    }
+    shared.claimNetworks(networks);
   }
-  shared.claimNetworks(networks);
   for (const auto& each : stack) shared.claimObjectsOf(*each.second);
   std::map<std::string, std::vector<std::string>> candidates;  // by service ID
   for (const auto& [id, each] : directory.services()) {

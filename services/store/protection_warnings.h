@@ -9,13 +9,14 @@
 
 namespace services {
 
+// One stack, or one service outside of any.
 struct WantedServices {
-  std::vector<Service> services;  // of one stack, or one service outside of any
-  bool isProtected = false;       // something else in their stack protects them
+  std::vector<Service> services;
+  bool isProtected = false;  // something else in the stack protects the services
+  std::string token = {};    // the secret of the stack's Git link, which is protected in any case
 };
 
-// Call it before the services are stored. It returns nothing unless they will be protected. The
-// references must outlive the task.
+// Call it before the services are stored. The references must outlive the task.
 base::Task<std::vector<std::string>> protectionWarnings(const ServiceAccess& access,
                                                         const ServiceDirectory& directory,
                                                         const overlay::NetworkDirectory& networks,

@@ -153,32 +153,16 @@ bool ServiceAccess::mayUse(const Service& service, const DataObject& object) {
          service.previous.find(object.id) != std::string::npos;
 }
 
-// A spec can contain an ID anywhere, but only its references were checked when a member wrote it.
-std::vector<const Service*> ServiceAccess::memberServicesUsing(const DataObject& object) const {
-  const auto isObject = [&object](const allowlist::Reference& each) {
-    return isData(each) && each.name == object.id;
-  };
-  std::vector<const Service*> users;
-  for (const auto& [id, each] : parts_.directory.services()) {
-    if (each.isRestricted(each.revision) && mayUse(each, object) && whyProtected(each).empty() &&
-        std::ranges::any_of(judge(each).references, isObject))
-      users.push_back(&each);
-  }
-  return users;
-}
-
 allowlist::Verdict ServiceAccess::judgeStoredStack(const std::string& stack) const {
   return judgeStoredStack_ ? judgeStoredStack_(stack) : allowlist::Verdict();
 }
 
 // A task's create request shows its networks and volumes, but not its secrets and configs.
-base::Task<bool> ServiceAccess::needsTrustedImage(const Service& service,
-                                                  const std::string& revision) const {
+base::Task<bool> ServiceAccess::needsTrustedImage(const Service& service) const {
   if (!parts_.restrictions.hasDeployers) co_return false;
   if (!whyProtected(service).empty()) co_return true;
   std::vector<allowlist::Reference> data;
-  if (!service.isRestricted(revision))
-    std::ranges::copy_if(judge(service).references, std::back_inserter(data), isData);
+  std::ranges::copy_if(judge(service).references, std::back_inserter(data), isData);
   std::vector<std::string> groups = groupsOfService(service);
   base::Task<> check =
       catalog::requireUnprotected(parts_.restrictions, std::move(data), std::move(groups));
@@ -206,10 +190,7 @@ std::string ServiceAccess::whyDataProtected(const DataObject& object) const {
     if (!why.empty()) return why;
   }
   std::string user = parts_.directory.otherUserOf(object);
-  if (!user.empty()) return user + " uses it";
-  // Protecting what members already know would only stop their services.
-  if (!memberServicesUsing(object).empty()) return {};
-  if (secretUser_ && parts_.directory.all(DataKind::secret).contains(object.id))
+  if (user.empty() && secretUser_ && parts_.directory.all(DataKind::secret).contains(object.id))
     user = secretUser_(object.name);
   if (!user.empty()) return user + " uses it";
   for (const auto& [id, each] : parts_.directory.services()) {

@@ -3,9 +3,8 @@
 // Decides what non-admins may do with services, secrets and configs.
 //
 // A service is protected if its spec fails the allow-list, or if another service of its stack does.
-// A secret or config is protected if such a service uses it, unless members can already read it
-// through a service of their own. proxy::ProtectionCheck adds the protection that passes through
-// other objects.
+// A secret or config is protected if such a service uses it. proxy::ProtectionCheck adds the
+// protection that passes through other objects.
 
 #include <functional>
 #include <map>
@@ -63,9 +62,6 @@ class ServiceAccess {
   bool mayMount(const Service& service, const std::string& volume) const;
   // Returns whether the service uses the secret or config, or may do so after a rollback.
   static bool mayUse(const Service& service, const DataObject& object);
-  // Returns the services of members that use the secret or config, without those that
-  // whyProtected() reports.
-  std::vector<const Service*> memberServicesUsing(const DataObject& object) const;
   // Judges a stack's stored revision while that is not deployed, and its services may not exist.
   allowlist::Verdict judgeStoredStack(const std::string& stack) const;
   void judgeStoredStacksWith(std::function<allowlist::Verdict(const std::string& stack)> judge) {
@@ -77,9 +73,9 @@ class ServiceAccess {
   void judgeTasksWith(ProtectionApartFrom judge) { whyProtectedApartFrom_ = std::move(judge); }
 
   // Returns whether members must not choose the image of a task. That includes the services of a
-  // protected stack whose first deploy has not created all of them yet. The arguments must exist
-  // when the task starts.
-  base::Task<bool> needsTrustedImage(const Service& service, const std::string& revision) const;
+  // protected stack whose first deploy has not created all of them yet. `service` must exist when
+  // the task starts.
+  base::Task<bool> needsTrustedImage(const Service& service) const;
 
   // ---- These throw base::ApiError with status 403. Call them only for non-admins.
 

@@ -80,7 +80,7 @@ Test(requests, exceptions_have_a_fixed_form) {
   for (const char* each :
        {"build", "external", "cloud-metadata", "gpus", "bind=/", "bind=/srv/a:ro", "volume=a_b",
         "network=host", "subnet=fd00::/8", "cap=NET_ADMIN", "device=/dev/fuse", "log-driver=syslog",
-        "volume-driver=vieux/sshfs:latest", "runtime=runsc"})
+        "volume-driver=vieux/sshfs:latest", "runtime=runsc", "secret=db.password", "config=site"})
     cr_expect(allowlist::whyNoException(each).empty(), "%s", each);
   for (const char* each : {"", "privileged", "build=yes", "bind", "bind=srv", "bind=/srv/",
                            "bind=/a/../b", "bind=/a:rw", "subnet=10.0.0.1", "subnet=10.0.0.0/33",

@@ -644,15 +644,19 @@ def test_an_admins_git_link_keeps_its_token_and_its_rights(one, member, tmp_path
     one.docker("secret", "rm", "token")
 
 
-def test_an_admins_git_link_takes_no_token_away_from_a_members_link(cluster, one, member, tmp_path):
+def test_an_exception_shares_a_token_between_the_links_of_an_admin_and_a_member(cluster, one, member, tmp_path):
     member.docker("secret", "create", "shared", "-", input=b"t")
     update_environment(cluster, Allow=["external"])
     with git_server(one.host, tmp_path) as git:
         git.commit("site", {"compose.yaml": f"services: {{app: {{{SLEEPER}}}}}"})
         link = ("stack", "deploy", "--git", git.url("site"), "--ca", git.ca, "--secret=shared", "--poll=off")
         plugin.run(member, *link, "theirs")
-        assert "through their link of stack theirs" in "".join(plugin.run(one, *link, "ours"))
+        assert "link of stack theirs can no longer use it" in "".join(plugin.run(one, *link, "ours"))
+        assert "link of stack ours uses it" in plugin.error(member, "stack", "sync", "theirs")
+        update_environment(cluster, Allow=["secret=shared"])
         assert "No changes" in plugin.drover(member, "stack", "sync", "theirs")
+        assert "link of stack ours uses it" in error_of(member.api, "secret", "rm", "shared")
+        update_environment(cluster, Disallow=["secret=shared"])
 
 
 def test_a_member_restores_a_snapshot_although_the_workers_image_was_replaced(cluster, member):

@@ -56,7 +56,7 @@ def test_an_admins_backup_container_stops_no_service_and_locks_no_project(cluste
     member.docker("volume", "create", "--label=com.docker.compose.project=shop", "shop_data")
     run_on(one, one, "db", Labels=project, HostConfig={"Binds": ["shop_data:/d"]})
     run_on(one, one, "backup", HostConfig={"Binds": ["theirs:/a:ro", "ours:/b:ro", "shop_data:/c:ro", "/tmp:/out"]})
-    service(one, "archive", "--no-resolve-image", "--mount=src=theirs,dst=/a", "--mount=src=shop_data,dst=/c",
+    service(one, "archive", "--no-resolve-image", "--mount=src=theirs,dst=/a,ro", "--mount=src=shop_data,dst=/c",
             "--mount=type=bind,src=/tmp,dst=/out", image=image_id(one.api), replicas=0)
     member.docker("exec", "db", "true")
     for client, name in ((member, "theirs"), (one.api, "ours")):
@@ -78,6 +78,7 @@ def test_a_service_that_uses_a_protected_object_protects_its_other_data(cluster,
         assert one.api.post("/secrets/create", {"Name": name, "Labels": labels, "Data": "eA=="}).status == 201
     one.docker("volume", "create", "--opt=type=tmpfs", "--opt=device=tmpfs", "nfs")
     local = ("--no-resolve-image", f"--constraint=node.hostname=={one.name}")
+    access.allow(one, "default", "secret=common")
     service(member, "theirs", *local, "--secret=common", "--mount=src=site,dst=/d")
     service(one, "by-secret", *local, "--secret=top", "--secret=common", "--mount=src=payroll,dst=/d")
     service(one, "by-volume", *local, "--secret=other", "--mount=src=nfs,dst=/n", "--mount=src=site,dst=/d,ro",
@@ -96,6 +97,7 @@ def test_a_members_service_protects_its_own_data_once_its_stack_is_protected(clu
     one, stack = cluster[0], "--label=com.docker.stack.namespace=bank"
     one.docker("secret", "create", "pin", "-", input=b"1")
     one.docker("network", "create", "--driver=overlay", PROTECTED, "edge")
+    member.docker("volume", "create", "--label=com.docker.compose.project=former", "ledger")
     service(member, "db", "--no-resolve-image", stack, "--secret=pin", "--mount=src=ledger,dst=/d",
             image=image_id(member), replicas=0)
     service(one, "web", "--no-resolve-image", stack, "--network=edge", replicas=0)
@@ -110,31 +112,22 @@ def warnings_of(node, *args):
     return (result.stdout + result.stderr).decode()
 
 
-def test_an_admins_backup_service_takes_no_password_away_from_members(cluster, member):  # noqa: F811
+def test_an_exception_shares_a_password_with_an_admins_backup_service(cluster, member):  # noqa: F811
     one = cluster[0]
     member.docker("secret", "create", "password", "-", input=b"1")
-    service(member, "db", "--no-resolve-image", "--label=com.docker.stack.namespace=shop", "--secret=password")
-    assert "members keep their access to secret password, because their service db uses it" in warnings_of(
+    service(member, "db", "--no-resolve-image", "--secret=password", "--mount=src=rows,dst=/d")
+    warnings = warnings_of(
         one, "create", "--detach", "--no-resolve-image", "--name=dump", "--replicas=0", "--secret=password",
-        "--mount=type=bind,src=/tmp,dst=/out", image_id(one.api))
+        "--mount=src=rows,dst=/d,ro", "--mount=type=bind,src=/tmp,dst=/out", image_id(one.api))
+    assert "secret password becomes protected, and so does service db" in warnings
+    assert "--allow secret=password" in warnings and "members keep their access to volume rows" in warnings
+    assert "service dump uses it" in access.refusal(member, "service", "logs", "db")
+    access.allow(one, "default", "secret=password")
+    one.docker("service", "update", "--quiet", "--no-resolve-image", "--limit-memory=64M", "db")
     member.docker("service", "update", "--quiet", "--no-resolve-image", "--force", "db")
     secret = member.get("/secrets/password").json()
     rotated = {"Name": "password", "Labels": {"io.drover.rotate": "true"}, "Data": "Mg=="}
     refused(member.post(f"/secrets/password/update?version={secret['Version']['Index']}", rotated), "service dump")
-    member.docker("service", "rm", "db")
-    assert "service dump uses it" in access.refusal(member, "service", "create", "-d", "--secret=password", "busybox")
-
-
-def test_scaling_or_restarting_leaves_a_service_the_admins(cluster, member):  # noqa: F811
-    one = cluster[0]
-    one.docker("secret", "create", "key", "-", input=b"1")
-    service(one, "api", "--no-resolve-image", "--secret=key", replicas=0)
-    member.docker("service", "scale", "--detach", "api=0")
-    member.docker("service", "update", "--detach", "--no-resolve-image", "--force", "api")
-    assert "secret key becomes protected, and so does service api" in warnings_of(
-        one, "create", "--detach", "--no-resolve-image", "--name=root", "--replicas=0", "--secret=key", PROTECTED,
-        image_id(one.api))
-    assert "service root uses it" in access.refusal(member, "service", "create", "-d", "--secret=key", "busybox")
 
 
 def test_the_volumes_of_all_slots_and_nodes_of_a_protected_service_are_protected(cluster, member):  # noqa: F811

@@ -19,6 +19,8 @@ export const exceptions: Record<string, Exception> = {
   },
   volume: { example: "shared", risk: "Containers reach whatever this protected volume is backed by." },
   network: { example: "lan", risk: "Containers reach everything on this protected network." },
+  secret: { example: "db-password", risk: "Members can read this protected secret." },
+  config: { example: "site", risk: "Members can read this protected config." },
   subnet: {
     example: "192.168.50.0/24",
     risk: "A network can capture the host's traffic to these addresses.",
