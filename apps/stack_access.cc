@@ -62,7 +62,7 @@ StackAccess::StackAccess(Site site, const Stacks& stacks) : site_(site), stacks_
     if (!stack || stack->revisions.empty() || stack->current().state == Revision::State::deployed)
       return allowlist::Verdict();
     try {
-      return judge(stack->current());
+      return judge(stacks_.content(stack->current()).specs);
     } catch (const base::ApiError&) {
       return allowlist::Verdict();  // its content has not arrived, so nothing of it was created
     }
@@ -86,9 +86,8 @@ services::Service StackAccess::serviceOf(const std::string& text) const {
   return service;
 }
 
-allowlist::Verdict StackAccess::judge(const Revision& revision) const {
+allowlist::Verdict StackAccess::judge(const StackSpecs& specs) const {
   const allowlist::Rules& rules = site_.context.restrictions.rules;
-  const StackSpecs specs = stacks_.content(revision).specs;
   allowlist::Verdict whole;
   auto add = [&whole](const std::string& name, allowlist::Verdict part) {
     if (whole.isAllowed() && !part.isAllowed()) whole.refusal = name + ": " + part.refusal;
@@ -106,7 +105,7 @@ allowlist::Verdict StackAccess::judge(const Revision& revision) const {
 }
 
 void StackAccess::requireAllowed(const std::string& stack, const Revision& revision) const {
-  const allowlist::Verdict verdict = judge(revision);
+  const allowlist::Verdict verdict = judge(stacks_.content(revision).specs);
   if (!verdict.isAllowed()) catalog::refuseProtected("stack " + stack, verdict.refusal);
 }
 
@@ -182,7 +181,7 @@ std::vector<const services::Service*> StackAccess::adoptableServices(
     const services::Service* service = stacks_.service(each.first);
     if (service && service->isRestricted(service->revision)) adoptable.push_back(service);
   }
-  if (!adoptable.empty() && judge(revision).isAllowed()) adoptable.clear();
+  if (!adoptable.empty() && judge(specs).isAllowed()) adoptable.clear();
   return adoptable;
 }
 
@@ -192,11 +191,7 @@ base::Task<std::vector<std::string>> StackAccess::warningsOf(const Stack& stack,
   if (!restrictions.hasDeployers) co_return std::vector<std::string>();
   services::WantedServices planned;
   for (const auto& [name, spec] : wanted.services) planned.services.push_back(serviceOf(spec));
-  for (const auto& [name, request] : wanted.networks) {
-    planned.isProtected =
-        planned.isProtected ||
-        !allowlist::checkBody(allowlist::Body::network, request, restrictions.rules).isAllowed();
-  }
+  planned.isProtected = !judge(wanted).isAllowed();
   const services::DataObject* token =
       stack.git && stack.git->remote.hasAdminsSecret()
           ? site_.services.directory.data(services::DataKind::secret, stack.git->remote.secret)

@@ -34,7 +34,7 @@ class StackAccess {
                                                   const StackSpecs& wanted) const;
 
  private:
-  allowlist::Verdict judge(const Revision& revision) const;
+  allowlist::Verdict judge(const StackSpecs& specs) const;
   base::Task<> admit(const StackSpecs& wanted, const Change& change) const;
   services::Service serviceOf(const std::string& spec) const;
 
