@@ -145,6 +145,7 @@ base::Task<std::string> Catalogs::add(const catalog::ApiRequest& request) {
   CatalogObject added{catalog::randomId(), std::string(base::text(json, "Name"))};
   checkNew(added.name);
   added.remote = readGitRemote(json);
+  added.remote.secret = git_.nameOfSecret(added.remote.secret);
   added.remote.isRestricted = !request.principal.isAdmin();
   const CatalogPack::Shared pack = co_await advance(added);
 

@@ -120,6 +120,7 @@ Redaction redactionFor(const Revision& revision, const Source& source, Redaction
 }
 
 base::Task<> Sources::readGit(GitLink link, Draft& draft) {
+  link.remote.secret = git_.nameOfSecret(link.remote.secret);
   if (link.commit.empty()) {
     Git::Head head = co_await git_.resolve(link.remote);
     link.commit = std::move(head.commit);

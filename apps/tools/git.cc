@@ -241,6 +241,12 @@ base::Task<docker::Files> GitCommit::read(std::vector<std::string> paths) {
   co_return files;
 }
 
+std::string Git::nameOfSecret(const std::string& reference) const {
+  const services::DataObject* secret =
+      reference.empty() ? nullptr : secrets_.data(services::DataKind::secret, reference).object;
+  return secret ? secret->name : reference;
+}
+
 base::Task<std::unique_ptr<GitSession>> Git::open(GitRemote remote) const {
   std::string address;
   if (remote.isRestricted) address = co_await admitRemote(loop_, access_, remote);

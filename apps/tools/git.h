@@ -65,6 +65,9 @@ class Git {
     std::string commit;
     std::string hostKey;  // store it in the remote, so that a later change is noticed
   };
+  // Returns the name of the secret that a name, an ID or the beginning of one means. Store that in
+  // the remote, because another secret can get a short ID as its name.
+  std::string nameOfSecret(const std::string& reference) const;
   // Returns the commit that the remote's ref names now, without fetching it.
   base::Task<Head> resolve(GitRemote remote);
   base::Task<GitCommit> fetch(GitRemote remote, std::string commit);
