@@ -325,24 +325,31 @@ VolumeUsers ProtectionCheck::usersOfVolume(const std::string& name, const Search
   };
   // The name of an anonymous volume has the form of a container's ID.
   VolumeUsers users{.isAnonymous = catalog::isContainerId(name), .hasProject = !groups.empty()};
-  std::set<const services::Service*> mounting;
+  std::map<const services::Service*, bool> tasksWrite;  // of the services with such a container
   for (const std::string& id : containers_.containersOf({DependencyKind::volume, name})) {
-    mounting.insert(serviceOf(id));
     const auto* entry = c_.index.find(id).entry;
-    if (!entry || !users.hasProject) continue;
+    if (!entry) continue;
     if (isInProject({entry->second.labels.begin(), entry->second.labels.end()}))
       users.hasContainerInProject = true;
-    if (writesTo(c_.records, *entry, name)) users.hasWritingContainer = true;
+    const services::Service* service = serviceOf(id);
+    bool& writes = service ? tasksWrite[service] : users.hasWritingContainer;
+    writes = writes || writesTo(c_.records, *entry, name);
   }
   const services::ServiceAccess& access = services_.access;
   for (const auto& [id, each] : services_.directory.services()) {
-    if (!mounting.contains(&each) && !access.mayMount(each, name)) continue;
+    const auto tasks = tasksWrite.find(&each);
+    const bool hasTask = tasks != tasksWrite.end(), isInSpec = access.mayMount(each, name);
+    if (!hasTask && !isInSpec) continue;
     VolumeUsers::Service user{id, each.asked.name};
     user.isProtected = !search.cleared.contains({DependencyKind::service, id}) &&
                        !access.whyProtected(each).empty();
     user.isInProject = isInProject(base::textMap(base::parseJson(each.spec), "Labels"));
-    user.writes = !services::onlyReads(each, name);
-    user.isConfirmed = mounting.contains(&each) || refersToVolume(access.judge(each), name);
+    user.isConfirmed = isInSpec && (hasTask || refersToVolume(access.judge(each), name));
+    const bool specMayWrite = isInSpec && !services::onlyReads(each, name);
+    const bool taskWrites = hasTask && tasks->second;
+    user.mayWrite = specMayWrite || taskWrites;
+    user.writes =
+        user.isConfirmed && specMayWrite && (taskWrites || services::firstTaskWrites(each, name));
     users.services.push_back(std::move(user));
   }
   return users;

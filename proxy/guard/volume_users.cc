@@ -11,14 +11,15 @@ VolumeProtectors protectorsOf(const VolumeUsers& users) {
                              return each.isConfirmed && each.isInProject && !each.isProtected;
                            });
   // While its project is down, only a writer takes the volume over.
-  if (users.hasProject && (isProjectUp || !(users.hasWritingContainer || any(&Service::writes))))
+  if (users.hasProject && (isProjectUp || !(users.hasWritingContainer || any(&Service::mayWrite))))
     return {};
 
-  const bool hasWriter = any([](const Service& each) { return each.isConfirmed && each.writes; });
+  const bool hasWriter = any(&Service::writes);
   VolumeProtectors protectors;
-  protectors.includesContainers = users.isAnonymous || !any(&Service::isConfirmed);
+  protectors.includesContainers =
+      users.isAnonymous || !any(&Service::isConfirmed) || (!hasWriter && users.hasWritingContainer);
   for (const Service& each : users.services) {
-    if (hasWriter && !each.writes) continue;
+    if (hasWriter && !each.mayWrite) continue;
     if (each.isProtected) protectors.protectedService = each.name;
     protectors.services.push_back(each.id);
   }

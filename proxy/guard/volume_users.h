@@ -15,15 +15,16 @@ struct VolumeUsers {
     std::string id, name;
     bool isProtected = false;  // by its own spec, or by that of another service in its stack
     bool isInProject = false;  // in the volume's project or stack
-    bool writes = false;
-    // False if only a slot or node without a task would mount it, which was never checked.
+    // False if only an earlier task mounts it, or a slot or node that has no task yet.
     bool isConfirmed = true;
+    bool mayWrite = false;  // including such a task, slot or node
+    bool writes = false;    // its current spec is known to write it
   };
 
   bool isAnonymous = false;
   bool hasProject = false;  // its labels name a project or a stack
   bool hasContainerInProject = false;
-  bool hasWritingContainer = false;
+  bool hasWritingContainer = false;  // that is not a task
   std::vector<Service> services = {};
 };
 

@@ -37,6 +37,7 @@ struct TaskVolumes {
 };
 TaskVolumes volumesOf(const Service& service, const Task& task);
 
+bool firstTaskWrites(const Service& service, const std::string& volume);
 // Returns whether the service mounts the volume by this name, and only read-only.
 bool onlyReads(const Service& service, const std::string& volume);
 

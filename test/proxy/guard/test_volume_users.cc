@@ -9,7 +9,7 @@ using proxy::VolumeProtectors;
 using proxy::VolumeUsers;
 
 VolumeUsers::Service writer(const std::string& id) {
-  return {.id = id, .name = id, .writes = true};
+  return {.id = id, .name = id, .mayWrite = true, .writes = true};
 }
 
 VolumeUsers::Service backupService() {
@@ -33,11 +33,18 @@ Test(volume_users, a_volume_follows_all_of_its_writers_and_no_reader) {
 }
 
 Test(volume_users, a_slot_without_a_task_opens_nothing) {
-  VolumeUsers users{.services = {writer("db")}};
-  users.services.front().isConfirmed = false;
+  VolumeUsers users{
+      .services = {{.id = "db", .name = "db", .isConfirmed = false, .mayWrite = true}}};
   cr_expect(protectorsOf(users).includesContainers);
   users.services.push_back(backupService());
   cr_expect(protectorsOf(users).protectedService == "backup");
+}
+
+Test(volume_users, a_writing_container_protects_a_volume_unless_a_service_writes_it) {
+  VolumeUsers users{.hasWritingContainer = true, .services = {{.id = "reader", .name = "reader"}}};
+  cr_expect(protectorsOf(users).includesContainers);
+  users.services.push_back(writer("db"));
+  cr_expect_not(protectorsOf(users).includesContainers);
 }
 
 Test(volume_users, an_anonymous_volume_follows_its_containers) {
@@ -47,7 +54,7 @@ Test(volume_users, an_anonymous_volume_follows_its_containers) {
 Test(volume_users, only_a_writer_takes_over_the_volume_of_a_project_that_is_down) {
   VolumeUsers users{.hasProject = true, .services = {backupService()}};
   cr_expect(protectorsOf(users) == VolumeProtectors());
-  users.services.front().writes = true;
+  users.services.front().mayWrite = true;
   cr_expect(protectorsOf(users).protectedService == "backup");
   users.hasContainerInProject = true;
   cr_expect(protectorsOf(users) == VolumeProtectors());
