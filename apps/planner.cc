@@ -195,8 +195,11 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
     const Revision& current = draft.stack.current();
     isNeeded = current.state != Revision::State::deployed || current.origin != revision.origin ||
                current.rollsBackOnFailure != revision.rollsBackOnFailure ||
-               stacks_.content(current).source != draft.content.source ||
-               (!request.isRestricted && !access_.adoptableServices(current).empty());
+               stacks_.content(current).source != draft.content.source;
+    if (!isNeeded && !request.isRestricted) {
+      const auto adoptable = co_await access_.adoptableTemplates(draft.stack);
+      isNeeded = !adoptable.empty();
+    }
   } else if (!isNeeded) {
     // A later --set applies to the files of the current revision.
     isNeeded = variablesOf(request.stack, stacks_.content(draft.stack.current()).source) !=

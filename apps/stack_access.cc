@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "allowlist/exceptions.h"
 #include "allowlist/inspections.h"
 #include "allowlist/requests.h"
 #include "apps/catalog_object.h"
@@ -172,17 +171,21 @@ base::Task<std::vector<std::string>> StackAccess::refusalsOf(const StackSpecs& w
   co_return refusals;
 }
 
-std::vector<const services::Service*> StackAccess::adoptableServices(
-    const Revision& revision) const {
-  std::vector<const services::Service*> adoptable;
-  if (!site_.context.restrictions.hasDeployers) return adoptable;
-  const StackSpecs specs = stacks_.content(revision).specs;
+base::Task<std::map<std::string, std::string>> StackAccess::adoptableTemplates(
+    const Stack& stack) const {
+  std::map<std::string, std::string> revisions;
+  if (!site_.context.restrictions.hasDeployers) co_return revisions;
+  const StackSpecs specs = stacks_.content(stack.current()).specs;
   for (const auto& each : specs.services) {
     const services::Service* service = stacks_.service(each.first);
-    if (service && service->isRestricted(service->revision)) adoptable.push_back(service);
+    if (service && service->isRestricted(service->revision))
+      revisions[each.first] = service->revision;
   }
-  if (!adoptable.empty() && judge(specs).isAllowed()) adoptable.clear();
-  return adoptable;
+  if (revisions.empty()) co_return revisions;
+  base::Task<> check = requireUnprotected(stack.name);
+  const base::Status unprotected = co_await base::statusOf(std::move(check));
+  if (unprotected.code() != 403) revisions.clear();
+  co_return revisions;
 }
 
 base::Task<std::vector<std::string>> StackAccess::warningsOf(const Stack& stack,
@@ -203,7 +206,7 @@ base::Task<std::vector<std::string>> StackAccess::warningsOf(const Stack& stack,
       site_.services.access, site_.services.directory, site_.overlay.networks, std::move(planned));
   const std::string user =
       userOfSecret(site_, stacks_, tokenName, services::Rights::member, stack.name);
-  if (!user.empty() && !allowlist::hasException(restrictions.rules, "secret=" + tokenName))
+  if (!user.empty())
     warnings.push_back("secret " + tokenName + " is protected, so the members' " + user +
                        " can no longer use it; give this stack a secret of its own");
   co_return warnings;

@@ -2,6 +2,7 @@
 
 // Decides what non-admins may do with stacks. The functions throw base::ApiError with status 403.
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -26,9 +27,9 @@ class StackAccess {
   // revision.
   void requireRoom(const StackSpecs& wanted, const Changes& changes, size_t contentBytes) const;
 
-  // Returns the services of a revision that fails the allow-list whose templates are still
-  // members'. They become the admin's when an admin deploys that revision.
-  std::vector<const services::Service*> adoptableServices(const Revision& revision) const;
+  // Returns the revisions of the templates in a protected stack that are still members', by service
+  // name. They become the admin's when an admin deploys the stack.
+  base::Task<std::map<std::string, std::string>> adoptableTemplates(const Stack& stack) const;
   // Returns the warnings for an admin who deploys these specs, about their effect on members.
   base::Task<std::vector<std::string>> warningsOf(const Stack& stack,
                                                   const StackSpecs& wanted) const;

@@ -156,19 +156,17 @@ base::Task<> StackEdits::applyService(const Stack& stack, const LiveStack& live,
   co_await edits.createService(std::move(first), std::move(update.auth), update.rights);
 }
 
-// The tasks of a member's template cannot mount the files of a protected revision.
+// The tasks of a member's template can use neither protected objects nor the files of a protected
+// revision.
 base::Task<> StackEdits::adoptTemplates(const Stack& stack, const StackSpecs& wanted) {
   if (stack.current().isRestricted) co_return;
-  const StackSpecs live = stacks_.live(stack.name).specs;
-  std::map<std::string, std::string> revisions;  // by service ID
-  for (const services::Service* each : access_.adoptableServices(stack.current())) {
-    const std::string& name = each->asked.name;
+  const std::map<std::string, std::string> revisions = co_await access_.adoptableTemplates(stack);
+  for (const auto& [name, revision] : revisions) {
+    const StackSpecs live = stacks_.live(stack.name).specs;
     if (live.services.contains(name) &&
         !compareService(name, live.services.at(name), wanted.services.at(name)).restarts)
-      revisions[each->id] = each->revision;
+      co_await site_.services.edits.adoptTemplate(stacks_.service(name)->id, revision);
   }
-  for (const auto& [id, revision] : revisions)
-    co_await site_.services.edits.adoptTemplate(id, revision);
 }
 
 base::Task<> StackEdits::awaitJob(std::string name, const std::function<bool()>& isWanted) {

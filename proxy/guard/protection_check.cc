@@ -84,6 +84,10 @@ base::Task<std::string> ProtectionCheck::whyProtectedApartFrom(allowlist::Refere
   start.add("", verdict, {});
   Search search;
   search.cleared.insert({DependencyKind::service, std::move(serviceId)});
+  if (!stack.empty()) {
+    for (std::string& each : services_.access.servicesOf(stack))
+      search.cleared.insert({DependencyKind::service, std::move(each)});
+  }
   search.cleared.insert({DependencyKind::group, std::move(stack)});
   co_return co_await follow(std::move(start), search);
 }
@@ -425,15 +429,16 @@ Finding ProtectionCheck::examineData(const Dependency& object) const {
                                       ? services::DataKind::secret
                                       : services::DataKind::config;
   const services::DataObject* data = services_.directory.data(kind, object.name).object;
-  if (!data || allowlist::hasException(c_.restrictions.rules,
-                                       std::string(services::nameOf(kind)) + "=" + data->name))
+  if (!data) return {};
+  // The credentials of a pool, a zone or an admin's repository amount to an admin's rights.
+  const std::string exception = std::string(services::nameOf(kind)) + "=" + data->name;
+  if (allowlist::hasException(c_.restrictions.rules, exception) &&
+      services_.access.adminUserOf(*data).empty())
     return {};
   Finding finding{services_.access.whyDataProtected(*data)};
   finding.add("", {}, data->labels);
-  for (const auto& [id, each] : services_.directory.services()) {
-    if (services::ServiceAccess::mayUse(each, *data))
-      finding.dependencies.push_back({DependencyKind::service, id});
-  }
+  for (const services::Service* each : services_.access.usersOf(*data))
+    finding.dependencies.push_back({DependencyKind::service, each->id});
   return finding;
 }
 

@@ -18,6 +18,7 @@ using ReferenceKind = allowlist::Reference::Kind;
 // An object that is protected along with the wanted services.
 struct Claim {
   std::string kind, name;   // as users know them
+  bool canBeShared = true;  // an exception can open it to members
   bool isOnlyRead = false;  // a volume of another stack, or of none
 };
 using Claims = std::map<std::pair<ReferenceKind, std::string>, Claim>;
@@ -62,7 +63,7 @@ std::string becomesProtected(const Claim& claim, const std::string& service) {
                      service +
                      ", which refers to it: members can then only view that service and its stack, "
                      "and their new tasks may be rejected; remove that reference";
-  if (claim.kind != "service")
+  if (claim.canBeShared)
     text += ", or let members keep the " + claim.kind +
             " with \"docker drover env update ENV --allow " + claim.kind + "=" + claim.name + "\"";
   return text;
@@ -85,24 +86,25 @@ class SharedObjects {
     }
   }
 
-  void claimData(ReferenceKind as, const std::string& reference) {
+  void claimData(ReferenceKind as, const std::string& reference, bool canBeShared = true) {
     const DataKind kind = dataKindOf(as);
     if (const DataObject* data = directory_.data(kind, reference).object)
-      claims_[{as, data->id}] = {std::string(nameOf(kind)), data->name};
+      claims_[{as, data->id}] = {std::string(nameOf(kind)), data->name,
+                                 canBeShared && access_.adminUserOf(*data).empty()};
   }
 
   // The stored spec is the one to which a rollback returns.
   void claimDataOfStored(const Service& service) {
     for (const ReferenceKind kind : {ReferenceKind::secret, ReferenceKind::config}) {
       for (const auto& [id, each] : directory_.all(dataKindOf(kind))) {
-        if (ServiceAccess::mayUse(service, each)) claimData(kind, id);
+        if (service.spec.find(id) != std::string::npos) claimData(kind, id);
       }
     }
   }
 
   void claimObjectsOf(const Service& service) {
     for (const ReferenceKind kind : {ReferenceKind::service, ReferenceKind::container})
-      claims_[{kind, service.asked.name}] = {"service", service.asked.name};
+      claims_[{kind, service.asked.name}] = {"service", service.asked.name, false};
     for (const allowlist::Reference& each : access_.judge(service).references) {
       if (each.kind == ReferenceKind::secret || each.kind == ReferenceKind::config)
         claimData(each.kind, each.name);
@@ -117,7 +119,8 @@ class SharedObjects {
       const auto found = claims_.find({each.kind, each.name});
       if (found == claims_.end()) continue;
       const Claim& claim = found->second;
-      if (allowlist::hasException(access_.restrictions().rules, claim.kind + "=" + claim.name))
+      if (claim.canBeShared &&
+          allowlist::hasException(access_.restrictions().rules, claim.kind + "=" + claim.name))
         continue;
       if (each.kind != ReferenceKind::volume || !isKeptByItsUsers(claim)) {
         warnings.push_back(becomesProtected(claim, other.asked.name));
@@ -132,7 +135,8 @@ class SharedObjects {
   void claimVolume(const Service& service, const std::string& volume) {
     if (!groupsOfMount(service, volume)) return;
     const auto claim =
-        claims_.try_emplace({ReferenceKind::volume, volume}, Claim{"volume", volume, true}).first;
+        claims_.try_emplace({ReferenceKind::volume, volume}, Claim{"volume", volume, true, true})
+            .first;
     if (isVolumeOfOwnStack(service, volume) || writes(service, volume))
       claim->second.isOnlyRead = false;
   }
@@ -189,7 +193,6 @@ base::Task<std::vector<std::string>> protectionWarnings(const ServiceAccess& acc
   if (!isProtected && wanted.token.empty()) co_return warnings;
 
   SharedObjects shared(access, directory, groupsOfService(wanted.services.front()));
-  if (!wanted.token.empty()) shared.claimData(ReferenceKind::secret, wanted.token);
   std::map<std::string, const Service*> stack;  // by name, as its protected services will be
   if (isProtected) {
     for (const Service& each : wanted.services) stack.emplace(each.asked.name, &each);
@@ -200,6 +203,7 @@ base::Task<std::vector<std::string>> protectionWarnings(const ServiceAccess& acc
     shared.claimNetworks(networks);
   }
   for (const auto& each : stack) shared.claimObjectsOf(*each.second);
+  if (!wanted.token.empty()) shared.claimData(ReferenceKind::secret, wanted.token, false);
   std::map<std::string, std::vector<std::string>> candidates;  // by service ID
   for (const auto& [id, each] : directory.services()) {
     const auto own = stack.find(each.asked.name);

@@ -148,9 +148,34 @@ bool ServiceAccess::mayMount(const Service& service, const std::string& volume) 
   return false;
 }
 
-bool ServiceAccess::mayUse(const Service& service, const DataObject& object) {
-  return service.spec.find(object.id) != std::string::npos ||
-         service.previous.find(object.id) != std::string::npos;
+// A rotation leaves the earlier version under the same name, for rollbacks.
+std::vector<const Service*> ServiceAccess::usersOf(const DataObject& object) const {
+  const ServiceDirectory& directory = parts_.directory;
+  const bool isSecret = directory.all(DataKind::secret).contains(object.id);
+  std::vector<std::string_view> versions;
+  for (const auto& [id, each] : directory.all(isSecret ? DataKind::secret : DataKind::config)) {
+    if (each.name == object.name) versions.push_back(id);
+  }
+  const auto isIn = [&versions](std::string_view spec) {
+    return std::ranges::any_of(versions, [spec](auto id) { return spec.find(id) != spec.npos; });
+  };
+  std::vector<const Service*> users;
+  for (const auto& [id, each] : directory.services()) {
+    const auto runsEarlierUser = [&isIn, &service = each](const auto& task) {
+      return task.second.revision != service.revision && isLive(task.second) &&
+             isIn(service.templateOf(task.second.revision));
+    };
+    if (isIn(each.spec) || isIn(each.previous) ||
+        std::ranges::any_of(directory.tasksOf(id), runsEarlierUser))
+      users.push_back(&each);
+  }
+  return users;
+}
+
+std::string ServiceAccess::adminUserOf(const DataObject& object) const {
+  const std::string user = parts_.directory.otherUserOf(object);
+  const bool isSecret = parts_.directory.all(DataKind::secret).contains(object.id);
+  return user.empty() && isSecret && secretUser_ ? secretUser_(object.name) : user;
 }
 
 allowlist::Verdict ServiceAccess::judgeStoredStack(const std::string& stack) const {
@@ -189,13 +214,10 @@ std::string ServiceAccess::whyDataProtected(const DataObject& object) const {
     std::string why = whyStackProtected(object.labels.at(stackNamespaceLabel));
     if (!why.empty()) return why;
   }
-  std::string user = parts_.directory.otherUserOf(object);
-  if (user.empty() && secretUser_ && parts_.directory.all(DataKind::secret).contains(object.id))
-    user = secretUser_(object.name);
-  if (!user.empty()) return user + " uses it";
-  for (const auto& [id, each] : parts_.directory.services()) {
-    if (mayUse(each, object) && !whyProtected(each).empty())
-      return "the protected service " + each.asked.name + " uses it";
+  if (const std::string user = adminUserOf(object); !user.empty()) return user + " uses it";
+  for (const Service* each : usersOf(object)) {
+    if (!whyProtected(*each).empty())
+      return "the protected service " + each->asked.name + " uses it";
   }
   return {};
 }
@@ -241,13 +263,14 @@ base::Task<> ServiceAccess::admitTask(const Service& service, const Task& task,
   allowlist::Verdict verdict =
       checkTask(service, task, node, std::bind_front(&ServiceAccess::networkName, this),
                 parts_.restrictions.rules);
-  // A name can come to mean another object, and the ID of a secret or config cannot. If an admin
-  // has added a privileged service to the stack since, its own volumes and networks are protected
-  // too.
+  // If an admin has made the service privileged, or added such a service to its stack, what it uses
+  // is protected for that reason.
   const std::string id = service.id, stack = known(service).stack;
+  const bool isProtected = !whyProtected(service).empty();
   const bool isAdopted = !whyStackProtected(stack).empty();
-  std::erase_if(verdict.references, [isAdopted](const allowlist::Reference& each) {
-    return isData(each) || (isAdopted && each.kind != allowlist::Reference::Kind::container);
+  std::erase_if(verdict.references, [isProtected, isAdopted](const allowlist::Reference& each) {
+    return isData(each) ? isProtected
+                        : isAdopted && each.kind != allowlist::Reference::Kind::container;
   });
   if (!verdict.isAllowed()) throw base::ApiError(403, verdict.refusal);
   std::vector<allowlist::Reference> foreign;
@@ -278,9 +301,7 @@ base::Task<> ServiceAccess::requireUnprotected(DataKind kind, std::string id) co
   if (const std::string why = whyDataProtected(*object); !why.empty())
     catalog::refuseProtected(std::string(nameOf(kind)) + " " + object->name, why);
   std::vector<std::string> groups = allowlist::groupsOf(object->labels), users;
-  for (const auto& [service, each] : parts_.directory.services()) {
-    if (mayUse(each, *object)) users.push_back(service);
-  }
+  for (const Service* each : usersOf(*object)) users.push_back(each->id);
   std::vector<allowlist::Reference> itself(1);
   itself.front().kind = kind == DataKind::secret ? allowlist::Reference::Kind::secret
                                                  : allowlist::Reference::Kind::config;

@@ -60,8 +60,11 @@ class ServiceAccess {
   std::vector<std::string> servicesOf(const std::string& stack) const;
   // Returns whether a task in any slot, on any node, would mount the volume.
   bool mayMount(const Service& service, const std::string& volume) const;
-  // Returns whether the service uses the secret or config, or may do so after a rollback.
-  static bool mayUse(const Service& service, const DataObject& object);
+  // Returns the services that use any version of the secret or config, or may do so after a
+  // rollback.
+  std::vector<const Service*> usersOf(const DataObject& object) const;
+  // Returns the pool, zone, or admin's Git link or catalog that uses a secret, or an empty string.
+  std::string adminUserOf(const DataObject& object) const;
   // Judges a stack's stored revision while that is not deployed, and its services may not exist.
   allowlist::Verdict judgeStoredStack(const std::string& stack) const;
   void judgeStoredStacksWith(std::function<allowlist::Verdict(const std::string& stack)> judge) {

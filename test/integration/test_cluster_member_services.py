@@ -410,16 +410,21 @@ services:
     one.docker("service", "rm", "guest")
 
 
-def test_an_admins_deploy_takes_over_a_stack_whose_exception_was_withdrawn(cluster, one, member, busybox, tmp_path):
+@pytest.mark.parametrize("exception, option", [("cap=NET_ADMIN", "cap_add: [NET_ADMIN]"),
+                                               ("secret=key", "secrets: [key]")])
+def test_an_admins_deploy_takes_over_a_stack_whose_exception_was_withdrawn(cluster, one, member, busybox, tmp_path,
+                                                                           exception, option):
+    one.docker("secret", "create", "--label=io.drover.protected=true", "key", "-", input=b"1")
     write(tmp_path, {"page": "hello", "compose.yaml": f"""
 services:
-  web: {{image: "{busybox}", init: true, command: sleep 1d, volumes: ["./page:/page:ro"], cap_add: [NET_ADMIN]}}
+  web: {{image: "{busybox}", init: true, command: sleep 1d, volumes: ["./page:/page:ro"], {option}}}
+secrets: {{key: {{external: true}}}}
 """})
-    update_environment(cluster, Allow=["cap=NET_ADMIN"])
+    update_environment(cluster, Allow=[exception])
     deploy(member, "site", cwd=tmp_path)
-    update_environment(cluster, Disallow=["cap=NET_ADMIN"])
+    update_environment(cluster, Disallow=[exception])
     one.docker("kill", one.docker("ps", "--quiet", "--filter=name=site_web"))
-    wait_until(lambda: "CapAdd" in one.docker("service", "ps", "--no-trunc", "site_web"), 60)
+    wait_until(lambda: "Rejected" in one.docker("service", "ps", "site_web"), 60)
     deploy(one, "site", cwd=tmp_path)
     assert one.docker("exec", one.docker("ps", "--quiet", "--filter=name=site_web"), "cat", "/page") == "hello"
 
@@ -644,18 +649,17 @@ def test_an_admins_git_link_keeps_its_token_and_its_rights(one, member, tmp_path
     one.docker("secret", "rm", "token")
 
 
-def test_an_exception_shares_a_token_between_the_links_of_an_admin_and_a_member(cluster, one, member, tmp_path):
-    member.docker("secret", "create", "shared", "-", input=b"t")
+def test_no_exception_or_other_secret_opens_the_token_of_an_admins_link(cluster, one, member, tmp_path):
+    short_id = member.docker("secret", "create", "shared", "-", input=b"t")[:12]
     update_environment(cluster, Allow=["external"])
     with git_server(one.host, tmp_path) as git:
         git.commit("site", {"compose.yaml": f"services: {{app: {{{SLEEPER}}}}}"})
-        link = ("stack", "deploy", "--git", git.url("site"), "--ca", git.ca, "--secret=shared", "--poll=off")
+        link = ("stack", "deploy", "--git", git.url("site"), "--ca", git.ca, f"--secret={short_id}", "--poll=off")
         plugin.run(member, *link, "theirs")
         assert "link of stack theirs can no longer use it" in "".join(plugin.run(one, *link, "ours"))
-        assert "link of stack ours uses it" in plugin.error(member, "stack", "sync", "theirs")
         update_environment(cluster, Allow=["secret=shared"])
-        assert "No changes" in plugin.drover(member, "stack", "sync", "theirs")
-        assert "link of stack ours uses it" in error_of(member.api, "secret", "rm", "shared")
+        member.docker("secret", "create", short_id, "-", input=b"decoy")
+        assert "link of stack ours uses it" in plugin.error(member, "stack", "sync", "theirs")
         update_environment(cluster, Disallow=["secret=shared"])
 
 
@@ -687,8 +691,8 @@ def test_a_lost_volume_stays_protected_by_its_label(cluster, one, member, busybo
         home.direct.docker("rm", "--force", each)
     home.direct.docker("volume", "rm", "vault")
     home.start()
-    wait_until(lambda: ("vault", "lost") in [(each["Name"], each["State"]) for each in plugin.rows(one, "volume", "ls")],
-               90)
+    wait_until(lambda: any(each["Name"] == "vault" and each["State"] == "lost"
+                           for each in plugin.rows(one, "volume", "ls")), 90)
     for command in (("volume", "create", "--label=io.drover.restore.from=vault", "copy"), ("volume", "rm", "vault"),
                     ("service", "create", "--detach", "--mount=src=vault,dst=/d", "busybox")):
         assert "volume vault is protected" in error_of(member.api, *command)

@@ -130,6 +130,32 @@ def test_an_exception_shares_a_password_with_an_admins_backup_service(cluster, m
     refused(member.post(f"/secrets/password/update?version={secret['Version']['Index']}", rotated), "service dump")
 
 
+def test_every_version_of_a_rotated_secret_is_protected(cluster, member):  # noqa: F811
+    one, labels = cluster[0], {"io.drover.rotate": "true"}
+    first = one.docker("secret", "create", "--label=io.drover.rotate=true", "key", "-", input=b"1")
+    service(one, "signer", "--no-resolve-image", PROTECTED, "--secret=key", image=image_id(one.api), replicas=0)
+    version = one.api.get("/secrets/key").json()["Version"]["Index"]
+    rotated = {"Name": "key", "Labels": labels, "Data": "Mg=="}
+    assert one.api.post(f"/secrets/key/update?version={version}", rotated).status == 200
+    one.docker("service", "rollback", "--detach", "signer")
+    one.docker("service", "update", "--detach", "--no-resolve-image", "--label-add=a=b", "signer")
+    for each in (first, one.api.get("/secrets/key").json()["ID"]):
+        mount = {"SecretID": each, "SecretName": "key", "File": {"Name": "key", "UID": "0", "GID": "0", "Mode": 256}}
+        spec = {"Name": "thief", "TaskTemplate": {"ContainerSpec": {"Image": "busybox", "Secrets": [mount]}}}
+        refused(member.post("/services/create", spec), "service signer uses it")
+
+
+def test_a_service_that_only_reads_or_once_read_a_volume_does_not_open_it(cluster, member):  # noqa: F811
+    one = cluster[0]
+    local = ("--no-resolve-image", f"--constraint=node.hostname=={one.name}")
+    run_on(one, one, "db", HostConfig={"CapAdd": ["NET_ADMIN"], "Binds": ["rows:/d"]})
+    service(one, "backup", *local, "--mount=src=rows,dst=/d,ro", image=image_id(one.api))
+    wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=backup"), 60)
+    assert "container db has" in access.refusal(member, "create", "--volume=rows:/d", "busybox", "true")
+    one.docker("service", "update", "--quiet", "--no-resolve-image", "--mount-rm=/d", "backup")
+    assert "container db has" in access.refusal(member, "create", "--volume=rows:/d", "busybox", "true")
+
+
 def test_the_volumes_of_all_slots_and_nodes_of_a_protected_service_are_protected(cluster, member):  # noqa: F811
     one, two, _ = cluster
     service(one, "pg", "--no-resolve-image", PROTECTED, "--mount=src=pg-{{.Task.Slot}},dst=/d",
