@@ -196,10 +196,9 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
     isNeeded = current.state != Revision::State::deployed || current.origin != revision.origin ||
                current.rollsBackOnFailure != revision.rollsBackOnFailure ||
                stacks_.content(current).source != draft.content.source;
-    if (!isNeeded && !request.isRestricted) {
-      const auto adoptable = co_await access_.adoptableTemplates(draft.stack);
-      isNeeded = !adoptable.empty();
-    }
+    // An admin's revision takes over the templates of a protected stack.
+    if (!isNeeded && !request.isRestricted && access_.hasMembersTemplate(draft.content.specs))
+      isNeeded = co_await access_.isProtected(request.stack);
   } else if (!isNeeded) {
     // A later --set applies to the files of the current revision.
     isNeeded = variablesOf(request.stack, stacks_.content(draft.stack.current()).source) !=

@@ -171,21 +171,18 @@ base::Task<std::vector<std::string>> StackAccess::refusalsOf(const StackSpecs& w
   co_return refusals;
 }
 
-base::Task<std::map<std::string, std::string>> StackAccess::adoptableTemplates(
-    const Stack& stack) const {
-  std::map<std::string, std::string> revisions;
-  if (!site_.context.restrictions.hasDeployers) co_return revisions;
-  const StackSpecs specs = stacks_.content(stack.current()).specs;
-  for (const auto& each : specs.services) {
-    const services::Service* service = stacks_.service(each.first);
-    if (service && service->isRestricted(service->revision))
-      revisions[each.first] = service->revision;
-  }
-  if (revisions.empty()) co_return revisions;
-  base::Task<> check = requireUnprotected(stack.name);
+base::Task<bool> StackAccess::isProtected(std::string stack) const {
+  if (!site_.context.restrictions.hasDeployers) co_return false;
+  base::Task<> check = requireUnprotected(std::move(stack));
   const base::Status unprotected = co_await base::statusOf(std::move(check));
-  if (unprotected.code() != 403) revisions.clear();
-  co_return revisions;
+  co_return unprotected.code() == 403;
+}
+
+bool StackAccess::hasMembersTemplate(const StackSpecs& specs) const {
+  return std::ranges::any_of(specs.services, [this](const auto& each) {
+    const services::Service* service = stacks_.service(each.first);
+    return service && service->isRestricted(service->revision);
+  });
 }
 
 base::Task<std::vector<std::string>> StackAccess::warningsOf(const Stack& stack,

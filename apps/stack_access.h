@@ -2,7 +2,6 @@
 
 // Decides what non-admins may do with stacks. The functions throw base::ApiError with status 403.
 
-#include <map>
 #include <string>
 #include <vector>
 
@@ -27,9 +26,10 @@ class StackAccess {
   // revision.
   void requireRoom(const StackSpecs& wanted, const Changes& changes, size_t contentBytes) const;
 
-  // Returns the revisions of the templates in a protected stack that are still members', by service
-  // name. They become the admin's when an admin deploys the stack.
-  base::Task<std::map<std::string, std::string>> adoptableTemplates(const Stack& stack) const;
+  // Returns false while the environment has had no members, or if it cannot be decided.
+  base::Task<bool> isProtected(std::string stack) const;
+  // Returns whether one of these services runs with a template that a member wrote.
+  bool hasMembersTemplate(const StackSpecs& specs) const;
   // Returns the warnings for an admin who deploys these specs, about their effect on members.
   base::Task<std::vector<std::string>> warningsOf(const Stack& stack,
                                                   const StackSpecs& wanted) const;

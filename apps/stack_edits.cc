@@ -117,11 +117,12 @@ std::string StackEdits::withDataIds(const std::string& text) const {
 }
 
 base::Task<> StackEdits::applyService(const Stack& stack, const LiveStack& live, std::string name,
-                                      std::string wanted) {
+                                      std::string wanted, bool adopts) {
   services::ServiceEdits& edits = site_.services.edits;
   JsonEdit spec(withDataIds(wanted));
   services::ServiceEdits::Update update;
   update.rights = rightsFor(stack);
+  update.adopts = adopts;
   update.auth = stack.authFor(plainText(spec["TaskTemplate.ContainerSpec.Image"]));
   const services::Service* running = stacks_.service(name);
   if (running && live.specs.services.contains(name)) {
@@ -132,8 +133,11 @@ base::Task<> StackEdits::applyService(const Stack& stack, const LiveStack& live,
     const bool runsAgain = !restarts && live.failed.contains(name) &&
                            std::ranges::count(stack.current().changed, name) > 0;
     if (change.action == Change::Action::none && !restarts && !hasNewAuth && !runsAgain &&
-        !running->status.isPaused())
+        !running->status.isPaused()) {
+      if (adopts && running->isRestricted(running->revision))
+        co_await edits.adoptTemplate(running->id, running->revision);
       co_return;
+    }
     if (runsAgain)
       spec.setNumber("TaskTemplate.ForceUpdate",
                      static_cast<int64_t>(base::number(spec["TaskTemplate"], "ForceUpdate") + 1));
@@ -154,19 +158,6 @@ base::Task<> StackEdits::applyService(const Stack& stack, const LiveStack& live,
   }
   services::ServiceSpec first(spec.json());
   co_await edits.createService(std::move(first), std::move(update.auth), update.rights);
-}
-
-// The tasks of a member's template can use neither protected objects nor the files of a protected
-// revision.
-base::Task<> StackEdits::adoptTemplates(const Stack& stack, const StackSpecs& wanted) {
-  if (stack.current().isRestricted) co_return;
-  const std::map<std::string, std::string> revisions = co_await access_.adoptableTemplates(stack);
-  for (const auto& [name, revision] : revisions) {
-    const StackSpecs live = stacks_.live(stack.name).specs;
-    if (live.services.contains(name) &&
-        !compareService(name, live.services.at(name), wanted.services.at(name)).restarts)
-      co_await site_.services.edits.adoptTemplate(stacks_.service(name)->id, revision);
-  }
 }
 
 base::Task<> StackEdits::awaitJob(std::string name, const std::function<bool()>& isWanted) {
@@ -217,6 +208,10 @@ base::Task<> StackEdits::fetchSuccessorImages(const Stack& stack, const StackSpe
 base::Task<> StackEdits::apply(Stack stack, std::function<bool()> isWanted) {
   const StackSpecs specs = stacks_.content(stack.current()).specs;
   if (stack.current().isRestricted) co_await judgeAgain(stack, specs);
+  // The tasks of a member's template can use neither protected objects nor the files of a protected
+  // revision.
+  bool adopts = false;
+  if (!stack.current().isRestricted) adopts = co_await access_.isProtected(stack.name);
   co_await fetchSuccessorImages(stack, specs);
   for (const auto& [name, request] : specs.networks) {
     if (!isWanted() || site_.overlay.networks.find(name)) continue;
@@ -248,13 +243,12 @@ base::Task<> StackEdits::apply(Stack stack, std::function<bool()> isWanted) {
     for (const std::string& job : jobs) co_await awaitJob(job, isWanted);
     if (!isWanted()) co_return;
     const std::string& spec = wanted.services.at(name);
-    base::Task<> change = applyService(stack, live, name, spec);
+    base::Task<> change = applyService(stack, live, name, spec, adopts);
     const base::Status applied = co_await base::statusOf(std::move(change));
     if (applied.code() == 503) applied.throwIfFailed();
     if (!applied.ok()) failure = {applied.code(), "service " + name + ": " + applied.why()};
   }
   failure.throwIfFailed();
-  co_await adoptTemplates(stack, wanted);
   for (const Rotation& each : rotations)
     co_await site_.services.dataEdits.finishRotation(each.kind, each.before, each.after);
 }

@@ -38,8 +38,7 @@ class StackEdits {
   base::Task<> applyData(services::DataKind kind, std::string name, DataSpec data,
                          std::vector<Rotation>& rotations);
   base::Task<> applyService(const Stack& stack, const LiveStack& live, std::string name,
-                            std::string wanted);
-  base::Task<> adoptTemplates(const Stack& stack, const StackSpecs& wanted);
+                            std::string wanted, bool adopts);
   base::Task<> awaitJob(std::string name, const std::function<bool()>& isWanted);
   base::Task<base::Status> removeUnused(StackSpecs objects, services::Rights rights);
   base::Task<> removeData(services::DataKind kind, std::string name, services::Rights rights);

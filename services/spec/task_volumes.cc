@@ -157,22 +157,4 @@ std::string homeOf(const VolumeEvidence& evidence) {
   return holders.empty() ? std::string() : holders.front();
 }
 
-bool firstTaskWrites(const Service& service, const std::string& volume) {
-  Task first;
-  first.slot = 1;
-  first.revision = service.revision;
-  return std::ranges::count(volumesOf(service, first).written, volume) > 0;
-}
-
-bool onlyReads(const Service& service, const std::string& volume) {
-  const rapidjson::Document spec = base::parseJson(service.spec);
-  const auto isReadOnlyMount = [&volume](const rapidjson::Value& each) {
-    return base::text(each, "Source") == volume && base::isTrue(each, "ReadOnly");
-  };
-  return std::ranges::any_of(
-             base::elements(part(part(spec, "TaskTemplate"), "ContainerSpec"), "Mounts"),
-             isReadOnlyMount) &&
-         !firstTaskWrites(service, volume);
-}
-
 }  // namespace services

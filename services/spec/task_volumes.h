@@ -37,10 +37,6 @@ struct TaskVolumes {
 };
 TaskVolumes volumesOf(const Service& service, const Task& task);
 
-bool firstTaskWrites(const Service& service, const std::string& volume);
-// Returns whether the service mounts the volume by this name, and only read-only.
-bool onlyReads(const Service& service, const std::string& volume);
-
 // Returns whether each slot has data to itself, which all nodes may be able to reach, as over NFS.
 // Its next task must then wait for the previous one on whichever node.
 bool hasExclusiveData(const Service& service);

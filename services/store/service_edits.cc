@@ -382,6 +382,7 @@ base::Task<> ServiceEdits::updateService(std::string reference, ServiceSpec spec
         refuse(500, "Unknown", "update out of sequence");
       if (changesTasks(before, now.spec)) now.templates.front().isRestricted = true;
     }
+    if (update.adopts) now.templates.front().isRestricted = false;
     choosePorts(now);
     if (isJob(now.asked.mode)) {
       now.iteration++;

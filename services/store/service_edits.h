@@ -45,6 +45,7 @@ class ServiceEdits {
     bool keepsPreviousAuth = false;  // registryAuthFrom=previous-spec
     std::string auth = {};           // empty: the one that there is
     Rights rights = Rights::admin;
+    bool adopts = false;  // the template is the admin's even if a member wrote the same one
   };
   base::Task<> updateService(std::string service, ServiceSpec spec, Update update);
   // As many tasks as `count` makes of how many there are to be, of a replicated one. The spec

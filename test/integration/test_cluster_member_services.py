@@ -422,10 +422,13 @@ secrets: {{key: {{external: true}}}}
 """})
     update_environment(cluster, Allow=[exception])
     deploy(member, "site", cwd=tmp_path)
+    write(tmp_path, {"page": "changed"})
+    deploy(member, "site", cwd=tmp_path)
     update_environment(cluster, Disallow=[exception])
     one.docker("kill", one.docker("ps", "--quiet", "--filter=name=site_web"))
     wait_until(lambda: "Rejected" in one.docker("service", "ps", "site_web"), 60)
     deploy(one, "site", cwd=tmp_path)
+    plugin.run(one, "stack", "rollback", "--to=1", "site")
     assert one.docker("exec", one.docker("ps", "--quiet", "--filter=name=site_web"), "cat", "/page") == "hello"
 
 
