@@ -10,7 +10,6 @@
 #include "docker/internal_objects.h"
 #include "orchestrator/names/node_name.h"
 #include "services/spec/predefined_networks.h"
-#include "services/spec/task_volumes.h"
 #include "storage/jobs/volume_access.h"
 
 namespace proxy {
@@ -335,25 +334,26 @@ VolumeUsers ProtectionCheck::usersOfVolume(const std::string& name, const Search
     if (!entry) continue;
     if (isInProject({entry->second.labels.begin(), entry->second.labels.end()}))
       users.hasContainerInProject = true;
-    const services::Service* service = serviceOf(id);
-    bool& writes = service ? tasksWrite[service] : users.hasWritingContainer;
-    writes = writes || writesTo(c_.records, *entry, name);
+    const bool writes = writesTo(c_.records, *entry, name);
+    if (const services::Service* service = serviceOf(id))
+      tasksWrite[service] |= writes;
+    else
+      users.containers.push_back({id, writes});
   }
   const services::ServiceAccess& access = services_.access;
   for (const auto& [id, each] : services_.directory.services()) {
     const auto tasks = tasksWrite.find(&each);
-    const bool hasTask = tasks != tasksWrite.end(), isInSpec = access.mayMount(each, name);
-    if (!hasTask && !isInSpec) continue;
+    const bool hasTask = tasks != tasksWrite.end();
+    const services::VolumeUse use = access.useOf(each, name);
+    if (!hasTask && use == services::VolumeUse::none) continue;
     VolumeUsers::Service user{id, each.asked.name};
     user.isProtected = !search.cleared.contains({DependencyKind::service, id}) &&
                        !access.whyProtected(each).empty();
     user.isInProject = isInProject(base::textMap(base::parseJson(each.spec), "Labels"));
-    user.isConfirmed = isInSpec && (hasTask || refersToVolume(access.judge(each), name));
-    const bool specMayWrite = isInSpec && !services::onlyReads(each, name);
-    const bool taskWrites = hasTask && tasks->second;
-    user.mayWrite = specMayWrite || taskWrites;
-    user.writes =
-        user.isConfirmed && specMayWrite && (taskWrites || services::firstTaskWrites(each, name));
+    user.isConfirmed =
+        use != services::VolumeUse::none && (hasTask || refersToVolume(access.judge(each), name));
+    user.writes = use == services::VolumeUse::writes;
+    user.hasWritingTask = hasTask && tasks->second;
     users.services.push_back(std::move(user));
   }
   return users;
@@ -368,18 +368,20 @@ void ProtectionCheck::addMounters(Finding& finding, const std::string& name,
     finding.why = "the protected service " + protectors.protectedService + " mounts it";
   for (std::string& id : protectors.services)
     finding.dependencies.push_back({DependencyKind::service, std::move(id)});
-  if (protectors.includesContainers) addContainers(finding, volume);
+  for (std::string& id : protectors.containers)
+    finding.dependencies.push_back({DependencyKind::containerId, std::move(id)});
 }
 
 std::set<std::string> ProtectionCheck::groupsOfVolume(const std::string& volume) const {
   const std::string key = std::string(docker::recordsOf(docker::ObjectKind::volume)) + volume;
   std::set<std::string> groups;
-  for (const cluster::Node& node : c_.nodes.nodes()) {
-    const cluster::Record* record = c_.records.find(node.id, key);
-    if (!record) continue;
-    for (std::string& each :
-         allowlist::groupsOf(base::textMap(base::parseJson(record->value), "Labels")))
+  const auto add = [&groups](std::string_view json) {
+    for (std::string& each : allowlist::groupsOf(base::textMap(base::parseJson(json), "Labels")))
       groups.insert(std::move(each));
+  };
+  if (const storage::Volume* stored = volumes_.named(volume)) add(stored->definition);
+  for (const cluster::Node& node : c_.nodes.nodes()) {
+    if (const cluster::Record* record = c_.records.find(node.id, key)) add(record->value);
   }
   return groups;
 }

@@ -10,18 +10,21 @@ VolumeProtectors protectorsOf(const VolumeUsers& users) {
   const bool isProjectUp = users.hasContainerInProject || any([](const Service& each) {
                              return each.isConfirmed && each.isInProject && !each.isProtected;
                            });
-  // While its project is down, only a writer takes the volume over.
-  if (users.hasProject && (isProjectUp || !(users.hasWritingContainer || any(&Service::mayWrite))))
-    return {};
+  if (users.hasProject && isProjectUp) return {};
 
-  const bool hasWriter = any(&Service::writes);
+  // While its project is down, only a writer takes the volume over.
+  const bool hasServiceWriter =
+      any([](const Service& each) { return each.isConfirmed && each.writes; });
   VolumeProtectors protectors;
-  protectors.includesContainers =
-      users.isAnonymous || !any(&Service::isConfirmed) || (!hasWriter && users.hasWritingContainer);
   for (const Service& each : users.services) {
-    if (hasWriter && !each.mayWrite) continue;
+    if (!each.writes && !each.hasWritingTask && (users.hasProject || hasServiceWriter)) continue;
     if (each.isProtected) protectors.protectedService = each.name;
     protectors.services.push_back(each.id);
+  }
+  for (const VolumeUsers::Container& each : users.containers) {
+    const bool isBackup =
+        each.writes ? hasServiceWriter : users.hasProject || any(&Service::isConfirmed);
+    if (users.isAnonymous || !isBackup) protectors.containers.push_back(each.id);
   }
   return protectors;
 }

@@ -17,21 +17,25 @@ struct VolumeUsers {
     bool isInProject = false;  // in the volume's project or stack
     // False if only an earlier task mounts it, or a slot or node that has no task yet.
     bool isConfirmed = true;
-    bool mayWrite = false;  // including such a task, slot or node
-    bool writes = false;    // its current spec is known to write it
+    bool writes = false;  // by its current spec
+    bool hasWritingTask = false;
+  };
+  struct Container {
+    std::string id;
+    bool writes = false;
   };
 
   bool isAnonymous = false;
   bool hasProject = false;  // its labels name a project or a stack
   bool hasContainerInProject = false;
-  bool hasWritingContainer = false;  // that is not a task
   std::vector<Service> services = {};
+  std::vector<Container> containers = {};  // without the tasks of those services
 };
 
 struct VolumeProtectors {
-  std::string protectedService = {};       // the name of one that protects the volume
-  std::vector<std::string> services = {};  // IDs; the volume is protected if one of them is
-  bool includesContainers = false;         // the same holds for the containers that mount it
+  std::string protectedService = {};  // the name of one that protects the volume
+  // IDs. The volume is protected if one of them is.
+  std::vector<std::string> services = {}, containers = {};
 
   bool operator==(const VolumeProtectors&) const = default;
 };

@@ -2,13 +2,11 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
 
 #include "allowlist/exceptions.h"
 #include "allowlist/inspections.h"
 #include "catalog/unprotected.h"
 #include "services/spec/spec_json.h"
-#include "services/spec/task_volumes.h"
 
 namespace services {
 namespace {
@@ -19,7 +17,6 @@ using ReferenceKind = allowlist::Reference::Kind;
 struct Claim {
   std::string kind, name;   // as users know them
   bool canBeShared = true;  // an exception can open it to members
-  bool isOnlyRead = false;  // a volume of another stack, or of none
 };
 using Claims = std::map<std::pair<ReferenceKind, std::string>, Claim>;
 
@@ -31,30 +28,22 @@ bool overlap(const std::vector<std::string>& some, const std::vector<std::string
   return std::ranges::find_first_of(some, others) != some.end();
 }
 
-// Returns the stacks in the labels with which the service creates the volume, or nothing if the
-// service does not mount it.
-std::optional<std::vector<std::string>> groupsOfMount(const Service& service,
-                                                      const std::string& volume) {
-  const rapidjson::Document spec = base::parseJson(service.spec);
-  for (const rapidjson::Value& each :
-       base::elements(part(part(spec, "TaskTemplate"), "ContainerSpec"), "Mounts")) {
-    if (base::text(each, "Source") == volume)
-      return allowlist::groupsOf(base::textMap(part(each, "VolumeOptions"), "Labels"));
-  }
-  return std::nullopt;
-}
-
+// A stack's deploy gives its label to the mounts of those volumes that are not external.
 bool isVolumeOfOwnStack(const Service& service, const std::string& volume) {
-  const auto groups = groupsOfMount(service, volume);
-  return groups && overlap(*groups, groupsOfService(service));
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  const rapidjson::Value& container = part(part(spec, "TaskTemplate"), "ContainerSpec");
+  return std::ranges::any_of(base::elements(container, "Mounts"), [&](const auto& each) {
+    const std::string_view source = base::text(each, "Source");
+    const size_t placeholder = source.find("{{");
+    return (placeholder == source.npos ? source == volume
+                                       : volume.starts_with(source.substr(0, placeholder))) &&
+           overlap(allowlist::groupsOf(base::textMap(part(each, "VolumeOptions"), "Labels")),
+                   groupsOfService(service));
+  });
 }
 
-bool writes(const Service& service, const std::string& volume) {
-  return groupsOfMount(service, volume) && !onlyReads(service, volume);
-}
-
-std::string staysOpen(const Claim& claim, const std::string& service) {
-  return "members keep their access to volume " + claim.name + ", because service " + service +
+std::string staysOpen(const std::string& volume, const std::string& service) {
+  return "members keep their access to volume " + volume + ", because service " + service +
          " writes it";
 }
 
@@ -102,56 +91,74 @@ class SharedObjects {
     }
   }
 
+  // `service` must outlive this object.
   void claimObjectsOf(const Service& service) {
+    services_.push_back(&service);
     for (const ReferenceKind kind : {ReferenceKind::service, ReferenceKind::container})
       claims_[{kind, service.asked.name}] = {"service", service.asked.name, false};
     for (const allowlist::Reference& each : access_.judge(service).references) {
       if (each.kind == ReferenceKind::secret || each.kind == ReferenceKind::config)
         claimData(each.kind, each.name);
-      if (each.kind == ReferenceKind::volume) claimVolume(service, each.name);
     }
   }
 
   // Returns the warnings that apply if this service of another stack is unprotected so far.
   std::vector<std::string> warningsAbout(const Service& other) const {
     std::vector<std::string> warnings;
+    VolumeUses volumes = access_.usesOf(other);
     for (const allowlist::Reference& each : access_.judge(other).references) {
+      if (each.kind == ReferenceKind::volume) volumes.try_emplace(each.name, VolumeUse::none);
       const auto found = claims_.find({each.kind, each.name});
-      if (found == claims_.end()) continue;
-      const Claim& claim = found->second;
-      if (claim.canBeShared &&
-          allowlist::hasException(access_.restrictions().rules, claim.kind + "=" + claim.name))
-        continue;
-      if (each.kind != ReferenceKind::volume || !isKeptByItsUsers(claim)) {
-        warnings.push_back(becomesProtected(claim, other.asked.name));
-      } else if (writes(other, claim.name) && !isVolumeOfOwnStack(other, claim.name)) {
-        warnings.push_back(staysOpen(claim, other.asked.name));
-      }
+      if (found != claims_.end() && !isShared(found->second))
+        warnings.push_back(becomesProtected(found->second, other.asked.name));
+    }
+    for (const auto& [name, use] : volumes) {
+      const Claim volume{"volume", name};
+      const VolumeUse claimed = claimedUseOf(name);
+      if (claimed == VolumeUse::none || isShared(volume)) continue;
+      if (!isKeptByOthers(name, claimed))
+        warnings.push_back(becomesProtected(volume, other.asked.name));
+      else if (use == VolumeUse::writes && !isVolumeOfOwnStack(other, name))
+        warnings.push_back(staysOpen(name, other.asked.name));
     }
     return warnings;
   }
 
  private:
-  void claimVolume(const Service& service, const std::string& volume) {
-    if (!groupsOfMount(service, volume)) return;
-    const auto claim =
-        claims_.try_emplace({ReferenceKind::volume, volume}, Claim{"volume", volume, true, true})
-            .first;
-    if (isVolumeOfOwnStack(service, volume) || writes(service, volume))
-      claim->second.isOnlyRead = false;
+  bool isShared(const Claim& claim) const {
+    return claim.canBeShared &&
+           allowlist::hasException(access_.restrictions().rules, claim.kind + "=" + claim.name);
   }
 
-  // See proxy/guard/volume_users.h.
-  bool isKeptByItsUsers(const Claim& volume) const {
+  // The stack's own volume is protected however it is mounted, like one that the stack writes.
+  VolumeUse claimedUseOf(const std::string& volume) const {
+    VolumeUse claimed = VolumeUse::none;
+    for (const Service* each : services_) {
+      const VolumeUse use = access_.useOf(*each, volume);
+      if (use != VolumeUse::none && isVolumeOfOwnStack(*each, volume)) return VolumeUse::writes;
+      claimed = std::max(claimed, use);
+    }
+    return claimed;
+  }
+
+  // It predicts the result of proxy::protectorsOf().
+  bool isKeptByOthers(const std::string& volume, VolumeUse claimed) const {
     return std::ranges::any_of(directory_.services(), [&](const auto& each) {
-      return !isInStack(each.second) && (isVolumeOfOwnStack(each.second, volume.name) ||
-                                         (volume.isOnlyRead && writes(each.second, volume.name)));
+      const Service& service = each.second;
+      const VolumeUse use = access_.useOf(service, volume);
+      const bool isClaimed = std::ranges::any_of(services_, [&service](const Service* own) {
+        return own->asked.name == service.asked.name;
+      });
+      return use != VolumeUse::none && !isClaimed &&
+             (isVolumeOfOwnStack(service, volume) ||
+              (claimed == VolumeUse::reads && use == VolumeUse::writes));
     });
   }
 
   const ServiceAccess& access_;
   const ServiceDirectory& directory_;
   const std::vector<std::string> groups_;
+  std::vector<const Service*> services_;
   Claims claims_;
 };
 

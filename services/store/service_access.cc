@@ -1,8 +1,6 @@
 #include "services/store/service_access.h"
 
 #include <algorithm>
-#include <charconv>
-#include <set>
 
 #include "allowlist/inspections.h"
 #include "allowlist/requests.h"
@@ -19,40 +17,8 @@ namespace {
 
 constexpr const char* stackNamespaceLabel = "com.docker.stack.namespace";
 
-std::string requestIn(const Service& service, uint64_t slot, const TaskNode& node,
-                      const NetworkName& networkName) {
-  Task task;
-  task.id = "task";
-  task.slot = slot;
-  task.node = node.id;
-  task.revision = service.revision;
-  return requestOf(service, task, node, networkName).body;
-}
-
 std::string firstRequestOf(const Service& service, const NetworkName& networkName) {
-  return requestIn(service, 1, {}, networkName);
-}
-
-std::vector<std::string> volumesIn(const Service& service, uint64_t slot, const TaskNode& node) {
-  const base::Result<std::vector<UnitMember>> unit =
-      unitOf(requestIn(service, slot, node, [](const std::string& name) { return name; }));
-  std::vector<std::string> volumes;
-  if (!unit.ok()) return volumes;
-  for (const UnitMember& each : unit.value())
-    std::ranges::move(each.request.volumes(), std::back_inserter(volumes));
-  return volumes;
-}
-
-// Returns slot 1, and the first few numbers in the name.
-std::set<uint64_t> slotsThatMayName(std::string_view volume) {
-  constexpr size_t maxSlots = 8;
-  std::set<uint64_t> slots{1};
-  const char* end = volume.data() + volume.size();
-  for (const char* at = volume.data(); at < end && slots.size() < maxSlots; at++) {
-    uint32_t slot = 0;
-    if (std::from_chars(at, end, slot).ec == std::errc() && slot > 0) slots.insert(slot);
-  }
-  return slots;
+  return requestInSlot(service, 1, {}, networkName);
 }
 
 bool isData(const allowlist::Reference& reference) {
@@ -105,7 +71,7 @@ ServiceAccess::Known& ServiceAccess::known(const Service& service) const {
   if (isNew) {
     entry->second.stack =
         base::text(part(base::parseJson(service.spec), "Labels"), stackNamespaceLabel);
-    entry->second.volumes = volumesIn(service, 1, {});
+    entry->second.volumes = usesOfFirstTask(service);
   }
   return entry->second;
 }
@@ -129,23 +95,25 @@ std::vector<std::string> ServiceAccess::servicesOf(const std::string& stack) con
   return ids;
 }
 
-bool ServiceAccess::mayMount(const Service& service, const std::string& volume) const {
-  if (std::ranges::count(known(service).volumes, volume) > 0) return true;
-  if (known(service).volumes.empty() || service.spec.find("{{") == std::string::npos) return false;
-  std::vector<TaskNode> nodes(1);
-  if (isGlobal(service.asked.mode) || service.spec.find(".Node") != std::string::npos) {
-    for (const cluster::NodeView& each : parts_.nodes.nodeViews())
-      nodes.push_back(
-          {std::string(each.id.text()), each.name, each.record.os, each.record.architecture});
+std::vector<TaskNode> ServiceAccess::taskNodes() const {
+  std::vector<TaskNode> nodes;
+  for (const cluster::NodeView& each : parts_.nodes.nodeViews())
+    nodes.push_back(
+        {std::string(each.id.text()), each.name, each.record.os, each.record.architecture});
+  return nodes;
+}
+
+VolumeUse ServiceAccess::useOf(const Service& service, const std::string& volume) const {
+  if (!service.id.empty()) {
+    const VolumeUses& first = known(service).volumes;
+    if (first.empty() || !hasPlaceholders(service))
+      return first.contains(volume) ? first.at(volume) : VolumeUse::none;
   }
-  const std::set<uint64_t> slots =
-      isGlobal(service.asked.mode) ? std::set<uint64_t>{0} : slotsThatMayName(volume);
-  for (const TaskNode& node : nodes) {
-    for (const uint64_t slot : slots) {
-      if (std::ranges::count(volumesIn(service, slot, node), volume) > 0) return true;
-    }
-  }
-  return false;
+  return possibleUseOf(service, volume, taskNodes());
+}
+
+VolumeUses ServiceAccess::usesOf(const Service& service) const {
+  return usesOfTasks(service, taskNodes());
 }
 
 // A rotation leaves the earlier version under the same name, for rollbacks.
@@ -216,8 +184,10 @@ std::string ServiceAccess::whyDataProtected(const DataObject& object) const {
   }
   if (const std::string user = adminUserOf(object); !user.empty()) return user + " uses it";
   for (const Service* each : usersOf(object)) {
-    if (!whyProtected(*each).empty())
-      return "the protected service " + each->asked.name + " uses it";
+    if (whyProtected(*each).empty()) continue;
+    const bool isInSpec = each->spec.find(object.id) != std::string::npos;
+    return "the protected service " + each->asked.name + " uses it" +
+           (isInSpec ? "" : " in an earlier version, or would after a rollback");
   }
   return {};
 }

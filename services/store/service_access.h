@@ -19,6 +19,7 @@
 #include "cluster/object_service.h"
 #include "overlay/model/network_directory.h"
 #include "services/spec/service_rules.h"
+#include "services/spec/volume_use.h"
 #include "services/store/service_directory.h"
 
 namespace services {
@@ -58,8 +59,10 @@ class ServiceAccess {
   // ---- What catalog::ProtectedObjects follows.
 
   std::vector<std::string> servicesOf(const std::string& stack) const;
-  // Returns whether a task in any slot, on any node, would mount the volume.
-  bool mayMount(const Service& service, const std::string& volume) const;
+  // Returns how a task in any slot, on any node, would mount the volume. These two also take a
+  // service that is not stored yet, and so has no ID.
+  VolumeUse useOf(const Service& service, const std::string& volume) const;
+  VolumeUses usesOf(const Service& service) const;
   // Returns the services that use any version of the secret or config, or may do so after a
   // rollback.
   std::vector<const Service*> usersOf(const DataObject& object) const;
@@ -119,10 +122,11 @@ class ServiceAccess {
  private:
   struct Known {
     std::string stack;
-    std::vector<std::string> volumes;    // of its first task
+    VolumeUses volumes;                  // of its first task
     std::optional<std::string> refusal;  // of its own spec, once it was judged
   };
   Known& known(const Service& service) const;
+  std::vector<TaskNode> taskNodes() const;
   std::string networkName(const std::string& reference) const;
   void admitPorts(const Service& service) const;
   int64_t requestedContainers(const Service& service) const;

@@ -156,6 +156,18 @@ def test_a_service_that_only_reads_or_once_read_a_volume_does_not_open_it(cluste
     assert "container db has" in access.refusal(member, "create", "--volume=rows:/d", "busybox", "true")
 
 
+def test_the_volume_of_each_slot_is_judged_by_how_it_is_mounted(cluster, member):  # noqa: F811
+    one = cluster[0]
+    service(member, "pg", "--no-resolve-image", "--mount=src=rows{{.Task.Slot}},dst=/d", replicas=2)
+    wait_until(lambda: len(one.docker("ps", "--quiet", "--filter=name=pg").split()) == 2, 60)
+    create = ("create", "--detach", "--no-resolve-image", "--replicas=0", PROTECTED)
+    warnings = warnings_of(one, *create, "--mount=src=rows{{.Task.Slot}},dst=/d,ro", image_id(one.api))
+    assert "members keep their access to volume rows2" in warnings and "becomes protected" not in warnings
+    member.docker("service", "update", "--quiet", "--no-resolve-image", "--force", "pg")
+    assert "volume rows2 becomes protected, and so does service pg" in warnings_of(
+        one, *create, "--mount=src=rows2,dst=/d", image_id(one.api))
+
+
 def test_the_volumes_of_all_slots_and_nodes_of_a_protected_service_are_protected(cluster, member):  # noqa: F811
     one, two, _ = cluster
     service(one, "pg", "--no-resolve-image", PROTECTED, "--mount=src=pg-{{.Task.Slot}},dst=/d",
