@@ -110,6 +110,10 @@ bool Service::isRestricted(std::string_view of) const {
 }
 
 void setSpec(Service& service, const ServiceSpec& spec) {
+  // A rollback returns to the outgoing template, and must find out that a member wrote it.
+  const auto outgoing = std::ranges::find(service.templates, service.revision, &Template::revision);
+  if (outgoing != service.templates.end() && outgoing->isRestricted)
+    std::rotate(service.templates.begin(), outgoing, outgoing + 1);
   service.spec = spec.text();
   service.isCompleted = false;
   service.asked = readSpec(spec);
@@ -124,7 +128,8 @@ void setSpec(Service& service, const ServiceSpec& spec) {
   size_t bytes = 0, kept = 0;
   for (const Template& each : service.templates) {
     bytes += each.json.size();
-    if (kept > 0 && (bytes > maxTemplateBytes || kept == maxTemplates)) break;
+    const bool mustStay = kept == 0 || (kept == 1 && each.isRestricted);
+    if (!mustStay && (bytes > maxTemplateBytes || kept == maxTemplates)) break;
     kept++;
   }
   service.templates.resize(kept);

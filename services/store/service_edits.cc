@@ -78,6 +78,22 @@ void refuseNewErrors(const ServiceSpec& spec, const Service* stored) {
   if (!errors.empty()) throw ApiError(400, errors.front());
 }
 
+// The Docker CLI sorts some of these lists in every update.
+void sortUnorderedLists(rapidjson::Value& container) {
+  for (const char* name : {"Mounts", "Ulimits", "Secrets", "Configs", "Env", "Hosts", "Groups"}) {
+    if (!container.HasMember(name) || !container[name].IsArray()) continue;
+    std::vector<std::pair<std::string, rapidjson::Value>> sorted;
+    for (rapidjson::Value& each : container[name].GetArray()) {
+      std::string text = textOf(each);
+      sorted.emplace_back(std::move(text), std::move(each));
+    }
+    std::ranges::sort(sorted, {},
+                      [](const auto& each) -> const std::string& { return each.first; });
+    for (rapidjson::SizeType i = 0; i < sorted.size(); i++)
+      container[name][i].Swap(sorted[i].second);
+  }
+}
+
 // Returns the revision without what an image watch, a webhook or a forced update changes. An admin
 // who causes one of those has not reviewed a member's template.
 std::string authoredRevision(const std::string& text) {
@@ -85,7 +101,10 @@ std::string authoredRevision(const std::string& text) {
   if (part(spec.json, "TaskTemplate").HasMember("ContainerSpec")) {
     rapidjson::Value& task = spec.json["TaskTemplate"];
     task.RemoveMember("ForceUpdate");
-    if (task["ContainerSpec"].IsObject()) task["ContainerSpec"].RemoveMember("Image");
+    if (rapidjson::Value& container = task["ContainerSpec"]; container.IsObject()) {
+      container.RemoveMember("Image");
+      sortUnorderedLists(container);
+    }
   }
   return revisionOf(spec);
 }

@@ -202,6 +202,18 @@ def test_each_task_is_judged_with_the_values_of_its_templates(one, member):
     wait_until(lambda: any("volume slot2 is protected" in each for each in errors()), 60, what=errors)
 
 
+@pytest.mark.parametrize("size", [1, 70_000])
+def test_a_template_stays_a_members_through_an_admins_restart_and_rollback(one, member, busybox, size):
+    one.docker("volume", "create", "--label=io.drover.protected=true", "slot2")
+    variables = [f"--env={name}={'x' * size}" for name in "BA"]
+    service(member.api, "web", "--no-resolve-image", *variables, "--mount=src=z,dst=/z",
+            "--mount=src=slot{{.Task.Slot}},dst=/a", image=busybox, replicas=0)
+    for change in ("--force", "--user=nobody", "--rollback"):
+        one.docker("service", "update", "--detach", *(["--no-resolve-image"] * (change != "--rollback")), change, "web")
+    one.docker("service", "scale", "--detach", "web=2")
+    wait_until(lambda: "slot2 is protected" in one.docker("service", "ps", "--no-trunc", "web"), 60)
+
+
 def test_an_admin_can_give_a_members_service_a_reserved_port(one, member, busybox):
     service(member, "git", "--no-resolve-image", image=busybox, replicas=0)
     one.docker("service", "update", "--detach", "--no-resolve-image", "--replicas=1",
