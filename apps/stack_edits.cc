@@ -57,6 +57,8 @@ std::string specAsItRuns(const services::Service& service,
   return service.spec;
 }
 
+using Author = services::ServiceEdits::Author;
+
 services::Rights rightsFor(const Stack& stack) {
   return stack.current().isRestricted ? services::Rights::member : services::Rights::admin;
 }
@@ -117,12 +119,12 @@ std::string StackEdits::withDataIds(const std::string& text) const {
 }
 
 base::Task<> StackEdits::applyService(const Stack& stack, const LiveStack& live, std::string name,
-                                      std::string wanted, bool adopts) {
+                                      std::string wanted, Author author) {
   services::ServiceEdits& edits = site_.services.edits;
   JsonEdit spec(withDataIds(wanted));
   services::ServiceEdits::Update update;
   update.rights = rightsFor(stack);
-  update.adopts = adopts;
+  update.author = author;
   update.auth = stack.authFor(plainText(spec["TaskTemplate.ContainerSpec.Image"]));
   const services::Service* running = stacks_.service(name);
   if (running && live.specs.services.contains(name)) {
@@ -134,7 +136,7 @@ base::Task<> StackEdits::applyService(const Stack& stack, const LiveStack& live,
                            std::ranges::count(stack.current().changed, name) > 0;
     if (change.action == Change::Action::none && !restarts && !hasNewAuth && !runsAgain &&
         !running->status.isPaused()) {
-      if (adopts && running->isRestricted(running->revision))
+      if (author == Author::admin && running->isRestricted(running->revision))
         co_await edits.adoptTemplate(running->id, running->revision);
       co_return;
     }
@@ -157,7 +159,7 @@ base::Task<> StackEdits::applyService(const Stack& stack, const LiveStack& live,
     co_await edits.removeService(name);
   }
   services::ServiceSpec first(spec.json());
-  co_await edits.createService(std::move(first), std::move(update.auth), update.rights);
+  co_await edits.createService(std::move(first), std::move(update.auth), update.rights, author);
 }
 
 base::Task<> StackEdits::awaitJob(std::string name, const std::function<bool()>& isWanted) {
@@ -205,13 +207,23 @@ base::Task<> StackEdits::fetchSuccessorImages(const Stack& stack, const StackSpe
   }
 }
 
+// An admin takes over the templates of a protected stack, because the tasks of a member's template
+// can use neither protected objects nor the files of a protected revision. A rollback is no review
+// of a member's revision, and it may be an automatic one.
+base::Task<Author> StackEdits::authorOf(const Stack& stack) const {
+  if (stack.current().isRestricted) co_return Author::client;
+  const Revision* origin = &stack.current();
+  while (origin && origin->rollbackTo != 0) origin = stack.find(origin->rollbackTo);
+  if (!origin) co_return Author::client;
+  if (origin->isRestricted) co_return Author::member;
+  const bool isProtected = co_await access_.isProtected(stack.name);
+  co_return isProtected ? Author::admin : Author::client;
+}
+
 base::Task<> StackEdits::apply(Stack stack, std::function<bool()> isWanted) {
   const StackSpecs specs = stacks_.content(stack.current()).specs;
   if (stack.current().isRestricted) co_await judgeAgain(stack, specs);
-  // The tasks of a member's template can use neither protected objects nor the files of a protected
-  // revision.
-  bool adopts = false;
-  if (!stack.current().isRestricted) adopts = co_await access_.isProtected(stack.name);
+  const Author author = co_await authorOf(stack);
   co_await fetchSuccessorImages(stack, specs);
   for (const auto& [name, request] : specs.networks) {
     if (!isWanted() || site_.overlay.networks.find(name)) continue;
@@ -243,7 +255,7 @@ base::Task<> StackEdits::apply(Stack stack, std::function<bool()> isWanted) {
     for (const std::string& job : jobs) co_await awaitJob(job, isWanted);
     if (!isWanted()) co_return;
     const std::string& spec = wanted.services.at(name);
-    base::Task<> change = applyService(stack, live, name, spec, adopts);
+    base::Task<> change = applyService(stack, live, name, spec, author);
     const base::Status applied = co_await base::statusOf(std::move(change));
     if (applied.code() == 503) applied.throwIfFailed();
     if (!applied.ok()) failure = {applied.code(), "service " + name + ": " + applied.why()};

@@ -33,12 +33,13 @@ class StackEdits {
     services::DataKind kind;
     std::string before, after;  // IDs
   };
+  base::Task<services::ServiceEdits::Author> authorOf(const Stack& stack) const;
   base::Task<> judgeAgain(const Stack& stack, const StackSpecs& specs);
   base::Task<> fetchSuccessorImages(const Stack& stack, const StackSpecs& wanted);
   base::Task<> applyData(services::DataKind kind, std::string name, DataSpec data,
                          std::vector<Rotation>& rotations);
   base::Task<> applyService(const Stack& stack, const LiveStack& live, std::string name,
-                            std::string wanted, bool adopts);
+                            std::string wanted, services::ServiceEdits::Author author);
   base::Task<> awaitJob(std::string name, const std::function<bool()>& isWanted);
   base::Task<base::Status> removeUnused(StackSpecs objects, services::Rights rights);
   base::Task<> removeData(services::DataKind kind, std::string name, services::Rights rights);

@@ -241,7 +241,7 @@ Service ServiceEdits::check(const ServiceSpec& spec) const {
 }
 
 base::Task<std::string> ServiceEdits::createService(ServiceSpec spec, std::string auth,
-                                                    Rights rights) {
+                                                    Rights rights, Author author) {
   validate(spec).throwIfFailed();
   Service service;
   service.id = catalog::randomId();
@@ -259,6 +259,7 @@ base::Task<std::string> ServiceEdits::createService(ServiceSpec spec, std::strin
     service.templates.front().isRestricted = true;
     service.hasMemberEdits = true;
   }
+  if (author == Author::member) service.templates.front().isRestricted = true;
   tryContainer(service);
   refuseNewErrors(stored, nullptr);
   std::function<base::Task<>()> make = [this, &service]() -> base::Task<> {
@@ -401,7 +402,8 @@ base::Task<> ServiceEdits::updateService(std::string reference, ServiceSpec spec
         refuse(500, "Unknown", "update out of sequence");
       if (changesTasks(before, now.spec)) now.templates.front().isRestricted = true;
     }
-    if (update.adopts) now.templates.front().isRestricted = false;
+    if (update.author != Author::client)
+      now.templates.front().isRestricted = update.author == Author::member;
     choosePorts(now);
     if (isJob(now.asked.mode)) {
       now.iteration++;

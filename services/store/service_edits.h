@@ -37,15 +37,22 @@ class ServiceEdits {
   // Throws if no service could be created from the spec. The networks, secrets and configs that it
   // names need not exist. Returns the service that it describes.
   Service check(const ServiceSpec& spec) const;
+  // Who counts as the author of the template.
+  enum class Author {
+    client,  // unless a member has written the same template before
+    admin,
+    member,
+  };
   // `auth`: X-Registry-Auth, may be empty. The new one's id.
-  base::Task<std::string> createService(ServiceSpec spec, std::string auth, Rights rights);
+  base::Task<std::string> createService(ServiceSpec spec, std::string auth, Rights rights,
+                                        Author author = Author::client);
   struct Update {
     uint64_t version = 0;  // that the client has seen
     bool rollsBack = false;
     bool keepsPreviousAuth = false;  // registryAuthFrom=previous-spec
     std::string auth = {};           // empty: the one that there is
     Rights rights = Rights::admin;
-    bool adopts = false;  // the template is the admin's even if a member wrote the same one
+    Author author = Author::client;
   };
   base::Task<> updateService(std::string service, ServiceSpec spec, Update update);
   // As many tasks as `count` makes of how many there are to be, of a replicated one. The spec

@@ -434,14 +434,32 @@ secrets: {{key: {{external: true}}}}
 """})
     update_environment(cluster, Allow=[exception])
     deploy(member, "site", cwd=tmp_path)
-    write(tmp_path, {"page": "changed"})
-    deploy(member, "site", cwd=tmp_path)
     update_environment(cluster, Disallow=[exception])
     one.docker("kill", one.docker("ps", "--quiet", "--filter=name=site_web"))
     wait_until(lambda: "Rejected" in one.docker("service", "ps", "site_web"), 60)
     deploy(one, "site", cwd=tmp_path)
-    plugin.run(one, "stack", "rollback", "--to=1", "site")
     assert one.docker("exec", one.docker("ps", "--quiet", "--filter=name=site_web"), "cat", "/page") == "hello"
+
+
+def test_an_admins_rollback_does_not_give_a_members_template_a_withdrawn_secret(cluster, one, member, busybox,
+                                                                                tmp_path):
+    def files(options):
+        write(tmp_path, {"compose.yaml": f"""
+services:
+  web: {{image: "{busybox}", init: true, command: sleep 1d, {options}}}
+  agent: {{image: "{busybox}", cap_add: [NET_ADMIN], deploy: {{replicas: 0}}}}
+secrets: {{key: {{external: true}}}}
+"""})
+
+    one.docker("secret", "create", "--label=io.drover.protected=true", "key", "-", input=b"1")
+    exceptions = ["secret=key", "cap=NET_ADMIN"]
+    update_environment(cluster, Allow=exceptions)
+    files("secrets: [key]")
+    deploy(member, "site", cwd=tmp_path)
+    update_environment(cluster, Disallow=exceptions)
+    files("user: nobody")
+    deploy(one, "site", cwd=tmp_path)
+    assert "is protected" in plugin.error(one, "stack", "rollback", "site")
 
 
 def test_a_moved_tag_reaches_no_task_of_a_protected_service_or_new_stack(one, member, busybox, tmp_path):
