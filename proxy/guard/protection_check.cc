@@ -8,8 +8,10 @@
 #include "catalog/network_record.h"
 #include "catalog/volume_record.h"
 #include "docker/internal_objects.h"
+#include "docker/protection.h"
 #include "orchestrator/names/node_name.h"
 #include "services/spec/predefined_networks.h"
+#include "services/spec/task_files.h"
 #include "storage/jobs/volume_access.h"
 
 namespace proxy {
@@ -78,10 +80,14 @@ base::Task<std::string> ProtectionCheck::whyProtectedApartFrom(allowlist::Refere
                                                                std::string serviceId,
                                                                std::string stack) {
   allowlist::Verdict verdict;
-  verdict.references.push_back(std::move(reference));
+  verdict.references.push_back(reference);
   Finding start;
   start.add("", verdict, {});
-  Search search;
+  if (reference.kind == allowlist::Reference::Kind::container) {
+    const std::vector<std::string> ids = co_await containers_.readings(reference.name);
+    for (const std::string& each : ids) addEarlierTask(start, each);
+  }
+  Search search{.ownService = serviceId, .ownStack = stack};
   search.cleared.insert({DependencyKind::service, std::move(serviceId)});
   if (!stack.empty()) {
     for (std::string& each : services_.access.servicesOf(stack))
@@ -132,6 +138,7 @@ base::Task<std::string> ProtectionCheck::why(Dependency object, Search& search) 
 base::Task<std::string> ProtectionCheck::why(ContainerVerdicts::Judged container) {
   Search search;
   search.cleared.insert({DependencyKind::containerId, container.id});
+  addEarlierTask(container.finding, container.id);
   co_return co_await follow(withNetworks(std::move(container)), search);
 }
 
@@ -400,6 +407,35 @@ Dependency ProtectionCheck::judgedAs(std::string container) const {
   if (const services::Service* service = serviceOf(container))
     return {DependencyKind::service, service->id};
   return {DependencyKind::containerId, std::move(container)};
+}
+
+// A task keeps its secrets after its service has changed or has been removed. This protects only
+// the task, so that it blocks neither the service nor the next deploy of its stack.
+void ProtectionCheck::addEarlierTask(Finding& finding, const std::string& container) const {
+  const auto* entry = c_.index.find(container).entry;
+  if (!entry || !finding.why.empty()) return;
+  const catalog::LabelList& labels = entry->second.labels;
+  const std::string* taskId = catalog::findLabel(labels, services::label::taskId);
+  if (!taskId) return;
+  const bool wasProtected = catalog::findLabel(labels, docker::protectedTaskLabel) != nullptr;
+  const services::Service* service = serviceOf(container);
+  if (!service) {
+    // Compose removes the replicas of a scaled container one after the other.
+    if (wasProtected || !catalog::findLabel(labels, "com.docker.compose.project"))
+      finding.why = "it is a task of a service that has been removed";
+    return;
+  }
+  const services::ServiceDirectory::Tasks& tasks = services_.directory.tasksOf(service->id);
+  const auto task = tasks.find(*taskId);
+  if (task != tasks.end() && task->second.revision == service->revision) return;
+  if (wasProtected) finding.why = "its service was protected when this task was created";
+  for (const services::Template& each : service->templates) {
+    if (task != tasks.end() && each.revision != task->second.revision) continue;
+    const rapidjson::Document json = base::parseJson(each.json);
+    for (const services::TaskFile& file : services::filesOf(base::child(json, "ContainerSpec")))
+      finding.dependencies.push_back(
+          {file.kind == "secret" ? DependencyKind::secret : DependencyKind::config, file.object});
+  }
 }
 
 void ProtectionCheck::addContainers(Finding& finding, const Dependency& object) const {

@@ -55,6 +55,7 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   std::set<std::string> groupsOfVolume(const std::string& volume) const;
   const services::Service* serviceOf(const std::string& container) const;
   Dependency judgedAs(std::string container) const;
+  void addEarlierTask(Finding& finding, const std::string& container) const;
   void addContainers(Finding& finding, const Dependency& object) const;
   VolumeUsers usersOfVolume(const std::string& name, const Search& search) const;
   void addMounters(Finding& finding, const std::string& name, const Search& search) const;

@@ -168,6 +168,26 @@ def test_the_volume_of_each_slot_is_judged_by_how_it_is_mounted(cluster, member)
         one, *create, "--mount=src=rows2,dst=/d", image_id(one.api))
 
 
+def test_a_task_stays_protected_after_its_service_has_changed_or_is_removed(cluster, member):  # noqa: F811
+    one = cluster[0]
+
+    def running():
+        return one.docker("ps", "--quiet", "--filter=name=api")
+
+    one.docker("secret", "create", PROTECTED, "root", "-", input=b"1")
+    one.docker("service", "create", "--quiet", "--no-resolve-image", "--name=api", "--secret=root", "--init",
+               image_id(one.api), "sleep", "1d")
+    first = wait_until(running, 60)
+    one.docker("service", "update", "--quiet", "--no-resolve-image", "--secret-rm=root", "--init=false",
+               "--stop-grace-period=60s", "api")
+    second = wait_until(lambda: running() != first and running(), 60)
+    assert "was protected" in access.refusal(member, "cp", f"{first}:/run/secrets/root", "-")
+    member.docker("exec", second, "true")
+    one.docker("service", "rm", "api")  # without an init process, the task ignores SIGTERM
+    assert "has been removed" in access.refusal(member, "exec", second, "true")
+    one.api.cli("kill", second)
+
+
 def test_the_volumes_of_all_slots_and_nodes_of_a_protected_service_are_protected(cluster, member):  # noqa: F811
     one, two, _ = cluster
     service(one, "pg", "--no-resolve-image", PROTECTED, "--mount=src=pg-{{.Task.Slot}},dst=/d",
