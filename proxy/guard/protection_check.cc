@@ -212,7 +212,7 @@ base::Task<Finding> ProtectionCheck::examine(Dependency object, const Search& se
       break;
     case DependencyKind::secret:
     case DependencyKind::config:
-      finding = examineData(object);
+      finding = examineData(object, search);
       break;
     case DependencyKind::group:
       finding = examineGroup(object);
@@ -462,7 +462,7 @@ Finding ProtectionCheck::examineService(const std::string& id) {
   return finding;
 }
 
-Finding ProtectionCheck::examineData(const Dependency& object) const {
+Finding ProtectionCheck::examineData(const Dependency& object, const Search& search) const {
   const services::DataKind kind = object.kind == DependencyKind::secret
                                       ? services::DataKind::secret
                                       : services::DataKind::config;
@@ -473,7 +473,7 @@ Finding ProtectionCheck::examineData(const Dependency& object) const {
   if (allowlist::hasException(c_.restrictions.rules, exception) &&
       services_.access.adminUserOf(*data).empty())
     return {};
-  Finding finding{services_.access.whyDataProtected(*data)};
+  Finding finding{services_.access.whyDataProtected(*data, search.ownService, search.ownStack)};
   finding.add("", {}, data->labels);
   for (const services::Service* each : services_.access.usersOf(*data))
     finding.dependencies.push_back({DependencyKind::service, each->id});

@@ -36,6 +36,8 @@ class ProtectionCheck : public catalog::ProtectedObjects {
     std::set<Dependency> cleared = {};
     // Without it, a volume is not protected by who else mounts it, such as a backup container.
     bool followsMounts = true;
+    // Of a task that is judged apart from them. They are also cleared.
+    std::string ownService = {}, ownStack = {};
   };
   base::Task<std::string> why(Dependency object, Search& search);
   base::Task<std::string> why(ContainerVerdicts::Judged container);
@@ -61,7 +63,7 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   void addMounters(Finding& finding, const std::string& name, const Search& search) const;
   Finding examineGroup(const Dependency& group) const;
   Finding examineService(const std::string& id);
-  Finding examineData(const Dependency& object) const;
+  Finding examineData(const Dependency& object, const Search& search) const;
   void addNetwork(Finding& finding, std::string_view inspection, bool honorsExceptions) const;
 
   catalog::Context& c_;

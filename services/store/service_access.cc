@@ -172,19 +172,23 @@ std::string ServiceAccess::whyStackProtected(const std::string& stack) const {
   return {};
 }
 
-std::string ServiceAccess::whyDataProtected(const DataObject& object) const {
+std::string ServiceAccess::whyDataProtected(const DataObject& object, const std::string& ownService,
+                                            const std::string& ownStack) const {
   const allowlist::Verdict labels =
       allowlist::judgeLabels(object.labels, parts_.restrictions.rules);
   if (!labels.isAllowed())
     return object.name + " has " + labels.refusedFields.front() +
            ", which is not on the allow-list";
-  if (object.labels.contains(stackNamespaceLabel)) {
+  if (object.labels.contains(stackNamespaceLabel) &&
+      object.labels.at(stackNamespaceLabel) != ownStack) {
     std::string why = whyStackProtected(object.labels.at(stackNamespaceLabel));
     if (!why.empty()) return why;
   }
   if (const std::string user = adminUserOf(object); !user.empty()) return user + " uses it";
   for (const Service* each : usersOf(object)) {
-    if (whyProtected(*each).empty()) continue;
+    const bool isOwn =
+        each->id == ownService || (!ownStack.empty() && known(*each).stack == ownStack);
+    if (isOwn || whyProtected(*each).empty()) continue;
     const bool isInSpec = each->spec.find(object.id) != std::string::npos;
     return "the protected service " + each->asked.name + " uses it" +
            (isInSpec ? "" : " in an earlier version, or would after a rollback");
@@ -233,15 +237,8 @@ base::Task<> ServiceAccess::admitTask(const Service& service, const Task& task,
   allowlist::Verdict verdict =
       checkTask(service, task, node, std::bind_front(&ServiceAccess::networkName, this),
                 parts_.restrictions.rules);
-  // If an admin has made the service privileged, or added such a service to its stack, what it uses
-  // is protected for that reason.
+  // If an admin has protected the service or its stack, what it uses is protected for that reason.
   const std::string id = service.id, stack = known(service).stack;
-  const bool isProtected = !whyProtected(service).empty();
-  const bool isAdopted = !whyStackProtected(stack).empty();
-  std::erase_if(verdict.references, [isProtected, isAdopted](const allowlist::Reference& each) {
-    return isData(each) ? isProtected
-                        : isAdopted && each.kind != allowlist::Reference::Kind::container;
-  });
   if (!verdict.isAllowed()) throw base::ApiError(403, verdict.refusal);
   std::vector<allowlist::Reference> foreign;
   for (allowlist::Reference& each : verdict.references) {

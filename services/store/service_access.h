@@ -54,7 +54,9 @@ class ServiceAccess {
   std::string whyProtected(const Service& service) const;
   const std::string& refusalOf(const Service& service) const;  // of its own spec
   std::string whyStackProtected(const std::string& stack) const;
-  std::string whyDataProtected(const DataObject& object) const;
+  // The protection of the service and the stack that are given does not count.
+  std::string whyDataProtected(const DataObject& object, const std::string& ownService = "",
+                               const std::string& ownStack = "") const;
 
   // ---- What catalog::ProtectedObjects follows.
 
