@@ -343,7 +343,7 @@ VolumeUsers ProtectionCheck::usersOfVolume(const std::string& name, const Search
       users.hasContainerInProject = true;
     const bool writes = writesTo(c_.records, *entry, name);
     if (const services::Service* service = serviceOf(id))
-      tasksWrite[service] |= writes;
+      tasksWrite[service] |= writes && entry->second.running;
     else
       users.containers.push_back({id, writes});
   }

@@ -17,8 +17,8 @@ struct VolumeUsers {
     bool isInProject = false;  // in the volume's project or stack
     // False if only an earlier task mounts it, or a slot or node that has no task yet.
     bool isConfirmed = true;
-    bool writes = false;  // by its current spec
-    bool hasWritingTask = false;
+    bool writes = false;          // by its current spec
+    bool hasWritingTask = false;  // that runs
   };
   struct Container {
     std::string id;

@@ -43,8 +43,15 @@ bool isVolumeOfOwnStack(const Service& service, const std::string& volume) {
 }
 
 std::string staysOpen(const std::string& volume, const std::string& service) {
-  return "members keep their access to volume " + volume + ", because service " + service +
-         " writes it";
+  return "members keep their access to volume " + volume + " while a task of service " + service +
+         " writes it; to share it at all times, run \"docker drover env update ENV --allow "
+         "volume=" +
+         volume + "\"";
+}
+
+std::string mayBeTakenOver(const std::string& volume, const std::string& service) {
+  return "volume " + volume + " is mounted read-write, which protects it and service " + service +
+         " if the volume existed before that service's stack; mount it read-only for a backup";
 }
 
 std::string becomesProtected(const Claim& claim, const std::string& service) {
@@ -118,6 +125,8 @@ class SharedObjects {
       if (claimed == VolumeUse::none || isShared(volume)) continue;
       if (!isKeptByOthers(name, claimed))
         warnings.push_back(becomesProtected(volume, other.asked.name));
+      else if (claimed == VolumeUse::writes)
+        warnings.push_back(mayBeTakenOver(name, other.asked.name));
       else if (use == VolumeUse::writes && !isVolumeOfOwnStack(other, name))
         warnings.push_back(staysOpen(name, other.asked.name));
     }
