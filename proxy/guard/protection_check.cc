@@ -49,6 +49,15 @@ bool refersToVolume(const allowlist::Verdict& spec, const std::string& name) {
   });
 }
 
+// The labels of a sidekick name its task, but not its service.
+const services::Service* serviceOfTask(const services::ServiceDirectory& directory,
+                                       const std::string& task) {
+  for (const auto& [id, each] : directory.services()) {
+    if (directory.tasksOf(id).contains(task)) return &each;
+  }
+  return nullptr;
+}
+
 [[noreturn]] void throwUndecided(const std::string& subject, const catalog::NodeReply& reply) {
   throw base::ApiError(503, "cannot tell whether " + subject + " is protected: node " +
                                 reply.node.name + " is not responding: " + reply.why());
@@ -416,9 +425,10 @@ void ProtectionCheck::addEarlierTask(Finding& finding, const std::string& contai
   if (!entry || !finding.why.empty()) return;
   const catalog::LabelList& labels = entry->second.labels;
   const std::string* taskId = catalog::findLabel(labels, services::label::taskId);
-  if (!taskId) return;
+  if (!taskId || taskId->empty()) return;  // an image that was committed from a task has it empty
   const bool wasProtected = catalog::findLabel(labels, docker::protectedTaskLabel) != nullptr;
   const services::Service* service = serviceOf(container);
+  if (!service) service = serviceOfTask(services_.directory, *taskId);
   if (!service) {
     // Compose removes the replicas of a scaled container one after the other.
     if (wasProtected || !catalog::findLabel(labels, "com.docker.compose.project"))
