@@ -58,6 +58,11 @@ const services::Service* serviceOfTask(const services::ServiceDirectory& directo
   return nullptr;
 }
 
+bool isEarlierRevisionOfAdmin(const services::Service& service, const std::string& revision) {
+  const auto known = std::ranges::find(service.templates, revision, &services::Template::revision);
+  return revision != service.revision && (known == service.templates.end() || !known->isRestricted);
+}
+
 [[noreturn]] void throwUndecided(const std::string& subject, const catalog::NodeReply& reply) {
   throw base::ApiError(503, "cannot tell whether " + subject + " is protected: node " +
                                 reply.node.name + " is not responding: " + reply.why());
@@ -160,6 +165,21 @@ base::Task<std::string> ProtectionCheck::whyNotRemovable(Dependency object) {
   Search search;
   Finding start = co_await examine(std::move(object), search, false);
   co_return co_await follow(std::move(start), search);
+}
+
+bool ProtectionCheck::hidesPreviousSpec(const std::string& serviceId) const {
+  const services::Service* service = services_.directory.service(serviceId).object;
+  return !service || service->previous.empty() ||
+         isEarlierRevisionOfAdmin(*service,
+                                  services::revisionOf(services::ServiceSpec(service->previous)));
+}
+
+bool ProtectionCheck::hidesTask(const std::string& serviceId, const std::string& taskId) const {
+  const services::Service* service = services_.directory.service(serviceId).object;
+  if (!service) return true;
+  const services::ServiceDirectory::Tasks& tasks = services_.directory.tasksOf(serviceId);
+  const auto task = tasks.find(taskId);
+  return task == tasks.end() || isEarlierRevisionOfAdmin(*service, task->second.revision);
 }
 
 // Dependencies form cycles, such as from a container to its project and back.

@@ -46,6 +46,10 @@ class ProtectionCheck : public catalog::ProtectedObjects {
   // For removing a network or a volume, which an exception does not allow.
   base::Task<std::string> whyNotRemovable(Dependency object);
 
+  // An earlier template that an admin wrote may have been protected, although its service is not.
+  bool hidesPreviousSpec(const std::string& serviceId) const;
+  bool hidesTask(const std::string& serviceId, const std::string& taskId) const;
+
  private:
   base::Task<std::string> whyProtectedApartFrom(allowlist::Reference reference,
                                                 std::string serviceId, std::string stack);

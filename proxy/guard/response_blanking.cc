@@ -6,23 +6,39 @@
 namespace proxy {
 namespace {
 
+std::string idIn(const docker::JsonObject& object, std::string_view member) {
+  return std::string(docker::insideQuotes(object.find(member)).value_or(""));
+}
+
 // Returns the object whose protection decides about this inspection.
-Dependency inspectedObject(GuardedRoute::Secrets secrets, std::string_view inspection) {
-  const std::optional<docker::JsonObject> object = docker::JsonObject::parse(inspection);
-  const auto idIn = [&](std::string_view member) {
-    return std::string(docker::insideQuotes(object ? object->find(member) : "").value_or(""));
-  };
+Dependency inspectedObject(GuardedRoute::Secrets secrets, const docker::JsonObject& object) {
   if (secrets == GuardedRoute::Secrets::ofContainer)
-    return {Dependency::Kind::containerId, idIn("Id")};
-  if (secrets == GuardedRoute::Secrets::ofConfigs) return {Dependency::Kind::config, idIn("ID")};
-  const std::string service = idIn("ServiceID");
-  return {Dependency::Kind::service, service.empty() ? idIn("ID") : service};
+    return {Dependency::Kind::containerId, idIn(object, "Id")};
+  if (secrets == GuardedRoute::Secrets::ofConfigs)
+    return {Dependency::Kind::config, idIn(object, "ID")};
+  const std::string service = idIn(object, "ServiceID");
+  return {Dependency::Kind::service, service.empty() ? idIn(object, "ID") : service};
+}
+
+// `object` is an unprotected service, or one of its tasks.
+std::string withoutEarlierSpecs(const ProtectionCheck& protection, docker::JsonObject object) {
+  const std::string id = idIn(object, "ID"), service = idIn(object, "ServiceID");
+  const std::string_view inspection = object.original();
+  if (!service.empty())
+    return protection.hidesTask(service, id) ? allowlist::blanked(inspection)
+                                             : std::string(inspection);
+  if (object.find("PreviousSpec").empty() || !protection.hidesPreviousSpec(id))
+    return std::string(inspection);
+  const std::string blanked = allowlist::blanked(inspection);
+  object.set("PreviousSpec", std::string(docker::JsonObject::parse(blanked)->find("PreviousSpec")));
+  return object.text();
 }
 
 base::Task<std::string> blankedIfProtected(ProtectionCheck& protection,
                                            ProtectionCheck::Search& search,
                                            GuardedRoute::Secrets secrets, std::string inspection) {
-  Dependency object = inspectedObject(secrets, inspection);
+  const std::optional<docker::JsonObject> parsed = docker::JsonObject::parse(inspection);
+  const Dependency object = parsed ? inspectedObject(secrets, *parsed) : Dependency();
   bool isProtected = true;
   try {
     if (!object.name.empty()) {
@@ -35,7 +51,9 @@ base::Task<std::string> blankedIfProtected(ProtectionCheck& protection,
   } catch (const base::ApiError&) {
     isProtected = true;  // the container is gone, or a node does not respond
   }
-  co_return isProtected ? allowlist::blanked(inspection) : std::move(inspection);
+  if (isProtected) co_return allowlist::blanked(inspection);
+  if (object.kind == Dependency::Kind::service) co_return withoutEarlierSpecs(protection, *parsed);
+  co_return std::move(inspection);
 }
 
 }  // namespace

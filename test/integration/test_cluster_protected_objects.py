@@ -188,6 +188,21 @@ def test_a_task_stays_protected_after_its_service_has_changed_or_is_removed(clus
     one.api.cli("kill", second)
 
 
+def test_an_admins_earlier_spec_stays_hidden_after_its_protection_has_ended(cluster, member):  # noqa: F811
+    one = cluster[0]
+    update = ("service", "update", "--quiet", "--no-resolve-image")
+    service(one, "api", PROTECTED, f"--env=A={SECRET}", "--no-resolve-image", image=image_id(one.api))
+    wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=api"), 60)
+    one.docker(*update, "--label-rm=io.drover.protected", "--env-add=A=second", "api")
+    for path in ("/services/api", "/services", "/tasks"):
+        assert SECRET.encode() in one.api.get(path).body, path
+        shown = member.get(path).body
+        assert SECRET.encode() not in shown and b"A=second" in shown, path
+    for value in ("third", "fourth"):
+        member.docker(*update, f"--env-add=A={value}", "api")
+    assert member.get("/services/api").json()["PreviousSpec"]["TaskTemplate"]["ContainerSpec"]["Env"] == ["A=third"]
+
+
 def test_the_volumes_of_all_slots_and_nodes_of_a_protected_service_are_protected(cluster, member):  # noqa: F811
     one, two, _ = cluster
     service(one, "pg", "--no-resolve-image", PROTECTED, "--mount=src=pg-{{.Task.Slot}},dst=/d",
