@@ -16,7 +16,6 @@ struct Explanation {
   Findings steps = {};
   scheduler::Placement placement = {};  // how the scheduler judges each node now
   std::vector<std::string> logs = {};   // the last lines of a container that has failed
-  std::string logsOf = {};              // the ID of that container
   bool hasFailed() const { return worstOf(steps) == Severity::failure; }
 };
 

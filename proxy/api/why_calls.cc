@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "allowlist/blanking.h"
 #include "base/api_error.h"
 #include "base/host_addresses.h"
 #include "base/wall_clock.h"
@@ -30,31 +31,34 @@ base::Task<> WhyCalls::explain(Exchange& exchange, RouteMatch match) {
   const services::Service* service = parts_.services.service(target).object;
   const catalog::ContainerIndex::Entry* container = parts_.index.find(target).entry;
   const bool isContainerName = !parts_.index.named(target).empty();
+  const catalog::Role role = exchange.principal.role;
   Explanation explanation;
   if (target.find("://") != target.npos) {
     std::optional<diagnosis::Url> url = diagnosis::parseUrl(target);
     if (!url) throw base::ApiError(400, "invalid URL; use the form https://HOST[:PORT][/PATH]");
-    explanation = co_await explainUrl(std::move(*url));
+    explanation = co_await explainUrl(std::move(*url), role);
   } else if (service && (service->asked.name == target || !isContainerName)) {
-    explanation = co_await explainService(service->id);
+    explanation = co_await explainService(service->id, role);
   } else if (container) {
-    explanation = co_await explainContainer(container->first);
+    explanation = co_await explainContainer(container->first, role);
   } else {
     throw base::ApiError(404, "No such container or service: " + target +
                                   "; a URL must start with http:// or https://");
-  }
-  if (!explanation.logs.empty() && !exchange.principal.isAdmin()) {
-    base::Task<> check = catalog::requireUnprotected(
-        parts_.restrictions, allowlist::Reference::Kind::container, explanation.logsOf);
-    const base::Status unprotected = co_await base::statusOf(std::move(check));
-    if (!unprotected.ok() || exchange.principal.role < catalog::Role::operator_)
-      explanation.logs.clear();
   }
   const std::string body = encode(explanation);
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
 }
 
-base::Task<diagnosis::Explanation> WhyCalls::explainContainer(std::string id) {
+// Every non-admin is only a viewer of a protected container.
+base::Task<catalog::Role> WhyCalls::roleForContainer(std::string id, catalog::Role role) {
+  if (role == catalog::Role::admin) co_return role;
+  base::Task<> check = catalog::requireUnprotected(
+      parts_.restrictions, allowlist::Reference::Kind::container, std::move(id));
+  const base::Status unprotected = co_await base::statusOf(std::move(check));
+  co_return unprotected.ok() ? role : catalog::Role::viewer;
+}
+
+base::Task<diagnosis::Explanation> WhyCalls::explainContainer(std::string id, catalog::Role role) {
   Explanation explanation{"container", id};
   const catalog::ContainerIndex::Entry* entry = parts_.index.find(id).entry;
   const std::optional<cluster::Node> node =
@@ -76,18 +80,19 @@ base::Task<diagnosis::Explanation> WhyCalls::explainContainer(std::string id) {
   }
   if (reason.empty()) reason = co_await placementReason(*node, id);
   explanation.steps.push_back(diagnosis::ok("placement", "it is on " + node->name + ": " + reason));
-  const std::string inspection = co_await parts_.containers.withClusterState(inspected.body);
+  role = co_await roleForContainer(id, role);
+  std::string inspection = co_await parts_.containers.withClusterState(inspected.body);
+  if (role < catalog::Role::member) inspection = allowlist::blanked(inspection);
   diagnosis::append(explanation.steps, diagnosis::containerSteps(inspection));
 
   labels::Policy policy = labels::decode(catalog::specOf(id, inspected.body).value_or("{}")).policy;
   policy.replaces = id;
   if (!policy.isTask)
     explanation.placement = parts_.scheduler.place(policy, explanation.name, true);
-  if (!explanation.hasFailed()) co_return explanation;
+  if (!explanation.hasFailed() || role < catalog::Role::operator_) co_return explanation;
   const catalog::NodeReply logs = co_await parts_.nodeClient.get(
       *node, "/containers/" + id + "/logs?stdout=1&stderr=1&tail=5", catalog::lookupTimeout);
   if (logs.done) explanation.logs = diagnosis::logLines(logs.body);
-  explanation.logsOf = id;
   co_return explanation;
 }
 
@@ -104,7 +109,7 @@ base::Task<std::string> WhyCalls::placementReason(cluster::Node node, std::strin
   co_return reason;
 }
 
-base::Task<diagnosis::Explanation> WhyCalls::explainService(std::string id) {
+base::Task<diagnosis::Explanation> WhyCalls::explainService(std::string id, catalog::Role role) {
   const services::Service& service = *parts_.services.service(id).object;
   diagnosis::ServiceFacts facts{service, parts_.services.tasksOf(id),
                                 services::awaitedBy(service, parts_.services, base::wallTime()),
@@ -126,9 +131,8 @@ base::Task<diagnosis::Explanation> WhyCalls::explainService(std::string id) {
   if (task.container.empty()) co_return explanation;
 
   // The container knows more than its task: an OOM kill, the output of a probe, and the logs.
-  Explanation container = co_await explainContainer(task.container);
+  Explanation container = co_await explainContainer(task.container, role);
   explanation.logs = std::move(container.logs);
-  explanation.logsOf = std::move(container.logsOf);
   // After a failed health check, the exit status only shows that droverd has stopped it.
   if (explanation.steps.back().check == "health")
     std::erase_if(container.steps, [](const auto& each) { return each.check != "health"; });
@@ -137,7 +141,7 @@ base::Task<diagnosis::Explanation> WhyCalls::explainService(std::string id) {
   co_return explanation;
 }
 
-base::Task<diagnosis::Explanation> WhyCalls::explainUrl(diagnosis::Url url) {
+base::Task<diagnosis::Explanation> WhyCalls::explainUrl(diagnosis::Url url, catalog::Role role) {
   // The host's resolver is used, because a client on this network would use the same one.
   const std::vector<std::string> resolved = co_await base::addressesOfHost(parts_.loop, url.host);
   std::vector<std::string> addresses;
@@ -146,7 +150,7 @@ base::Task<diagnosis::Explanation> WhyCalls::explainUrl(diagnosis::Url url) {
   Explanation explanation{"url", url.host + ":" + std::to_string(url.port) + url.path};
   explanation.steps.push_back(diagnosis::dnsStep(url, resolved, addresses));
 
-  Explanation publisher = co_await explainPublisher(url.port);
+  Explanation publisher = co_await explainPublisher(url.port, role);
   if (publisher.name.empty()) {
     const ingress::Balancer& balancer = parts_.balancer;
     diagnosis::append(explanation.steps,
@@ -162,7 +166,6 @@ base::Task<diagnosis::Explanation> WhyCalls::explainUrl(diagnosis::Url url) {
       publisher.kind + " " + publisher.name + " publishes port " + std::to_string(url.port)));
   diagnosis::append(explanation.steps, std::move(publisher.steps));
   explanation.logs = std::move(publisher.logs);
-  explanation.logsOf = std::move(publisher.logsOf);
   co_return explanation;
 }
 
@@ -187,14 +190,14 @@ base::Task<> WhyCalls::probeBackends(ingress::Route route, diagnosis::Finding& s
 }
 
 // A published port takes precedence over the load balancer's. The name is empty if there is none.
-base::Task<diagnosis::Explanation> WhyCalls::explainPublisher(uint16_t port) {
+base::Task<diagnosis::Explanation> WhyCalls::explainPublisher(uint16_t port, catalog::Role role) {
   std::string service, container;
   for (const auto& [id, each] : parts_.services.services()) {
     for (const services::ServicePort& published : each.ports) {
       if (published.published == port && published.protocol == "tcp") service = id;
     }
   }
-  if (!service.empty()) co_return co_await explainService(std::move(service));
+  if (!service.empty()) co_return co_await explainService(std::move(service), role);
   for (const cluster::Node& node : parts_.nodes.nodes()) {
     for (const auto& [id, entry] : parts_.index.of(node.id)) {
       for (const catalog::HostPort& published : entry->second.ports) {
@@ -203,7 +206,7 @@ base::Task<diagnosis::Explanation> WhyCalls::explainPublisher(uint16_t port) {
     }
   }
   if (container.empty()) co_return Explanation();
-  co_return co_await explainContainer(std::move(container));
+  co_return co_await explainContainer(std::move(container), role);
 }
 
 }  // namespace proxy

@@ -31,11 +31,13 @@ class WhyCalls {
  private:
   using Explanation = diagnosis::Explanation;
 
-  base::Task<Explanation> explainContainer(std::string id);
-  base::Task<Explanation> explainService(std::string id);
-  base::Task<Explanation> explainUrl(diagnosis::Url url);
+  // These leave out what `role` may not read.
+  base::Task<Explanation> explainContainer(std::string id, catalog::Role role);
+  base::Task<Explanation> explainService(std::string id, catalog::Role role);
+  base::Task<Explanation> explainUrl(diagnosis::Url url, catalog::Role role);
+  base::Task<Explanation> explainPublisher(uint16_t port, catalog::Role role);
+  base::Task<catalog::Role> roleForContainer(std::string id, catalog::Role role);
   base::Task<> probeBackends(ingress::Route route, diagnosis::Finding& step);
-  base::Task<Explanation> explainPublisher(uint16_t port);
   base::Task<std::string> placementReason(cluster::Node node, std::string id);
 
   Parts parts_;

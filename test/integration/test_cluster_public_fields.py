@@ -22,8 +22,8 @@ PUBLIC = set("""label hostname domainname user command entrypoint shell onbuild 
 DOCKER_ROUTES = """/info /system/df /containers/json?all=1 /containers/{id}/json /containers/{id}/top
     /containers/{id}/logs?stdout=1 /containers/{id}/changes /containers/{id}/archive?path=/etc/hostname /images/json
     /networks /volumes /volumes/{id} /nodes /swarm /services /services/{id} /services/{id}/logs?stdout=1 /tasks /secrets
-    /secrets/{id} /configs /configs/{id} /drover/why?container={id} /drover/why?service={id}""".split()
-NAMES = ("app", "web", "shop", "shop_app", "data", "key", "page")
+    /secrets/{id} /configs /configs/{id} /drover/why?target={id}""".split()
+NAMES = ("app", "sick", "web", "shop", "shop_app", "data", "key", "page")
 
 
 def mark(field):
@@ -69,6 +69,10 @@ def plant_container(api, image):
                      "Entrypoint": [mark("entrypoint")], "Shell": [mark("shell")], "OnBuild": [mark("onbuild")],
                      "WorkingDir": "/" + mark("workdir")}
     yield api.post("/containers/create?name=app", body)
+    check = {"Test": ["CMD-SHELL", "echo $A; exit 1"], "Interval": 10**9, "Retries": 1}
+    yield api.post("/containers/create?name=sick", {
+        "Image": image, "Labels": LABELS, "Env": ["A=" + mark("output")], "Healthcheck": check,
+        "Cmd": ["sh", "-c", "echo $A; sleep 1d"], "HostConfig": {"Init": True}})
     yield api.post("/volumes/create", {"Name": "data", "Labels": LABELS, "DriverOpts": VOLUME_OPTIONS})
 
 
@@ -123,7 +127,9 @@ def test_non_admins_find_only_the_public_fields_of_protected_objects(cluster, tm
     for plant in (plant_container, plant_service):
         for response in plant(one.api, image):
             assert response.status == 201, response.body
+    one.docker("start", "sick")
     plant_stack(one, image, tmp_path)
+    wait_until(lambda: b"fails: zqoutput" in one.api.get("/drover/why?target=sick").body, 30, what="a failed check")
     wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=web"), 60, what="a task")
     wait_until(lambda: b"nestedoption" in one.api.get("/drover/history/events").body, 30, what="the history")
 
