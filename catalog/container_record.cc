@@ -30,6 +30,15 @@ void takeNames(ContainerFacts& facts, const Value& entry) {
   }
 }
 
+// The requests in these labels can hold passwords. Any container can read the facts from the
+// metadata service, and any affinity can match them.
+LabelList withoutRequests(LabelList labels) {
+  for (auto& [key, value] : labels) {
+    if (key == "io.drover.host-config" || key == "io.drover.task.sidekicks") value = "{}";
+  }
+  return labels;
+}
+
 LabelList labelsOf(const Value& entry) {
   LabelList labels;
   const Value* given = member(entry, "Labels");
@@ -154,7 +163,7 @@ std::optional<ContainerFacts> containerFacts(std::string_view id, std::string_vi
   facts.created = static_cast<int64_t>(base::number(entry, "Created"));
   facts.image = text(entry, "Image");
   facts.imageId = text(entry, "ImageID");
-  facts.labels = labelsOf(entry);
+  facts.labels = withoutRequests(labelsOf(entry));
   const std::string* asked = findLabel(facts.labels, docker::askedImageLabel);
   if (asked && !asked->empty() && facts.image.starts_with("sha256:")) facts.image = *asked;
   takeMounts(facts, entry);
@@ -188,7 +197,7 @@ std::optional<ContainerFacts> containerFacts(std::string_view id, std::string_vi
 ContainerFacts requestedFacts(const docker::CreateRequest& request) {
   ContainerFacts facts;
   facts.image = request.image();
-  facts.labels = request.labels();
+  facts.labels = withoutRequests(request.labels());
   if (facts.labels.size() > maxParts) facts.labels.resize(maxParts);
   std::sort(facts.labels.begin(), facts.labels.end());
   facts.state = "created";

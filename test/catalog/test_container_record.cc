@@ -135,6 +135,15 @@ Test(container_record, what_is_pending_has_a_record_of_its_own) {
     cr_expect_eq(reservationOf(wrong), "");
 }
 
+Test(container_record, the_facts_lack_the_requests_in_labels) {
+  const std::string labels = R"("Labels":{"a":"1","io.drover.host-config":"{\"ShmSize\":1}",)"
+                             R"("io.drover.task.sidekicks":"{\"s\":{\"Env\":[\"A=b\"]}}"}})";
+  const catalog::LabelList expected{
+      {"a", "1"}, {"io.drover.host-config", "{}"}, {"io.drover.task.sidekicks", "{}"}};
+  cr_expect(containerFacts("id", R"({"Id":"id",)" + labels)->labels == expected);
+  cr_expect(requestedFacts(docker::CreateRequest("{" + labels)).labels == expected);
+}
+
 Test(container_record, a_request_tells_of_its_container_before_there_is_a_record) {
   ContainerFacts all = requestedFacts(
       docker::CreateRequest(R"({"Image":"app","Labels":{"a":"1"},"HostConfig":{"Memory":5}})"));
