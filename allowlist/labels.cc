@@ -60,7 +60,9 @@ void checkSidekicks(Check& check, std::string_view value) {
   if (!sidekicks) return check.invalid("must be a JSON object of create requests");
   for (const docker::JsonMember& each : *sidekicks) {
     const Check::Within within(check, each.name);
-    check.read(each.value, containerShape());
+    const rapidjson::Document request = base::parseJson(check.read(each.value, containerShape()));
+    for (const std::string& group : groupsOf(base::textMap(request, "Labels")))
+      check.refer(Reference::Kind::group, group);
   }
 }
 

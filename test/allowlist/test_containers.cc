@@ -193,6 +193,12 @@ Test(containers, references_are_reported_unless_an_exception_names_them) {
                                               devRules())) == "container other, volume main");
 }
 
+Test(containers, a_sidekick_refers_to_its_project) {
+  const std::string sidekicks = R"({"s":{"labels":{"com.docker.compose.project":"ops"}}})";
+  cr_expect(test::referencesOf(checkContainer(withLabel("io.drover.task.sidekicks", sidekicks),
+                                              devRules())) == "group ops");
+}
+
 Test(containers, all_refused_fields_are_listed_up_to_a_limit) {
   const std::vector<std::string> both = {"HostConfig.Privileged", "HostConfig.PidMode"};
   cr_expect(
