@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "allowlist/inspections.h"
 #include "labels/fields.h"
 
 namespace scheduler {
@@ -42,12 +43,20 @@ bool areSidekicksOfOne(const World& world, const std::string& unit, const std::s
   return found;
 }
 
+// A task outside of a stack has its service's name as its project. Access control knows no such
+// project, so a reference to an unprotected container must not be replaced across it.
+bool statesProject(const labels::Labels& labels, const std::string& project) {
+  return std::ranges::count(allowlist::groupsOf({labels.begin(), labels.end()}), project) > 0;
+}
+
 // The id of the container of this service and number; empty if there is none.
 std::string idOf(const World& world, const labels::Identity& wanted) {
   std::string id;
   if (!has(world, labels::field::unit, wanted.unit(wanted.service))) return id;
   world.eachContainer([&](const Container& each) {
-    if (id.empty() && labels::identityOf(each.labels) == wanted) id = each.id;
+    if (id.empty() && labels::identityOf(each.labels) == wanted &&
+        statesProject(each.labels, wanted.project))
+      id = each.id;
   });
   return id;
 }
@@ -57,7 +66,9 @@ std::string idOf(const World& world, const labels::Identity& wanted) {
 std::map<std::string, std::string> ownOfUnit(const labels::Policy& policy, const World& world) {
   std::map<std::string, std::string> own;
   const labels::Identity& identity = policy.identity;
-  if (identity.project.empty() || identity.number.empty()) return own;
+  if (identity.project.empty() || identity.number.empty() || policy.containers.empty() ||
+      !statesProject(policy.labels, identity.project))
+    return own;
   for (const std::string& name : policy.containers) {
     const Container* named = world.container(name);
     if (!named || own.contains(name)) continue;

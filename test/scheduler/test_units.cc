@@ -54,6 +54,20 @@ Test(units, a_sidekick_gets_its_own_service_and_its_fellow) {
   cr_expect_eq(own["data1"], container("data2", "b").id);
 }
 
+Test(units, a_project_and_a_service_of_the_same_name_share_no_unit) {
+  const auto task = [](const std::string& slot, Pairs more = {}) {
+    more.emplace_back("com.docker.swarm.service.name", "app");
+    more.emplace_back("com.docker.swarm.task.name", "app." + slot + ".id");
+    return more;
+  };
+  const Pairs hasApp{{"io.drover.sidekicks", "app"}};
+  scheduler::World world = small::threeNodes();
+  world.putContainer(container("task1", "a", task("1")));
+  world.putContainer(container("twin2", "a", compose("app", "2")));
+  cr_expect(scheduler::ownOfUnit(askingFrom(compose("web", "1", hasApp), "twin2"), world).empty());
+  cr_expect(scheduler::ownOfUnit(askingFrom(task("2", hasApp), "task1"), world).empty());
+}
+
 Test(units, what_compose_set_aside_is_replaced) {
   scheduler::World world = small::threeNodes();
   scheduler::Container old = container("web", "a", compose("web", "2"));
