@@ -1,5 +1,7 @@
 #include "docker/internal_objects.h"
 
+#include <algorithm>
+
 #include "base/json.h"
 
 namespace docker {
@@ -7,11 +9,10 @@ namespace docker {
 bool isInternal(std::string_view json) {
   if (json.find(internalPrefix) == json.npos) return false;
   const rapidjson::Document object = base::parseJson(json);
-  for (const char* list : {"Names", "RepoTags"}) {
-    for (const std::string& each : base::texts(object, list)) {
-      if (isInternalName(each)) return true;
-    }
-  }
+  // An archive can add a reserved tag to any image.
+  const std::vector<std::string> tags = base::texts(object, "RepoTags");
+  if (!tags.empty()) return std::ranges::all_of(tags, isInternalName);
+  if (std::ranges::any_of(base::texts(object, "Names"), isInternalName)) return true;
   const rapidjson::Value& actor = base::child(object, "Actor");
   return isInternalName(base::text(object, "Name")) || isInternalName(base::text(actor, "ID")) ||
          isInternalName(base::text(base::child(actor, "Attributes"), "name"));

@@ -34,5 +34,7 @@ Test(pause_masks, only_failed_checks_make_a_container_unhealthy) {
 Test(pause_masks, a_label_does_not_make_an_object_internal) {
   cr_expect(docker::isInternal(R"({"Name":"drover.storage.x"})"));
   cr_expect(docker::isInternal(R"({"Actor":{"ID":"a","Attributes":{"name":"drover.storage.x"}}})"));
+  cr_expect(docker::isInternal(R"({"RepoTags":["drover.storage.x:1"]})"));
+  cr_expect_not(docker::isInternal(R"({"RepoTags":["app:1","drover.storage.x:1"]})"));
   cr_expect_not(docker::isInternal(R"({"Name":"data","Labels":{"Name":"drover.storage.x"}})"));
 }
