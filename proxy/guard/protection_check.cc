@@ -11,6 +11,7 @@
 #include "docker/protection.h"
 #include "orchestrator/names/node_name.h"
 #include "services/spec/predefined_networks.h"
+#include "services/spec/spec_json.h"
 #include "services/spec/task_files.h"
 #include "storage/jobs/volume_access.h"
 
