@@ -16,6 +16,17 @@ constexpr base::milliseconds templateDelay(500), pauseAfterRefusal(30'000);
 // The record of its successor, on another node, may come a moment later.
 constexpr base::milliseconds removedAfter(1'000);
 
+// Returns nullptr unless a service of this name was made from a container.
+const Service* scaledService(const ServiceDirectory& directory, const std::string& name) {
+  const Service* service = directory.service(name).object;
+  return service && service->asked.name == name && !service->asked.madeOf.empty() ? service
+                                                                                  : nullptr;
+}
+
+std::string templateIdOf(const Service& service) {
+  return service.asked.madeOf.substr(service.asked.madeOf.find('/') + 1);
+}
+
 }  // namespace
 
 TemplateWatch::TemplateWatch(Parts parts)
@@ -85,29 +96,36 @@ void TemplateWatch::reconcile() {
 
 // A template that is not protected may be a member's. It must keep to the limits, and cannot take
 // over the service of a protected template that still runs.
-void TemplateWatch::guard(const Service* service, const ServiceSpec& spec) const {
+base::Task<> TemplateWatch::guard(std::string name, std::string spec) const {
   const ServiceAccess& access = parts_.edits.access();
-  const Service next = parts_.edits.check(spec);
-  if (!access.judge(next).isAllowed()) return;
+  const Service next = parts_.edits.check(ServiceSpec(spec));
+  if (!access.judge(next).isAllowed()) co_return;
+  const Service* service = scaledService(parts_.directory, name);
   access.requireRoom(access.growth(service, next));
-  if (!service) return;
-  const std::string& origin = service->asked.madeOf;
-  const auto* former = parts_.index.find(origin.substr(origin.find('/') + 1)).entry;
-  const std::string why = former && former->second.running ? access.whyProtected(*service) : "";
-  if (!why.empty()) catalog::refuseProtected("service " + service->asked.name, why);
+  const auto* former = service ? parts_.index.find(templateIdOf(*service)).entry : nullptr;
+  if (!former || !former->second.running) co_return;
+  const auto requireUnprotected = [&access](std::string container) {
+    return catalog::requireUnprotected(access.restrictions(), allowlist::Reference::Kind::container,
+                                       std::move(container));
+  };
+  const std::string formerId = former->first;
+  base::Task<> check = requireUnprotected(templateIdOf(next));
+  const base::Status nextIsUnprotected = co_await base::statusOf(std::move(check));
+  if (nextIsUnprotected.code() == 403) co_return;
+  check = requireUnprotected(formerId);
+  co_await std::move(check);
 }
 
 // Without a spec it is removed. A service that somebody else has made is never changed.
 base::Task<> TemplateWatch::apply(std::string name, std::string spec) {
-  const Service* service = parts_.directory.service(name).object;
-  const bool isOurs = service && service->asked.name == name && !service->asked.madeOf.empty();
   ServiceSpec document(spec);
   try {
     if (!spec.empty() && parts_.edits.access().restrictions().hasDeployers)
-      guard(isOurs ? service : nullptr, document);
+      co_await guard(name, spec);
+    const Service* service = scaledService(parts_.directory, name);
     if (spec.empty()) {
       co_await parts_.edits.removeService(name);
-    } else if (isOurs) {
+    } else if (service) {
       ServiceEdits::Update update{service->index};
       co_await parts_.edits.updateService(name, std::move(document), std::move(update));
     } else {

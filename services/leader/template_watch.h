@@ -27,7 +27,7 @@ class TemplateWatch {
  private:
   void reconcile();
   bool isHeardOf(const Service& service) const;
-  void guard(const Service* service, const ServiceSpec& spec) const;
+  base::Task<> guard(std::string name, std::string spec) const;
   base::Task<> apply(std::string service, std::string spec);
 
   Parts parts_;
