@@ -108,6 +108,12 @@ void StackAccess::requireAllowed(const std::string& stack, const Revision& revis
   if (!verdict.isAllowed()) catalog::refuseProtected("stack " + stack, verdict.refusal);
 }
 
+base::Task<> StackAccess::requireReadable(std::string stack, const Revision& revision) const {
+  allowlist::Verdict verdict = judge(stacks_.content(revision).specs);
+  if (!verdict.isAllowed()) catalog::refuseProtected("stack " + stack, verdict.refusal);
+  co_await catalog::requireUnprotected(site_.context.restrictions, std::move(verdict.references));
+}
+
 base::Task<> StackAccess::requireUnprotected(std::string name) const {
   if (const std::string why = site_.services.access.whyStackProtected(name); !why.empty())
     catalog::refuseProtected("stack " + name, why);

@@ -18,6 +18,8 @@ class StackAccess {
   base::Task<> requireUnprotected(std::string stack) const;
   // Refuses a revision that a member could not have written.
   void requireAllowed(const std::string& stack, const Revision& revision) const;
+  // Also refuses one that refers to a protected object. `revision` must exist when the task starts.
+  base::Task<> requireReadable(std::string stack, const Revision& revision) const;
 
   // Returns why a member may not apply these changes, one entry for each part.
   base::Task<std::vector<std::string>> refusalsOf(const StackSpecs& wanted,

@@ -115,9 +115,9 @@ base::Task<std::string> showFiles(const Module& module, const catalog::ApiReques
   const Stacks& stacks = module.stacks;
   const bool isAdmin = request.principal.isAdmin();
   if (!isAdmin) co_await module.access.requireUnprotected(request.object);
-  const Revision& revision =
+  const Revision revision =
       stacks.revision(request.object, revisionParameter(request.query, "revision").value_or(0));
-  if (!isAdmin) module.access.requireAllowed(request.object, revision);
+  if (!isAdmin) co_await module.access.requireReadable(request.object, revision);
   const Source source = stacks.content(revision).source;
   base::JsonWriter json;
   writeSource(json.object().member("Revision", revision.number), source);
