@@ -15,9 +15,10 @@
 #include "docker/image_pull.h"
 #include "docker/image_reference.h"
 #include "docker/version.h"
+#include "orchestrator/create/member_references.h"
 #include "orchestrator/create/rancher_dns.h"
-
 #include "orchestrator/images/image_rules.h"
+
 namespace orchestrator {
 namespace {
 
@@ -64,6 +65,7 @@ LocalCreate::LocalCreate(base::Loop& loop, docker::Engine& engine, docker::Local
       volumeMove_(volumeMove),
       networks_(networks),
       placements_(placements),
+      restrictions_(restrictions),
       digests_(loop, engine, local, locator),
       trust_(local, locator, adminImages, restrictions) {}
 
@@ -109,6 +111,12 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
   scheduler_.announce(admission.reservation, order.name, order.facts, order.token);
   ImageTrust::Choice trusted;
   if (trust_.isOn()) {
+    const base::Status usable =
+        co_await checkMemberReferences(local_, restrictions_, order.request);
+    if (!usable.ok()) {
+      made.reply = refused(usable.code(), usable.why());
+      co_return made;
+    }
     base::Result<ImageTrust::Choice> chosen = co_await trust_.choose(
         order.request, order.platform, order.headers, asked.policy.pullAlways);
     if (!chosen.ok()) {

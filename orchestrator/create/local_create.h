@@ -124,6 +124,7 @@ class LocalCreate {
   volumes::VolumeMove& volumeMove_;
   overlay::NetworkParts& networks_;
   PlacementLog& placements_;
+  const catalog::Restrictions& restrictions_;
   ImageDigests digests_;
   ImageTrust trust_;
   Vacate vacate_;

@@ -3,6 +3,7 @@
 import base64
 import json
 import subprocess
+import time
 from types import SimpleNamespace
 
 import pytest
@@ -261,6 +262,34 @@ def test_a_scaled_container_stays_the_members_own(member):
     member.docker("rm", "--force", "web")
 
 
+def test_a_scaled_container_takes_no_service_from_a_protected_project(cluster, one, member, busybox):
+    def run(client, name, *labels):
+        options = [f"--label={each}" for each in ("io.drover.scale=2", *labels)]
+        client.docker("run", "--detach", "--init", "--name", name, *options, busybox, "sleep", "1d")
+
+    project = "com.docker.compose.project=ops"
+    one.docker("create", "--name=agent", "--privileged", f"--label={project}", busybox, "true")
+    run(one, "ops-web-1", project, "com.docker.compose.service=web", "com.docker.compose.container-number=1")
+    before = wait_until(lambda: one.api.get("/services/ops_web").json().get("Spec"), 30)
+    time.sleep(1)  # the newest template counts, and a container's creation time is in seconds
+    run(member, "ops_web")
+    wait_until(lambda: any("from its template container" in each.log() for each in cluster), 30)
+    assert one.api.get("/services/ops_web").json()["Spec"] == before
+    one.docker("rm", "--force", "ops_web", "ops-web-1")
+
+
+def test_a_replica_gets_no_mounts_of_a_protected_container_that_took_a_name(one, member, busybox):
+    run = ("run", "--detach", "--init")
+    member.docker(*run, "--name=base", busybox, "sleep", "1d")
+    member.docker(*run, "--name=web", "--label=io.drover.scale=2", "--volumes-from=base", busybox, "sleep", "1d")
+    replica = wait_until(lambda: one.docker("ps", "--quiet", "--filter=label=com.docker.swarm.service.name=web"), 30)
+    member.docker("rm", "--force", "base")
+    one.docker(*run, "--name=base", "--volume=/etc:/host:ro", busybox, "sleep", "1d")
+    one.docker("kill", replica)
+    wait_until(lambda: "container base is protected" in one.docker("service", "ps", "--no-trunc", "web"), 60)
+    one.docker("rm", "--force", "web", "base")
+
+
 def test_the_labels_of_an_image_are_judged(one, member):
     def load(tag, *labels):
         changes = [f"--change=LABEL {each}" for each in labels]
@@ -422,6 +451,19 @@ services:
     one.docker("service", "rm", "guest")
 
 
+def test_an_earlier_revision_that_uses_a_protected_volume_stays_hidden(one, member, busybox, tmp_path):
+    one.docker("volume", "create", "--label=io.drover.protected=true", "vault")
+    for mounts in ('["vault:/v"]', "[]"):
+        write(tmp_path, {"compose.yaml": f"""
+services:
+  web: {{image: "{busybox}", deploy: {{replicas: 0}}, volumes: {mounts}}}
+volumes: {{vault: {{external: true}}}}
+"""})
+        plugin.run(one, "stack", "deploy", "--force", "site", cwd=tmp_path)
+    assert member.api.get("/drover/stacks/site/files").status == 200
+    refused(member.api.get("/drover/stacks/site/files?revision=1"), "volume vault is protected")
+
+
 @pytest.mark.parametrize("exception, option", [("cap=NET_ADMIN", "cap_add: [NET_ADMIN]"),
                                                ("secret=key", "secrets: [key]")])
 def test_an_admins_deploy_takes_over_a_stack_whose_exception_was_withdrawn(cluster, one, member, busybox, tmp_path,
@@ -487,6 +529,8 @@ def test_an_environment_has_a_quota_of_objects(cluster, member):
     for kind, body in (("secrets", {"Name": "key", "Data": "YQ=="}), ("configs", {"Name": "page", "Data": "YQ=="}),
                        ("services", spec("web")), ("volumes", {"Name": "data"}), ("networks", {"Name": "back"})):
         refused(member.api.post(f"/{kind}/create", body), "objects=0")
+    snapshots = {"Image": "busybox", "Labels": {"io.drover.snapshot.schedule": "1h"}, "HostConfig": {"Binds": ["a:/a"]}}
+    refused(member.api.post("/containers/create", snapshots), "objects=0")
     assert cluster[0].api.post("/secrets/create", {"Name": "key", "Data": "YQ=="}).status == 201
     update_environment(cluster, Limits={"objects": 10000})
     assert member.api.post("/configs/create", {"Name": "page", "Data": "YQ=="}).status == 201

@@ -1,0 +1,52 @@
+#include "orchestrator/create/member_references.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "base/json.h"
+#include "base/url.h"
+#include "catalog/node_client.h"
+#include "catalog/unprotected.h"
+#include "docker/heads.h"
+#include "docker/protection.h"
+
+namespace orchestrator {
+namespace {
+
+bool isMembersRequest(const docker::CreateRequest& request) {
+  return std::ranges::any_of(request.labels(), [](const auto& each) {
+    return each.first == docker::authorLabel && each.second == docker::memberAuthor;
+  });
+}
+
+base::Task<> requireUsableByMember(docker::LocalEngine& local,
+                                   const catalog::Restrictions& restrictions, std::string name) {
+  base::HttpCall call = base::httpGet("/containers/" + base::encodeQueryValue(name) + "/json",
+                                      catalog::inspectTimeout, catalog::maxAnswer);
+  const base::HttpReply reply = co_await local.engine().call(std::move(call));
+  if (reply.status != 200 && reply.status != 404)
+    throw base::ApiError(
+        503, "cannot inspect container " + name + ": " + docker::errorMessage(reply.body));
+  const rapidjson::Document inspection = base::parseJson(reply.body);
+  const rapidjson::Value& given = base::child(base::child(inspection, "Config"), "Labels");
+  if (base::text(given, docker::authorLabel) == docker::memberAuthor) co_return;
+  co_await catalog::requireUnprotected(restrictions, allowlist::Reference::Kind::container,
+                                       std::move(name));
+}
+
+}  // namespace
+
+base::Task<base::Status> checkMemberReferences(docker::LocalEngine& local,
+                                               const catalog::Restrictions& restrictions,
+                                               const docker::CreateRequest& request) {
+  if (!isMembersRequest(request)) co_return base::Status();
+  for (std::string& each : request.containers()) {
+    base::Task<> check = requireUsableByMember(local, restrictions, std::move(each));
+    base::Status usable = co_await base::statusOf(std::move(check));
+    if (!usable.ok()) co_return usable;
+  }
+  co_return base::Status();
+}
+
+}  // namespace orchestrator
