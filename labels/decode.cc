@@ -25,15 +25,18 @@ class Decoder {
  public:
   explicit Decoder(Decoded& result) : result_(result) {}
 
+  void checkUnknownLabels() {
+    for (const auto& label : result_.policy.labels) {
+      if (!findKey(label.first, Where::containerLabel)) checkUnknown(label.first);
+    }
+  }
+
   void readLabels() {
     // In the table's order, so that the outcome does not depend on how labels are sorted.
     std::vector<std::pair<const Key*, const Labels::value_type*>> known;
     for (const auto& label : result_.policy.labels) {
-      if (const Key* key = findKey(label.first, Where::containerLabel)) {
+      if (const Key* key = findKey(label.first, Where::containerLabel))
         known.emplace_back(key, &label);
-      } else {
-        checkUnknown(label.first);
-      }
     }
     std::stable_sort(known.begin(), known.end(),
                      [](const auto& a, const auto& b) { return a.first < b.first; });
@@ -175,6 +178,7 @@ Decoded decode(const docker::CreateRequest& request, const Defaults& defaults) {
   sortForMeeting(policy.ports);
   result.problem = beyondBounds(policy);
   Decoder decoder(result);
+  decoder.checkUnknownLabels();
   decoder.readLabels();
   decoder.readEnvironment(request.env());
   decoder.compareHealthchecks(request.hasHealthcheck());
@@ -193,7 +197,10 @@ Decoded decode(Labels labels) {
   result.policy.labels = std::move(labels);
   result.policy.identity = identityOf(result.policy.labels);
   result.policy.isTask = result.policy.labels.contains(taskLabel);
-  Decoder(result).readLabels();
+  // The labels of an existing container include droverd's own, which must not hide the others.
+  Decoder decoder(result);
+  decoder.readLabels();
+  decoder.checkUnknownLabels();
   return result;
 }
 

@@ -2,6 +2,7 @@
 
 #include "labels/keys.h"
 
+#include "labels/decode.h"
 #include "labels/node_rules.h"
 #include "labels/reference.h"
 
@@ -110,4 +111,11 @@ Test(keys, all_of_them_are_one_line) {
         "com.docker.swarm.{constraints, ", "} constraint: affinity: reschedule: whitelist:"})
     cr_expect_neq(line.find(part), std::string::npos, "%s in %s", part, line.c_str());
   cr_expect_eq(line.find('\n'), std::string::npos);
+}
+
+Test(keys, a_label_that_droverd_has_added_hides_no_other) {
+  const labels::Decoded decoded =
+      labels::decode(Labels{{"io.drover.image", "app:1"}, {"io.drover.publish", "host"}});
+  cr_expect(decoded.policy.publishesOnHost);
+  cr_expect(decoded.problem.has_value());
 }
