@@ -73,6 +73,13 @@ void checkNewVolumeName(Check& check, const rapidjson::Value& name) {
   check.refer(Reference::Kind::volume, base::asText(name));
 }
 
+// The labels of a mount become those of the volume that it creates.
+void checkVolumeOptions(Check& check, const rapidjson::Value& options) {
+  if (check.isStored()) return;
+  for (const std::string& group : groupsOf(base::textMap(options, "Labels")))
+    check.refer(Reference::Kind::group, group);
+}
+
 Shape mountShape() {
   using namespace shape;
   const Shape driver =
@@ -89,7 +96,8 @@ Shape mountShape() {
                  {"VolumeOptions", object({{"NoCopy", truth()},
                                            {"Labels", labelsShape()},
                                            {"Subpath", text()},
-                                           {"DriverConfig", driver}})},
+                                           {"DriverConfig", driver}},
+                                          checkVolumeOptions)},
                  {"TmpfsOptions", object({{"SizeBytes", number()},
                                           {"Mode", number()},
                                           {"Options", listOf(texts(checkTmpfsOptions))}})}},

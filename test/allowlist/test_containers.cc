@@ -193,7 +193,11 @@ Test(containers, references_are_reported_unless_an_exception_names_them) {
                                               devRules())) == "container other, volume main");
 }
 
-Test(containers, a_sidekick_refers_to_its_project) {
+Test(containers, a_sidekick_and_a_new_volume_refer_to_their_project) {
+  const std::string mount =
+      R"({"HostConfig":{"Mounts":[{"Type":"volume","Target":"/v",)"
+      R"("VolumeOptions":{"Labels":{"com.docker.compose.project":"ops"}}}]}})";
+  cr_expect(test::referencesOf(checkContainer(mount, devRules())) == "group ops");
   const std::string sidekicks = R"({"s":{"labels":{"com.docker.compose.project":"ops"}}})";
   cr_expect(test::referencesOf(checkContainer(withLabel("io.drover.task.sidekicks", sidekicks),
                                               devRules())) == "group ops");
