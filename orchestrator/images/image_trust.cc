@@ -21,6 +21,17 @@
 #include "orchestrator/images/image_rules.h"
 
 namespace orchestrator {
+namespace {
+
+// A member's container or service can become protected, while the member still owns its tag.
+bool isWrittenByMember(const docker::CreateRequest& request) {
+  return std::ranges::any_of(request.labels(), [](const auto& each) {
+    return (each.first == docker::authorLabel || each.first == docker::protectedTaskLabel) &&
+           each.second == docker::memberAuthor;
+  });
+}
+
+}  // namespace
 
 std::string ImageTrust::pullHeaders(std::string_view image, std::string headers) const {
   return docker::withStoredAuth(restrictions_.registryAuth, image, std::move(headers));
@@ -190,15 +201,16 @@ base::Task<base::Result<ImageTrust::Choice>> ImageTrust::choose(
   const std::string image = request.image();
   headers = pullHeaders(image, std::move(headers));
   try {
-    choice.isProtected = co_await isProtected(request);
+    const bool needsTrust = co_await isProtected(request);
+    choice.trustsLabels = needsTrust && !isWrittenByMember(request);
     for (const std::string& each : request.mountedImages()) {
-      if (choice.isProtected && !namesContent(each))
+      if (needsTrust && !namesContent(each))
         throw base::ApiError(409, "members of " + restrictions_.rules.environment +
                                       " can move the tag " + each +
                                       ", so a protected container must mount that image by its "
                                       "digest or its full ID");
     }
-    if (!choice.isProtected || image.empty() || namesContent(image)) co_return choice;
+    if (!needsTrust || image.empty() || namesContent(image)) co_return choice;
     // droverd imports a pseudo-image itself, in the place of a pull.
     if (!pullsAlways && docker::pseudoImageOf(image) == docker::PseudoImage::none)
       choice.confirmed = co_await confirmedImage(image, headers);
@@ -253,7 +265,7 @@ base::Task<base::Status> ImageTrust::pin(docker::CreateRequest& request, Choice 
       !locator_.isSameImage(id, choice.confirmed))
     co_return base::Status(409, "the tag " + image + " was moved during the create; try again");
   useKnownImageId(request, id);
-  if (choice.isProtected) co_return base::Status();
+  if (choice.trustsLabels) co_return base::Status();
   const auto isRouteLabel = [](const auto& each) {
     return labels::targetOf(labels::lowered(each.first)) == labels::Target::route;
   };

@@ -32,7 +32,7 @@ class ImageTrust {
   std::string pullHeaders(std::string_view image, std::string headers) const;
 
   struct Choice {
-    bool isProtected = false;
+    bool trustsLabels = false;   // those of the image need not pass the allow-list
     std::string pulled = {};     // the name by digest of what was pulled for it
     std::string confirmed = {};  // the ID of the admin's image, if nothing was pulled
   };

@@ -43,10 +43,13 @@ std::vector<std::string> releasedSources(const Service& service, const Task& tas
 
 // A task keeps these labels when its service changes. Route labels of the service itself are read
 // with the service's current author.
-std::string withAccessMarks(std::string body, const Service& service, bool isProtected) {
+std::string withAccessMarks(std::string body, const Service& service, const Task& task,
+                            bool isProtected) {
   if (!isProtected && !service.hasMemberEdits) return body;
   docker::CreateRequest request(body);
-  if (isProtected) request.setLabel(docker::protectedTaskLabel, "true");
+  if (isProtected)
+    request.setLabel(docker::protectedTaskLabel,
+                     service.isRestricted(task.revision) ? docker::memberAuthor : "true");
   const auto isRouteLabel = [](const auto& each) {
     const labels::Target target = labels::targetOf(labels::lowered(each.first));
     return target == labels::Target::route || target == labels::Target::request;
@@ -115,7 +118,8 @@ base::Task<> TaskRunner::make(std::string id) {
   if (fault.empty()) {
     const bool isProtected = co_await parts_.access.needsTrustedImage(*service);
     findAgain();
-    if (service) request.body = withAccessMarks(std::move(request.body), *service, isProtected);
+    if (service)
+      request.body = withAccessMarks(std::move(request.body), *service, *task, isProtected);
   }
   if (!task) co_return;
   if (fault.empty()) {

@@ -6,6 +6,7 @@
 #include "base/api_error.h"
 #include "catalog/container_spec.h"
 #include "catalog/unprotected.h"
+#include "docker/protection.h"
 #include "services/spec/container_template.h"
 #include "services/spec/spec_json.h"
 
@@ -23,8 +24,10 @@ const Service* scaledService(const ServiceDirectory& directory, const std::strin
                                                                                   : nullptr;
 }
 
-std::string templateIdOf(const Service& service) {
-  return service.asked.madeOf.substr(service.asked.madeOf.find('/') + 1);
+bool isMembersTemplate(const Service& service) {
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  const rapidjson::Value& container = part(part(spec, "TaskTemplate"), "ContainerSpec");
+  return base::text(part(container, "Labels"), docker::authorLabel) == docker::memberAuthor;
 }
 
 }  // namespace
@@ -94,26 +97,22 @@ void TemplateWatch::reconcile() {
   if (!specs.empty() || !goneSince_.empty()) controller_.wake();
 }
 
-// A template that is not protected may be a member's. It must keep to the limits, and cannot take
-// over the service of a protected template that still runs.
+// A member's template must pass the allow-list, and cannot take over the service of an admin's
+// protected template that still runs. The limits apply to any that a member could have created.
 base::Task<> TemplateWatch::guard(std::string name, std::string spec) const {
   const ServiceAccess& access = parts_.edits.access();
   const Service next = parts_.edits.check(ServiceSpec(spec));
-  if (!access.judge(next).isAllowed()) co_return;
+  const allowlist::Verdict verdict = access.judge(next);
+  if (!verdict.isAllowed() && isMembersTemplate(next)) throw base::ApiError(403, verdict.refusal);
+  if (!verdict.isAllowed()) co_return;
   const Service* service = scaledService(parts_.directory, name);
   access.requireRoom(access.growth(service, next));
-  const auto* former = service ? parts_.index.find(templateIdOf(*service)).entry : nullptr;
-  if (!former || !former->second.running) co_return;
-  const auto requireUnprotected = [&access](std::string container) {
-    return catalog::requireUnprotected(access.restrictions(), allowlist::Reference::Kind::container,
-                                       std::move(container));
-  };
-  const std::string formerId = former->first;
-  base::Task<> check = requireUnprotected(templateIdOf(next));
-  const base::Status nextIsUnprotected = co_await base::statusOf(std::move(check));
-  if (nextIsUnprotected.code() == 403) co_return;
-  check = requireUnprotected(formerId);
-  co_await std::move(check);
+  if (!service || isMembersTemplate(*service) || !isMembersTemplate(next)) co_return;
+  const std::string& origin = service->asked.madeOf;
+  const auto* former = parts_.index.find(origin.substr(origin.find('/') + 1)).entry;
+  if (former && former->second.running)
+    co_await catalog::requireUnprotected(access.restrictions(),
+                                         allowlist::Reference::Kind::container, former->first);
 }
 
 // Without a spec it is removed. A service that somebody else has made is never changed.
