@@ -111,12 +111,6 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
   scheduler_.announce(admission.reservation, order.name, order.facts, order.token);
   ImageTrust::Choice trusted;
   if (trust_.isOn()) {
-    const base::Status usable =
-        co_await checkMemberReferences(local_, restrictions_, order.request);
-    if (!usable.ok()) {
-      made.reply = refused(usable.code(), usable.why());
-      co_return made;
-    }
     base::Result<ImageTrust::Choice> chosen = co_await trust_.choose(
         order.request, order.platform, order.headers, asked.policy.pullAlways);
     if (!chosen.ok()) {
@@ -221,10 +215,12 @@ base::Task<base::HttpReply> LocalCreate::byCheckedImage(const CreateOrder& order
                                                         ImageTrust::Choice trusted) {
   if (!trust_.isOn()) co_return co_await byEngineOnAll(order, std::move(asked));
   base::Status checked = co_await trust_.pin(asked.request, trusted);
+  // This comes last, because a name can change its meaning during a pull.
+  if (checked.ok()) checked = co_await checkMemberReferences(local_, restrictions_, order.request);
   if (!checked.ok()) co_return refused(checked.code(), checked.why());
   asked.body = asked.request.body();
   base::HttpReply made = co_await byEngineOnAll(order, asked);
-  if (made.status != 201 || order.platform.empty() || trusted.isProtected) co_return made;
+  if (made.status != 201 || order.platform.empty() || trusted.trustsLabels) co_return made;
   const std::string id(base::text(base::parseJson(made.body), "Id"));
   checked = co_await trust_.checkCreated(asked.request, id);
   if (checked.ok()) co_return made;

@@ -30,7 +30,10 @@ base::Task<> requireUsableByMember(docker::LocalEngine& local,
         503, "cannot inspect container " + name + ": " + docker::errorMessage(reply.body));
   const rapidjson::Document inspection = base::parseJson(reply.body);
   const rapidjson::Value& given = base::child(base::child(inspection, "Config"), "Labels");
-  if (base::text(given, docker::authorLabel) == docker::memberAuthor) co_return;
+  // Once its container is renamed or removed, the engine takes such a name for the start of an ID.
+  const bool mayBePrefix =
+      name.size() < 64 && name.find_first_not_of("0123456789abcdef/") == std::string::npos;
+  if (!mayBePrefix && base::text(given, docker::authorLabel) == docker::memberAuthor) co_return;
   co_await catalog::requireUnprotected(restrictions, allowlist::Reference::Kind::container,
                                        std::move(name));
 }
