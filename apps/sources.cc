@@ -85,6 +85,21 @@ bool selectsOtherFiles(const std::string& stack, const Source& before, const Sou
   return first.paths() != second.paths();
 }
 
+// A variable can select any file of an admin's repository, also in a later commit.
+void refuseMemberVariables(const DeployRequest& request, const GitRemote& remote,
+                           const Source& before, const Source& after) {
+  const bool changesVariables =
+      before.variables != after.variables || before.profiles != after.profiles ||
+      (!request.source.environment.empty() && before.environment != after.environment);
+  if (changesVariables && remote.hasAdminsSecret())
+    throw base::ApiError(403, "the stack reads " + remote.text() +
+                                  " with an admin's secret, so only an admin's deploy can change "
+                                  "its variables and profiles; commit the change instead");
+  if (selectsOtherFiles(request.stack, before, after))
+    throw base::ApiError(403, "only an admin can change a variable that selects files of " +
+                                  remote.text() + ", because an admin has linked the stack");
+}
+
 // Compose ignores COMPOSE_PROFILES beside --profile, which this deploy has not been given.
 void warnOfKeptProfiles(const Source& source, Draft& draft) {
   if (source.profiles.empty()) return;
@@ -222,11 +237,8 @@ base::Task<docker::ComposeProject> Sources::read(const DeployRequest& request, D
   const bool isTemplate = request.origin || draft.revision.origin;
   if (!isTemplate) applyVariables(request, source);
   const std::optional<GitLink>& link = request.git ? request.git : draft.stack.git;
-  // Otherwise a variable would let a member read any file of the repository with an admin's secret.
-  if (request.isRestricted && link && !link->remote.isRestricted &&
-      selectsOtherFiles(request.stack, before, source))
-    throw base::ApiError(403, "only an admin can change a variable that selects files of " +
-                                  link->remote.text() + ", because an admin has linked the stack");
+  if (request.isRestricted && link && !link->remote.isRestricted)
+    refuseMemberVariables(request, link->remote, before, source);
   if (request.git) {
     co_await readGit(*request.git, draft);
   } else if (request.origin) {
