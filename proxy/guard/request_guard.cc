@@ -12,7 +12,6 @@
 #include "docker/image_reference.h"
 #include "docker/query.h"
 #include "labels/quantity.h"
-#include "labels/storage_policy.h"
 #include "labels/text.h"
 #include "orchestrator/names/reserved_names.h"
 #include "proxy/guard/audit_details.h"
@@ -75,7 +74,6 @@ struct RequestGuard::Members {
       : c(c),
         networks(overlay.networks),
         services(services),
-        volumes(volumes),
         maxBody(maxBody),
         swarmApi(swarmApi),
         containers(c, orchestrator.successors),
@@ -98,7 +96,6 @@ struct RequestGuard::Members {
   const allowlist::Rules& rules = c.restrictions.rules;
   const overlay::NetworkDirectory& networks;
   services::Module& services;
-  const storage::Directory& volumes;
   const size_t maxBody;
   const bool swarmApi;
   ContainerVerdicts containers;
@@ -238,11 +235,11 @@ base::Task<> RequestGuard::Members::admitObject(allowlist::Body kind, const std:
   const uint64_t copies = labels::parseCount(given[std::string(services::scaleLabel)]).value_or(1);
   services::ServiceAccess::Usage growth;
   growth.containers = static_cast<int64_t>(std::clamp<uint64_t>(copies, 1, UINT32_MAX));
-  // Storage labels put the container's volumes into the cluster's store.
-  if (!labels::storageLabelsOf({given.begin(), given.end()}).empty())
-    growth.objects =
-        std::ranges::count_if(docker::CreateRequest(body).volumes(),
-                              [this](const auto& each) { return !volumes.named(each); });
+  // A storage label of the container, its image or its mount makes a volume an object.
+  growth.objects =
+      std::ranges::count_if(docker::CreateRequest(body).volumes(), [this](const auto& each) {
+        return c.objects.holders(docker::ObjectKind::volume, each).empty();
+      });
   services.access.requireRoom(growth);
 }
 
