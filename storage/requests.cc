@@ -3,11 +3,13 @@
 #include "base/fault.h"
 #include "base/request_members.h"
 #include "base/url.h"
+#include "catalog/unprotected.h"
 #include "docker/internal_objects.h"
 #include "storage/cluster_restore.h"
 #include "storage/jobs/exports.h"
 #include "storage/jobs/lost_volumes.h"
 #include "storage/jobs/per_node_volumes.h"
+#include "storage/jobs/users.h"
 #include "storage/jobs/volume_access.h"
 #include "storage/views.h"
 
@@ -79,14 +81,18 @@ void Requests::addVolumeRoutes() {
   routes.add({"POST", "/drover/volumes/{name}/move", "volume.move",
               "Starts a job that moves the volume and its containers. Body: `Node`.",
               maxStorageRequest, 202},
-             toHome("move"));
+             [this](Request request) {
+               return admittedMove(request, forward("move", request.object, request.body));
+             });
   routes.declareMembers("Node:text");
   routes.add(
       {"POST", "/drover/volumes/{name}/promote", "volume.promote",
        "Starts a job that makes a replica the home, if that is down or has lost the volume. Body: "
        "`Node`, `AcceptLoss`.",
        maxStorageRequest, 202},
-      [this](Request request) { return admitted(request, promote(request.object, request.body)); });
+      [this](Request request) {
+        return admittedMove(request, promote(request.object, request.body));
+      });
   routes.declareMembers("Node:text AcceptLoss:flag");
   routes.add({"POST", "/drover/volumes/{name}/accept", "volume.promote",
               "Starts a job that saves the replica of a lost volume as a snapshot, and continues "
@@ -143,6 +149,8 @@ base::Task<std::string> Requests::admitted(const catalog::ApiRequest& request,
   co_await admit(request.principal, request.object);
   const std::string to(base::text(requestObject(request.body), "To"));
   if (!to.empty()) co_await admit(request.principal, to);
+  if (!to.empty() && !request.principal.isAdmin())
+    site_.services.access.requireRoom({.objects = 1});
   const Volume* volume = site_.volumes.named(request.object);
   const std::string group(
       base::text(base::child(requestObject(request.body), "Add"), "io.drover.snapshot.group"));
@@ -151,6 +159,22 @@ base::Task<std::string> Requests::admitted(const catalog::ApiRequest& request,
     throw base::ApiError(
         403, "only an admin can add a volume to a group outside of a Compose project or stack");
   co_return co_await work;
+}
+
+// The containers of a volume follow it, and their other volumes follow them.
+base::Task<std::string> Requests::admittedMove(const catalog::ApiRequest& request,
+                                               base::Task<std::string> work) {
+  if (!request.principal.isAdmin()) {
+    Volume first;
+    first.name = request.object;
+    first.home = co_await homeOf(request.object);
+    const Cargo cargo = cargoOf(site_, first);
+    for (const std::string& each : cargo.volumes) co_await requireUnprotectedVolume(site_, each);
+    for (const Follower& each : cargo.containers)
+      co_await catalog::requireUnprotected(site_.context.restrictions,
+                                           allowlist::Reference::Kind::container, each.id);
+  }
+  co_return co_await admitted(request, std::move(work));
 }
 
 base::Task<std::string> Requests::homeOf(std::string name) {

@@ -38,6 +38,9 @@ class Requests {
   // Runs `work` once the volumes that the request names are admitted.
   base::Task<std::string> admitted(const catalog::ApiRequest& request,
                                    base::Task<std::string> work);
+  // The same, and the volumes and containers that would follow the volume.
+  base::Task<std::string> admittedMove(const catalog::ApiRequest& request,
+                                       base::Task<std::string> work);
   base::Task<std::string> homeOf(std::string name);
   // Sends the request, with the volume's name, to its home.
   base::Task<std::string> forward(std::string operation, std::string name, std::string body);

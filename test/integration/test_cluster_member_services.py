@@ -304,6 +304,25 @@ def test_the_labels_of_an_image_are_judged(one, member):
     member.docker("create", f"--label={HOST_CONFIG}={{}}", "planted", "true")
 
 
+def test_a_members_service_inherits_no_refused_label_once_it_is_protected(one, member):
+    image = member.docker("import", "--change=LABEL io.drover.socket=engine", "-", "labeled", input=bytes(1024))
+    service(member.api, "web", "--no-resolve-image", image=image, replicas=0)
+    one.docker("service", "update", "--detach", "--no-resolve-image", "--label-add=io.drover.protected=true",
+               "--replicas=1", "web")
+    wait_until(lambda: "the image's Labels" in one.docker("service", "ps", "--no-trunc", "web"), 60)
+
+
+def test_a_container_that_is_created_by_id_keeps_its_health_action(one, member):
+    member.docker("run", "--detach", "--init", "--name=sick", "--label=io.drover.health.action=restart",
+                  "--health-cmd=false", "--health-interval=1s", "--health-retries=1", "busybox", "sleep", "1d")
+
+    def started():
+        return one.api.get("/containers/sick/json").json()["State"]["StartedAt"]
+
+    first = started()
+    wait_until(lambda: started() != first, 60, what="a restart")
+
+
 def test_a_container_is_created_by_id_and_shows_the_name(cluster, member, compose_v2, tmp_path):
     for node in cluster:
         name = f"on-{node.name}"
@@ -721,6 +740,8 @@ def test_an_admins_git_link_keeps_its_token_and_its_rights(one, member, tmp_path
         for command in (("rm", "--force"), ("deploy", "-f", "compose.yaml")):
             assert "an admin's secret" in plugin.error(member, "stack", *command, "site", cwd=tmp_path / "local")
         assert "No changes" in plugin.drover(member, "stack", "sync", "site")
+        for verb in ("deploy", "sync"):
+            refused(member.api.post(f"/drover/stacks/site/{verb}", {"Variables": {"A": "1"}}), "commit the change")
         git.commit("site", {"compose.yaml": f"services: {{app: {{{SLEEPER}, cap_add: [NET_ADMIN]}}}}"})
         plugin.run(one, "stack", "sync", "--detach", "site")
     one.docker("secret", "rm", "token")
@@ -755,6 +776,14 @@ def test_a_member_restores_a_snapshot_although_the_workers_image_was_replaced(cl
     one.docker("create", "--label=io.drover.protected=true", "--volume=notes:/d", image_id(one.api, "busybox"), "true")
     assert "io.drover.protected" in plugin.run(one, "volume", "restore", "notes", "--to", "notes3", timeout=240)[1]
     assert "volume notes3 is protected" in error_of(member.api, "create", "--volume=notes3:/d", "busybox", "true")
+
+
+def test_a_member_cannot_move_a_protected_container_through_another_volume(one, member, busybox):
+    project = "--label=com.docker.compose.project=shop"
+    member.docker("volume", "create", project, "shop_data")
+    member.docker("create", "--name=db", project, "--volume=shop_data:/d", "--volume=cache:/c", busybox, "true")
+    one.docker("create", "--name=backup", PRIVILEGE, "--volume=shop_data:/d:ro", busybox, "true")
+    refused(member.api.post("/drover/volumes/cache/move", {}), "container backup has")
 
 
 def test_a_lost_volume_stays_protected_by_its_label(cluster, one, member, busybox):
