@@ -96,7 +96,8 @@ void checkLabelValue(Check& check, std::string_view key, std::string_view value)
 
 bool namesProject(const std::map<std::string, std::string>& given) {
   for (const char* key : {"com.docker.stack.namespace", "com.docker.compose.project"}) {
-    if (const auto found = given.find(key); found != given.end()) return !found->second.empty();
+    if (const auto found = given.find(key); found != given.end() && !found->second.empty())
+      return true;
   }
   return false;
 }

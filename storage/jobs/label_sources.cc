@@ -19,7 +19,8 @@ std::string sourceNameOf(const labels::Labels& given, const std::string& name) {
 
 std::string projectOf(const labels::Labels& given) {
   for (const char* key : {"com.docker.stack.namespace", "com.docker.compose.project"}) {
-    if (const auto found = given.find(key); found != given.end()) return found->second;
+    if (const auto found = given.find(key); found != given.end() && !found->second.empty())
+      return found->second;
   }
   return {};
 }
