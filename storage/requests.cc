@@ -149,9 +149,9 @@ base::Task<std::string> Requests::admitted(const catalog::ApiRequest& request,
   co_await admit(request.principal, request.object);
   const std::string to(base::text(requestObject(request.body), "To"));
   if (!to.empty()) co_await admit(request.principal, to);
-  if (!to.empty() && !request.principal.isAdmin())
-    site_.services.access.requireRoom({.objects = 1});
   const Volume* volume = site_.volumes.named(request.object);
+  if (!request.principal.isAdmin() && (!to.empty() || !volume))
+    site_.services.access.requireRoom({.objects = 1});
   const std::string group(
       base::text(base::child(requestObject(request.body), "Add"), "io.drover.snapshot.group"));
   if (!request.principal.isAdmin() && !group.empty() && group != "off" &&
