@@ -8,6 +8,7 @@
 #include "base/api_error.h"
 #include "docker/loopback_address.h"
 #include "services/spec/spec_json.h"
+#include "services/store/protected_ports.h"
 
 namespace apps {
 namespace {
@@ -127,22 +128,26 @@ void PortChecks::refuseTakenPorts(const labels::Policy& policy) const {
     return replaced && each.facts == &replaced->second;
   };
   for (const labels::PortRequest& port : policy.ports) {
-    if (port.first != port.last ||
+    const auto isWithin = [&port](uint16_t each) {
+      return each >= port.first && each <= port.last;
+    };
+    if (services::isRandomPort(port) ||
         (replaced &&
-         std::ranges::count(replaced->second.reserves.ports, port.first, &catalog::HostPort::port)))
+         std::ranges::any_of(replaced->second.reserves.ports, isWithin, &catalog::HostPort::port)))
       continue;
     const std::string protocol(labels::protocolName(port.protocol));
-    if (protocol == "tcp") {
+    if (protocol == "tcp" && port.first == port.last) {
       const std::string why = routeOnPort(balancer, port.first, true, isOwn);
       if (!why.empty()) throw base::ApiError(409, why);
     }
     if (docker::isLoopbackAddress(port.ip)) continue;
     const auto isSame = [&](const services::ServicePort& each) {
-      return !each.onHost && each.published == port.first && each.protocol == protocol;
+      return !each.onHost && isWithin(each.published) && each.protocol == protocol;
     };
     for (const auto& [id, service] : directory.services()) {
-      if (std::ranges::any_of(service.ports, isSame) && wantsTasks(service.spec))
-        throw base::ApiError(409, allocated(port.first, protocol) + "service " +
+      const auto taken = std::ranges::find_if(service.ports, isSame);
+      if (taken != service.ports.end() && wantsTasks(service.spec))
+        throw base::ApiError(409, allocated(taken->published, protocol) + "service " +
                                       service.asked.name +
                                       " publishes it; stop that service, or use another port");
     }

@@ -72,9 +72,7 @@ base::Task<orchestrator::CreateOrder> BalanceCalls::memberOrder(std::string insp
   co_await catalog::requireUnprotected(restrictions, std::move(verdict.references),
                                        std::move(groups));
   parts_.access.requireRoom({.containers = 1});
-  for (const labels::PortRequest& each : order.asked.policy.ports)
-    parts_.ingress.balancer.refuseProtectedEntry(each.first, each.last,
-                                                 labels::protocolName(each.protocol));
+  co_await parts_.access.admitPorts(order.asked.policy.ports);
   orchestrator::markAsMembers(order);
   co_return order;
 }

@@ -78,9 +78,7 @@ base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
     co_return;
   }
   if (!exchange.principal.isAdmin()) {
-    for (const labels::PortRequest& each : order.asked.policy.ports)
-      parts_.balancer.refuseProtectedEntry(each.first, each.last,
-                                           labels::protocolName(each.protocol));
+    co_await parts_.access.admitPorts(order.asked.policy.ports);
     orchestrator::markAsMembers(order);
   }
   for (std::string& each : parts_.balancer.warningsFor(order.asked.routes))

@@ -9,7 +9,7 @@
 #include "orchestrator/create/local_create.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/compose_client.h"
-#include "services/store/service_directory.h"
+#include "services/store/service_access.h"
 
 namespace proxy {
 
@@ -21,6 +21,7 @@ class CreateCalls {
     orchestrator::ContainerCreate& creation;
     orchestrator::LocalCreate& here;
     const services::ServiceDirectory& services;
+    const services::ServiceAccess& access;
     const ingress::Balancer& balancer;
     bool balances;
     CancelledStops& stops;

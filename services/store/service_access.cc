@@ -11,6 +11,7 @@
 #include "services/spec/predefined_networks.h"
 #include "services/spec/sidekicks.h"
 #include "services/spec/spec_json.h"
+#include "services/store/protected_ports.h"
 
 namespace services {
 namespace {
@@ -19,6 +20,22 @@ constexpr const char* stackNamespaceLabel = "com.docker.stack.namespace";
 
 std::string firstRequestOf(const Service& service, const NetworkName& networkName) {
   return requestInSlot(service, 1, {}, networkName);
+}
+
+// io.drover.host-config and sidekicks can publish ports too.
+std::vector<labels::PortRequest> hostPortsOf(const Service& service) {
+  std::vector<labels::PortRequest> ports;
+  for (const ServicePort& each : service.asked.ports) {
+    labels::PortRequest& port = ports.emplace_back();
+    port.first = port.last = each.published;
+    port.protocol = labels::findProtocol(each.protocol).value_or(labels::Protocol::tcp);
+  }
+  const base::Result<std::vector<UnitMember>> unit =
+      unitOf(firstRequestOf(service, [](const std::string& name) { return name; }));
+  if (!unit.ok()) return ports;
+  for (const UnitMember& member : unit.value())
+    std::ranges::copy(labels::decode(member.request).policy.ports, std::back_inserter(ports));
+  return ports;
 }
 
 bool isData(const allowlist::Reference& reference) {
@@ -207,23 +224,17 @@ base::Task<> ServiceAccess::enforce(allowlist::Verdict verdict,
                                        std::move(groups));
 }
 
-// io.drover.host-config and sidekicks can publish ports too.
-void ServiceAccess::admitPorts(const Service& service) const {
-  if (!routeGuards_.publish) return;
-  for (const ServicePort& each : service.asked.ports)
-    routeGuards_.publish(each.published, each.published, each.protocol);
-  const base::Result<std::vector<UnitMember>> unit =
-      unitOf(firstRequestOf(service, [](const std::string& name) { return name; }));
-  if (!unit.ok()) return;
-  for (const UnitMember& member : unit.value()) {
-    const labels::Decoded asked = labels::decode(member.request);
-    for (const labels::PortRequest& each : asked.policy.ports)
+base::Task<> ServiceAccess::admitPorts(std::vector<labels::PortRequest> ports) const {
+  const ProtectedPorts held{parts_.restrictions, parts_.nodes, parts_.index, parts_.directory};
+  for (const labels::PortRequest& each : ports) {
+    if (routeGuards_.publish)
       routeGuards_.publish(each.first, each.last, labels::protocolName(each.protocol));
+    co_await held.requireOpen(each);
   }
 }
 
 base::Task<> ServiceAccess::admit(const Service& service) const {
-  admitPorts(service);
+  co_await admitPorts(hostPortsOf(service));
   co_await enforce(check(service), groupsOfService(service));
 }
 

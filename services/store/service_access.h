@@ -17,6 +17,7 @@
 #include "catalog/restrictions.h"
 #include "cluster/nodes.h"
 #include "cluster/object_service.h"
+#include "labels/ports.h"
 #include "overlay/model/network_directory.h"
 #include "services/spec/service_rules.h"
 #include "services/spec/volume_use.h"
@@ -92,6 +93,8 @@ class ServiceAccess {
   base::Task<> requireUnprotected(DataKind kind, std::string id) const;
   // Refuses a spec that fails the allow-list, or that refers to a protected object or stack.
   base::Task<> admit(const Service& service) const;
+  // Refuses the ports of protected routes, services and containers.
+  base::Task<> admitPorts(std::vector<labels::PortRequest> ports) const;
   base::Task<> admitData(std::string_view spec) const;
   base::Task<> admitTask(const Service& service, const Task& task, const TaskNode& node) const;
 
@@ -130,7 +133,6 @@ class ServiceAccess {
   Known& known(const Service& service) const;
   std::vector<TaskNode> taskNodes() const;
   std::string networkName(const std::string& reference) const;
-  void admitPorts(const Service& service) const;
   int64_t requestedContainers(const Service& service) const;
   base::Task<> enforce(allowlist::Verdict verdict, std::vector<std::string> groups) const;
 

@@ -274,6 +274,23 @@ def test_ranchers_balancer_can_be_protected_and_serves_on_its_own_node(cluster, 
         one.docker("rm", "--force", name)
 
 
+def test_a_member_cannot_publish_the_port_of_a_protected_service_or_container(cluster, member):  # noqa: F811
+    one, two, _ = cluster
+    image = image_id(one.api)
+    member.docker("create", "--name=first", "--publish=6003:80", "busybox")
+    service(one, "registry", PROTECTED, "--no-resolve-image", "--publish=6001:80", image=image)
+    one.docker("create", PROTECTED, f"--label=io.drover.node={two.name}", "--publish=127.0.0.1:6002:80",
+               "--publish=6004:80", image)
+    one.docker("service", "create", "--detach", "--no-resolve-image", "--replicas=0", PROTECTED, "--publish=6003:80",
+               image)
+    for ports in ("6000-6001:80", "127.0.0.1:6001:80", "6002:80", "6004:80"):
+        assert "only an admin can publish port" in access.refusal(member, "create", "--publish", ports, "busybox")
+    assert "only an admin can publish port 6002" in access.refusal(
+        member, "service", "create", "--detach", "--publish=published=6002,target=80,mode=host", "busybox")
+    member.docker("create", "--publish=6003:80", "--publish=6001:80/udp", "--publish=80", "busybox")
+    assert "service registry publishes it" in access.refusal(one.api, "create", "--publish=6000-6001:80", image)
+
+
 def test_an_owners_prune_leaves_protected_objects(cluster):  # noqa: F811
     one, two, _ = cluster
     owner = access.user(one, "olga", "owner")
