@@ -131,6 +131,7 @@ base::Task<> GitSync::recordResult(Stack stack, std::string commit, std::string 
 
 base::Task<std::string> GitSync::sync(DeployRequest request) {
   requireLink(request.stack);
+  if (request.origin) throw base::ApiError(400, "a sync cannot name a template");
   request.git = stacks_.get(request.stack).git;
   // An admin who asks for a sync has not seen the commit.
   request.isRestricted = request.isRestricted || request.git->isRestricted;

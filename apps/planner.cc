@@ -264,6 +264,13 @@ base::Task<std::string> Planner::rollBack(DeployRequest request, std::optional<u
     throw base::ApiError(409,
                          "stack " + request.stack + " has no earlier revision that was deployed");
   Draft draft = begin(request);
+  // The next sync would use that revision's variables, which a member may have set.
+  const std::optional<GitLink>& link = draft.stack.git;
+  if (request.isRestricted && link && link->remote.hasAdminsSecret() &&
+      !earlier->commit.starts_with(link->remote.text() + "@"))
+    throw base::ApiError(403, "stack " + request.stack + " follows " + link->remote.text() +
+                                  " with an admin's secret, so only an admin can roll it back to a "
+                                  "revision from another source");
   const Revision& current = draft.stack.current();
   draft.revision = rollbackTo(*earlier);
   draft.revision.rollsBackOnFailure = current.rollsBackOnFailure;
