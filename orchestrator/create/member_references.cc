@@ -1,6 +1,5 @@
 #include "orchestrator/create/member_references.h"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -9,16 +8,10 @@
 #include "catalog/node_client.h"
 #include "catalog/unprotected.h"
 #include "docker/heads.h"
-#include "docker/protection.h"
+#include "docker/member_mark.h"
 
 namespace orchestrator {
 namespace {
-
-bool isMembersRequest(const docker::CreateRequest& request) {
-  return std::ranges::any_of(request.labels(), [](const auto& each) {
-    return each.first == docker::authorLabel && each.second == docker::memberAuthor;
-  });
-}
 
 base::Task<> requireUsableByMember(docker::LocalEngine& local,
                                    const catalog::Restrictions& restrictions, std::string name) {
@@ -33,7 +26,7 @@ base::Task<> requireUsableByMember(docker::LocalEngine& local,
   // Once its container is renamed or removed, the engine takes such a name for the start of an ID.
   const bool mayBePrefix =
       name.size() < 64 && name.find_first_not_of("0123456789abcdef/") == std::string::npos;
-  if (!mayBePrefix && base::text(given, docker::authorLabel) == docker::memberAuthor) co_return;
+  if (!mayBePrefix && docker::isMemberAuthor(base::text(given, docker::authorLabel))) co_return;
   co_await catalog::requireUnprotected(restrictions, allowlist::Reference::Kind::container,
                                        std::move(name));
 }
@@ -43,7 +36,7 @@ base::Task<> requireUsableByMember(docker::LocalEngine& local,
 base::Task<base::Status> checkMemberReferences(docker::LocalEngine& local,
                                                const catalog::Restrictions& restrictions,
                                                const docker::CreateRequest& request) {
-  if (!isMembersRequest(request)) co_return base::Status();
+  if (!docker::isWrittenByMember(request)) co_return base::Status();
   for (std::string& each : request.containers()) {
     base::Task<> check = requireUsableByMember(local, restrictions, std::move(each));
     base::Status usable = co_await base::statusOf(std::move(check));

@@ -12,6 +12,7 @@
 #include "docker/heads.h"
 #include "docker/image_pull.h"
 #include "docker/image_reference.h"
+#include "docker/member_mark.h"
 #include "docker/protection.h"
 #include "docker/pseudo_image.h"
 #include "docker/registry_auth.h"
@@ -21,17 +22,6 @@
 #include "orchestrator/images/image_rules.h"
 
 namespace orchestrator {
-namespace {
-
-// A member's container or service can become protected, while the member still owns its tag.
-bool isWrittenByMember(const docker::CreateRequest& request) {
-  return std::ranges::any_of(request.labels(), [](const auto& each) {
-    return (each.first == docker::authorLabel || each.first == docker::protectedTaskLabel) &&
-           each.second == docker::memberAuthor;
-  });
-}
-
-}  // namespace
 
 std::string ImageTrust::pullHeaders(std::string_view image, std::string headers) const {
   return docker::withStoredAuth(restrictions_.registryAuth, image, std::move(headers));
@@ -202,7 +192,7 @@ base::Task<base::Result<ImageTrust::Choice>> ImageTrust::choose(
   headers = pullHeaders(image, std::move(headers));
   try {
     const bool needsTrust = co_await isProtected(request);
-    choice.trustsLabels = needsTrust && !isWrittenByMember(request);
+    choice.trustsLabels = needsTrust && !docker::isWrittenByMember(request);
     for (const std::string& each : request.mountedImages()) {
       if (needsTrust && !namesContent(each))
         throw base::ApiError(409, "members of " + restrictions_.rules.environment +

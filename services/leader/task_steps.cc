@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/json.h"
+#include "docker/member_mark.h"
 #include "docker/mount_source.h"
 #include "docker/protection.h"
 #include "docker/status_text.h"
@@ -14,6 +15,7 @@
 #include "services/leader/container_end.h"
 #include "services/node/task_containers.h"
 #include "services/node/task_user.h"
+#include "services/spec/container_template.h"
 #include "services/spec/task_request.h"
 
 namespace services {
@@ -45,11 +47,12 @@ std::vector<std::string> releasedSources(const Service& service, const Task& tas
 // with the service's current author.
 std::string withAccessMarks(std::string body, const Service& service, const Task& task,
                             bool isProtected) {
-  if (!isProtected && !service.hasMemberEdits) return body;
+  const bool isRestricted = service.isRestricted(task.revision);
+  if (!isProtected && !isRestricted && !service.hasMemberEdits) return body;
   docker::CreateRequest request(body);
-  if (isProtected)
-    request.setLabel(docker::protectedTaskLabel,
-                     service.isRestricted(task.revision) ? docker::memberAuthor : "true");
+  if (isProtected) request.setLabel(docker::protectedTaskLabel, "true");
+  if (isRestricted && !docker::isWrittenByMember(request))
+    request.setLabel(docker::authorLabel, docker::memberSpecAuthor);
   const auto isRouteLabel = [](const auto& each) {
     const labels::Target target = labels::targetOf(labels::lowered(each.first));
     return target == labels::Target::route || target == labels::Target::request;
@@ -115,6 +118,7 @@ base::Task<> TaskRunner::make(std::string id) {
     fault = admitted.why();
     findAgain();
   }
+  if (fault.empty() && isMembersTemplate(*service)) fault = parts_.access.refusalOf(*service);
   if (fault.empty()) {
     const bool isProtected = co_await parts_.access.needsTrustedImage(*service);
     findAgain();

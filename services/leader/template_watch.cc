@@ -6,7 +6,6 @@
 #include "base/api_error.h"
 #include "catalog/container_spec.h"
 #include "catalog/unprotected.h"
-#include "docker/protection.h"
 #include "services/spec/container_template.h"
 #include "services/spec/spec_json.h"
 
@@ -22,12 +21,6 @@ const Service* scaledService(const ServiceDirectory& directory, const std::strin
   const Service* service = directory.service(name).object;
   return service && service->asked.name == name && !service->asked.madeOf.empty() ? service
                                                                                   : nullptr;
-}
-
-bool isMembersTemplate(const Service& service) {
-  const rapidjson::Document spec = base::parseJson(service.spec);
-  const rapidjson::Value& container = part(part(spec, "TaskTemplate"), "ContainerSpec");
-  return base::text(part(container, "Labels"), docker::authorLabel) == docker::memberAuthor;
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include "catalog/moving_name.h"
 #include "docker/create_request.h"
+#include "docker/protection.h"
 #include "labels/identity.h"
 #include "labels/quantity.h"
 #include "overlay/model/default_network.h"
@@ -70,6 +71,13 @@ std::string serviceMadeOf(const catalog::ContainerFacts& facts) {
   std::replace_if(
       name.begin(), name.end(), [](char each) { return each == '/' || each == '.'; }, '_');
   return name;
+}
+
+bool isMembersTemplate(const Service& service) {
+  if (service.asked.madeOf.empty()) return false;
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  const rapidjson::Value& container = part(part(spec, "TaskTemplate"), "ContainerSpec");
+  return base::text(part(container, "Labels"), docker::authorLabel) == docker::memberAuthor;
 }
 
 std::string specFromTemplate(std::string_view spec, const std::string& name,

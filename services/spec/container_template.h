@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "catalog/container_record.h"
+#include "services/spec/service.h"
 
 namespace services {
 
@@ -18,5 +19,8 @@ std::string serviceMadeOf(const catalog::ContainerFacts& facts);
 // Its ServiceSpec. `spec`: the container's (catalog/container_spec.h). `origin`: Spec::madeOf.
 std::string specFromTemplate(std::string_view spec, const std::string& name,
                              const std::string& origin);
+
+// Returns whether the service was made from a non-admin's container.
+bool isMembersTemplate(const Service& service);
 
 }  // namespace services

@@ -372,6 +372,11 @@ base::Task<> ServiceEdits::updateService(std::string reference, ServiceSpec spec
   if (update.rights == Rights::member) {
     co_await parts_.access.requireUnprotected(id);
     judged = service(id);
+    // Only a label of its spec tells that its container is a member's.
+    if (!judged.asked.madeOf.empty())
+      throw ApiError(403, "service " + judged.asked.name +
+                              " follows a container with the label io.drover.scale; create that "
+                              "container again with your change");
     apply(judged, next, update);
     if (routeLabelsOf(judged.spec) != routeLabelsOf(service(id).spec))
       parts_.access.admitRouteChange(judged);

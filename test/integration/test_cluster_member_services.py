@@ -259,6 +259,8 @@ def test_a_scaled_container_stays_the_members_own(member):
     member.docker("run", "--detach", "--init", "--name=web", "--label=io.drover.scale=2", "busybox", "sleep", "1d")
     assert run_in(member, "web", "echo task") == "task"
     member.docker("service", "logs", "web")
+    assert "create that container again" in error_of(
+        member.api, "service", "update", "--detach", "--no-resolve-image", "--label-rm=io.drover.template", "web")
     member.docker("rm", "--force", "web")
 
 
@@ -276,6 +278,25 @@ def test_a_scaled_container_takes_no_service_from_a_protected_project(cluster, o
     wait_until(lambda: any("from its template container" in each.log() for each in cluster), 30)
     assert one.api.get("/services/ops_web").json()["Spec"] == before
     one.docker("rm", "--force", "ops_web", "ops-web-1")
+
+
+def test_a_replica_needs_the_exceptions_of_its_container(cluster, one, member, busybox):
+    update_environment(cluster, Allow=["cap=NET_ADMIN"])
+    member.docker("run", "--detach", "--init", "--name=web", "--label=io.drover.scale=2", PRIVILEGE, busybox,
+                  "sleep", "1d")
+    replica = wait_until(lambda: one.docker("ps", "--quiet", "--filter=label=com.docker.swarm.service.name=web"), 30)
+    update_environment(cluster, Disallow=["cap=NET_ADMIN"])
+    one.docker("kill", replica)
+    wait_until(lambda: "NET_ADMIN" in one.docker("service", "ps", "--no-trunc", "web"), 60)
+    one.docker("rm", "--force", "web")
+
+
+def test_a_task_is_marked_once_a_member_has_changed_its_template(cluster, one, member, busybox):
+    service(one, "web", "--no-resolve-image", f"--constraint=node.hostname=={one.name}", image=busybox, replicas=0)
+    member.docker("service", "update", "--quiet", "--no-resolve-image", "--replicas=1", "--env-add=A=1", "web")
+    task = one.docker("ps", "--quiet", "--filter=name=web")
+    assert one.host.direct.get(f"/containers/{task}/json").json()["Config"]["Labels"]["drover.author"] == "member-spec"
+    assert "drover.author" not in one.api.get(f"/containers/{task}/json").json()["Config"]["Labels"]
 
 
 def test_a_replica_gets_no_mounts_of_a_protected_container_that_took_a_name(one, member, busybox):
@@ -733,10 +754,13 @@ def test_an_admins_git_link_keeps_its_token_and_its_rights(one, member, tmp_path
     token = one.docker("secret", "create", "token", "-", input=b"t")
     with git_server(one.host, tmp_path) as git:
         git.commit("site", {"compose.yaml": f"services: {{app: {{{SLEEPER}}}}}"})
+        write(tmp_path / "local", {"compose.yaml": f"services: {{app: {{{SLEEPER}}}}}"})
+        deploy(member, "site", cwd=tmp_path / "local")
         deploy(one, "site", "--git", git.url("site"), "--ca", git.ca, f"--secret={token}", "--poll=off")
+        assert "another source" in plugin.error(member, "stack", "rollback", "--to=1", "site")
+        assert one.api.post("/drover/stacks/site/sync", {"Template": {"Catalog": "a", "Name": "b"}}).status == 400
         for command in (("secret", "rm", "token"), ("service", "create", "--detach", "--secret=token", "busybox")):
             assert "link of stack site uses it" in error_of(member.api, *command)
-        write(tmp_path / "local", {"compose.yaml": f"services: {{app: {{{SLEEPER}}}}}"})
         for command in (("rm", "--force"), ("deploy", "-f", "compose.yaml")):
             assert "an admin's secret" in plugin.error(member, "stack", *command, "site", cwd=tmp_path / "local")
         assert "No changes" in plugin.drover(member, "stack", "sync", "site")
