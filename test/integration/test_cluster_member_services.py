@@ -295,7 +295,7 @@ def test_a_task_is_marked_once_a_member_has_changed_its_template(cluster, one, m
     service(one, "web", "--no-resolve-image", f"--constraint=node.hostname=={one.name}", image=busybox, replicas=0)
     member.docker("service", "update", "--quiet", "--no-resolve-image", "--replicas=1", "--env-add=A=1", "web")
     task = one.docker("ps", "--quiet", "--filter=name=web")
-    assert one.host.direct.get(f"/containers/{task}/json").json()["Config"]["Labels"]["drover.author"] == "member-spec"
+    assert one.direct.get(f"/containers/{task}/json").json()["Config"]["Labels"]["drover.author"] == "member-spec"
     assert "drover.author" not in one.api.get(f"/containers/{task}/json").json()["Config"]["Labels"]
 
 
