@@ -211,12 +211,15 @@ PortPlan PortService::plan() {
   for (const auto& [id, host] : plan.hosts) {
     if (cutOff.contains(id)) plan.cutOff.insert({host.v4.value_or(host.v6), host.v6});
   }
+  const std::set<Port> yielded = yieldToServices(publications, services.ports, self);
   plan.ports =
       sharedPorts(publications, self, up, [&](const std::string& id, uint16_t port, int bits) {
         return findTarget(services, id, port, bits, self, plan.hosts, meshPorts_);
       });
   plan.holders = portHolders(publications, up, self);
   addServicePorts(services, self, up, plan.hosts, meshPorts_, plan.ports, plan.holders);
+  // The engine's listener must not count as a process of the host, which would keep the port.
+  for (const Port& each : yielded) plan.holders[each].insert(self);
   if (const auto own = plan.hosts.find(self); own != plan.hosts.end())
     plan.own = {own->second.v4, meshPorts_, unrouted_, own->second.v6,
                 ipv6Addresses(services.tasks, self)};

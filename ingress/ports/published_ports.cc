@@ -98,7 +98,11 @@ Publication publicationOf(std::string_view id, const catalog::ContainerFacts& fa
     bool isV6 = each.ip == "::";
     bool isShared = (isV6 || each.ip.empty() || each.ip == "0.0.0.0") &&
                     (each.protocol == "tcp" || each.protocol == "udp");
-    if (isShared) publication.ports.insert({isV6 ? 128 : 32, each.protocol, each.port});
+    if (!isShared) continue;
+    const Port port{isV6 ? 128 : 32, each.protocol, each.port};
+    publication.ports.insert(port);
+    if (std::ranges::count(facts.reserves.ports, each.port, &catalog::HostPort::port) == 0)
+      publication.chosen.insert(port);
   }
   publication.joined = joinedPorts(facts);
   for (const auto& [port, inner] : publication.joined) publication.ports.insert(port);

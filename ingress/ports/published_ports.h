@@ -44,6 +44,7 @@ struct Publication {
   bool keepsSource = false;
   // Those of `ports` that its engine does not have, with the container's port behind each.
   std::map<Port, uint16_t> joined = {};
+  std::set<Port> chosen = {};  // those of `ports` that the engine chose, at random or from a range
   bool operator==(const Publication&) const = default;
 };
 // Returns the container's ports behind the host ports that it has joined (docker/joined_ports.h).

@@ -67,6 +67,23 @@ std::optional<MeshTarget> findTarget(const ServiceWorld& world, const std::strin
   return targetOf(task->second, number->second, bits, self, hosts, own);
 }
 
+std::set<Port> yieldToServices(Publications& publications, const ServicePorts& services,
+                               const cluster::NodeId& self) {
+  std::set<Port> ofServices, boundHere;
+  for (const auto& [service, published] : services) {
+    for (const ServicePort& each : published) ofServices.insert(each.port);
+  }
+  for (auto& [id, published] : publications) {
+    auto& [host, publication] = published;
+    for (const Port& port : publication.chosen) {
+      if (!ofServices.contains(port)) continue;
+      publication.ports.erase(port);
+      if (host == self) boundHere.insert(port);
+    }
+  }
+  return boundHere;
+}
+
 void addServicePorts(const ServiceWorld& world, const cluster::NodeId& self,
                      const std::set<cluster::NodeId>& up, const MeshHosts& hosts,
                      const MeshPorts& own, SharedPorts& ports, PortHolders& holders) {

@@ -69,6 +69,11 @@ struct ServiceWorld {
   ServiceAnswerers answerers = {};
 };
 
+// An engine does not know the ports of services, and can choose one for a container. This removes
+// such ports from the publications, and returns those that the engine of `self` has bound.
+std::set<Port> yieldToServices(Publications& publications, const ServicePorts& services,
+                               const cluster::NodeId& self);
+
 // Where the host `self` asks for a task: at each of its ports to which there is a way.
 std::set<MeshTarget> targetsOf(const ServiceTask& task, const Reach& reach,
                                const cluster::NodeId& self, const MeshHosts& hosts,

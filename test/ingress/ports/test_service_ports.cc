@@ -134,3 +134,15 @@ Test(service_ports, the_kernel_takes_their_rules) {
         "dnat to 169.254.200.2:61000\n", "masquerade", "127.0.0.0/8 ct state new"})
     cr_expect_neq(rules.find(part), rules.npos, "%s\n%s", part, rules.c_str());
 }
+
+Test(service_ports, a_service_keeps_a_port_that_an_engine_has_chosen_for_a_container) {
+  const Port wanted{32, "tcp", 32'768}, other{32, "tcp", 32'769};
+  const cluster::NodeId self = node('a');
+  Publications all;
+  all["random"] = {self, {.ports = {wanted, other}, .service = "a", .chosen = {wanted, other}}};
+  all["fixed"] = {self, {.ports = {wanted}, .service = "b"}};
+  const ServicePorts services{{"site", {{wanted, 80}}}};
+  cr_expect(yieldToServices(all, services, self) == std::set{wanted});
+  cr_expect(all["random"].second.ports == std::set{other});
+  cr_expect(all["fixed"].second.ports == std::set{wanted});
+}
