@@ -67,7 +67,7 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Modul
       swarmNetworks(
           {c.store, overlay.networks, directory, swarmApi && overlay.isOn,
            [&c] { return c.nodes.clustered() ? c.agent.config().createdAt : std::string(); }}),
-      edits({c, c.store, directory, overlay.networks, swarmNetworks, access}),
+      edits({c, c.store, directory, overlay.networks, swarmNetworks, access, c.index}),
       dataEdits(c.store, edits, directory),
       images({c, c.nodeClient, directory, edits}),
       webhooks({c, c.store, directory, edits, images}),

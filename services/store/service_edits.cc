@@ -27,6 +27,18 @@ using base::ApiError;
 // Those that nobody asks for by number; as in swarm mode.
 constexpr uint16_t firstPort = 30'000, lastPort = 32'767;
 
+std::set<std::pair<std::string, uint16_t>> portsOfContainers(const cluster::Nodes& nodes,
+                                                             const catalog::ContainerIndex& index) {
+  std::set<std::pair<std::string, uint16_t>> ports;
+  for (const cluster::Node& node : nodes.nodes()) {
+    for (const auto& [id, entry] : index.of(node.id)) {
+      for (const catalog::HostPort& each : entry->second.reserves.ports)
+        ports.emplace(each.protocol, each.port);
+    }
+  }
+  return ports;
+}
+
 void setMember(ServiceSpec& spec, const char* name, const rapidjson::Value& value) {
   rapidjson::Document::AllocatorType& memory = spec.json.GetAllocator();
   spec.json.RemoveMember(name);
@@ -221,6 +233,8 @@ void ServiceEdits::choosePorts(Service& service) const {
     }
   }
   for (const ServicePort& each : service.ports) taken.emplace(each.protocol, each.published);
+  if (std::ranges::count(service.ports, 0, &ServicePort::published) > 0)
+    taken.merge(portsOfContainers(parts_.nodes, parts_.index));
   for (ServicePort& port : service.ports) {
     if (port.published != 0 || port.onHost) continue;
     for (uint16_t number = firstPort; port.published == 0 && number <= lastPort; number++) {

@@ -28,6 +28,7 @@ class ServiceEdits {
     const overlay::NetworkDirectory& networks;
     const SwarmNetworks& swarmNetworks;
     const ServiceAccess& access;
+    const catalog::ContainerIndex& index;
   };
   // All must outlive it.
   explicit ServiceEdits(Parts parts) : parts_(parts) {}
