@@ -77,7 +77,8 @@ constexpr GuardedRoute table[] = {
     {"POST", "/exec/{id}/resize", "h w", Target::exec},
     {"GET", "/exec/{id}/json"},
 
-    {"GET", "/images/json", "all digests filter filters identity manifests shared-size"},
+    blanked("/images/json", "all digests filter filters identity manifests shared-size",
+            Secrets::inLabels),
     {"GET", "/images/search", "filters limit term"},
     {"GET", "/images/get", "names platform"},
     {"GET", "/images/{name...}/get", "platform"},
