@@ -8,7 +8,6 @@
 #include "base/api_error.h"
 #include "docker/loopback_address.h"
 #include "services/spec/spec_json.h"
-#include "services/store/protected_ports.h"
 
 namespace apps {
 namespace {
@@ -26,6 +25,11 @@ std::vector<services::ServicePort> addedPorts(const std::string& spec,
     return port.published == 0 || (running && std::ranges::any_of(running->ports, isSame));
   });
   return ports;
+}
+
+bool isRandomPort(const labels::PortRequest& port) {
+  return port.first == labels::PortRequest::randomFirst &&
+         port.last == labels::PortRequest::randomLast;
 }
 
 std::string allocated(uint16_t port, const std::string& protocol) {
@@ -131,9 +135,8 @@ void PortChecks::refuseTakenPorts(const labels::Policy& policy) const {
     const auto isWithin = [&port](uint16_t each) {
       return each >= port.first && each <= port.last;
     };
-    if (services::isRandomPort(port) ||
-        (replaced &&
-         std::ranges::any_of(replaced->second.reserves.ports, isWithin, &catalog::HostPort::port)))
+    if (isRandomPort(port) || (replaced && std::ranges::any_of(replaced->second.reserves.ports,
+                                                               isWithin, &catalog::HostPort::port)))
       continue;
     const std::string protocol(labels::protocolName(port.protocol));
     if (protocol == "tcp" && port.first == port.last) {

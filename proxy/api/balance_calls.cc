@@ -14,6 +14,7 @@
 #include "orchestrator/create/container_clone.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
+#include "services/store/protected_ports.h"
 
 namespace proxy {
 namespace {
@@ -72,7 +73,7 @@ base::Task<orchestrator::CreateOrder> BalanceCalls::memberOrder(std::string insp
   co_await catalog::requireUnprotected(restrictions, std::move(verdict.references),
                                        std::move(groups));
   parts_.access.requireRoom({.containers = 1});
-  co_await parts_.access.admitPorts(order.asked.policy.ports);
+  co_await parts_.access.admitPorts(services::hostPortsOf(order.request));
   orchestrator::markAsMembers(order);
   co_return order;
 }

@@ -12,6 +12,7 @@
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "scheduler/placement_answers.h"
+#include "services/store/protected_ports.h"
 
 namespace proxy {
 namespace {
@@ -78,7 +79,7 @@ base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
     co_return;
   }
   if (!exchange.principal.isAdmin()) {
-    co_await parts_.access.admitPorts(order.asked.policy.ports);
+    co_await parts_.access.admitPorts(services::hostPortsOf(order.request));
     orchestrator::markAsMembers(order);
   }
   for (std::string& each : parts_.balancer.warningsFor(order.asked.routes))

@@ -6,7 +6,6 @@
 #include "allowlist/requests.h"
 #include "catalog/unprotected.h"
 #include "docker/create_request.h"
-#include "labels/decode.h"
 #include "orchestrator/images/image_rules.h"
 #include "services/spec/predefined_networks.h"
 #include "services/spec/sidekicks.h"
@@ -23,7 +22,7 @@ std::string firstRequestOf(const Service& service, const NetworkName& networkNam
 }
 
 // io.drover.host-config and sidekicks can publish ports too.
-std::vector<labels::PortRequest> hostPortsOf(const Service& service) {
+std::vector<labels::PortRequest> hostPortsOfService(const Service& service) {
   std::vector<labels::PortRequest> ports;
   for (const ServicePort& each : service.asked.ports) {
     labels::PortRequest& port = ports.emplace_back();
@@ -34,7 +33,7 @@ std::vector<labels::PortRequest> hostPortsOf(const Service& service) {
       unitOf(firstRequestOf(service, [](const std::string& name) { return name; }));
   if (!unit.ok()) return ports;
   for (const UnitMember& member : unit.value())
-    std::ranges::copy(labels::decode(member.request).policy.ports, std::back_inserter(ports));
+    std::ranges::copy(hostPortsOf(member.request), std::back_inserter(ports));
   return ports;
 }
 
@@ -225,16 +224,16 @@ base::Task<> ServiceAccess::enforce(allowlist::Verdict verdict,
 }
 
 base::Task<> ServiceAccess::admitPorts(std::vector<labels::PortRequest> ports) const {
-  const ProtectedPorts held{parts_.restrictions, parts_.nodes, parts_.index, parts_.directory};
   for (const labels::PortRequest& each : ports) {
     if (routeGuards_.publish)
       routeGuards_.publish(each.first, each.last, labels::protocolName(each.protocol));
-    co_await held.requireOpen(each);
   }
+  const ProtectedPorts held{parts_.restrictions, parts_.nodes, parts_.index, parts_.directory};
+  co_await held.requireOpen(std::move(ports));
 }
 
 base::Task<> ServiceAccess::admit(const Service& service) const {
-  co_await admitPorts(hostPortsOf(service));
+  co_await admitPorts(hostPortsOfService(service));
   co_await enforce(check(service), groupsOfService(service));
 }
 

@@ -287,8 +287,37 @@ def test_a_member_cannot_publish_the_port_of_a_protected_service_or_container(cl
         assert "only an admin can publish port" in access.refusal(member, "create", "--publish", ports, "busybox")
     assert "only an admin can publish port 6002" in access.refusal(
         member, "service", "create", "--detach", "--publish=published=6002,target=80,mode=host", "busybox")
+    for host in ({"PortBindings": {"80/TCP": [{"HostPort": "6001"}]}},
+                 {"PortBindings": {"80/tcp": [{"HostPort": "6001"}]}, "NetworkMode": "none"},
+                 {"PortBindings": {"80/tcp": [{"HostPort": "7000-7001"}] * 256 + [{"HostPort": "6000-6001"}]}}):
+        refused(member.post("/containers/create", SLEEP | {"HostConfig": host}), "publish port 6001")
     member.docker("create", "--publish=6003:80", "--publish=6001:80/udp", "--publish=80", "busybox")
     assert "service registry publishes it" in access.refusal(one.api, "create", "--publish=6000-6001:80", image)
+
+
+def test_a_port_that_is_chosen_at_random_takes_none_that_is_in_use(cluster, member):  # noqa: F811
+    one, two, _ = cluster
+    image = image_id(one.api)
+
+    def serving(word):
+        return "sh", "-c", f"echo {word} >/tmp/index.html; httpd -f -h /tmp"
+
+    member.docker("run", "--detach", "--init", "--name=random", f"--label=io.drover.node={two.name}", "--publish=80",
+                  "busybox", *serving("member"))
+    port = int(member.docker("port", "random", "80").split()[0].rpartition(":")[2])
+    member.docker("stop", "random")
+    # Engines count upward, so the next start gets one of these.
+    options = [f"--publish={each}:80" for each in range(port, port + 8)]
+    service(one, "site", PROTECTED, "--no-resolve-image", f"--constraint=node.hostname=={one.name}", *options,
+            image=image, command=serving("admin"))
+    member.docker("start", "random")
+    chosen = int(member.docker("port", "random", "80").split()[0].rpartition(":")[2])
+    assert chosen in range(port, port + 8)
+    wait_until(lambda: all(ask(one.host, f"http://{each.host.address}:{chosen}/") == ["admin"] for each in cluster), 60)
+
+    one.docker("create", PROTECTED, "--publish=30000:80", image)
+    member.docker("service", "create", "--detach", "--no-resolve-image", "--name=auto", "--publish=80", "busybox")
+    assert member.get("/services/auto").json()["Endpoint"]["Ports"][0]["PublishedPort"] == 30001
 
 
 def test_an_owners_prune_leaves_protected_objects(cluster):  # noqa: F811
