@@ -7,6 +7,7 @@
 #include "catalog/global_labels.h"
 #include "catalog/moving_name.h"
 #include "docker/joined_ports.h"
+#include "docker/loopback_address.h"
 #include "docker/short_id.h"
 #include "labels/decode.h"
 #include "labels/words.h"
@@ -101,8 +102,11 @@ Publication publicationOf(std::string_view id, const catalog::ContainerFacts& fa
     if (!isShared) continue;
     const Port port{isV6 ? 128 : 32, each.protocol, each.port};
     publication.ports.insert(port);
-    if (std::ranges::count(facts.reserves.ports, each.port, &catalog::HostPort::port) == 0)
-      publication.chosen.insert(port);
+    const auto isSame = [&each](const catalog::HostPort& asked) {
+      return asked.port == each.port && asked.protocol == each.protocol &&
+             !docker::isLoopbackAddress(asked.ip);
+    };
+    if (std::ranges::none_of(facts.reserves.ports, isSame)) publication.chosen.insert(port);
   }
   publication.joined = joinedPorts(facts);
   for (const auto& [port, inner] : publication.joined) publication.ports.insert(port);
