@@ -32,11 +32,30 @@ std::set<std::pair<std::string, uint16_t>> portsOfContainers(const cluster::Node
   std::set<std::pair<std::string, uint16_t>> ports;
   for (const cluster::Node& node : nodes.nodes()) {
     for (const auto& [id, entry] : index.of(node.id)) {
-      for (const catalog::HostPort& each : entry->second.reserves.ports)
-        ports.emplace(each.protocol, each.port);
+      for (const auto* list : {&entry->second.ports, &entry->second.reserves.ports}) {
+        for (const catalog::HostPort& each : *list) ports.emplace(each.protocol, each.port);
+      }
     }
   }
   return ports;
+}
+
+// Returns the ports that droverd has chosen, which were unknown when the spec was admitted.
+std::vector<labels::PortRequest> chosenPortsOf(const Service& service) {
+  std::vector<labels::PortRequest> chosen;
+  for (size_t i = 0; i < service.ports.size(); i++) {
+    const ServicePort& each = service.ports[i];
+    if (service.asked.ports[i].published != 0 || each.published == 0) continue;
+    labels::PortRequest& port = chosen.emplace_back();
+    port.first = port.last = each.published;
+    port.protocol = labels::findProtocol(each.protocol).value_or(labels::Protocol::tcp);
+  }
+  return chosen;
+}
+
+base::Task<> inOrder(base::Task<> first, base::Task<> second) {
+  co_await std::move(first);
+  co_await std::move(second);
 }
 
 void setMember(ServiceSpec& spec, const char* name, const rapidjson::Value& value) {
@@ -292,6 +311,7 @@ base::Task<> ServiceEdits::makeService(Service& service) {
            "name conflicts with an existing object: service " + service.asked.name +
                " already exists");
   choosePorts(service);
+  if (service.hasMemberEdits) co_await parts_.access.admitPorts(chosenPortsOf(service));
   co_await parts_.store.create(serviceKind, service.id, service);
 }
 
@@ -431,7 +451,11 @@ base::Task<> ServiceEdits::updateService(std::string reference, ServiceSpec spec
     }
     now.written = now.index + 1;
   };
-  std::function<base::Task<>()> work = [&] { return edit(id, change); };
+  std::function<base::Task<>()> work = [&] {
+    if (update.rights == Rights::admin) return edit(id, change);
+    choosePorts(judged);
+    return inOrder(parts_.access.admitPorts(chosenPortsOf(judged)), edit(id, change));
+  };
   std::string action = "update service " + service(id).asked.name;
   co_await parts_.store.withLease("service-edit", std::move(action), std::move(work));
 }

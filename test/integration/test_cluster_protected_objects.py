@@ -316,8 +316,14 @@ def test_a_port_that_is_chosen_at_random_takes_none_that_is_in_use(cluster, memb
     wait_until(lambda: all(ask(one.host, f"http://{each.host.address}:{chosen}/") == ["admin"] for each in cluster), 60)
 
     one.docker("create", PROTECTED, "--publish=30000:80", image)
-    member.docker("service", "create", "--detach", "--no-resolve-image", "--name=auto", "--publish=80", "busybox")
-    assert member.get("/services/auto").json()["Endpoint"]["Ports"][0]["PublishedPort"] == 30001
+    one.docker("run", "--detach", "--init", PROTECTED, "--publish=30001-30010:80", image, "sleep", "1d")
+    create = ("service", "create", "--detach", "--no-resolve-image", "--publish=80")
+    member.docker(*create, "--name=auto", "busybox")
+    assert member.get("/services/auto").json()["Endpoint"]["Ports"][0]["PublishedPort"] == 30002
+    one.docker("run", "--detach", "--init", PROTECTED, "--label=io.drover.lb.site.host=site.test",
+               "--label=io.drover.lb.site.port=80", "--label=io.drover.lb.site.entry=30003", image, "sleep", "1d")
+    wait_until(lambda: member.cli("create", "--publish=30003:80", "missing").stderr.count(b"protected route"), 30)
+    assert "port 30003" in access.refusal(member, *create, "busybox")
 
 
 def test_an_owners_prune_leaves_protected_objects(cluster):  # noqa: F811
