@@ -216,7 +216,7 @@ base::Task<base::HttpReply> LocalCreate::byCheckedImage(const CreateOrder& order
   if (!trust_.isOn()) co_return co_await byEngineOnAll(order, std::move(asked));
   base::Status checked = co_await trust_.pin(asked.request, trusted);
   // This comes last, because a name can change its meaning during a pull.
-  if (checked.ok()) checked = co_await checkMemberReferences(local_, restrictions_, order.request);
+  if (checked.ok()) checked = co_await checkMemberReferences(local_, restrictions_, asked.request);
   if (!checked.ok()) co_return refused(checked.code(), checked.why());
   asked.body = asked.request.body();
   base::HttpReply made = co_await byEngineOnAll(order, asked);

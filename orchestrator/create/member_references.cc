@@ -14,7 +14,8 @@ namespace orchestrator {
 namespace {
 
 base::Task<> requireUsableByMember(docker::LocalEngine& local,
-                                   const catalog::Restrictions& restrictions, std::string name) {
+                                   const catalog::Restrictions& restrictions,
+                                   docker::CreateRequest& request, std::string name) {
   base::HttpCall call = base::httpGet("/containers/" + base::encodeQueryValue(name) + "/json",
                                       catalog::inspectTimeout, catalog::maxAnswer);
   const base::HttpReply reply = co_await local.engine().call(std::move(call));
@@ -22,6 +23,14 @@ base::Task<> requireUsableByMember(docker::LocalEngine& local,
     throw base::ApiError(
         503, "cannot inspect container " + name + ": " + docker::errorMessage(reply.body));
   const rapidjson::Document inspection = base::parseJson(reply.body);
+  if (request.networkMode() == "container:" + name) {
+    // Not 404, after which a client would pull the image.
+    if (reply.status == 404)
+      throw base::ApiError(
+          409, "container " + name +
+                   " does not exist on this node; create it before one that joins its network");
+    request.replaceContainers({{name, std::string(base::text(inspection, "Id"))}});
+  }
   const rapidjson::Value& given = base::child(base::child(inspection, "Config"), "Labels");
   // Once its container is renamed or removed, the engine takes such a name for the start of an ID.
   const bool mayBePrefix =
@@ -35,10 +44,10 @@ base::Task<> requireUsableByMember(docker::LocalEngine& local,
 
 base::Task<base::Status> checkMemberReferences(docker::LocalEngine& local,
                                                const catalog::Restrictions& restrictions,
-                                               const docker::CreateRequest& request) {
+                                               docker::CreateRequest& request) {
   if (!docker::isWrittenByMember(request)) co_return base::Status();
   for (std::string& each : request.containers()) {
-    base::Task<> check = requireUsableByMember(local, restrictions, std::move(each));
+    base::Task<> check = requireUsableByMember(local, restrictions, request, std::move(each));
     base::Status usable = co_await base::statusOf(std::move(check));
     if (!usable.ok()) co_return usable;
   }

@@ -13,9 +13,11 @@
 namespace orchestrator {
 
 // Refuses a member's request that would use the volumes, namespaces or links of a protected
-// container on this engine, unless that one is a member's too. The arguments must outlive the task.
+// container on this engine, unless that one is a member's too. Replaces the name in a network mode
+// with its ID, because the engine would look up a missing one again at each start. The arguments
+// must outlive the task.
 base::Task<base::Status> checkMemberReferences(docker::LocalEngine& local,
                                                const catalog::Restrictions& restrictions,
-                                               const docker::CreateRequest& request);
+                                               docker::CreateRequest& request);
 
 }  // namespace orchestrator

@@ -299,6 +299,13 @@ def test_a_task_is_marked_once_a_member_has_changed_its_template(cluster, one, m
     assert "drover.author" not in one.api.get(f"/containers/{task}/json").json()["Config"]["Labels"]
 
 
+def test_a_member_cannot_join_the_network_of_a_container_that_does_not_exist_yet(member):
+    assert "does not exist" in error_of(member.api, "create", "--network=container:later", "busybox", "true")
+    later = member.docker("run", "--detach", "--init", "--name=later", "busybox", "sleep", "1d")
+    member.docker("run", "--name=guest", "--network=container:later", "busybox", "true")
+    assert member.api.get("/containers/guest/json").json()["HostConfig"]["NetworkMode"] == f"container:{later}"
+
+
 def test_a_replica_gets_no_mounts_of_a_protected_container_that_took_a_name(one, member, busybox):
     run = ("run", "--detach", "--init")
     member.docker(*run, "--name=base", busybox, "sleep", "1d")
