@@ -2,6 +2,7 @@
 
 #include "services/node/service_ingress.h"
 #include "services/spec/spec_json.h"
+#include "services/store/protected_ports.h"
 
 namespace services {
 namespace {
@@ -14,6 +15,19 @@ uint64_t taskHistoryLimit(const std::string& spec) {
 
 std::string defaultLogDriver(const std::string& spec) {
   return textOf(part(part(base::parseJson(spec), "TaskDefaults"), "LogDriver"));
+}
+
+PortSet hostPortsInUse(const catalog::Context& c, const ServiceDirectory& directory,
+                       const ingress::BalancePlan& plan) {
+  PortSet ports = ProtectedPorts{c.restrictions, c.nodes, c.index, directory}.held();
+  const auto addEntries = [&ports](const auto& routes, const char* protocol) {
+    for (const ingress::Route& route : routes) {
+      for (const auto& each : route.entries) ports.emplace(protocol, each.port);
+    }
+  };
+  addEntries(plan.routes, "tcp");
+  addEntries(plan.udpRoutes, "udp");
+  return ports;
 }
 
 // A reinstalled host responds, but as another node.
@@ -67,7 +81,10 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Modul
       swarmNetworks(
           {c.store, overlay.networks, directory, swarmApi && overlay.isOn,
            [&c] { return c.nodes.clustered() ? c.agent.config().createdAt : std::string(); }}),
-      edits({c, c.store, directory, overlay.networks, swarmNetworks, access, c.index}),
+      edits({c, c.store, directory, overlay.networks, swarmNetworks, access,
+             [this, &c, &ingress] {
+               return hostPortsInUse(c, directory, ingress.balancer.currentPlan());
+             }}),
       dataEdits(c.store, edits, directory),
       images({c, c.nodeClient, directory, edits}),
       webhooks({c, c.store, directory, edits, images}),

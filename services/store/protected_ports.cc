@@ -62,6 +62,12 @@ std::vector<labels::PortRequest> hostPortsOf(const docker::CreateRequest& reques
   return ports;
 }
 
+PortSet ProtectedPorts::held() const {
+  PortSet ports;
+  for (const auto& each : holdersOf(*this)) ports.insert(each.first);
+  return ports;
+}
+
 base::Task<> ProtectedPorts::requireOpen(std::vector<labels::PortRequest> wanted) const {
   if (!restrictions.protectedObjects || wanted.empty()) co_return;
   HoldersByPort others = holdersOf(*this), holders;

@@ -10,6 +10,7 @@
 #include "cluster/nodes.h"
 #include "docker/create_request.h"
 #include "labels/ports.h"
+#include "services/store/port_choice.h"
 #include "services/store/service_directory.h"
 
 namespace services {
@@ -24,6 +25,8 @@ struct ProtectedPorts {
   const catalog::ContainerIndex& index;
   const ServiceDirectory& directory;
 
+  // Returns the ports of all services and containers, protected or not.
+  PortSet held() const;
   // Throws base::ApiError with status 403 if only protected services and containers publish one of
   // these ports, on any node or address. Members keep a port that they already have.
   base::Task<> requireOpen(std::vector<labels::PortRequest> wanted) const;

@@ -1,7 +1,6 @@
 #include "services/store/service_edits.h"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "base/api_error.h"
@@ -24,39 +23,8 @@ namespace {
 
 using base::ApiError;
 
-// Those that nobody asks for by number; as in swarm mode.
+// Swarm mode uses the same range.
 constexpr uint16_t firstPort = 30'000, lastPort = 32'767;
-
-std::set<std::pair<std::string, uint16_t>> portsOfContainers(const cluster::Nodes& nodes,
-                                                             const catalog::ContainerIndex& index) {
-  std::set<std::pair<std::string, uint16_t>> ports;
-  for (const cluster::Node& node : nodes.nodes()) {
-    for (const auto& [id, entry] : index.of(node.id)) {
-      for (const auto* list : {&entry->second.ports, &entry->second.reserves.ports}) {
-        for (const catalog::HostPort& each : *list) ports.emplace(each.protocol, each.port);
-      }
-    }
-  }
-  return ports;
-}
-
-// Returns the ports that droverd has chosen, which were unknown when the spec was admitted.
-std::vector<labels::PortRequest> chosenPortsOf(const Service& service) {
-  std::vector<labels::PortRequest> chosen;
-  for (size_t i = 0; i < service.ports.size(); i++) {
-    const ServicePort& each = service.ports[i];
-    if (service.asked.ports[i].published != 0 || each.published == 0) continue;
-    labels::PortRequest& port = chosen.emplace_back();
-    port.first = port.last = each.published;
-    port.protocol = labels::findProtocol(each.protocol).value_or(labels::Protocol::tcp);
-  }
-  return chosen;
-}
-
-base::Task<> inOrder(base::Task<> first, base::Task<> second) {
-  co_await std::move(first);
-  co_await std::move(second);
-}
 
 void setMember(ServiceSpec& spec, const char* name, const rapidjson::Value& value) {
   rapidjson::Document::AllocatorType& memory = spec.json.GetAllocator();
@@ -232,28 +200,26 @@ void ServiceEdits::tryAnswerer(const Service& service) const {
                " (label io.drover.route-to)");
 }
 
-// Those that every node answers are one service's each.
-void ServiceEdits::choosePorts(Service& service) const {
+void choosePorts(Service& service, const ServiceDirectory& directory,
+                 const std::function<PortSet()>& hostPorts) {
   keepPorts(service);
-  std::set<std::pair<std::string, uint16_t>> taken;
-  for (const auto& [id, other] : parts_.directory.services()) {
+  PortSet taken;
+  for (const auto& [id, other] : directory.services()) {
     if (id == service.id) continue;
     for (const ServicePort& each : other.ports) {
       if (each.onHost) continue;
       taken.emplace(each.protocol, each.published);
-      auto isIt = [&](const ServicePort& port) {
+      const auto isSame = [&each](const ServicePort& port) {
         return !port.onHost && port.protocol == each.protocol && port.published == each.published;
       };
-      bool isWanted = std::any_of(service.ports.begin(), service.ports.end(), isIt);
-      if (isWanted)
+      if (std::ranges::any_of(service.ports, isSame))
         refuse(400, "InvalidArgument",
                "port '" + std::to_string(each.published) + "' is already in use by service '" +
                    other.asked.name + "' (" + id + ") as an ingress port");
     }
   }
   for (const ServicePort& each : service.ports) taken.emplace(each.protocol, each.published);
-  if (std::ranges::count(service.ports, 0, &ServicePort::published) > 0)
-    taken.merge(portsOfContainers(parts_.nodes, parts_.index));
+  if (std::ranges::count(service.ports, 0, &ServicePort::published) > 0) taken.merge(hostPorts());
   for (ServicePort& port : service.ports) {
     if (port.published != 0 || port.onHost) continue;
     for (uint16_t number = firstPort; port.published == 0 && number <= lastPort; number++) {
@@ -310,8 +276,7 @@ base::Task<> ServiceEdits::makeService(Service& service) {
     refuse(409, "AlreadyExists",
            "name conflicts with an existing object: service " + service.asked.name +
                " already exists");
-  choosePorts(service);
-  if (service.hasMemberEdits) co_await parts_.access.admitPorts(chosenPortsOf(service));
+  choosePorts(service, parts_.directory, parts_.hostPorts);
   co_await parts_.store.create(serviceKind, service.id, service);
 }
 
@@ -443,7 +408,7 @@ base::Task<> ServiceEdits::updateService(std::string reference, ServiceSpec spec
     }
     if (update.author != Author::client)
       now.templates.front().isRestricted = update.author == Author::member;
-    choosePorts(now);
+    choosePorts(now, parts_.directory, parts_.hostPorts);
     if (isJob(now.asked.mode)) {
       now.iteration++;
       now.isCompleted = false;
@@ -451,11 +416,7 @@ base::Task<> ServiceEdits::updateService(std::string reference, ServiceSpec spec
     }
     now.written = now.index + 1;
   };
-  std::function<base::Task<>()> work = [&] {
-    if (update.rights == Rights::admin) return edit(id, change);
-    choosePorts(judged);
-    return inOrder(parts_.access.admitPorts(chosenPortsOf(judged)), edit(id, change));
-  };
+  std::function<base::Task<>()> work = [&] { return edit(id, change); };
   std::string action = "update service " + service(id).asked.name;
   co_await parts_.store.withLease("service-edit", std::move(action), std::move(work));
 }

@@ -11,6 +11,7 @@
 
 #include "catalog/object_store.h"
 #include "overlay/model/network_directory.h"
+#include "services/store/port_choice.h"
 #include "services/store/service_access.h"
 #include "services/store/service_directory.h"
 #include "services/store/swarm_networks.h"
@@ -28,7 +29,7 @@ class ServiceEdits {
     const overlay::NetworkDirectory& networks;
     const SwarmNetworks& swarmNetworks;
     const ServiceAccess& access;
-    const catalog::ContainerIndex& index;
+    std::function<PortSet()> hostPorts;  // of containers and of the load balancer
   };
   // All must outlive it.
   explicit ServiceEdits(Parts parts) : parts_(parts) {}
@@ -75,7 +76,6 @@ class ServiceEdits {
   ServiceSpec resolved(ServiceSpec given) const;
   void tryContainer(const Service& service) const;
   void tryAnswerer(const Service& service) const;
-  void choosePorts(Service& service) const;
   void takeSpec(Service& service, const ServiceSpec& spec, const Update& update) const;
   void goBack(Service& service) const;
   void apply(Service& service, const ServiceSpec& spec, const Update& update) const;
