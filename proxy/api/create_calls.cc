@@ -9,6 +9,7 @@
 #include "base/offload.h"
 #include "base/url.h"
 #include "orchestrator/create/create_headers.h"
+#include "proxy/guard/joined_namespaces.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "scheduler/placement_answers.h"
@@ -81,6 +82,10 @@ base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
   if (!exchange.principal.isAdmin()) {
     co_await parts_.access.admitPorts(services::hostPortsOf(order.request));
     orchestrator::markAsMembers(order);
+  } else {
+    const std::vector<std::string> exposures =
+        co_await joinedNamespaceWarnings(parts_.access.restrictions(), parts_.index, order.request);
+    order.asked.warnings.insert(order.asked.warnings.end(), exposures.begin(), exposures.end());
   }
   for (std::string& each : parts_.balancer.warningsFor(order.asked.routes))
     order.asked.warnings.push_back(std::move(each));

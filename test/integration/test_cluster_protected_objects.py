@@ -325,3 +325,107 @@ def test_a_port_that_is_chosen_at_random_takes_none_that_is_in_use(cluster, memb
     wait_until(lambda: member.cli("create", "--publish=30003:80", "missing").stderr.count(b"protected route"), 30)
     member.docker(*create, "--name=next", "busybox")
     assert member.get("/services/next").json()["Endpoint"]["Ports"][0]["PublishedPort"] == 30004
+
+
+def test_an_admin_is_warned_who_shares_a_protected_containers_namespace_with_members(cluster, member):  # noqa: F811
+    one = cluster[0]
+    image = image_id(one.api)
+    run = ("run", "--detach", "--init", f"--label=io.drover.node={one.name}")
+    member.docker(*run, "--ipc=shareable", "--name=open", "busybox", "sleep", "1d")
+    one.docker(*run, "--name=closed", PROTECTED, image, "sleep", "1d")
+    project = "--label=com.docker.compose.project=joined"
+    one.docker(*run, "--name=sibling", project, image, "sleep", "1d")
+
+    def is_warned(*options):
+        result = one.api.cli("create", *options, image)
+        assert result.returncode == 0, result.stderr
+        return b"is not protected" in result.stderr
+
+    for namespace in ("pid", "ipc", "network"):
+        assert is_warned(PROTECTED, f"--{namespace}=container:open"), namespace
+    assert is_warned("--volumes-from=closed", "--pid=container:open")
+    assert not is_warned("--pid=container:open")
+    assert not is_warned(PROTECTED, "--pid=container:closed")
+    assert not is_warned(PROTECTED, project, "--pid=container:sibling")
+
+
+def test_an_owners_prune_leaves_protected_objects(cluster):  # noqa: F811
+    one, two, _ = cluster
+    owner = access.user(one, "olga", "owner")
+    for name, labels in (("kept", [PROTECTED]), ("unused", [])):
+        one.docker("volume", "create", *labels, name)
+        one.docker("network", "create", *labels, name)
+        two.direct.docker("network", "create", *labels, f"local-{name}")
+        one.docker("create", "--name", name, *labels, image_id(one.api), "true")
+    assert "local-unused" not in owner.docker("network", "prune", "--force", "--filter", "until=1h")
+    assert "local-unused" in owner.docker("network", "prune", "--force", "--filter", "until=2099-01-01T00:00:00Z")
+    owner.docker("container", "prune", "--force")
+    owner.docker("network", "prune", "--force")
+    assert owner.post("/v1.41/volumes/prune").json()["VolumesDeleted"] == ["unused"]
+    for path in ("/containers/{}/json", "/volumes/{}", "/networks/{}", "/networks/local-{}"):
+        assert [two.api.get(path.format(each)).status for each in ("kept", "unused")] == [200, 404], path
+
+
+def test_a_cleanup_strategy_removes_no_volume_that_was_lent(cluster, member):  # noqa: F811
+    one = cluster[0]
+    one.docker("volume", "create", PROTECTED, "lent")
+    access.allow(one, "default", "volume=lent")
+    created(member, "user", Labels={"io.rancher.container.volume_cleanup_strategy": "all"},
+            HostConfig={"Binds": ["lent:/lent", "own:/own"]})
+    wait_until(lambda: "user" in one.containers())
+    member.docker("rm", "user")
+    assert [one.api.get(f"/volumes/{each}").status for each in ("lent", "own")] == [200, 404]
+
+
+def strings_of(value, path=""):
+    if isinstance(value, str):
+        yield path, value
+    elif isinstance(value, (dict, list)):
+        for key, each in value.items() if isinstance(value, dict) else enumerate(value):
+            yield from strings_of(each, f"{path}.{key}")
+
+
+def test_a_viewer_sees_every_string_of_an_inspection_but_the_secret_ones(cluster, viewer):  # noqa: F811
+    one = cluster[0]
+    image = image_id(one.api)
+    mount = f"type=volume,src=share,dst=/share,volume-opt=type=tmpfs,volume-opt=device={SECRET}"
+    options = ("--mount", mount, "--log-opt", f"tag={SECRET}", "--env", f"A={SECRET}", "--label", "tier=front",
+               "--health-cmd", SECRET, "--health-interval", "1h")
+    one.docker("run", "--detach", "--init", "--name", "app", "--publish", "18080:80", *options, image, "sleep", "1d")
+    nested = json.dumps({"LogConfig": {"Config": {"tag": SECRET}}})
+    service(one, "web", *options, "--container-label", f"io.drover.host-config={nested}", image=image)
+    one.docker("config", "create", "page", "-", input=b"text")
+    task, = wait_until(lambda: [each for each in one.api.get("/tasks").json() if each.get("NetworksAttachments")
+                                or each["Status"].get("ContainerStatus", {}).get("ContainerID")], 60)
+    for path in ("/containers/app/json", "/services/web", f"/tasks/{task['ID']}", "/volumes/share",
+                 "/images/busybox/json", "/configs/page"):
+        shown = dict(strings_of(viewer.get(path).json()))
+        assert not [key for key, text in shown.items() if SECRET in text], path
+        hidden = {key for key, text in strings_of(one.api.get(path).json())
+                  if text and SECRET not in text and shown.get(key) == ""}
+        assert not {each for each in hidden if not each.endswith((".Test.0", "Options.type", ".Data"))}, path
+    for path in ("/containers/json", "/system/df", f"/events?since=1&until={int(time.time()) + 1}",
+                 "/drover/history/events"):
+        wait_until(lambda: SECRET.encode() in one.api.get(path).body, 30, what=path)  # noqa: B023
+        body = viewer.get(path).body
+        assert b"io.drover.host-config" in body and f'\\"{SECRET}'.encode() not in body, path
+
+
+def test_lowering_a_role_warns_of_a_higher_one_that_remains(cluster):  # noqa: F811
+    plugin.run(cluster[0], "user", "create", "anna", "--admin", "--password-stdin", input=b"a password for this case")
+    assert "is still admin" in plugin.run(cluster[0], "member", "add", "user:anna", "--role=viewer")[1]
+
+
+def test_a_member_cannot_crowd_out_the_labels_of_a_record(member):  # noqa: F811
+    labels = {f"a{number}": "" for number in range(4096)}
+    refused(member.post("/containers/create", {"Image": "busybox", "Labels": labels}), "1000 labels")
+
+
+def test_inspect_tries_every_kind_of_object_for_a_member(member):  # noqa: F811
+    assert "no such object" in access.refusal(member, "inspect", "missing").lower()
+
+
+def test_a_refusal_names_the_safe_way_and_never_the_way_to_root(member):  # noqa: F811
+    assert "docker drover stack deploy" in access.refusal(member, "create", "-v", "/srv/site:/site", "busybox")
+    assert "--allow" not in access.refusal(member, "create", "-v", "/var/run/docker.sock:/s", "busybox")
+    refused(member.post("/images/create?fromImage=moby/buildkit&tag=buildx-stable-1"), "docker load")

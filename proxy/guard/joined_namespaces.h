@@ -1,0 +1,20 @@
+#pragma once
+
+// Warns an admin whose protected container joins a namespace of an unprotected one. Protecting that
+// one in turn would not help, because it may already run a member's program.
+
+#include <string>
+#include <vector>
+
+#include "catalog/container_index.h"
+#include "catalog/restrictions.h"
+#include "docker/create_request.h"
+
+namespace proxy {
+
+// The arguments must outlive the task.
+base::Task<std::vector<std::string>> joinedNamespaceWarnings(
+    const catalog::Restrictions& restrictions, const catalog::ContainerIndex& index,
+    const docker::CreateRequest& request);
+
+}  // namespace proxy
