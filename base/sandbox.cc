@@ -157,7 +157,7 @@ struct SandboxQuota {
 // By SandboxQueue.
 constexpr std::array<SandboxQuota, 5> sandboxQuotas{{{"Compose commands", 4},
                                                      {"Git commands", 4},
-                                                     {"sign-ins", 2},
+                                                     {"sign-ins", 3},
                                                      {"provider calls", 4},
                                                      {"slow provider calls", 4}}};
 

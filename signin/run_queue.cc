@@ -27,7 +27,12 @@ void RunQueue::fillSlots() {
     const auto blocks = [&](const Entry& other) {
       return other.isRunning && !next.provider.empty() && other.provider == next.provider;
     };
-    if (next.isRunning || std::ranges::any_of(entries_, blocks)) continue;
+    const auto runsSameKind = [&](const Entry& other) {
+      return other.isRunning && other.provider.empty() == next.provider.empty();
+    };
+    if (next.isRunning || std::ranges::any_of(entries_, blocks) ||
+        std::ranges::count_if(entries_, runsSameKind) == slotsPerKind)
+      continue;
     next.isRunning = true;
     running++;
   }

@@ -1,7 +1,8 @@
 #pragma once
 
-// Decides when a call of drover-signin may run: two at a time, in the order of arrival, and only
-// one for each provider, so that a provider that hangs does not block the others.
+// Decides when a call of drover-signin may run: three at a time, in the order of arrival. Providers
+// get two slots at most, one each, so that those that hang do not block local passwords. Local
+// passwords also get two at most.
 
 #include <list>
 #include <string>
@@ -32,7 +33,7 @@ class RunQueue {
     std::list<Entry>::iterator entry_;
   };
 
-  static constexpr int slots = 2, maxPerProvider = 32, maxPerClient = 8;
+  static constexpr int slots = 3, slotsPerKind = 2, maxPerProvider = 32, maxPerClient = 8;
 
  private:
   void fillSlots();

@@ -71,17 +71,26 @@ Test(throttle, failures_are_forgiven_and_memory_is_bounded) {
   cr_expect_eq(counts.size(), signin::FailureCounts::maxKeys);
 }
 
-Test(run_queue, two_run_at_a_time_and_a_provider_gets_one_slot) {
+Test(run_queue, three_run_at_a_time_and_a_provider_gets_one_slot) {
   signin::RunQueue queue;
   std::optional<Ticket> hung(std::in_place, queue, "corp", "a");
   const Ticket next(queue, "corp", "b");
   std::optional<Ticket> local(std::in_place, queue, "", "c");
-  const Ticket last(queue, "", "d");
+  const Ticket second(queue, "", "d");
+  const Ticket last(queue, "", "e");
   cr_expect(hung->mayRun() && !next.mayRun() && local->mayRun() && !last.mayRun());
   local.reset();
   cr_expect(!next.mayRun() && last.mayRun());
   hung.reset();
   cr_expect(next.mayRun());
+}
+
+Test(run_queue, providers_that_hang_leave_a_slot_for_local_passwords) {
+  signin::RunQueue queue;
+  const Ticket first(queue, "corp", "a"), second(queue, "partner", "b"), third(queue, "lab", "c");
+  const Ticket local(queue, "", "d"), next(queue, "", "e");
+  cr_expect(first.mayRun() && second.mayRun() && !third.mayRun());
+  cr_expect(local.mayRun() && !next.mayRun());
 }
 
 Test(run_queue, neither_a_client_nor_a_provider_can_fill_it) {
