@@ -125,6 +125,7 @@ void markProtection(CreateOrder& order, std::string_view clusterId) {
 }
 
 void markAsMembers(CreateOrder& order) {
+  checkNameOfMember(order.name).throwIfFailed();
   order.request.setLabel(docker::authorLabel, docker::memberAuthor);
   order.facts = catalog::requestedFacts(order.request);
 }

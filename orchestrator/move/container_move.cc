@@ -8,6 +8,7 @@
 #include "catalog/container_spec.h"
 #include "docker/drawn_address.h"
 #include "docker/heads.h"
+#include "docker/protection.h"
 #include "labels/decode.h"
 #include "orchestrator/model/container_labels.h"
 #include "orchestrator/model/healed.h"
@@ -49,6 +50,13 @@ Condition conditionIn(std::string_view inspection) {
   if (health) condition.health = base::text(*health, "Status");
   if (condition.health == "none") condition.health.clear();
   return condition;
+}
+
+// A move keeps a container's author, so a member's container is no successor of an admin's.
+bool isForged(const catalog::ContainerIndex::Entry& successor,
+              const catalog::ContainerIndex::Entry* original) {
+  return original && catalog::findLabel(successor.second.labels, docker::authorLabel) &&
+         !catalog::findLabel(original->second.labels, docker::authorLabel);
 }
 
 }  // namespace
@@ -383,6 +391,7 @@ std::vector<ContainerMove::LeftUnit> ContainerMove::findLeft() {
       std::optional<catalog::MovingName> name;
       if (!names.empty()) name = catalog::parseMovingName(names.front());
       if (!name || (isHealed(*name) && !isPlaceTaken(entry->first, *name))) continue;
+      if (isForged(*entry, parts_.index.find(name->shortId).entry)) continue;
       seenSince_.try_emplace(entry->first, parts_.loop.now());
       waiting.emplace(entry->first, Left{entry->first, node, names.front(), std::move(*name)});
     }

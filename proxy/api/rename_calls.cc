@@ -20,6 +20,7 @@ base::Task<> RenameCalls::rename(Exchange& exchange, RouteMatch match) {
   cluster::Node node = std::move(*owner.node);
   std::string name(orchestrator::withoutSlash(docker::parseQuery(match.query).value("name")));
   orchestrator::checkUnreserved(name).throwIfFailed();
+  if (!exchange.principal.isAdmin()) orchestrator::checkNameOfMember(name).throwIfFailed();
   std::string object = name;
   std::vector<std::string> before;
   if (const catalog::ContainerIndex::Entry* entry = parts_.index.find(match.object).entry) {
