@@ -35,6 +35,7 @@ Shape endpointShape();
 Shape networkShape();
 Shape portBindingsShape();
 void checkNetworkName(Check& check, std::string_view name);
+void referToLinked(Check& check, std::string_view name);
 void checkLink(Check& check, const rapidjson::Value& link);
 void checkHostPorts(Check& check, uint64_t first, uint64_t last);
 

@@ -4,9 +4,12 @@
 
 #include "allowlist/fields.h"
 #include "docker/internal_objects.h"
+#include "docker/kept_names.h"
 
 namespace allowlist {
 namespace {
+
+constexpr const char* linkEnvLabel = "io.drover.link.env";
 
 void judgeName(Check& check, const rapidjson::Value& object) {
   const Check::Within within(check, "Name");
@@ -30,6 +33,19 @@ void judgeAttachments(Check& check, const rapidjson::Value& networks) {
   if (!networks.IsObject()) return;
   const Check::Within within(check, "Networks");
   for (const auto& each : networks.GetObject()) checkNetworkName(check, base::asText(each.name));
+}
+
+// On a network other than the default bridge, only this label makes a link copy variables.
+void judgeEndpointLinks(Check& check, const rapidjson::Value& config,
+                        const rapidjson::Value& networks) {
+  if (base::text(base::child(config, "Labels"), linkEnvLabel).empty() || !networks.IsObject())
+    return;
+  const Check::Within within(check, "Links");
+  for (const auto& endpoint : networks.GetObject()) {
+    for (const docker::Link& each :
+         docker::linksOf(base::JsonWriter().value(endpoint.value).text()))
+      referToLinked(check, each.container);
+  }
 }
 
 // These include the mounts from --volumes-from, whose container may be gone.
@@ -71,7 +87,10 @@ Verdict judgeContainer(std::string_view inspection, const Rules& rules,
   if (!base::child(container, "HostConfig").IsObject()) check.invalid("has no HostConfig");
   judgeConfig(check, base::child(container, "Config"), base::child(container, "HostConfig"));
   judgeMountPoints(check, container);
-  judgeAttachments(check, base::child(base::child(container, "NetworkSettings"), "Networks"));
+  const rapidjson::Value& networks =
+      base::child(base::child(container, "NetworkSettings"), "Networks");
+  judgeAttachments(check, networks);
+  judgeEndpointLinks(check, base::child(container, "Config"), networks);
   return check.finish();
 }
 
@@ -85,6 +104,11 @@ Verdict judgeCreateRequest(std::string_view body, const Rules& rules,
               {"NetworkingConfig", object({{"EndpointsConfig", dropped(judgeAttachments)}})}}));
   Check check(rules, &engine);
   check.read(body, stored);
+  if (body.find(linkEnvLabel) != body.npos) {
+    const rapidjson::Document json = base::parseJson(body);
+    judgeEndpointLinks(check, json,
+                       base::child(base::child(json, "NetworkingConfig"), "EndpointsConfig"));
+  }
   return check.finish();
 }
 

@@ -74,7 +74,8 @@ void checkNested(Check& check, std::string_view key, std::string_view value,
   if (key == sidekicksLabel) checkSidekicks(check, value);
   const std::set<std::string_view> own = namesInTask(given);
   const auto isInTask = [&](const Reference& each) {
-    return each.kind == Reference::Kind::container && own.contains(each.name);
+    return each.kind == Reference::Kind::container &&
+           own.contains(std::string_view(each.name).substr(each.name.starts_with('/') ? 1 : 0));
   };
   references.erase(std::remove_if(references.begin() + before, references.end(), isInTask),
                    references.end());

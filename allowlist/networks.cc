@@ -5,6 +5,7 @@
 
 #include "allowlist/exceptions.h"
 #include "allowlist/fields.h"
+#include "docker/short_id.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
 
@@ -94,10 +95,17 @@ void checkNetworkName(Check& check, std::string_view name) {
     check.refer(Reference::Kind::network, name);
 }
 
+// An existing container must not become protected when some ID begins with a link's name, such as
+// "db". A leading slash makes the reference mean only a name.
+void referToLinked(Check& check, std::string_view name) {
+  if (name.starts_with('/')) name.remove_prefix(1);
+  const bool isName = check.isStored() && name.size() < docker::shortIdSize && !name.empty();
+  check.refer(Reference::Kind::container, std::string(isName ? "/" : "").append(name));
+}
+
 void checkLink(Check& check, const rapidjson::Value& link) {
-  if (check.isStored()) return;  // a link gives no access to the other container
   const std::string_view text = base::asText(link);
-  check.refer(Reference::Kind::container, text.substr(0, text.find(':')));
+  referToLinked(check, text.substr(0, text.find(':')));
 }
 
 Shape portBindingsShape() {

@@ -218,6 +218,9 @@ void Check::invalid(std::string_view why) {
 }
 
 void Check::refer(Reference::Kind kind, std::string_view name) {
+  // The name in a request is judged by all of its readings.
+  if (kind == Reference::Kind::container && !isStored() && name.starts_with('/'))
+    name.remove_prefix(std::min(name.find_first_not_of('/'), name.size()));
   if (name.empty()) return;
   const auto isSame = [&](const Reference& each) { return each.kind == kind && each.name == name; };
   if (verdict_.references.size() == maxReferences)

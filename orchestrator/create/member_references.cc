@@ -47,6 +47,7 @@ base::Task<base::Status> checkMemberReferences(docker::LocalEngine& local,
                                                docker::CreateRequest& request) {
   if (!docker::isWrittenByMember(request)) co_return base::Status();
   for (std::string& each : request.containers()) {
+    if (each.starts_with('/') && request.networkMode() != "container:" + each) each.erase(0, 1);
     base::Task<> check = requireUsableByMember(local, restrictions, request, std::move(each));
     base::Status usable = co_await base::statusOf(std::move(check));
     if (!usable.ok()) co_return usable;

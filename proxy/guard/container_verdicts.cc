@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "allowlist/containers.h"
 #include "base/json.h"
@@ -151,7 +152,12 @@ base::Task<ContainerVerdicts::Judged> ContainerVerdicts::resolve(std::string nam
 }
 
 base::Task<std::vector<std::string>> ContainerVerdicts::readings(std::string name) {
-  std::vector<std::string> names{name.substr(name.starts_with('/') ? 1 : 0)}, ids;
+  const bool isOnlyName = name.starts_with('/');
+  std::vector<std::string> names{name.substr(isOnlyName ? 1 : 0)}, ids;
+  if (isOnlyName && names[0].find_first_not_of("0123456789abcdef") == std::string::npos) {
+    for (const auto* entry : c_.index.named(names[0])) ids.push_back(entry->first);
+    co_return ids;
+  }
   if (std::optional<orchestrator::NodeName> named = orchestrator::parseNodeName(c_.nodes, names[0]))
     names.push_back(std::move(named->name));
   for (const std::string& each : names) {
@@ -265,7 +271,15 @@ base::Task<ContainerVerdicts::Judged> ContainerVerdicts::judge(cluster::Node nod
   completeJudged(judged, labels, c_.restrictions.rules);
   // A volume cannot be replaced while a container has it, so it is inspected once.
   const Judged* before = cached(judged.id, false);
-  if (before && verdict.isAllowed()) judged.finding = before->finding;
+  if (before && verdict.isAllowed()) {
+    const Finding fresh = std::exchange(judged.finding, before->finding);
+    // An engine that restarts resolves the names of links again.
+    for (const Dependency& each : fresh.dependencies) {
+      if (each.kind == Dependency::Kind::container &&
+          std::ranges::count(judged.finding.dependencies, each) == 0)
+        judged.finding.dependencies.push_back(each);
+    }
+  }
   for (size_t i = 0; i < judged.finding.dependencies.size() && judged.finding.why.empty(); i++) {
     Dependency& each = judged.finding.dependencies[i];
     if (each.kind != Dependency::Kind::volume) continue;

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <ctime>
 
+#include "allowlist/inspections.h"
 #include "docker/root_exceptions.h"
 #include "test/allowlist/checks.h"
 
@@ -185,12 +186,23 @@ Test(containers, references_are_reported_unless_an_exception_names_them) {
       R"("NetworkingConfig":{"EndpointsConfig":{"back":{"Links":["g:h"]},"lan":{},"bridge":{}}}})";
   cr_expect(
       test::referencesOf(checkContainer(body, devRules({"volume=nfs", "network=lan"}))) ==
-      "container f, service f, container a, container b, container c, container d, container /e, "
+      "container f, service f, container a, container b, container c, container d, container e, "
       "volume v, volume w, container g, network back");
   const std::string sidekicks =
       R"({"s":{"HostConfig":{"VolumesFrom":["main","t","other"],"Binds":["main:/m"]}},"t":{}})";
   cr_expect(test::referencesOf(checkContainer(withLabel("io.drover.task.sidekicks", sidekicks),
                                               devRules())) == "container other, volume main");
+}
+
+Test(containers, an_existing_container_depends_on_the_links_that_copy_variables) {
+  const auto referencesOf = [](const std::string& labels) {
+    return test::referencesOf(allowlist::judgeContainer(
+        R"({"Config":{"Labels":)" + labels + R"(},"HostConfig":{"Links":["/db:/web/db"]},)" +
+            R"("NetworkSettings":{"Networks":{"bridge":{"Links":["cache:c"]}}}})",
+        devRules()));
+  };
+  cr_expect(referencesOf("{}") == "container /db");
+  cr_expect(referencesOf(R"({"io.drover.link.env":"true"})") == "container /db, container /cache");
 }
 
 Test(containers, a_sidekick_and_a_new_volume_refer_to_their_project) {
