@@ -9,6 +9,7 @@
 #include "docker/heads.h"
 #include "docker/image_pull.h"
 #include "docker/image_reference.h"
+#include "docker/member_mark.h"
 #include "docker/query.h"
 #include "labels/bounds.h"
 #include "orchestrator/create/create_headers.h"
@@ -43,6 +44,16 @@ bool putFirst(std::vector<scheduler::Candidate>& candidates, std::string_view id
   if (found == candidates.end()) return false;
   std::rotate(candidates.begin(), found, found + 1);
   return true;
+}
+
+// The request had no network when a member's was checked.
+base::Task<> admitToDefaultNetwork(const ImageTrust& trust, const docker::CreateRequest& request) {
+  if (!docker::isWrittenByMember(request)) co_return;
+  const bool isProtected = co_await trust.isProtected(request);
+  if (isProtected)
+    throw base::ApiError(403, "network " + request.networkMode() +
+                                  " is protected, so only an admin can use it; name another "
+                                  "network, or set the label io.drover.network=host");
 }
 
 }  // namespace
@@ -87,8 +98,11 @@ base::Task<ContainerCreate::Created> ContainerCreate::create(CreateOrder order,
     if (!why.empty()) refusal = {400, std::move(why)};
   }
   if (refusal.ok()) refusal = co_await claimed.takeName(order.name);
+  const std::string askedNetwork = order.request.networkMode();
   if (refusal.ok())
     refusal = co_await networkService_.joinDefault(order.request, policy.clusterNetwork);
+  if (refusal.ok() && order.request.networkMode() != askedNetwork)
+    refusal = co_await base::statusOf(admitToDefaultNetwork(here_.trust(), order.request));
   if (refusal.ok()) refusal = co_await dependencies_.learn(policy, &claimed);
   if (!refusal.ok()) {
     created.refusal = std::move(refusal);

@@ -29,6 +29,39 @@ def test_no_client_can_give_an_object_a_reserved_name(cluster, member):  # noqa:
     assert member.get("/containers/plain/json").status == 200
 
 
+def test_a_member_cannot_name_a_container_like_a_successor(cluster, member):  # noqa: F811
+    created(member, "plain")
+    name = f"vault.moving.{created(cluster[0].api, 'vault')[:12]}"
+    assert "reserved" in access.refusal(member, "create", f"--name={name}", "busybox")
+    assert "reserved" in access.refusal(member, "rename", "plain", name)
+    refused(member.post(f"/containers/plain/clone?name={name}", {}), "reserved")
+
+
+def test_a_link_that_copies_variables_passes_on_protection(cluster, member):  # noqa: F811
+    one = cluster[0]
+    run = ("run", "--detach", "--init", f"--label=io.drover.node={one.name}")
+    idle = (image_id(one.api), "sleep", "1d")
+    one.docker("network", "create", "--driver=overlay", "--attachable", "shared")
+    one.docker(*run, "--name=db", PROTECTED, f"--env=PASSWORD={SECRET}", *idle)
+    one.docker(*run, "--name=bridged", "--link=db:db", *idle)
+    one.docker(*run, "--name=copied", "--network=shared", "--label=io.drover.link.env=true", "--link=db:db", *idle)
+    one.docker(*run, "--name=aliased", "--network=shared", "--link=db:db", *idle)
+    for name in ("bridged", "copied"):
+        assert SECRET in one.docker("exec", name, "env")
+        assert "protected" in access.refusal(member, "exec", name, "env")
+        assert SECRET not in member.docker("inspect", name)
+    assert SECRET not in member.docker("exec", "aliased", "env")
+
+
+def test_a_member_does_not_join_a_protected_default_network(cluster, member):  # noqa: F811
+    cluster[0].docker("network", "create", "--driver=overlay", "--attachable", PROTECTED, "cluster")
+    assert "network cluster is protected" in access.refusal(
+        member, "create", "--label=io.drover.network=cluster", "busybox")
+    cluster[0].docker("network", "rm", "cluster")
+    member.docker("run", "--rm", "--label=io.drover.network=cluster", "busybox", "true")
+    cluster[0].docker("network", "rm", "cluster")
+
+
 def test_a_volume_is_protected_while_a_protected_container_mounts_it(cluster, member):  # noqa: F811
     one, two, _ = cluster
     run_on(one, two, "agent", Volumes={"/state": {}}, HostConfig={"Binds": ["/etc:/host:ro", "named:/named"]})
