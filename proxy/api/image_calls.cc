@@ -17,6 +17,7 @@
 #include "docker/status_text.h"
 #include "docker/version.h"
 #include "proxy/api/chosen_answer.h"
+#include "proxy/api/moved_tags.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/image_ids.h"
@@ -211,6 +212,10 @@ base::Task<std::string> ImageCalls::idOn(cluster::Node node, std::string object)
 }
 
 base::Task<> ImageCalls::tag(Exchange& exchange, RouteMatch match) {
+  const bool isAdmins = parts_.adminImages.records(exchange.principal);
+  const std::string source =
+      docker::listedImageName(base::decodePath(match.object).value_or(std::string(match.object)));
+  if (isAdmins) co_await parts_.adminImages.findSettled(source);
   catalog::Locator::Images found = co_await parts_.locator.findImages(std::string(match.object));
   std::vector<cluster::Node> holders = std::move(found.holders);
   std::move(found.users.begin(), found.users.end(), std::back_inserter(holders));
@@ -229,10 +234,11 @@ base::Task<> ImageCalls::tag(Exchange& exchange, RouteMatch match) {
   const std::optional<docker::ImageReference> name =
       docker::parseImageReference(query.value("repo"), query.value("tag"));
   std::vector<std::string> ids(1);
-  const bool isAdmins = parts_.adminImages.records(exchange.principal);
   const bool movesTag = name && parts_.locator.isTag(name->listed());
   if (name && (isAdmins || movesTag || parts_.adminImages.find(name->listed())))
     ids[0] = co_await idOn(holders.front(), std::string(match.object));
+  if (isAdmins && name && name->listed() != source)
+    requireUnmovedTag(parts_.adminImages, parts_.locator, source, ids[0]);
   catalog::CallFor call = callForCopies(exchange, match);
   docker::ContainerListCache::Change change(parts_.lists, match.route().effect, match.object);
   std::vector<catalog::NodeReply> replies =
@@ -380,9 +386,20 @@ base::Task<> ImageCalls::push(Exchange& exchange, RouteMatch match) {
     co_await pushAll(exchange, match, std::move(name));
     co_return;
   }
-  ObjectCalls::Owner owner = co_await parts_.objects.ownerOf(
-      exchange, catalog::Kind::image, base::encodeQueryValue(pushed->listed()));
+  const std::string tag = pushed->listed(), object = base::encodeQueryValue(tag);
+  std::optional<orchestrator::AdminImage> built;
+  if (parts_.adminImages.records(exchange.principal))
+    built = co_await parts_.adminImages.findSettled(tag);
+  ObjectCalls::Owner owner =
+      co_await parts_.objects.ownerOf(exchange, catalog::Kind::image, object);
   if (!owner.node) co_return;
+  if (built) {
+    const catalog::NodeReply image =
+        co_await parts_.nodeClient.get(*owner.node, "/images/" + object + "/json");
+    if (image.status != 404)
+      requireUnmovedTag(parts_.adminImages, parts_.locator, tag,
+                        std::string(base::text(base::parseJson(image.body), "Id")));
+  }
   RelayOptions options;
   options.inspectResponse = registryRecorder(exchange.principal, pushed->listed());
   if (owner.node->self) {
@@ -404,13 +421,19 @@ base::Transfer::Inspect ImageCalls::registryRecorder(const catalog::Principal& c
 }
 
 base::Task<> ImageCalls::pushAll(Exchange& exchange, RouteMatch match, std::string repository) {
-  Gathered gathered = co_await gather(std::move(repository), false);
+  Gathered gathered = co_await gather(repository, false);
   if (!gathered.ok()) {
     co_await sendError(exchange, 503, parts_.local.commonHeaders(), gathered.why(),
                        !exchange.reader.bodyDone());
   } else if (!gathered.value()) {
     co_await parts_.local.passThrough(exchange, match);  // the engine says that there is none
   } else {
+    if (parts_.adminImages.records(exchange.principal)) {
+      const catalog::NodeReply images =
+          co_await parts_.nodeClient.get(*gathered.value(), "/images/json");
+      if (!images.done) throw base::ApiError(503, "cannot list images: " + images.why());
+      requireUnmovedTags(parts_.adminImages, parts_.locator, repository, images.body);
+    }
     co_await parts_.objects.send(exchange, match, std::move(*gathered.value()));
   }
 }
