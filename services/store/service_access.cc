@@ -17,6 +17,15 @@ namespace {
 
 constexpr const char* stackNamespaceLabel = "com.docker.stack.namespace";
 
+int64_t containersPerTask(const Service& service) {
+  if (service.spec.find(sidekicksLabel) == std::string::npos) return 1;
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  const rapidjson::Value& given = part(part(part(spec, "TaskTemplate"), "ContainerSpec"), "Labels");
+  const rapidjson::Document sidekicks =
+      base::parseJson(base::text(given, std::string(sidekicksLabel).c_str()));
+  return 1 + (sidekicks.IsObject() ? sidekicks.MemberCount() : 0);
+}
+
 std::string firstRequestOf(const Service& service, const NetworkName& networkName) {
   return requestInSlot(service, 1, {}, networkName);
 }
@@ -293,7 +302,7 @@ int64_t ServiceAccess::requestedContainers(const Service& service) const {
   uint64_t count = isJob(spec.mode) ? std::min(spec.concurrency, spec.replicas) : spec.replicas;
   if (spec.autoscale) count = std::max<uint64_t>(count, spec.autoscale->max);
   if (isGlobal(spec.mode)) count = parts_.nodes.nodes().size();
-  return static_cast<int64_t>(std::min<uint64_t>(count, UINT32_MAX));
+  return static_cast<int64_t>(std::min<uint64_t>(count, UINT32_MAX)) * containersPerTask(service);
 }
 
 ServiceAccess::Usage ServiceAccess::growth(const Service* before, const Service& after) const {

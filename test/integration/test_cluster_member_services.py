@@ -234,6 +234,9 @@ def test_limits_count_services_and_requested_replicas(cluster, member):
     refused(member.api.post("/services/create", spec("web", **many)), "containers=3")
     refused(member.api.post("/services/create", spec("web", {"Labels": {"io.drover.autoscale": "max=9, cpu=50"}})),
             "containers=3")
+    unit = {"Labels": {"io.drover.task.sidekicks": json.dumps({name: {"Image": "busybox"} for name in "abc"})}}
+    refused(member.api.post("/services/create", spec("web", unit, Mode={"Replicated": {"Replicas": 1}})),
+            "containers=3")
     assert member.api.post("/services/create", spec("web")).status == 201
     refused(update(member.api, "web", spec("web", **many)), "containers=3")
     refused(member.api.post("/services/create", spec("other")), "services=1")
@@ -439,6 +442,8 @@ services:
     built = image_id(one.api, image)
     member.docker("pull", image)
     assert "has changed since an admin built" in plugin.error(one, *command, cwd=tmp_path)
+    for vouching in (("push", image), ("push", "--all-tags", image), ("tag", image, "site:prod")):
+        assert f"docker tag {built}" in error_of(one.api, *vouching)
     one.docker("tag", built, image)
     push(one, image)
     plugin.run(one, *command, cwd=tmp_path)
