@@ -17,7 +17,7 @@ base::Task<std::optional<Restore>> Admission::checkLabels(labels::Labels given) 
     base::Task<> check = requireUnprotectedVolume(site_, policy.restoreVolume);
     const base::Status unprotected = co_await base::statusOf(std::move(check));
     if (unprotected.code() == 403)
-      throw base::ApiError(403, "the removed volume " + policy.restoreVolume +
+      throw base::ApiError(403, "volume " + policy.restoreVolume +
                                     " is protected, so io.drover.restore.from cannot name it; an "
                                     "admin can restore it with \"docker drover volume restore\"");
     unprotected.throwIfFailed();
