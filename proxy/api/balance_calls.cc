@@ -12,6 +12,7 @@
 #include "docker/merge_json.h"
 #include "docker/query.h"
 #include "orchestrator/create/container_clone.h"
+#include "proxy/guard/predecessor_check.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "services/store/protected_ports.h"
@@ -74,6 +75,7 @@ base::Task<orchestrator::CreateOrder> BalanceCalls::memberOrder(std::string insp
                                        std::move(groups));
   parts_.access.requireRoom({.containers = 1});
   co_await parts_.access.admitPorts(services::hostPortsOf(order.request));
+  co_await requireUnprotectedPredecessor(restrictions, parts_.index, order);
   orchestrator::markAsMembers(order);
   co_return order;
 }

@@ -10,6 +10,7 @@
 #include "base/url.h"
 #include "orchestrator/create/create_headers.h"
 #include "proxy/guard/joined_namespaces.h"
+#include "proxy/guard/predecessor_check.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "scheduler/placement_answers.h"
@@ -81,6 +82,7 @@ base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
   }
   if (!exchange.principal.isAdmin()) {
     co_await parts_.access.admitPorts(services::hostPortsOf(order.request));
+    co_await requireUnprotectedPredecessor(parts_.access.restrictions(), parts_.index, order);
     orchestrator::markAsMembers(order);
   } else {
     const std::vector<std::string> exposures =

@@ -37,6 +37,16 @@ def test_a_member_cannot_name_a_container_like_a_successor(cluster, member):  # 
     refused(member.post(f"/containers/plain/clone?name={name}", {}), "reserved")
 
 
+def test_a_member_cannot_name_a_protected_container_as_a_predecessor(cluster, member):  # noqa: F811
+    vault = created(cluster[0].api, "web-1", Labels={"io.drover.protected": "true"})
+    by_name = "--label=com.docker.compose.replace=web-1"
+    for option in (by_name, f"--env=affinity:container=={vault}"):
+        assert "is protected" in access.refusal(member, "create", option, "busybox")
+    replica = [f"--label=com.docker.compose.{each}" for each in ("project=own", "service=web", "container-number=1")]
+    own = member.docker("create", "--name=own-web-1", *replica, "busybox")
+    member.docker("create", f"--name={own[:12]}_own-web-1", by_name, *replica, "busybox")
+
+
 def test_a_link_that_copies_variables_passes_on_protection(cluster, member):  # noqa: F811
     one = cluster[0]
     run = ("run", "--detach", "--init", f"--label=io.drover.node={one.name}")
