@@ -213,8 +213,8 @@ base::Task<std::string> ImageCalls::idOn(cluster::Node node, std::string object)
 
 base::Task<> ImageCalls::tag(Exchange& exchange, RouteMatch match) {
   const bool isAdmins = parts_.adminImages.records(exchange.principal);
-  const std::string source =
-      docker::listedImageName(base::decodePath(match.object).value_or(std::string(match.object)));
+  const std::string given = base::decodePath(match.object).value_or(std::string(match.object));
+  const std::string source = docker::listedImageName(given);
   if (isAdmins) co_await parts_.adminImages.findSettled(source);
   catalog::Locator::Images found = co_await parts_.locator.findImages(std::string(match.object));
   std::vector<cluster::Node> holders = std::move(found.holders);
@@ -237,6 +237,7 @@ base::Task<> ImageCalls::tag(Exchange& exchange, RouteMatch match) {
   const bool movesTag = name && parts_.locator.isTag(name->listed());
   if (name && (isAdmins || movesTag || parts_.adminImages.find(name->listed())))
     ids[0] = co_await idOn(holders.front(), std::string(match.object));
+  if (isAdmins) requireUnambiguousImage(parts_.locator, given);
   if (isAdmins && name && name->listed() != source)
     requireUnmovedTag(parts_.adminImages, parts_.locator, source, ids[0]);
   catalog::CallFor call = callForCopies(exchange, match);

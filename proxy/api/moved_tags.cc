@@ -28,6 +28,15 @@ void requireUnmovedTag(const orchestrator::AdminImages& adminImages, catalog::Lo
       409, why + "\"docker tag " + name + " " + name + "\" if you trust the current image");
 }
 
+void requireUnambiguousImage(catalog::Locator& locator, const std::string& source) {
+  constexpr size_t shortestId = 3;  // "db" is meant as a name
+  if (source.size() < shortestId || source.find_first_not_of("0123456789abcdef") != source.npos)
+    return;
+  if (locator.isTag(source + ":latest") && !locator.recordedImages("sha256:" + source).empty())
+    throw base::ApiError(409, source + " is both a tag and the beginning of an image's ID; write " +
+                                  "sha256:" + source + " or " + source + ":latest");
+}
+
 void requireUnmovedTags(const orchestrator::AdminImages& adminImages, catalog::Locator& locator,
                         std::string_view repository, std::string_view images) {
   const std::string wanted = docker::imageRepository(repository);

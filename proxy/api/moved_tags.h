@@ -14,7 +14,10 @@ namespace proxy {
 // under `name`.
 void requireUnmovedTag(const orchestrator::AdminImages& adminImages, catalog::Locator& locator,
                        const std::string& name, const std::string& id);
-// The same for each tag of the repository in an engine's list of images.
+// Throws likewise if `source` is both the beginning of an image's ID and a tag, which an engine
+// would prefer. Any member can create such a tag.
+void requireUnambiguousImage(catalog::Locator& locator, const std::string& source);
+// The same as requireUnmovedTag() for each tag of the repository in an engine's list of images.
 void requireUnmovedTags(const orchestrator::AdminImages& adminImages, catalog::Locator& locator,
                         std::string_view repository, std::string_view images);
 
