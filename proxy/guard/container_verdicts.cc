@@ -8,7 +8,9 @@
 #include "base/json.h"
 #include "base/url.h"
 #include "catalog/container_spec.h"
+#include "docker/asked_image.h"
 #include "docker/heads.h"
+#include "docker/protection.h"
 #include "orchestrator/names/node_name.h"
 #include "services/spec/sidekicks.h"
 #include "services/spec/task.h"
@@ -25,6 +27,18 @@ bool areSameRules(const allowlist::Rules& one, const allowlist::Rules& other) {
 
 [[noreturn]] void throwReply(const catalog::NodeReply& reply) {
   throw base::ApiError(catalog::refusalOf(reply).code(), reply.why());
+}
+
+// The classic builder creates its containers by an image's ID and without a log. Those that droverd
+// creates for a client in that way have one of its labels.
+bool isBuildStep(const rapidjson::Value& inspection) {
+  const rapidjson::Value& config = base::child(inspection, "Config");
+  const rapidjson::Value& log = base::child(base::child(inspection, "HostConfig"), "LogConfig");
+  if (base::text(log, "Type") != "none" || !base::text(config, "Image").starts_with("sha256:"))
+    return false;
+  LabelMap labels = base::textMap(config, "Labels");
+  return labels[std::string(docker::askedImageLabel)].empty() &&
+         labels[docker::authorLabel].empty();
 }
 
 // Moves the networks out of the dependencies, and adds those that the labels state.
@@ -185,17 +199,22 @@ base::Task<std::vector<std::string>> ContainerVerdicts::readings(std::string nam
 }
 
 base::Task<ContainerVerdicts::Judged> ContainerVerdicts::byId(std::string id) {
-  if (const Judged* known = cached(id, false)) co_return *known;
+  if (const Judged* known = cached(id, true)) co_return *known;
   const catalog::ContainerIndex::Entry* entry = c_.index.find(id).entry;
   const std::optional<cluster::Node> node =
       entry ? c_.locator.node(entry->second.owner) : std::nullopt;
-  if (entry && (!node || !node->up)) co_return judgeBySpec(*entry);
+  if (entry && (!node || !node->up)) {
+    const Judged* earlier = cached(id, false);
+    co_return earlier ? *earlier : judgeBySpec(*entry);
+  }
   try {
     co_return co_await resolve(id);
   } catch (const base::ApiError& error) {
-    if (error.status() != 404) throw;
+    if (error.status() == 404) co_return Judged();
+    const Judged* earlier = cached(id, false);
+    if (!earlier) throw;
+    co_return *earlier;
   }
-  co_return Judged();
 }
 
 bool ContainerVerdicts::specIsRefused(const std::string& id) {
@@ -268,6 +287,8 @@ base::Task<ContainerVerdicts::Judged> ContainerVerdicts::judge(cluster::Node nod
   const std::string_view name = base::text(json, "Name");
   judged.finding.add("container " + std::string(name.substr(name.empty() ? 0 : 1)), verdict,
                      labels);
+  if (judged.finding.why.empty() && isBuildStep(json))
+    judged.finding.why = "it runs a step of an image's build";
   completeJudged(judged, labels, c_.restrictions.rules);
   // A volume cannot be replaced while a container has it, so it is inspected once.
   const Judged* before = cached(judged.id, false);

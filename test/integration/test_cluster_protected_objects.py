@@ -6,6 +6,7 @@ import shutil
 import sqlite3
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from harness import access, plugin
 from harness.cluster import await_agreement
@@ -472,3 +473,44 @@ def test_a_refusal_names_the_safe_way_and_never_the_way_to_root(member):  # noqa
     assert "docker drover stack deploy" in access.refusal(member, "create", "-v", "/srv/site:/site", "busybox")
     assert "--allow" not in access.refusal(member, "create", "-v", "/var/run/docker.sock:/s", "busybox")
     refused(member.post("/images/create?fromImage=moby/buildkit&tag=buildx-stable-1"), "docker load")
+
+
+def test_protection_follows_a_network_that_is_connected_later(cluster, member):  # noqa: F811
+    one = cluster[0]
+    one.docker("network", "create", "--driver=overlay", "--attachable", PROTECTED, "closed")
+    one.docker("network", "create", "--driver=overlay", "--attachable", "open")
+    one.docker("run", "--detach", "--init", "--name=helper", "--network=open", "--volume=helper-data:/d",
+               image_id(one.api), "sleep", "1d")
+
+    def is_open():
+        return member.cli("run", "--rm", "--volume=helper-data:/d", "busybox", "true").returncode == 0
+
+    assert is_open()
+    one.docker("network", "connect", "closed", "helper")
+    wait_until(lambda: not is_open(), 30)
+    one.docker("network", "disconnect", "closed", "helper")
+    wait_until(is_open, 30)
+
+
+def test_a_member_cannot_enter_a_step_of_a_classic_build(cluster, member):  # noqa: F811
+    one = cluster[0]
+    dockerfile = b"FROM busybox\nARG TOKEN\nRUN until [ -e /go ]; do sleep 0.1; done\n"
+    with ThreadPoolExecutor(1) as pool:
+        built = pool.submit(one.docker, "build", f"--build-arg=TOKEN={SECRET}", "--tag=agent", "-", input=dockerfile,
+                            env={"DOCKER_BUILDKIT": "0"})
+        wait_until(lambda: one.docker("ps", "--quiet"), 60)
+        step = one.docker("ps", "--quiet")
+        entered, shown = member.cli("exec", step, "true"), member.cli("inspect", step)
+        one.api.cli("exec", step, "touch", "/go")
+        built.result()
+    assert b"a step of an image's build" in entered.stderr
+    assert shown.returncode == 0 and SECRET.encode() not in shown.stdout
+    member.docker("run", "--detach", "--init", "--name=quiet", "--log-driver=none", image_id(member), "sleep", "1d")
+    member.docker("exec", "quiet", "true")
+
+    short = one.docker("images", "--quiet", "agent")
+    member.docker("tag", "busybox", short)
+    wait_until(lambda: f"{short}:latest" in one.docker("images", "--format={{.Repository}}:{{.Tag}}"), 30)
+    assert "both a tag" in access.refusal(one.api, "tag", short, "agent:prod")
+    one.docker("tag", f"sha256:{short}", "agent:prod")
+    one.docker("rmi", f"{short}:latest", "agent", "agent:prod")
