@@ -13,7 +13,9 @@ base::Task<std::optional<Restore>> Admission::checkLabels(labels::Labels given) 
   const labels::StoragePolicy& policy = decoded.policy;
   if (policy.restoreVolume.empty()) co_return std::nullopt;
   // The allow-list has checked the label only as the name of a volume that exists.
-  if (site_.context.restrictions.hasDeployers && !site_.volumes.named(policy.restoreVolume)) {
+  const Volume* meant = site_.volumes.findNamedOrRemoved(policy.restoreVolume);
+  const bool isChecked = meant && meant == site_.volumes.named(policy.restoreVolume);
+  if (site_.context.restrictions.hasDeployers && !isChecked) {
     base::Task<> check = requireUnprotectedVolume(site_, policy.restoreVolume);
     const base::Status unprotected = co_await base::statusOf(std::move(check));
     if (unprotected.code() == 403)

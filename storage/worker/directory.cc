@@ -51,12 +51,15 @@ const Volume* Directory::named(std::string_view name) const {
 }
 
 const Volume* Directory::findNamedOrRemoved(const std::string& name) const {
-  if (const Volume* current = named(name)) return current;
+  // An ID comes first, because anyone can give a volume that name.
   constexpr size_t shortId = 12;
+  const auto byId = volumes_.lower_bound(name);
+  if (name.size() >= shortId && byId != volumes_.end() && byId->first.starts_with(name))
+    return &byId->second;
+  if (const Volume* current = named(name)) return current;
   const Volume* last = nullptr;
   for (const auto& [id, volume] : volumes_) {
-    const bool isMeant = volume.name == name || (name.size() >= shortId && id.starts_with(name));
-    if (isMeant && (!last || volume.removed > last->removed)) last = &volume;
+    if (volume.name == name && (!last || volume.removed > last->removed)) last = &volume;
   }
   return last;
 }

@@ -810,6 +810,10 @@ def test_a_member_restores_a_snapshot_although_the_workers_image_was_replaced(cl
 
     one = cluster[0]
     one.docker("create", "--label=io.drover.protected=true", "--volume=notes:/d", image_id(one.api, "busybox"), "true")
+    decoy = next(each["ID"] for each in plugin.rows(one, "volume", "ls") if each["Name"] == "notes")
+    member.docker("run", "--rm", f"--volume={decoy}:/d", "busybox", "true")
+    member.docker("create", "--label=io.drover.snapshot.schedule=1h", f"--volume={decoy}:/d", "busybox", "true")
+    wait_until(lambda: any(each["Name"] == decoy for each in plugin.rows(one, "volume", "ls")), 60)
     assert "io.drover.protected" in plugin.run(one, "volume", "restore", "notes", "--to", "notes3", timeout=240)[1]
     assert "volume notes3 is protected" in error_of(member.api, "create", "--volume=notes3:/d", "busybox", "true")
 
