@@ -456,6 +456,8 @@ void ProtectionCheck::addEarlierTask(Finding& finding, const std::string& contai
       finding.why = "it is a task of a service that has been removed";
     return;
   }
+  // A sidekick exists before the container of its task, through which it depends on the service.
+  finding.dependencies.push_back({DependencyKind::service, service->id});
   const services::ServiceDirectory::Tasks& tasks = services_.directory.tasksOf(service->id);
   const auto task = tasks.find(*taskId);
   if (task != tasks.end() && task->second.revision == service->revision) return;
