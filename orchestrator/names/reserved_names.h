@@ -5,7 +5,6 @@
 #include <string_view>
 
 #include "base/status.h"
-#include "catalog/moving_name.h"
 #include "docker/internal_objects.h"
 
 namespace orchestrator {
@@ -16,12 +15,8 @@ inline base::Status checkUnreserved(std::string_view name) {
   return {400, "names that start with drover.storage. are reserved for drover's own use"};
 }
 
-// A container with the name of a successor would replace the container that the name refers to.
-inline base::Status checkNameOfMember(std::string_view name) {
-  if (!catalog::parseMovingName(name)) return {};
-  return {403,
-          "names of the form NAME.moving.ID are reserved for containers that drover moves; use "
-          "another name"};
-}
+// Refuses the names by which droverd finds containers of its own. A successor would replace the
+// container that its name refers to, and a sidekick would become part of a task.
+base::Status checkNameOfMember(std::string_view name);
 
 }  // namespace orchestrator

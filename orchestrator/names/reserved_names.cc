@@ -1,0 +1,33 @@
+#include "orchestrator/names/reserved_names.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "catalog/moving_name.h"
+#include "labels/text.h"
+
+namespace orchestrator {
+namespace {
+
+bool isTaskId(const labels::Part& word) {
+  constexpr size_t taskIdSize = 25;
+  return word.text.size() == taskIdSize &&
+         word.text.find_first_not_of("0123456789abcdefghijklmnopqrstuvwxyz") == word.text.npos;
+}
+
+// The containers of a task are named SERVICE.SLOT.TASK and SERVICE.SLOT.TASK.SIDEKICK.
+bool isNameOfTask(std::string_view name) {
+  const std::vector<labels::Part> words = labels::parts(name, '.');
+  return words.size() > 2 && std::any_of(words.begin() + 2, words.end(), isTaskId);
+}
+
+}  // namespace
+
+base::Status checkNameOfMember(std::string_view name) {
+  if (!catalog::parseMovingName(name) && !isNameOfTask(name)) return {};
+  return {403,
+          "names of the forms NAME.moving.ID and SERVICE.SLOT.TASK are reserved for containers "
+          "that drover creates; use another name"};
+}
+
+}  // namespace orchestrator
