@@ -243,6 +243,9 @@ base::Task<> ServiceEdits::makeService(Service& service) {
     refuse(409, "AlreadyExists",
            "name conflicts with an existing object: service " + service.asked.name +
                " already exists");
+  // Once that service is removed, its ID would mean this one, and its tasks would keep running.
+  if (service.hasMemberEdits && known.object && known.object->id == service.asked.name)
+    throw ApiError(403, "the name is the ID of another service; use another name");
   choosePorts(service, parts_.directory, parts_.hostPorts);
   co_await parts_.store.create(serviceKind, service.id, service);
 }

@@ -38,6 +38,23 @@ def test_a_member_cannot_name_a_container_like_a_successor(cluster, member):  # 
     refused(member.post(f"/containers/plain/clone?name={name}", {}), "reserved")
 
 
+def test_a_sidekick_belongs_to_its_service_before_its_task_runs(cluster, member):  # noqa: F811
+    one = cluster[0]
+    sidekicks = json.dumps({"k": {"Image": image_id(one.api), "Env": [f"X={SECRET}"], "Cmd": ["sleep", "1d"]}})
+    one.docker("service", "create", "--detach", "--no-resolve-image", "--name=agent", PROTECTED, "--init",
+               "--restart-condition=none", f"--container-label=io.drover.task.sidekicks={sidekicks}",
+               image_id(one.api), "sleep", "1d")
+    wait_until(lambda: len(one.docker("ps", "--quiet").split()) == 2, 60)
+    task, sidekick = sorted(one.docker("ps", "--format={{.Names}}").split())
+    for node in cluster:
+        node.direct.cli("rm", "--force", task)
+    assert SECRET.encode() not in member.cli("inspect", sidekick).stdout
+    assert "reserved" in access.refusal(member, "create", f"--name={task}.other", "busybox")
+    like_id = f"--name={member.get('/services/agent').json()['ID']}"
+    create = ("service", "create", "--detach", "--no-resolve-image")
+    assert "ID of another" in access.refusal(member, *create, like_id, "busybox")
+
+
 def test_a_member_cannot_name_a_protected_container_as_a_predecessor(cluster, member):  # noqa: F811
     vault = created(cluster[0].api, "web-1", Labels={"io.drover.protected": "true"})
     by_name = "--label=com.docker.compose.replace=web-1"
