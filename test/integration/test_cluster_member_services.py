@@ -383,7 +383,8 @@ def test_a_moved_tag_does_not_reach_a_protected_container(cluster, member, regis
     assert one.docker("run", "--rm", PRIVILEGE, image) == "genuine"
     publish(one, image, "newer")
     assert one.docker("run", "--rm", PRIVILEGE, image) == "newer"
-    member.docker("import", "-", image, input=bytes(1024))
+    imported = member.docker("import", "-", image, input=bytes(1024))
+    wait_until(lambda: image_id(one.api, image) == imported, 30)
     assert f'"docker pull {image}"' in error_of(one.api, "create", PRIVILEGE, image)
 
     member.docker("tag", "fake", "local-agent")
