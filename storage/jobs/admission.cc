@@ -2,6 +2,7 @@
 
 #include "orchestrator/model/container_labels.h"
 #include "storage/jobs/home_check.h"
+#include "storage/jobs/inherited_protection.h"
 #include "storage/jobs/label_sources.h"
 #include "storage/jobs/volume_access.h"
 
@@ -142,8 +143,10 @@ base::Task<base::Status> Admission::prepare(const orchestrator::CreateOrder& ord
       checked = co_await base::statusOf(checkPolicy(name, own, mountLabels[name]));
     if (!checked.ok()) co_return checked;
     volume = site_.volumes.named(name);
-    if (!volume || !volume->policy.isShared) continue;
-    base::Status created = co_await base::statusOf(createEngineVolume(site_, volume->definition));
+    base::Task<> creation = volume && volume->policy.isShared
+                                ? createEngineVolume(site_, volume->definition)
+                                : inheritProtection(site_, order.request, name);
+    const base::Status created = co_await base::statusOf(std::move(creation));
     if (!created.ok()) co_return created;
   }
   co_return base::Status();
