@@ -8,6 +8,7 @@
 #include "base/url.h"
 #include "catalog/volume_record.h"
 #include "docker/heads.h"
+#include "labels/protected_label.h"
 #include "labels/protection_labels.h"
 #include "orchestrator/names/node_name.h"
 #include "orchestrator/names/reserved_names.h"
@@ -105,6 +106,7 @@ base::Task<> VolumeCalls::makeOn(Exchange& exchange, cluster::Node node, std::st
   std::vector<volumes::VolumeClaims::Claim> claims;
   if (claim.held) claims.push_back(std::move(claim));
   exchange.upstream = parts_.nodeClient.clientFor(node).name();
+  const bool wantsProtection = labels::hasProtectedLabel(base::parseJson(body));
   base::HttpCall call =
       passedOn(exchange.request(), std::move(body), createTimeout, parts_.maxBody);
   catalog::NodeReply reply = co_await parts_.nodeClient.call(node, std::move(call));
@@ -114,6 +116,10 @@ base::Task<> VolumeCalls::makeOn(Exchange& exchange, cluster::Node node, std::st
     parts_.claims.made(std::move(claims), node.id, true);
     if (!adoption.empty())
       co_await parts_.storageRequests.created(std::string(node.id.text()), adoption);
+    if (wantsProtection && !labels::hasProtectedLabel(base::parseJson(reply.body)))
+      throw base::ApiError(409,
+                           "the volume exists, so it cannot get the label io.drover.protected; "
+                           "create another one with the label, and copy the data");
     reply.body = shownOn(node, std::move(reply.body));
   }
   co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
