@@ -2,6 +2,7 @@
 
 #include "apps/anonymous_volumes.h"
 #include "apps/data_checks.h"
+#include "apps/ignored_protection.h"
 #include "apps/model/json_edit.h"
 #include "apps/model/stopping.h"
 #include "apps/node_checks.h"
@@ -239,6 +240,8 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
                                 " does not change; give the network a new name");
     }
   }
+  for (std::string& each : ignoredProtectionWarnings(site_.context, site_.overlay.networks, wanted))
+    plan.warnings.push_back(std::move(each));
   co_await warnOfAnonymousVolumes(site_, stacks_, wanted, plan);
   for (const services::ServiceSpec& each : changed) {
     const std::vector<std::string> warnings = co_await services::volumeOptionWarnings(

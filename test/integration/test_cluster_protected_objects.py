@@ -531,3 +531,28 @@ def test_a_member_cannot_enter_a_step_of_a_classic_build(cluster, member):  # no
     assert "both a tag" in access.refusal(one.api, "tag", short, "agent:prod")
     one.docker("tag", f"sha256:{short}", "agent:prod")
     one.docker("rmi", f"{short}:latest", "agent", "agent:prod")
+
+
+def test_the_label_follows_a_volume_to_other_nodes_or_is_reported_missing(cluster, member, tmp_path):  # noqa: F811
+    one = cluster[0]
+    one.docker("volume", "create", PROTECTED, f"--label=io.drover.node={one.name}", "everywhere")
+    one.docker("service", "create", "--no-resolve-image", "--name=agents", "--mode=global", "--init",
+               "--mount=src=everywhere,dst=/d,volume-label=kept=yes", image_id(one.api), "sleep", "1d")
+    for node in cluster[1:]:
+        labels = node.direct.get("/volumes/everywhere").json()["Labels"]
+        assert (labels["io.drover.protected"], labels["kept"]) == ("true", "yes")
+
+    one.docker("volume", "create", "plain")
+    assert "cannot get the label" in access.refusal(one.api, "volume", "create", PROTECTED, "plain")
+    one.docker("volume", "create", PROTECTED, "everywhere")
+
+    def deploy(definition):
+        web = {"image": image_id(one.api), "init": True, "command": "sleep 1d", "volumes": ["data:/d"]}
+        (tmp_path / "compose.yaml").write_text(json.dumps(
+            {"services": {"web": web}, "networks": {"default": definition}, "volumes": {"data": definition}}))
+        return plugin.run(one, "stack", "deploy", "--resolve-image=never", "late", cwd=tmp_path)[1]
+
+    assert "does not get the label" not in deploy({})
+    warnings = deploy({"labels": {"io.drover.protected": "true"}})
+    assert "network late_default exists" in warnings and "volume late_data exists" in warnings
+    plugin.run(one, "stack", "rm", "--force", "late")

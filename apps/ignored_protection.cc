@@ -1,0 +1,50 @@
+#include "apps/ignored_protection.h"
+
+#include <algorithm>
+#include <set>
+
+#include "apps/model/json_edit.h"
+#include "labels/protected_label.h"
+
+namespace apps {
+namespace {
+
+bool existsWithoutLabel(const catalog::Context& context, const std::string& volume) {
+  const std::string key = std::string(docker::recordsOf(docker::ObjectKind::volume)) + volume;
+  return std::ranges::any_of(
+      context.objects.holders(docker::ObjectKind::volume, volume), [&](const auto& node) {
+        const cluster::Record* record = context.records.find(node, key);
+        return record && !labels::hasProtectedLabel(base::parseJson(record->value));
+      });
+}
+
+}  // namespace
+
+std::vector<std::string> ignoredProtectionWarnings(const catalog::Context& context,
+                                                   const overlay::NetworkDirectory& networks,
+                                                   const StackSpecs& wanted) {
+  std::set<std::string> warnings;
+  for (const auto& [name, request] : wanted.networks) {
+    const overlay::Network* present = networks.find(name);
+    if (present && labels::hasProtectedLabel(base::parseJson(request)) &&
+        !labels::hasProtectedLabel(base::parseJson(overlay::shown(*present, "{}"))))
+      warnings.insert("network " + name +
+                      " exists, so it does not get the label io.drover.protected, and protects "
+                      "no service; give the label to a service, or give the network a new name");
+  }
+  for (const auto& service : wanted.services) {
+    const JsonEdit spec(service.second);
+    for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
+      const std::string name(base::text(mount, "Source"));
+      if (labels::hasProtectedLabel(base::child(mount, "VolumeOptions")) &&
+          existsWithoutLabel(context, name))
+        warnings.insert("volume " + name +
+                        " exists, so it does not get the label io.drover.protected, and is "
+                        "protected only while the stack exists; copy its data to a new volume "
+                        "with the label");
+    }
+  }
+  return {warnings.begin(), warnings.end()};
+}
+
+}  // namespace apps
