@@ -2,21 +2,36 @@
 
 #include <map>
 
+#include "allowlist/inspections.h"
 #include "labels/protected_label.h"
 #include "storage/jobs/adoption.h"
 
 namespace storage {
 namespace {
 
-bool isLabeledOnlyElsewhere(const catalog::Context& context, const std::string& name) {
+enum class Protection { none, byDefinition, byLabel };
+
+// Returns `none` if this node has the volume.
+Protection protectionElsewhere(const catalog::Context& context, const std::string& name) {
   const std::string key = std::string(docker::recordsOf(docker::ObjectKind::volume)) + name;
-  bool isLabeled = false;
+  const catalog::Restrictions& restrictions = context.restrictions;
+  Protection found = Protection::none;
   for (const cluster::NodeId& node : context.objects.holders(docker::ObjectKind::volume, name)) {
-    if (node == context.nodes.self()) return false;
+    if (node == context.nodes.self()) return Protection::none;
     const cluster::Record* record = context.records.find(node, key);
-    isLabeled = isLabeled || (record && labels::hasProtectedLabel(base::parseJson(record->value)));
+    if (!record || found == Protection::byLabel) continue;
+    if (labels::hasProtectedLabel(base::parseJson(record->value)))
+      found = Protection::byLabel;
+    else if (restrictions.hasDeployers &&
+             !allowlist::judgeVolume(record->value, restrictions.rules).isAllowed())
+      found = Protection::byDefinition;
   }
-  return isLabeled;
+  return found;
+}
+
+bool isPlain(const rapidjson::Value& definition) {
+  const std::string_view driver = base::text(definition, "Driver");
+  return (driver.empty() || driver == "local") && base::textMap(definition, "DriverOpts").empty();
 }
 
 std::string labeledDefinition(std::string_view request, const std::string& name) {
@@ -40,8 +55,11 @@ std::string labeledDefinition(std::string_view request, const std::string& name)
 }  // namespace
 
 base::Task<> inheritProtection(Site& site, const docker::CreateRequest& request, std::string name) {
-  if (!isLabeledOnlyElsewhere(site.context, name)) co_return;
+  const Protection protection = protectionElsewhere(site.context, name);
+  if (protection == Protection::none) co_return;
   std::string definition = labeledDefinition(request.body(), name);
+  // A request with a driver or options defines the volume itself.
+  if (protection == Protection::byDefinition && !isPlain(base::parseJson(definition))) co_return;
   co_await createEngineVolume(site, std::move(definition));
 }
 

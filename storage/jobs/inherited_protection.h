@@ -1,6 +1,6 @@
 #pragma once
 
-// Passes the label io.drover.protected on to a volume of the same name on another node.
+// Passes a volume's protection on to a volume of the same name on another node.
 
 #include <string>
 
@@ -9,8 +9,9 @@
 
 namespace storage {
 
-// Creates the volume as the engine would for this request, but with the label, if this node lacks
-// it and another node has it with the label. `request` must outlive the task.
+// Creates the volume as the engine would for this request, but with the label io.drover.protected,
+// if this node lacks it and another node's is protected by that label, its driver or its options.
+// `request` must outlive the task.
 base::Task<> inheritProtection(Site& site, const docker::CreateRequest& request, std::string name);
 
 }  // namespace storage
