@@ -542,6 +542,8 @@ def test_the_label_follows_a_volume_to_other_nodes_or_is_reported_missing(cluste
         labels = node.direct.get("/volumes/everywhere").json()["Labels"]
         assert (labels["io.drover.protected"], labels["kept"]) == ("true", "yes")
 
+    assert "true or false" in access.refusal(one.api, "volume", "create", "--label=io.drover.protected", "vague")
+
     one.docker("volume", "create", "plain")
     assert "cannot get the label" in access.refusal(one.api, "volume", "create", PROTECTED, "plain")
     one.docker("volume", "create", PROTECTED, "everywhere")
