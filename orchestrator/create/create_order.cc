@@ -8,6 +8,7 @@
 
 #include "base/json.h"
 #include "catalog/moving_name.h"
+#include "docker/asked_image.h"
 #include "docker/joined_ports.h"
 #include "docker/query.h"
 #include "docker/version.h"
@@ -114,6 +115,15 @@ CreateOrder withBody(CreateOrder order, std::string_view body) {
   if (isOnce && !labels::namesNodes(policy)) policy.bind = labels::Bind::here;
   order.facts = catalog::requestedFacts(order.request);
   return order;
+}
+
+void decodeWithoutAskedImage(CreateOrder& order) {
+  docker::LabelPairs given = order.request.labels();
+  auto isAskedImage = [](const auto& each) { return each.first == docker::askedImageLabel; };
+  if (std::erase_if(given, isAskedImage) == 0) return;
+  docker::CreateRequest request = order.request;
+  request.setLabels(std::move(given));
+  order.asked = labels::decode(request, {order.platform, order.balances});
 }
 
 void markProtection(CreateOrder& order, std::string_view clusterId) {

@@ -43,6 +43,10 @@ CreateOrder readHead(const base::Head& request, std::string_view query);
 // The same with what the body says. The one place where it is parsed.
 CreateOrder withBody(CreateOrder order, std::string_view body);
 
+// For a request from another node, which may have replaced the image's name with its ID. The label
+// that keeps the name is invalid in a client's request, so it has prevented the decoding of others.
+void decodeWithoutAskedImage(CreateOrder& order);
+
 // Marks the container of a client's request as locked or system, if its labels say so.
 void markProtection(CreateOrder& order, std::string_view clusterId);
 // For the request of a non-admin; see docker::authorLabel.

@@ -115,6 +115,7 @@ base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
 
 base::Task<> CreateCalls::createHere(Exchange& exchange, RouteMatch match) {
   orchestrator::CreateOrder order = co_await read(exchange, match);
+  orchestrator::decodeWithoutAskedImage(order);
   if (std::optional<std::string_view> replaced =
           exchange.request().find(orchestrator::replacesHeader))
     order.asked.policy.replaces = *replaced;
