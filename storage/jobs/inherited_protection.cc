@@ -22,7 +22,7 @@ Protection protectionElsewhere(const catalog::Context& context, const std::strin
     if (!record || found == Protection::byLabel) continue;
     if (labels::hasProtectedLabel(base::parseJson(record->value)))
       found = Protection::byLabel;
-    else if (restrictions.hasDeployers &&
+    else if ((restrictions.hasNonAdmins || restrictions.hasDeployers) &&
              !allowlist::judgeVolume(record->value, restrictions.rules).isAllowed())
       found = Protection::byDefinition;
   }
