@@ -143,6 +143,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
   if (!wanted.networks.empty() && !site_.overlay.isOn)
     throw base::ApiError(400, "a stack's networks require the setting overlay_networks");
   checkData(wanted, live);
+  refuseIneffectiveProtection(wanted, live);
   const catalog::Context& context = site_.context;
   const ClusterContainers containers{context.nodes, context.index, context.records};
   refuseBesideContainers(containers, wanted, live);

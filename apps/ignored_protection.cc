@@ -4,6 +4,7 @@
 #include <set>
 
 #include "apps/model/json_edit.h"
+#include "base/api_error.h"
 #include "labels/protected_label.h"
 
 namespace apps {
@@ -18,7 +19,24 @@ bool existsWithoutLabel(const catalog::Context& context, const std::string& volu
       });
 }
 
+void refuseIneffectiveLabel(const std::string& subject, const std::string& spec) {
+  const std::string error = labels::protectedLabelError(base::parseJson(spec));
+  if (!error.empty()) throw base::ApiError(400, subject + ": " + error);
+}
+
 }  // namespace
+
+void refuseIneffectiveProtection(const StackSpecs& wanted, const StackSpecs& live) {
+  for (const auto& [name, request] : wanted.networks) {
+    if (!live.networks.contains(name)) refuseIneffectiveLabel("network " + name, request);
+  }
+  for (const DataNames& names : dataKinds) {
+    for (const auto& [name, data] : wanted.data(names.kind)) {
+      if (!live.data(names.kind).contains(name))
+        refuseIneffectiveLabel(names.word + (" " + name), data.spec);
+    }
+  }
+}
 
 std::vector<std::string> ignoredProtectionWarnings(const catalog::Context& context,
                                                    const overlay::NetworkDirectory& networks,

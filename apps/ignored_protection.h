@@ -1,7 +1,6 @@
 #pragma once
 
-// Warns of networks and volumes that a stack gives the label io.drover.protected too late. Neither
-// can get a label once it exists.
+// Finds the objects of a stack on which the label io.drover.protected would have no effect.
 
 #include <string>
 #include <vector>
@@ -12,6 +11,10 @@
 
 namespace apps {
 
+// Throws base::ApiError if a new network, secret or config has a misspelled or empty label.
+void refuseIneffectiveProtection(const StackSpecs& wanted, const StackSpecs& live);
+
+// A network or a volume cannot get a label once it exists.
 std::vector<std::string> ignoredProtectionWarnings(const catalog::Context& context,
                                                    const overlay::NetworkDirectory& networks,
                                                    const StackSpecs& wanted);

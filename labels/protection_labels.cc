@@ -1,7 +1,6 @@
 #include "labels/protection_labels.h"
 
 #include "base/json.h"
-#include "labels/protected_label.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
 
@@ -27,10 +26,6 @@ std::string protectionFault(const rapidjson::Value& object) {
     if (labels && base::member(*labels, key) && !parseBoolean(trimmed(base::text(*labels, key))))
       return std::string("label ") + key + " must be true or false";
   }
-  // Any other value that is not false protects.
-  if (labels && base::member(*labels, protectedLabel) &&
-      base::text(*labels, protectedLabel).empty())
-    return std::string("label ") + protectedLabel + " must be true or false";
   return {};
 }
 

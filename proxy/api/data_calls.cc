@@ -7,6 +7,7 @@
 #include "base/url.h"
 #include "docker/filtered_query.h"
 #include "docker/request_types.h"
+#include "labels/protected_label.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "services/store/shown.h"
@@ -51,6 +52,8 @@ base::Task<> DataCalls::list(Exchange& exchange, RouteMatch match) {
 base::Task<> DataCalls::create(Exchange& exchange, RouteMatch match) {
   std::string body = co_await readBody(exchange, maxDataBody);
   std::string spec = understoodObject(body, docker::dataSpecType);
+  if (std::string error = labels::protectedLabelError(base::parseJson(spec)); !error.empty())
+    throw base::ApiError(400, error);
   if (!exchange.principal.isAdmin()) co_await admit(spec, 0);
   std::string id = co_await edits_.create(kindOf(match), std::move(spec));
   base::JsonWriter json;

@@ -13,6 +13,7 @@
 #include "docker/heads.h"
 #include "docker/query.h"
 #include "docker/request_types.h"
+#include "labels/protected_label.h"
 #include "orchestrator/names/node_name.h"
 #include "orchestrator/names/reserved_names.h"
 #include "overlay/model/endpoint_config.h"
@@ -238,6 +239,8 @@ base::Task<> NetworkCalls::create(Exchange& exchange, RouteMatch match) {
   const std::optional<orchestrator::NodeName> onNode =
       orchestrator::parseNodeName(parts_.nodes, wanted);
   orchestrator::checkUnreserved(onNode ? onNode->name : wanted).throwIfFailed();
+  if (std::string error = labels::protectedLabelError(base::parseJson(request)); !error.empty())
+    throw base::ApiError(400, error);
   // The right to create a network does not include that of removing one.
   if (isFromCompose(head) && exchange.principal.isAdmin() && !find(wanted)) {
     const std::optional<cluster::Node> node = co_await removeKeptNetwork(parts_, request);

@@ -65,6 +65,8 @@ base::Task<> VolumeCalls::create(Exchange& exchange, RouteMatch) {
   }
   if (std::string fault = labels::protectionFault(base::parseJson(body)); !fault.empty())
     throw base::ApiError(400, fault);
+  if (std::string error = labels::protectedLabelError(base::parseJson(body)); !error.empty())
+    throw base::ApiError(400, error);
   std::string name = std::move(*asked);
   std::string wanted = nodeWanted(base::parseJson(body));
   std::optional<cluster::Node> node = wanted.empty() ? parts_.locator.node(parts_.nodes.self())

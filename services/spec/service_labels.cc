@@ -8,6 +8,7 @@
 #include "base/spelling.h"
 #include "labels/decode.h"
 #include "labels/keys.h"
+#include "labels/protected_label.h"
 #include "labels/routes.h"
 #include "labels/storage_policy.h"
 #include "labels/text.h"
@@ -75,10 +76,12 @@ std::vector<std::string> routeLabelErrors(const ServiceSpec& spec) {
 
 std::vector<std::string> labelErrors(const ServiceSpec& spec) {
   std::vector<std::string> errors = routeLabelErrors(spec);
+  errors.push_back(labels::protectedLabelError(spec.json));
   for (const auto& [key, value] : base::textMap(spec.json, "Labels"))
     errors.push_back(serviceLabelError(key, value));
   for (const rapidjson::Value& mount :
        base::elements(part(part(spec.json, "TaskTemplate"), "ContainerSpec"), "Mounts")) {
+    errors.push_back(labels::protectedLabelError(part(mount, "VolumeOptions")));
     const LabelMap given = base::textMap(part(mount, "VolumeOptions"), "Labels");
     if (const auto problem = labels::misspelledVolumeLabel({given.begin(), given.end()}))
       errors.push_back(problem->message());

@@ -1,5 +1,6 @@
 #include "storage/jobs/admission.h"
 
+#include "labels/protected_label.h"
 #include "orchestrator/model/container_labels.h"
 #include "storage/jobs/home_check.h"
 #include "storage/jobs/inherited_protection.h"
@@ -13,7 +14,8 @@ base::Task<std::optional<Restore>> Admission::checkLabels(labels::Labels given) 
   if (decoded.problem) throw base::ApiError(400, decoded.problem->message());
   const labels::StoragePolicy& policy = decoded.policy;
   if (policy.restoreVolume.empty()) co_return std::nullopt;
-  // The allow-list has checked the label only as the name of a volume that exists.
+  // The allow-list has checked the label only as the name of a volume that exists. If it means a
+  // removed volume, or is an ID, the protection of that volume is checked here.
   const Volume* meant = site_.volumes.findNamedOrRemoved(policy.restoreVolume);
   const bool isChecked = meant && meant == site_.volumes.named(policy.restoreVolume);
   if (site_.context.restrictions.hasDeployers && !isChecked) {
@@ -122,9 +124,12 @@ base::Task<base::Status> Admission::prepare(const orchestrator::CreateOrder& ord
   for (const rapidjson::Value& mount : base::elements(base::child(json, "HostConfig"), "Mounts")) {
     const labels::Labels given = labelsIn(base::child(mount, "VolumeOptions"));
     mountLabels[std::string(base::text(mount, "Source"))] = given;
-    if (const auto problem = labels::misspelledVolumeLabel(given);
-        problem && !order.asked.policy.isTask && order.asked.policy.replaces.empty())
-      co_return base::Status(400, problem->message());
+    const auto problem = labels::misspelledVolumeLabel(given);
+    const std::string error =
+        problem ? problem->message()
+                : labels::protectedLabelError(base::child(mount, "VolumeOptions"));
+    if (!error.empty() && !order.asked.policy.isTask && order.asked.policy.replaces.empty())
+      co_return base::Status(400, error);
     base::Status checked = co_await base::statusOf(prepareMount(mount));
     if (!checked.ok()) co_return checked;
   }

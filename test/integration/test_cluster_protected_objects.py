@@ -542,8 +542,6 @@ def test_the_label_follows_a_volume_to_other_nodes_or_is_reported_missing(cluste
         labels = node.direct.get("/volumes/everywhere").json()["Labels"]
         assert (labels["io.drover.protected"], labels["kept"]) == ("true", "yes")
 
-    assert "true or false" in access.refusal(one.api, "volume", "create", "--label=io.drover.protected", "vague")
-
     one.docker("volume", "create", "plain")
     assert "cannot get the label" in access.refusal(one.api, "volume", "create", PROTECTED, "plain")
     one.docker("volume", "create", PROTECTED, "everywhere")
@@ -558,3 +556,46 @@ def test_the_label_follows_a_volume_to_other_nodes_or_is_reported_missing(cluste
     warnings = deploy({"labels": {"io.drover.protected": "true"}})
     assert "network late_default exists" in warnings and "volume late_data exists" in warnings
     plugin.run(one, "stack", "rm", "--force", "late")
+
+
+def test_a_label_that_would_not_protect_is_refused(cluster, tmp_path):  # noqa: F811
+    one = cluster[0]
+    image, content = image_id(one.api), tmp_path / "content"
+    content.write_text("x")
+    for label, message in (("io.drover.protected", "true or false"),
+                           ("io.drover.protect=true", "did you mean io.drover.protected")):
+        mount = f"--mount=src=vague,dst=/d,volume-label={label}"
+        for command in (("volume", "create", f"--label={label}", "vague"),
+                        ("network", "create", f"--label={label}", "vague"),
+                        ("secret", "create", f"--label={label}", "vague", str(content)),
+                        ("create", mount, image, "true"),
+                        ("service", "create", "--no-resolve-image", f"--label={label}", image),
+                        ("service", "create", "--no-resolve-image", mount, image)):
+            assert message in access.refusal(one.api, *command), command
+        (tmp_path / "compose.yaml").write_text(json.dumps(
+            {"services": {"web": {"image": image}}, "networks": {"default": {"labels": [label]}}}))
+        assert message in plugin.run(one, "stack", "deploy", "--resolve-image=never", "vague", cwd=tmp_path,
+                                     status=1)[1]
+
+
+def test_a_container_stays_protected_when_a_drain_leaves_its_device_behind(cluster, member):  # noqa: F811
+    one, two, _ = cluster
+    one.docker("volume", "create", "--opt=type=tmpfs", "--opt=device=tmpfs", f"{two.name}/scratch")
+    one.docker("run", "--detach", "--init", "--name=app", "--label=io.drover.reschedule=on-node-failure",
+               "--label=io.drover.volumes=empty", "--volume=scratch:/d", image_id(one.api), "sleep", "1d")
+
+    def holders():
+        return [node for node in cluster if "app" in node.direct.docker("ps", "--format={{.Names}}").split()]
+
+    # At least one of the two destinations is not the leader, and receives the request from it.
+    drained = []
+    try:
+        for _ in range(2):
+            drained += holders()
+            one.docker("node", "update", "--availability=drain", drained[-1].name)
+            wait_until(lambda: holders() and drained[-1] not in holders(), 30)
+            wait_until(lambda: one.docker("ps", "--all", "--format={{.Names}}") == "app", 30)
+            assert "is protected" in access.refusal(member, "exec", "app", "true")
+    finally:
+        for node in drained:
+            one.docker("node", "update", "--availability=active", node.name)
