@@ -20,7 +20,7 @@ option(DROVER_WERROR "treat warnings as errors" OFF)
 option(DROVER_PRECOMPILE "precompile the headers of the standard library and RapidJSON" OFF)
 set(DROVER_SANITIZE "" CACHE STRING "sanitizers for every target, e.g. address,undefined")
 
-list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/cmake)
+list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/contrib/cmake)
 include(GNUInstallDirs)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(UV REQUIRED IMPORTED_TARGET libuv>=1.44)
@@ -113,7 +113,18 @@ if(DROVER_SANITIZE)
   target_compile_options(drover-wire PRIVATE -fsanitize=${DROVER_SANITIZE} -fno-sanitize=undefined)
 endif()
 
-# drover_tests(FOLDER LIBRARY [SOURCE...]): the unit tests of test/FOLDER and below, which link that library.
+# drover_sources(VARIABLE FOLDER PATTERN [SUBFOLDER...]): the files of that folder and below, except
+# those of the subfolders.
+function(drover_sources variable folder pattern)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${folder}/${pattern})
+  foreach(subfolder ${ARGN})
+    list(FILTER sources EXCLUDE REGEX "^${folder}/${subfolder}/")
+  endforeach()
+  set(${variable} ${sources} PARENT_SCOPE)
+endfunction()
+
+# drover_tests(FOLDER LIBRARY [SOURCES FILE...] [WITHOUT SUBFOLDER...]): the unit tests of test/FOLDER,
+# which link that library.
 if(DROVER_TESTS)
   pkg_check_modules(CRITERION REQUIRED IMPORTED_TARGET criterion)
   enable_testing()
@@ -124,22 +135,24 @@ if(DROVER_TESTS)
   target_link_libraries(drover-test-environment PUBLIC drover-flags PkgConfig::UV ${CMAKE_DL_LIBS})
 endif()
 function(drover_tests folder library)
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS test/${folder}/test_*.cc)
-  add_executable(drover-${folder}-tests ${sources} ${ARGN})
-  drover_precompile(drover-${folder}-tests)
-  target_include_directories(drover-${folder}-tests SYSTEM PRIVATE ${RapidJSON_INCLUDE_DIRS})
+  cmake_parse_arguments(TESTS "" "" "SOURCES;WITHOUT" ${ARGN})
+  cmake_path(GET folder FILENAME name)
+  drover_sources(sources test/${folder} test_*.cc ${TESTS_WITHOUT})
+  add_executable(drover-${name}-tests ${sources} ${TESTS_SOURCES})
+  drover_precompile(drover-${name}-tests)
+  target_include_directories(drover-${name}-tests SYSTEM PRIVATE ${RapidJSON_INCLUDE_DIRS})
   # Those of formats read what earlier versions wrote (test/golden).
-  target_compile_definitions(drover-${folder}-tests
+  target_compile_definitions(drover-${name}-tests
                              PRIVATE DROVER_SOURCE_DIR="${CMAKE_CURRENT_SOURCE_DIR}"
                                      DROVER_TEST_DATA="${CMAKE_CURRENT_SOURCE_DIR}/test/${folder}")
-  target_link_libraries(drover-${folder}-tests PRIVATE ${library} drover-test-environment
+  target_link_libraries(drover-${name}-tests PRIVATE ${library} drover-test-environment
                                                        PkgConfig::CRITERION)
   if(DROVER_SANITIZE)
     # Each test is a process, and sanitizers leave millions of addresses that it would relocate.
-    target_link_options(drover-${folder}-tests PRIVATE -no-pie)
+    target_link_options(drover-${name}-tests PRIVATE -no-pie)
   endif()
-  add_dependencies(drover-tests drover-${folder}-tests)
-  add_test(NAME ${folder} COMMAND drover-${folder}-tests --jobs 2)
+  add_dependencies(drover-tests drover-${name}-tests)
+  add_test(NAME ${name} COMMAND drover-${name}-tests --jobs 2)
 endfunction()
 
 # These rooms wait for engines and people, not for the CPU. Optimized for size, their code is a third
@@ -148,12 +161,14 @@ set(DROVER_SMALL_ROOMS alerts apps cli diagnosis hooks orchestrator pools provid
                        templates verifier volumes zones)
 
 # A library for each room, of all sources in its folder and below, which links the rooms that it may
-# use, and an executable of its tests. contrib/check-layers reads these lines, and LAYERS, the folders
-# within a room from the bottom up, and watches that no include goes another way. `USES all` stands
-# for every room that is declared earlier.
-function(drover_room name)
-  cmake_parse_arguments(ROOM "" "" "USES;WITH;LAYERS" ${ARGN})
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cc)
+# use, and an executable of its tests. A room is named after the last part of its path. WITHOUT lists
+# the subfolders that are rooms themselves. contrib/check-layers reads these lines, and LAYERS, the
+# folders within a room from the bottom up, and checks that no include goes another way. `USES all`
+# stands for every room that is declared earlier.
+function(drover_room folder)
+  cmake_parse_arguments(ROOM "" "" "USES;WITH;WITHOUT;LAYERS" ${ARGN})
+  cmake_path(GET folder FILENAME name)
+  drover_sources(sources ${folder} *.cc ${ROOM_WITHOUT})
   list(FILTER sources EXCLUDE REGEX "/main\\.cc$")
   add_library(drover-${name} STATIC ${sources})
   if(name IN_LIST DROVER_SMALL_ROOMS)
@@ -168,63 +183,64 @@ function(drover_room name)
   set(DROVER_ROOMS ${DROVER_ROOMS} ${name} PARENT_SCOPE)
   list(TRANSFORM ROOM_USES PREPEND drover-)
   target_link_libraries(drover-${name} PUBLIC ${ROOM_USES} PRIVATE ${ROOM_WITH})
-  if(DROVER_TESTS AND EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/test/${name})
-    drover_tests(${name} drover-${name})
+  if(DROVER_TESTS AND EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/test/${folder})
+    drover_tests(${folder} drover-${name} WITHOUT ${ROOM_WITHOUT})
   endif()
 endfunction()
 
 drover_room(base USES flags
             WITH PkgConfig::UV PkgConfig::YAML PkgConfig::SYSTEMD llhttp::llhttp OpenSSL::SSL
                  spdlog::spdlog)
-drover_room(replication USES base WITH PkgConfig::ZSTD PkgConfig::XXHASH)
+drover_room(storage/replication USES base WITH PkgConfig::ZSTD PkgConfig::XXHASH)
 include(embed)
 include(volume_program)
 include(pause_image)
 drover_room(docker USES base WITH drover-pause-image)
 include(installer)
-drover_room(cli USES docker WITH drover-installer OpenSSL::SSL)
+drover_room(clients/cli USES docker WITH drover-installer OpenSSL::SSL)
 drover_room(labels USES docker WITH PkgConfig::RE2)
-drover_room(templates USES labels WITH PkgConfig::RE2 PkgConfig::TOML OpenSSL::SSL)
-drover_room(allowlist USES labels)
-drover_room(cluster USES base wire WITH OpenSSL::SSL PkgConfig::SQLITE
+drover_room(workloads/apps/templates USES labels WITH PkgConfig::RE2 PkgConfig::TOML OpenSSL::SSL)
+drover_room(cluster USES base wire WITH OpenSSL::SSL PkgConfig::SQLITE WITHOUT catalog
             LAYERS . transport "membership state claims objects" ca agent)
-drover_room(catalog USES docker labels allowlist cluster)
-drover_room(audit USES catalog WITH OpenSSL::SSL)
-drover_room(auth USES catalog WITH OpenSSL::SSL LAYERS model .)
-drover_room(signin USES auth audit WITH OpenSSL::SSL)
-drover_room(scheduler USES catalog WITH PkgConfig::RE2)
-drover_room(overlay USES catalog WITH OpenSSL::SSL PkgConfig::NETLINK PkgConfig::SYSTEMD
+drover_room(cluster/catalog USES docker labels cluster)
+drover_room(access/allowlist USES catalog)
+drover_room(access/audit USES catalog WITH OpenSSL::SSL)
+drover_room(access/auth USES allowlist WITH OpenSSL::SSL LAYERS model .)
+drover_room(access/signin USES auth audit WITH OpenSSL::SSL)
+drover_room(workloads/scheduler USES allowlist WITH PkgConfig::RE2)
+drover_room(overlay USES allowlist WITH OpenSSL::SSL PkgConfig::NETLINK PkgConfig::SYSTEMD
             LAYERS model kernel datapath .)
-drover_room(dns USES overlay WITH PkgConfig::LDNS PkgConfig::CARES)
+drover_room(dns USES overlay WITH PkgConfig::LDNS PkgConfig::CARES WITHOUT metadata)
 # c-ares 1.28 deprecates ares_send, but Debian 12's version 1.18 does not have its successor.
 set_property(TARGET PkgConfig::CARES APPEND PROPERTY INTERFACE_COMPILE_DEFINITIONS CARES_NO_DEPRECATED)
-drover_room(metadata USES dns)
-drover_room(ingress USES overlay WITH OpenSSL::SSL PkgConfig::NETLINK PkgConfig::RE2
+drover_room(dns/metadata USES dns)
+drover_room(ingress USES overlay WITH OpenSSL::SSL PkgConfig::NETLINK PkgConfig::RE2 WITHOUT health
             LAYERS "ports tls" routing haproxy .)
-drover_room(health USES ingress)
-drover_room(volumes USES scheduler)
-drover_room(orchestrator USES volumes ingress
+drover_room(ingress/health USES ingress)
+drover_room(workloads/volumes USES scheduler)
+drover_room(workloads/orchestrator USES volumes ingress
             LAYERS "model names images" create "global move" failover .)
-drover_room(hooks USES orchestrator)
-drover_room(services USES orchestrator LAYERS spec plan store "node webhooks" leader .)
+drover_room(workloads/hooks USES orchestrator)
+drover_room(workloads/services USES orchestrator LAYERS spec plan store "node webhooks" leader .)
 drover_room(storage USES services hooks cli replication WITH OpenSSL::SSL drover-volume-program
-            LAYERS model worker jobs .)
-drover_room(monitoring USES services WITH PkgConfig::SQLITE)
-drover_room(providers USES services hooks)
-drover_room(pools USES providers monitoring storage)
-drover_room(zones USES providers dns WITH PkgConfig::LDNS)
-drover_room(alerts USES monitoring storage providers)
+            WITHOUT replication LAYERS model worker jobs .)
+drover_room(operations/monitoring USES services WITH PkgConfig::SQLITE)
+drover_room(operations/providers USES services hooks)
+drover_room(operations/pools USES providers monitoring storage)
+drover_room(operations/zones USES providers dns WITH PkgConfig::LDNS)
+drover_room(operations/alerts USES monitoring storage providers)
 include(shipped_files)
 include(merge_image)
-drover_room(apps USES services hooks templates
-            WITH PkgConfig::RE2 drover-shipped-files drover-merge-image LAYERS merge model tools .)
+drover_room(workloads/apps USES services hooks templates
+            WITH PkgConfig::RE2 drover-shipped-files drover-merge-image
+            WITHOUT templates LAYERS merge model tools .)
 include(probe_image)
-drover_room(diagnosis USES services storage WITH PkgConfig::RE2 drover-probe-image)
+drover_room(operations/diagnosis USES services storage WITH PkgConfig::RE2 drover-probe-image)
 drover_room(proxy USES all
             WITH prometheus-cpp::core PkgConfig::NGHTTP2 PkgConfig::SYSTEMD OpenSSL::SSL wslay
             LAYERS "merge http" guard api .)
 # After proxy, so that droverd does not link these libraries.
-drover_room(verifier USES base WITH PkgConfig::SIGNIN)
+drover_room(access/verifier USES base WITH PkgConfig::SIGNIN)
 
 add_executable(droverd proxy/main.cc)
 target_link_libraries(droverd PRIVATE drover-proxy)
@@ -287,4 +303,4 @@ endif()
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/test/bench/CMakeLists.txt)
   add_subdirectory(test/bench)
 endif()
-include(cmake/packaging.cmake OPTIONAL)
+include(contrib/cmake/packaging.cmake OPTIONAL)

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "catalog/controller.h"
+#include "cluster/catalog/controller.h"
 #include "overlay/kernel/rule_table.h"
 #include "overlay/model/address.h"
 

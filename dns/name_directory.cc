@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "catalog/moving_name.h"
+#include "cluster/catalog/moving_name.h"
 #include "docker/short_id.h"
 #include "labels/decode.h"
 #include "labels/identity.h"

@@ -22,8 +22,8 @@
 #include <utility>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/record_feed.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/record_feed.h"
 #include "cluster/nodes.h"
 #include "labels/rule.h"
 #include "overlay/model/address.h"

@@ -16,8 +16,8 @@
 #include <utility>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
 #include "dns/fast_path.h"
 #include "dns/late_joiners.h"
 #include "dns/name_directory.h"

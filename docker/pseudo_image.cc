@@ -3,7 +3,7 @@
 #include "base/url.h"
 #include "docker/image_reference.h"
 
-// The archive of its files; see cmake/pause_image.cmake.
+// The archive of its files; see contrib/cmake/pause_image.cmake.
 extern "C" const char droverPauseImage[], droverPauseImageEnd[];
 
 namespace docker {

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/object_store.h"
 #include "ingress/haproxy/haproxy.h"
 #include "ingress/ports/service_ports.h"
 #include "ingress/routing/balance_plan.h"

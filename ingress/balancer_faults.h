@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "catalog/context.h"
+#include "cluster/catalog/context.h"
 
 namespace ingress {
 

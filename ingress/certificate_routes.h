@@ -8,7 +8,7 @@
 //   POST    {"Name": "shop", "Certificate": PEM, "Key": PEM}
 //   DELETE  /drover/certificates/shop
 
-#include "catalog/context.h"
+#include "cluster/catalog/context.h"
 #include "ingress/balancer.h"
 #include "ingress/tls/certificate_orders.h"
 

@@ -1,7 +1,7 @@
 #include "ingress/module.h"
 
 #include "base/json.h"
-#include "catalog/unprotected.h"
+#include "cluster/catalog/unprotected.h"
 #include "ingress/certificate_routes.h"
 #include "ingress/ports/clients.h"
 #include "labels/identity.h"

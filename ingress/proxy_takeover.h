@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "catalog/context.h"
+#include "cluster/catalog/context.h"
 #include "ingress/balancer.h"
 
 namespace ingress {

@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "catalog/controller.h"
+#include "cluster/catalog/controller.h"
 #include "ingress/routing/backend_probe.h"
 
 namespace ingress {

@@ -10,10 +10,10 @@
 #include <optional>
 #include <string>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/node_client.h"
-#include "catalog/publisher.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/node_client.h"
+#include "cluster/catalog/publisher.h"
 #include "cluster/causality.h"
 
 namespace ingress {

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "catalog/context.h"
+#include "cluster/catalog/context.h"
 #include "overlay/datapath/data_path.h"
 
 namespace overlay {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/json.h"
-#include "catalog/network_record.h"
+#include "cluster/catalog/network_record.h"
 #include "docker/status_text.h"
 
 namespace overlay {

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/record_feed.h"
+#include "cluster/catalog/record_feed.h"
 #include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "overlay/model/listed_ids.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "catalog/context.h"
+#include "cluster/catalog/context.h"
 #include "overlay/datapath/container_sandboxes.h"
 #include "overlay/datapath/data_path.h"
 #include "overlay/host_networks.h"

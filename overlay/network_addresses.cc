@@ -5,7 +5,7 @@
 
 #include "base/api_error.h"
 #include "base/json.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 #include "overlay/kernel/sources.h"
 #include "overlay/model/allocation.h"
 

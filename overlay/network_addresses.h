@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "base/status.h"
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
 #include "cluster/causality.h"
 #include "overlay/kernel/tunnel.h"
 #include "overlay/model/network_directory.h"

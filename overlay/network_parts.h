@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "base/status.h"
-#include "catalog/controller.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/node_client.h"
 #include "docker/create_request.h"
 #include "docker/local_engine.h"
 #include "overlay/datapath/data_path.h"

@@ -7,7 +7,7 @@
 
 #include "base/json.h"
 #include "base/rfc3339.h"
-#include "catalog/fan_out.h"
+#include "cluster/catalog/fan_out.h"
 #include "cluster/secret.h"
 #include "docker/heads.h"
 #include "overlay/model/allocation.h"

@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "base/status.h"
-#include "catalog/node_client.h"
-#include "catalog/object_index.h"
-#include "catalog/object_store.h"
 #include "cluster/ca/cluster_config.h"
+#include "cluster/catalog/node_client.h"
+#include "cluster/catalog/object_index.h"
+#include "cluster/catalog/object_store.h"
 #include "cluster/claim_service.h"
 #include "docker/create_request.h"
 #include "overlay/datapath/data_path.h"

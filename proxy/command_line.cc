@@ -1,7 +1,7 @@
 #include "proxy/command_line.h"
 
 #include "base/spelling.h"
-#include "cli/arguments.h"
+#include "clients/cli/arguments.h"
 #include "labels/reference.h"
 #include "proxy/references.h"
 #include "proxy/value_text.h"

@@ -6,7 +6,7 @@
 // and what it may be; its default is the initialiser beside it. Flags win over the file.
 
 #include "base/setting.h"
-#include "diagnosis/host_checks.h"
+#include "operations/diagnosis/host_checks.h"
 #include "proxy/daemon_settings.h"
 #include "proxy/module_settings.h"
 

@@ -6,12 +6,12 @@
 #include <optional>
 #include <utility>
 
-#include "auth/identification.h"
+#include "access/auth/identification.h"
 #include "base/acceptor.h"
 #include "base/api_error.h"
 #include "base/offload.h"
 #include "base/tunnel.h"
-#include "catalog/merge.h"
+#include "cluster/catalog/merge.h"
 #include "proxy/http/gate.h"
 #include "proxy/http/grpc_guard.h"
 #include "proxy/http/respond.h"

@@ -2,8 +2,8 @@
 
 #include <ostream>
 
-#include "cli/report.h"
-#include "diagnosis/doctor.h"
+#include "clients/cli/report.h"
+#include "operations/diagnosis/doctor.h"
 
 namespace proxy {
 namespace {

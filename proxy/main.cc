@@ -20,7 +20,7 @@
 #include "base/loop.h"
 #include "base/resident_memory.h"
 #include "base/text_file.h"
-#include "cli/cli.h"
+#include "clients/cli/cli.h"
 #include "cluster/agent/agent.h"
 #include "dns/redirect.h"
 #include "proxy/balance_page.h"

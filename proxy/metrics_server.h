@@ -8,7 +8,7 @@
 
 #include "base/answer_server.h"
 #include "base/log.h"
-#include "monitoring/scrape_targets.h"
+#include "operations/monitoring/scrape_targets.h"
 #include "proxy/http/metrics.h"
 #include "proxy/listen_url.h"
 

@@ -2,20 +2,20 @@
 
 // The settings of all modules. Each group is declared beside the code that uses it.
 
-#include "apps/settings.h"
-#include "audit/settings.h"
-#include "auth/settings.h"
+#include "access/audit/settings.h"
+#include "access/auth/settings.h"
 #include "base/setting.h"
 #include "dns/settings.h"
-#include "hooks/settings.h"
 #include "ingress/routing/settings.h"
-#include "monitoring/settings.h"
-#include "orchestrator/model/healing_settings.h"
-#include "orchestrator/move/rebalance_settings.h"
+#include "operations/monitoring/settings.h"
+#include "operations/providers/settings.h"
 #include "overlay/model/settings.h"
-#include "providers/settings.h"
-#include "scheduler/placement_settings.h"
 #include "storage/model/settings.h"
+#include "workloads/apps/settings.h"
+#include "workloads/hooks/settings.h"
+#include "workloads/orchestrator/model/healing_settings.h"
+#include "workloads/orchestrator/move/rebalance_settings.h"
+#include "workloads/scheduler/placement_settings.h"
 
 namespace proxy {
 

@@ -12,11 +12,11 @@
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/task.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 #include "docker/create_request.h"
 #include "labels/policy.h"
-#include "orchestrator/create/local_create.h"
 #include "proxy/server.h"
+#include "workloads/orchestrator/create/local_create.h"
 
 namespace proxy {
 

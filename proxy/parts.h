@@ -7,22 +7,22 @@
 #include <string>
 #include <utility>
 
-#include "alerts/module.h"
-#include "apps/module.h"
-#include "audit/module.h"
-#include "auth/module.h"
-#include "catalog/rejoined_hosts.h"
-#include "diagnosis/module.h"
+#include "access/audit/module.h"
+#include "access/auth/module.h"
+#include "access/signin/module.h"
+#include "cluster/catalog/rejoined_hosts.h"
+#include "dns/metadata/module.h"
 #include "dns/module.h"
-#include "hooks/module.h"
-#include "metadata/module.h"
+#include "operations/alerts/module.h"
+#include "operations/diagnosis/module.h"
+#include "operations/pools/module.h"
+#include "operations/zones/module.h"
 #include "overlay/cloud_metadata.h"
-#include "pools/module.h"
 #include "proxy/api/module.h"
 #include "proxy/api/node_address.h"
 #include "proxy/module_settings.h"
-#include "signin/module.h"
-#include "zones/module.h"
+#include "workloads/apps/module.h"
+#include "workloads/hooks/module.h"
 
 namespace proxy {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "hooks/event.h"
 #include "ingress/haproxy/route_statistics.h"
 #include "proxy/parts.h"
+#include "workloads/hooks/event.h"
 
 namespace proxy {
 namespace {

@@ -6,11 +6,11 @@
 // gives a text that decode() takes, and describe(), which completes "... is not" and stands in the
 // reference. The key's bounds and form hold for all three.
 
-#include "audit/settings.h"
+#include "access/audit/settings.h"
 #include "base/setting.h"
-#include "hooks/hook.h"
 #include "labels/policy.h"
 #include "proxy/daemon_settings.h"
+#include "workloads/hooks/hook.h"
 
 namespace proxy {
 

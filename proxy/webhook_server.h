@@ -3,11 +3,11 @@
 // POST /drover/hooks/TOKEN for programs outside of the cluster, on a listener of its own, where
 // nothing else is served. These calls do not pass the gate, so they are audited here.
 
-#include "audit/log.h"
+#include "access/audit/log.h"
 #include "base/answer_server.h"
-#include "catalog/context.h"
+#include "cluster/catalog/context.h"
 #include "proxy/listen_url.h"
-#include "services/webhooks/webhooks.h"
+#include "workloads/services/webhooks/webhooks.h"
 
 namespace proxy {
 

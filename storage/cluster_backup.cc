@@ -1,15 +1,15 @@
 #include "storage/cluster_backup.h"
 
 #include "base/digest.h"
-#include "catalog/container_spec.h"
 #include "cluster/agent/environments.h"
+#include "cluster/catalog/container_spec.h"
 #include "docker/status_text.h"
-#include "hooks/target.h"
 #include "ingress/routing/proxy_guards.h"
 #include "ingress/routing/weights.h"
 #include "ingress/tls/cluster_certificates.h"
-#include "orchestrator/model/container_labels.h"
 #include "storage/restarts.h"
+#include "workloads/hooks/target.h"
+#include "workloads/orchestrator/model/container_labels.h"
 
 namespace storage {
 namespace {

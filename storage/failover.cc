@@ -1,8 +1,8 @@
 #include "storage/failover.h"
 
 #include "base/wall_clock.h"
-#include "catalog/offline_lists.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/offline_lists.h"
+#include "cluster/catalog/volume_record.h"
 #include "storage/freezer.h"
 #include "storage/jobs/groups.h"
 #include "storage/jobs/lost_volumes.h"

@@ -2,9 +2,9 @@
 
 #include <fstream>
 
-#include "orchestrator/failover/fencing.h"
 #include "storage/jobs/groups.h"
 #include "storage/worker/markers.h"
+#include "workloads/orchestrator/failover/fencing.h"
 
 namespace storage {
 namespace {

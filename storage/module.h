@@ -4,7 +4,6 @@
 
 #include <string>
 
-#include "hooks/module.h"
 #include "storage/gate.h"
 #include "storage/holder_duties.h"
 #include "storage/home_duties.h"
@@ -13,6 +12,7 @@
 #include "storage/requests.h"
 #include "storage/restarts.h"
 #include "storage/views.h"
+#include "workloads/hooks/module.h"
 
 namespace storage {
 

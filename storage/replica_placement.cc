@@ -1,7 +1,7 @@
 #include "storage/replica_placement.h"
 
 #include "base/wall_clock.h"
-#include "catalog/container_spec.h"
+#include "cluster/catalog/container_spec.h"
 
 namespace storage {
 namespace {

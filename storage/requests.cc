@@ -3,7 +3,7 @@
 #include "base/fault.h"
 #include "base/request_members.h"
 #include "base/url.h"
-#include "catalog/unprotected.h"
+#include "cluster/catalog/unprotected.h"
 #include "docker/internal_objects.h"
 #include "storage/cluster_restore.h"
 #include "storage/jobs/exports.h"

@@ -3,10 +3,10 @@
 #include <filesystem>
 #include <fstream>
 
-#include "catalog/container_spec.h"
+#include "cluster/catalog/container_spec.h"
 #include "docker/engine_event.h"
-#include "orchestrator/model/container_labels.h"
 #include "storage/worker/markers.h"
+#include "workloads/orchestrator/model/container_labels.h"
 
 namespace storage {
 namespace {

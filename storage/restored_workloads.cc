@@ -1,7 +1,7 @@
 #include "storage/restored_workloads.h"
 
 #include "base/url.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace storage {
 

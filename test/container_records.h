@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "catalog/container_index.h"
-#include "catalog/local_containers.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/local_containers.h"
 
 namespace test {
 

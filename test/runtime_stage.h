@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/api_error.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
 #include "cluster/object_service.h"
 #include "test/node_id.h"
 #include "test/stage.h"

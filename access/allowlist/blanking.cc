@@ -1,9 +1,9 @@
-#include "allowlist/blanking.h"
+#include "access/allowlist/blanking.h"
 
 #include <algorithm>
 #include <cstdint>
 
-#include "allowlist/schema.h"
+#include "access/allowlist/schema.h"
 #include "base/api_error.h"
 #include "base/json.h"
 #include "docker/merge_json.h"

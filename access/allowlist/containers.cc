@@ -1,6 +1,6 @@
-#include "allowlist/containers.h"
+#include "access/allowlist/containers.h"
 
-#include "allowlist/fields.h"
+#include "access/allowlist/fields.h"
 
 namespace allowlist {
 namespace {

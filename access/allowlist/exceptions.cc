@@ -1,4 +1,4 @@
-#include "allowlist/exceptions.h"
+#include "access/allowlist/exceptions.h"
 
 #include <arpa/inet.h>
 
@@ -6,7 +6,7 @@
 #include <array>
 #include <optional>
 
-#include "allowlist/fields.h"
+#include "access/allowlist/fields.h"
 #include "docker/root_exceptions.h"
 #include "labels/quantity.h"
 #include "labels/text.h"

@@ -5,9 +5,12 @@
 #include <string>
 #include <string_view>
 
-#include "allowlist/rules.h"
+#include "cluster/catalog/rules.h"
 
 namespace allowlist {
+
+// Returns why the text is not an exception, or an empty string.
+std::string whyNoException(std::string_view text);
 
 // Whether the environment has this exception, such as "build" or "cap=NET_ADMIN". A writable bind
 // includes the read-only one, and a subnet includes its parts.

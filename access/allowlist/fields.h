@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "allowlist/schema.h"
+#include "access/allowlist/schema.h"
 
 namespace allowlist {
 

@@ -1,8 +1,8 @@
-#include "allowlist/inspections.h"
+#include "access/allowlist/inspections.h"
 
 #include <algorithm>
 
-#include "allowlist/fields.h"
+#include "access/allowlist/fields.h"
 #include "docker/internal_objects.h"
 #include "docker/kept_names.h"
 

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "allowlist/rules.h"
-#include "allowlist/verdict.h"
+#include "cluster/catalog/rules.h"
+#include "cluster/catalog/verdict.h"
 
 namespace allowlist {
 

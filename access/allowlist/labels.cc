@@ -5,7 +5,7 @@
 #include <optional>
 #include <set>
 
-#include "allowlist/fields.h"
+#include "access/allowlist/fields.h"
 #include "docker/merge_json.h"
 #include "docker/protection.h"
 #include "labels/keys.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <optional>
 
-#include "allowlist/exceptions.h"
-#include "allowlist/fields.h"
+#include "access/allowlist/exceptions.h"
+#include "access/allowlist/fields.h"
 #include "docker/short_id.h"
 #include "labels/quantity.h"
 #include "labels/text.h"

@@ -1,8 +1,8 @@
-#include "allowlist/queries.h"
+#include "access/allowlist/queries.h"
 
 #include <algorithm>
 
-#include "allowlist/fields.h"
+#include "access/allowlist/fields.h"
 #include "docker/query.h"
 #include "labels/text.h"
 

@@ -1,8 +1,8 @@
-#include "allowlist/requests.h"
+#include "access/allowlist/requests.h"
 
 #include <map>
 
-#include "allowlist/fields.h"
+#include "access/allowlist/fields.h"
 #include "labels/text.h"
 
 namespace allowlist {

@@ -4,8 +4,8 @@
 
 #include <string_view>
 
-#include "allowlist/rules.h"
-#include "allowlist/verdict.h"
+#include "cluster/catalog/rules.h"
+#include "cluster/catalog/verdict.h"
 
 namespace allowlist {
 

@@ -3,7 +3,7 @@
 
 #include <charconv>
 
-#include "allowlist/fields.h"
+#include "access/allowlist/fields.h"
 #include "docker/pseudo_image.h"
 #include "labels/problem.h"
 #include "labels/routes.h"

@@ -1,9 +1,9 @@
-#include "allowlist/schema.h"
+#include "access/allowlist/schema.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "allowlist/exceptions.h"
+#include "access/allowlist/exceptions.h"
 #include "base/go_json.h"
 #include "labels/text.h"
 

@@ -8,10 +8,10 @@
 #include <string_view>
 #include <vector>
 
-#include "allowlist/inspections.h"
-#include "allowlist/rules.h"
-#include "allowlist/verdict.h"
+#include "access/allowlist/inspections.h"
 #include "base/json.h"
+#include "cluster/catalog/rules.h"
+#include "cluster/catalog/verdict.h"
 
 namespace allowlist {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "allowlist/exceptions.h"
-#include "allowlist/fields.h"
+#include "access/allowlist/exceptions.h"
+#include "access/allowlist/fields.h"
 #include "labels/text.h"
 
 namespace allowlist {

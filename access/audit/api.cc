@@ -1,8 +1,8 @@
-#include "audit/api.h"
+#include "access/audit/api.h"
 
 #include <algorithm>
 
-#include "audit/page.h"
+#include "access/audit/page.h"
 #include "base/json.h"
 #include "base/wall_clock.h"
 #include "cluster/environment.h"

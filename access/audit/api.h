@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "audit/chain_check.h"
-#include "audit/journal.h"
-#include "audit/scan.h"
-#include "catalog/context.h"
+#include "access/audit/chain_check.h"
+#include "access/audit/journal.h"
+#include "access/audit/scan.h"
+#include "cluster/catalog/context.h"
 
 namespace audit {
 

@@ -1,8 +1,8 @@
-#include "audit/chain_check.h"
+#include "access/audit/chain_check.h"
 
 #include <algorithm>
 
-#include "audit/files.h"
+#include "access/audit/files.h"
 #include "base/digest.h"
 #include "base/json.h"
 #include "base/offload.h"

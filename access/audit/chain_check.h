@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "audit/line.h"
+#include "access/audit/line.h"
 #include "base/loop.h"
 
 namespace audit {

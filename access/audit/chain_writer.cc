@@ -1,4 +1,4 @@
-#include "audit/chain_writer.h"
+#include "access/audit/chain_writer.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <system_error>
 
-#include "audit/files.h"
+#include "access/audit/files.h"
 #include "base/digest.h"
 #include "base/rfc3339.h"
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "audit/line.h"
+#include "access/audit/line.h"
 #include "base/fd.h"
 
 namespace audit {

@@ -1,4 +1,4 @@
-#include "audit/files.h"
+#include "access/audit/files.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <system_error>
 
-#include "audit/line.h"
+#include "access/audit/line.h"
 #include "base/fd.h"
 
 namespace audit {

@@ -1,4 +1,4 @@
-#include "audit/journal.h"
+#include "access/audit/journal.h"
 
 #include <algorithm>
 #include <filesystem>

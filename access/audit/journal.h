@@ -6,10 +6,10 @@
 #include <optional>
 #include <string>
 
-#include "audit/chain_writer.h"
-#include "audit/files.h"
-#include "audit/repeats.h"
-#include "audit/settings.h"
+#include "access/audit/chain_writer.h"
+#include "access/audit/files.h"
+#include "access/audit/repeats.h"
+#include "access/audit/settings.h"
 #include "base/log.h"
 #include "base/loop.h"
 

@@ -1,4 +1,4 @@
-#include "audit/line.h"
+#include "access/audit/line.h"
 
 #include <algorithm>
 #include <charconv>

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "audit/log.h"
+#include "access/audit/log.h"
 
 namespace audit {
 

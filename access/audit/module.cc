@@ -1,8 +1,8 @@
-#include "audit/module.h"
+#include "access/audit/module.h"
 
-#include "audit/api.h"
-#include "audit/syslog_export.h"
-#include "audit/witnesses.h"
+#include "access/audit/api.h"
+#include "access/audit/syslog_export.h"
+#include "access/audit/witnesses.h"
 #include "cluster/environment.h"
 
 namespace audit {

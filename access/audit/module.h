@@ -5,9 +5,9 @@
 #include <memory>
 #include <string>
 
-#include "audit/log.h"
-#include "audit/settings.h"
-#include "catalog/context.h"
+#include "access/audit/log.h"
+#include "access/audit/settings.h"
+#include "cluster/catalog/context.h"
 
 namespace audit {
 

@@ -1,9 +1,9 @@
-#include "audit/page.h"
+#include "access/audit/page.h"
 
 #include <algorithm>
 #include <vector>
 
-#include "audit/line.h"
+#include "access/audit/line.h"
 #include "base/api_error.h"
 #include "base/rfc3339.h"
 #include "labels/quantity.h"

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "audit/scan.h"
+#include "access/audit/scan.h"
 #include "docker/query.h"
 
 namespace audit {

@@ -1,4 +1,4 @@
-#include "audit/repeats.h"
+#include "access/audit/repeats.h"
 
 #include "base/digest.h"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "audit/log.h"
+#include "access/audit/log.h"
 
 namespace audit {
 

@@ -1,11 +1,11 @@
-#include "audit/scan.h"
+#include "access/audit/scan.h"
 
 #include <algorithm>
 #include <memory>
 #include <vector>
 
-#include "audit/files.h"
-#include "audit/line.h"
+#include "access/audit/files.h"
+#include "access/audit/line.h"
 #include "base/json.h"
 #include "base/offload.h"
 

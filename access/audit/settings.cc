@@ -1,4 +1,4 @@
-#include "audit/settings.h"
+#include "access/audit/settings.h"
 
 #include <sys/un.h>
 

@@ -1,4 +1,4 @@
-#include "audit/syslog_export.h"
+#include "access/audit/syslog_export.h"
 
 #include <linux/sockios.h>
 #include <openssl/ssl.h>
@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <system_error>
 
-#include "audit/scan.h"
+#include "access/audit/scan.h"
 #include "base/backoff.h"
 #include "base/offload.h"
 #include "base/private_file.h"

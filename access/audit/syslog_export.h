@@ -10,7 +10,7 @@
 #include <memory>
 #include <string>
 
-#include "audit/journal.h"
+#include "access/audit/journal.h"
 #include "base/stream.h"
 
 namespace audit {

@@ -1,8 +1,8 @@
-#include "audit/witnesses.h"
+#include "access/audit/witnesses.h"
 
 #include <algorithm>
 
-#include "audit/chain_check.h"
+#include "access/audit/chain_check.h"
 #include "base/json.h"
 
 namespace audit {

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "audit/journal.h"
-#include "catalog/context.h"
+#include "access/audit/journal.h"
+#include "cluster/catalog/context.h"
 
 namespace audit {
 

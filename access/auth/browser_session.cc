@@ -1,4 +1,4 @@
-#include "auth/browser_session.h"
+#include "access/auth/browser_session.h"
 
 #include <algorithm>
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cctype>
 
-#include "auth/model/grants.h"
-#include "auth/request_body.h"
-#include "auth/routes.h"
+#include "access/auth/model/grants.h"
+#include "access/auth/request_body.h"
+#include "access/auth/routes.h"
 #include "base/digest.h"
 #include "base/wall_clock.h"
 #include "labels/quantity.h"

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "allowlist/rules.h"
-#include "auth/model/garbage.h"
-#include "auth/request_body.h"
-#include "auth/routes.h"
+#include "access/allowlist/exceptions.h"
+#include "access/auth/model/garbage.h"
+#include "access/auth/request_body.h"
+#include "access/auth/routes.h"
 #include "base/wall_clock.h"
 
 namespace auth {

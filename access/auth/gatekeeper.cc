@@ -1,4 +1,4 @@
-#include "auth/gatekeeper.h"
+#include "access/auth/gatekeeper.h"
 
 #include <utility>
 

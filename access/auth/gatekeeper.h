@@ -8,8 +8,8 @@
 #include <optional>
 #include <string>
 
-#include "auth/model/decision.h"
-#include "auth/site.h"
+#include "access/auth/model/decision.h"
+#include "access/auth/site.h"
 
 namespace auth {
 

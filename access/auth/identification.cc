@@ -1,4 +1,4 @@
-#include "auth/identification.h"
+#include "access/auth/identification.h"
 
 #include <grp.h>
 #include <pwd.h>
@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "auth/browser_session.h"
+#include "access/auth/browser_session.h"
 
 namespace auth {
 namespace {

@@ -1,13 +1,13 @@
 #pragma once
 
 // Turns what a client shows into a credential. Whether the credential is still valid, and what it
-// allows, is for auth/model/decision.h.
+// allows, is for access/auth/model/decision.h.
 
 #include <sys/types.h>
 
 #include <string_view>
 
-#include "auth/site.h"
+#include "access/auth/site.h"
 #include "base/http.h"
 #include "base/tls.h"
 

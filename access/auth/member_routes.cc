@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "auth/model/subject.h"
-#include "auth/request_body.h"
-#include "auth/routes.h"
+#include "access/auth/model/subject.h"
+#include "access/auth/request_body.h"
+#include "access/auth/routes.h"
 #include "base/http.h"
 
 namespace auth {

@@ -1,14 +1,14 @@
-#include "auth/module.h"
+#include "access/auth/module.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "auth/model/garbage.h"
-#include "auth/routes.h"
+#include "access/auth/model/garbage.h"
+#include "access/auth/routes.h"
 #include "base/base64.h"
 #include "base/json.h"
 #include "base/wall_clock.h"
-#include "catalog/fan_out.h"
+#include "cluster/catalog/fan_out.h"
 
 namespace auth {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "auth/gatekeeper.h"
-#include "auth/site.h"
+#include "access/auth/gatekeeper.h"
+#include "access/auth/site.h"
 
 namespace auth {
 

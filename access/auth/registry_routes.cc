@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cctype>
 
-#include "auth/request_body.h"
-#include "auth/routes.h"
+#include "access/auth/request_body.h"
+#include "access/auth/routes.h"
 #include "base/wall_clock.h"
 
 namespace auth {

@@ -1,4 +1,4 @@
-#include "auth/request_body.h"
+#include "access/auth/request_body.h"
 
 #include "base/api_error.h"
 #include "base/request_members.h"

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "auth/model/roles.h"
+#include "access/auth/model/roles.h"
 #include "base/json.h"
 
 namespace auth {

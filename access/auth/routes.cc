@@ -1,4 +1,4 @@
-#include "auth/routes.h"
+#include "access/auth/routes.h"
 
 namespace auth {
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "auth/site.h"
+#include "access/auth/site.h"
 
 namespace auth {
 

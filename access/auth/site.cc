@@ -1,18 +1,18 @@
-#include "auth/site.h"
+#include "access/auth/site.h"
 
 #include <algorithm>
 #include <cctype>
 #include <fstream>
 #include <iterator>
 
-#include "auth/browser_session.h"
-#include "auth/model/grants.h"
+#include "access/auth/browser_session.h"
+#include "access/auth/model/grants.h"
 #include "base/digest.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
-#include "catalog/fan_out.h"
 #include "cluster/agent/value_seal.h"
+#include "cluster/catalog/fan_out.h"
 #include "cluster/wire_version.h"
 #include "labels/text.h"
 

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "auth/model/directory.h"
-#include "auth/settings.h"
-#include "catalog/context.h"
+#include "access/auth/model/directory.h"
+#include "access/auth/settings.h"
+#include "cluster/catalog/context.h"
 
 namespace base {
 class JsonWriter;

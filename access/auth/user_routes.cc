@@ -1,9 +1,9 @@
 // Users, and what a caller can learn about itself.
 
-#include "auth/browser_session.h"
-#include "auth/model/decision.h"
-#include "auth/request_body.h"
-#include "auth/routes.h"
+#include "access/auth/browser_session.h"
+#include "access/auth/model/decision.h"
+#include "access/auth/request_body.h"
+#include "access/auth/routes.h"
 #include "cluster/ca/node_trust.h"
 
 namespace auth {

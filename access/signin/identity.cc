@@ -1,4 +1,4 @@
-#include "signin/identity.h"
+#include "access/signin/identity.h"
 
 #include <algorithm>
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "auth/model/directory.h"
+#include "access/auth/model/directory.h"
 #include "base/json.h"
 
 namespace signin {

@@ -1,4 +1,4 @@
-#include "signin/invitation.h"
+#include "access/signin/invitation.h"
 
 #include <algorithm>
 

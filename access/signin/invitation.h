@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "auth/model/directory.h"
+#include "access/auth/model/directory.h"
 
 namespace signin {
 

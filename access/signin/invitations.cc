@@ -1,8 +1,8 @@
-#include "signin/invitations.h"
+#include "access/signin/invitations.h"
 
 #include <algorithm>
 
-#include "auth/request_body.h"
+#include "access/auth/request_body.h"
 #include "base/api_error.h"
 #include "base/digest.h"
 #include "base/wall_clock.h"

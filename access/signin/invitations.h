@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "audit/log.h"
-#include "auth/site.h"
-#include "signin/invitation.h"
+#include "access/audit/log.h"
+#include "access/auth/site.h"
+#include "access/signin/invitation.h"
 
 namespace signin {
 

@@ -1,8 +1,8 @@
-#include "signin/login.h"
+#include "access/signin/login.h"
 
+#include "access/signin/users.h"
 #include "base/wall_clock.h"
 #include "labels/text.h"
-#include "signin/users.h"
 
 namespace signin {
 namespace {

@@ -5,10 +5,10 @@
 
 #include <string>
 
-#include "audit/log.h"
-#include "auth/request_body.h"
-#include "signin/oauth.h"
-#include "signin/passwords.h"
+#include "access/audit/log.h"
+#include "access/auth/request_body.h"
+#include "access/signin/oauth.h"
+#include "access/signin/passwords.h"
 
 namespace signin {
 

@@ -1,8 +1,8 @@
-#include "signin/module.h"
+#include "access/signin/module.h"
 
-#include "signin/login.h"
-#include "signin/providers.h"
-#include "signin/recheck.h"
+#include "access/signin/login.h"
+#include "access/signin/providers.h"
+#include "access/signin/recheck.h"
 
 namespace signin {
 

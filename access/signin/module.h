@@ -4,8 +4,8 @@
 
 #include <memory>
 
-#include "audit/log.h"
-#include "auth/site.h"
+#include "access/audit/log.h"
+#include "access/auth/site.h"
 
 namespace signin {
 

@@ -1,12 +1,12 @@
-#include "signin/oauth.h"
+#include "access/signin/oauth.h"
 
 #include <algorithm>
 
-#include "auth/request_body.h"
+#include "access/auth/request_body.h"
+#include "access/signin/oauth_flow.h"
 #include "base/digest.h"
 #include "base/utf8.h"
 #include "base/wall_clock.h"
-#include "signin/oauth_flow.h"
 
 namespace signin {
 namespace {

@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "auth/site.h"
-#include "signin/identity.h"
-#include "signin/program.h"
+#include "access/auth/site.h"
+#include "access/signin/identity.h"
+#include "access/signin/program.h"
 
 namespace signin {
 

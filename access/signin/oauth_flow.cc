@@ -1,4 +1,4 @@
-#include "signin/oauth_flow.h"
+#include "access/signin/oauth_flow.h"
 
 #include <algorithm>
 #include <charconv>

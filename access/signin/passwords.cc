@@ -1,9 +1,9 @@
-#include "signin/passwords.h"
+#include "access/signin/passwords.h"
 
 #include <algorithm>
 
-#include "auth/request_body.h"
-#include "signin/users.h"
+#include "access/auth/request_body.h"
+#include "access/signin/users.h"
 
 namespace signin {
 namespace {

@@ -4,10 +4,10 @@
 
 #include <string>
 
-#include "auth/site.h"
-#include "signin/invitations.h"
-#include "signin/program.h"
-#include "signin/throttle.h"
+#include "access/auth/site.h"
+#include "access/signin/invitations.h"
+#include "access/signin/program.h"
+#include "access/signin/throttle.h"
 
 namespace signin {
 

@@ -1,13 +1,13 @@
-#include "signin/program.h"
+#include "access/signin/program.h"
 
 #include <unistd.h>
 
 #include <cstdlib>
 #include <filesystem>
 
+#include "access/signin/throttle.h"
 #include "base/sandbox.h"
 #include "base/utf8.h"
-#include "signin/throttle.h"
 
 namespace signin {
 namespace {

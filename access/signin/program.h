@@ -1,18 +1,18 @@
 #pragma once
 
-// Runs drover-signin in a sandbox. verifier/README.md has its operations.
+// Runs drover-signin in a sandbox. access/verifier/README.md has its operations.
 
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "auth/model/objects.h"
+#include "access/auth/model/objects.h"
+#include "access/signin/run_queue.h"
 #include "base/api_error.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/loop.h"
-#include "signin/run_queue.h"
 
 namespace signin {
 

@@ -1,4 +1,4 @@
-#include "signin/provider_settings.h"
+#include "access/signin/provider_settings.h"
 
 #include <algorithm>
 #include <vector>

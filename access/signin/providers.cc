@@ -1,13 +1,13 @@
-#include "signin/providers.h"
+#include "access/signin/providers.h"
 
 #include <algorithm>
 
-#include "auth/request_body.h"
+#include "access/auth/request_body.h"
+#include "access/signin/identity.h"
+#include "access/signin/oauth.h"
+#include "access/signin/provider_settings.h"
 #include "base/wall_clock.h"
 #include "labels/text.h"
-#include "signin/identity.h"
-#include "signin/oauth.h"
-#include "signin/provider_settings.h"
 
 namespace signin {
 namespace {

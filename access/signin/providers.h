@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "auth/site.h"
-#include "signin/program.h"
+#include "access/auth/site.h"
+#include "access/signin/program.h"
 
 namespace signin {
 

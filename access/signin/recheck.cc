@@ -1,11 +1,11 @@
-#include "signin/recheck.h"
+#include "access/signin/recheck.h"
 
 #include <algorithm>
 #include <set>
 
+#include "access/signin/provider_settings.h"
+#include "access/signin/users.h"
 #include "base/wall_clock.h"
-#include "signin/provider_settings.h"
-#include "signin/users.h"
 
 namespace signin {
 namespace {

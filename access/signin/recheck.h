@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "audit/log.h"
-#include "auth/site.h"
-#include "signin/program.h"
+#include "access/audit/log.h"
+#include "access/auth/site.h"
+#include "access/signin/program.h"
 
 namespace signin {
 

@@ -1,8 +1,8 @@
-#include "signin/run_queue.h"
+#include "access/signin/run_queue.h"
 
 #include <algorithm>
 
-#include "signin/throttle.h"
+#include "access/signin/throttle.h"
 
 namespace signin {
 

@@ -1,4 +1,4 @@
-#include "signin/throttle.h"
+#include "access/signin/throttle.h"
 
 #include <arpa/inet.h>
 

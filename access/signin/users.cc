@@ -1,4 +1,4 @@
-#include "signin/users.h"
+#include "access/signin/users.h"
 
 #include <algorithm>
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "auth/site.h"
-#include "signin/identity.h"
+#include "access/auth/site.h"
+#include "access/signin/identity.h"
 
 namespace signin {
 

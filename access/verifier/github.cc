@@ -1,5 +1,5 @@
-#include "verifier/https.h"
-#include "verifier/oauth.h"
+#include "access/verifier/https.h"
+#include "access/verifier/oauth.h"
 
 namespace verifier {
 namespace {

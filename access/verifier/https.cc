@@ -1,12 +1,12 @@
-#include "verifier/https.h"
+#include "access/verifier/https.h"
 
 #include <curl/curl.h>
 
 #include <algorithm>
 #include <stdexcept>
 
+#include "access/verifier/outcome.h"
 #include "base/url.h"
-#include "verifier/outcome.h"
 
 namespace verifier {
 namespace {

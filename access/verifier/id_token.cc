@@ -1,4 +1,4 @@
-#include "verifier/id_token.h"
+#include "access/verifier/id_token.h"
 
 #include <cjose/cjose.h>
 

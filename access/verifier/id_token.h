@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "access/verifier/outcome.h"
 #include "base/json.h"
-#include "verifier/outcome.h"
 
 namespace verifier {
 

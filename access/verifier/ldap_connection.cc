@@ -1,4 +1,4 @@
-#include "verifier/ldap_connection.h"
+#include "access/verifier/ldap_connection.h"
 
 #include <ldap.h>
 #include <sys/time.h>

@@ -1,4 +1,4 @@
-#include "verifier/ldap_directory.h"
+#include "access/verifier/ldap_directory.h"
 
 #include <sodium.h>
 #include <strings.h>

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "access/verifier/ldap_connection.h"
+#include "access/verifier/outcome.h"
 #include "base/json.h"
-#include "verifier/ldap_connection.h"
-#include "verifier/outcome.h"
 
 namespace verifier {
 

@@ -8,10 +8,10 @@
 #include <cstdio>
 #include <string>
 
+#include "access/verifier/ldap_directory.h"
+#include "access/verifier/oauth.h"
+#include "access/verifier/password.h"
 #include "base/json.h"
-#include "verifier/ldap_directory.h"
-#include "verifier/oauth.h"
-#include "verifier/password.h"
 
 namespace verifier {
 namespace {

@@ -1,11 +1,11 @@
 #include <algorithm>
 
+#include "access/verifier/https.h"
+#include "access/verifier/id_token.h"
+#include "access/verifier/oauth.h"
 #include "base/base64.h"
 #include "base/url.h"
 #include "base/wall_clock.h"
-#include "verifier/https.h"
-#include "verifier/id_token.h"
-#include "verifier/oauth.h"
 
 namespace verifier {
 namespace {

@@ -1,4 +1,4 @@
-#include "verifier/password.h"
+#include "access/verifier/password.h"
 
 #include <sodium.h>
 

@@ -1,4 +1,4 @@
-#include "cli/access.h"
+#include "clients/cli/access.h"
 
 #include <algorithm>
 #include <ostream>

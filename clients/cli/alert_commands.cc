@@ -4,8 +4,8 @@
 #include <ostream>
 
 #include "base/wall_clock.h"
-#include "cli/output.h"
-#include "cli/process.h"
+#include "clients/cli/output.h"
+#include "clients/cli/process.h"
 
 namespace cli {
 namespace {

@@ -1,4 +1,4 @@
-#include "cli/answers_file.h"
+#include "clients/cli/answers_file.h"
 
 #include <algorithm>
 #include <charconv>

@@ -4,9 +4,9 @@
 
 #include <ostream>
 
-#include "cli/deployment.h"
-#include "cli/process.h"
-#include "cli/questions.h"
+#include "clients/cli/deployment.h"
+#include "clients/cli/process.h"
+#include "clients/cli/questions.h"
 
 namespace cli {
 namespace {

@@ -1,11 +1,11 @@
-#include "cli/arguments.h"
+#include "clients/cli/arguments.h"
 
 #include <CLI/CLI.hpp>
 
 #include <algorithm>
 #include <sstream>
 
-#include "cli/table.h"
+#include "clients/cli/table.h"
 
 namespace cli {
 namespace {

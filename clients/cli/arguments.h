@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "cli/command.h"
+#include "clients/cli/command.h"
 
 namespace cli {
 

@@ -4,9 +4,9 @@
 #include <ostream>
 #include <set>
 
-#include "cli/access.h"
-#include "cli/audit_table.h"
-#include "cli/output.h"
+#include "clients/cli/access.h"
+#include "clients/cli/audit_table.h"
+#include "clients/cli/output.h"
 
 namespace cli {
 namespace {

@@ -1,9 +1,9 @@
-#include "cli/audit_table.h"
+#include "clients/cli/audit_table.h"
 
 #include <algorithm>
 #include <map>
 
-#include "cli/output.h"
+#include "clients/cli/output.h"
 
 namespace cli {
 namespace {

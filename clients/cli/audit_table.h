@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "cli/table.h"
+#include "clients/cli/table.h"
 
 namespace cli {
 

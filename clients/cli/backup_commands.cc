@@ -2,7 +2,7 @@
 
 #include <ostream>
 
-#include "cli/jobs.h"
+#include "clients/cli/jobs.h"
 
 namespace cli {
 namespace {

@@ -1,4 +1,4 @@
-#include "cli/browser.h"
+#include "clients/cli/browser.h"
 
 #include <cstdlib>
 #include <fstream>

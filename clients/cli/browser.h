@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "cli/process.h"
+#include "clients/cli/process.h"
 
 namespace cli {
 

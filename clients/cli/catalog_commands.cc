@@ -7,8 +7,8 @@
 #include "base/base64.h"
 #include "base/utf8.h"
 #include "base/wall_clock.h"
-#include "cli/process.h"
-#include "cli/questions.h"
+#include "clients/cli/process.h"
+#include "clients/cli/questions.h"
 
 namespace cli {
 namespace {

@@ -1,12 +1,12 @@
-#include "cli/certificate_files.h"
+#include "clients/cli/certificate_files.h"
 
 #include <filesystem>
 #include <ostream>
 
 #include "base/private_file.h"
-#include "cli/certificates.h"
-#include "cli/installer.h"
-#include "cli/login_link.h"
+#include "clients/cli/certificates.h"
+#include "clients/cli/installer.h"
+#include "clients/cli/login_link.h"
 
 namespace cli {
 

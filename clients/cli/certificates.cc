@@ -1,4 +1,4 @@
-#include "cli/certificates.h"
+#include "clients/cli/certificates.h"
 
 #include <openssl/err.h>
 #include <openssl/pem.h>
@@ -10,8 +10,8 @@
 
 #include "base/digest.h"
 #include "base/tls.h"
-#include "cli/owned.h"
-#include "cli/table.h"
+#include "clients/cli/owned.h"
+#include "clients/cli/table.h"
 
 namespace cli {
 namespace {

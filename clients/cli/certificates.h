@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "cli/invocation.h"
+#include "clients/cli/invocation.h"
 
 namespace cli {
 

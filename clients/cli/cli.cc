@@ -1,14 +1,14 @@
-#include "cli/cli.h"
+#include "clients/cli/cli.h"
 
 #include <csignal>
 #include <iostream>
 #include <thread>
 
 #include "base/spelling.h"
-#include "cli/arguments.h"
-#include "cli/completion.h"
-#include "cli/docker_config.h"
-#include "cli/report.h"
+#include "clients/cli/arguments.h"
+#include "clients/cli/completion.h"
+#include "clients/cli/docker_config.h"
+#include "clients/cli/report.h"
 
 namespace cli {
 namespace {

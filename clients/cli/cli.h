@@ -2,7 +2,7 @@
 
 // `docker drover`, the Docker CLI plugin. It is an ordinary client of the API.
 
-#include "cli/invocation.h"
+#include "clients/cli/invocation.h"
 
 namespace cli {
 

@@ -1,10 +1,10 @@
-#include "cli/client.h"
+#include "clients/cli/client.h"
 
 #include <algorithm>
 
 #include "base/url.h"
-#include "cli/errors.h"
-#include "cli/table.h"
+#include "clients/cli/errors.h"
+#include "clients/cli/table.h"
 #include "docker/heads.h"
 #include "docker/protection.h"
 

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "base/json.h"
-#include "cli/connection.h"
+#include "clients/cli/connection.h"
 
 namespace cli {
 

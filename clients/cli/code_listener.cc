@@ -1,12 +1,12 @@
-#include "cli/code_listener.h"
+#include "clients/cli/code_listener.h"
 
 #include <poll.h>
 #include <sys/socket.h>
 
 #include "base/acceptor.h"
-#include "cli/connection.h"
-#include "cli/login_link.h"
-#include "cli/table.h"
+#include "clients/cli/connection.h"
+#include "clients/cli/login_link.h"
+#include "clients/cli/table.h"
 
 namespace cli {
 namespace {

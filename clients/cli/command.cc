@@ -1,4 +1,4 @@
-#include "cli/command.h"
+#include "clients/cli/command.h"
 
 #include <algorithm>
 

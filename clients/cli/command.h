@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/client.h"
-#include "cli/errors.h"
+#include "clients/cli/client.h"
+#include "clients/cli/errors.h"
 
 namespace cli {
 

@@ -1,10 +1,10 @@
-#include "cli/completion.h"
+#include "clients/cli/completion.h"
 
 #include <algorithm>
 
-#include "cli/arguments.h"
-#include "cli/docker_config.h"
-#include "cli/table.h"
+#include "clients/cli/arguments.h"
+#include "clients/cli/docker_config.h"
+#include "clients/cli/table.h"
 
 namespace cli {
 namespace {

@@ -2,7 +2,7 @@
 
 // Shell completion in the protocol of the Cobra library, which the Docker CLI forwards to plugins.
 
-#include "cli/command.h"
+#include "clients/cli/command.h"
 
 namespace cli {
 

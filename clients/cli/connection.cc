@@ -1,4 +1,4 @@
-#include "cli/connection.h"
+#include "clients/cli/connection.h"
 
 #include <netinet/in.h>
 #include <sys/socket.h>

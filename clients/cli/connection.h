@@ -12,7 +12,7 @@
 
 #include "base/fd.h"
 #include "base/http.h"
-#include "cli/process.h"
+#include "clients/cli/process.h"
 
 namespace cli {
 

@@ -2,9 +2,9 @@
 
 #include <ostream>
 
-#include "cli/access.h"
-#include "cli/certificate_files.h"
-#include "cli/certificates.h"
+#include "clients/cli/access.h"
+#include "clients/cli/certificate_files.h"
+#include "clients/cli/certificates.h"
 
 namespace cli {
 namespace {

@@ -1,10 +1,10 @@
-#include "cli/deployment.h"
+#include "clients/cli/deployment.h"
 
 #include <algorithm>
 #include <map>
 #include <ostream>
 
-#include "cli/registry_auth.h"
+#include "clients/cli/registry_auth.h"
 
 namespace cli {
 namespace {

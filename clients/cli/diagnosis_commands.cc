@@ -3,8 +3,8 @@
 #include <ostream>
 
 #include "base/private_file.h"
-#include "cli/output.h"
-#include "cli/report.h"
+#include "clients/cli/output.h"
+#include "clients/cli/report.h"
 #include "docker/heads.h"
 
 namespace cli {

@@ -1,4 +1,4 @@
-#include "cli/docker_config.h"
+#include "clients/cli/docker_config.h"
 
 #include <cstdlib>
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/client.h"
+#include "clients/cli/client.h"
 
 namespace cli {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <ostream>
 
-#include "cli/access.h"
+#include "clients/cli/access.h"
 #include "docker/root_exceptions.h"
 
 namespace cli {

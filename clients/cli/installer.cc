@@ -1,4 +1,4 @@
-#include "cli/installer.h"
+#include "clients/cli/installer.h"
 
 #include <algorithm>
 #include <sstream>

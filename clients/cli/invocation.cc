@@ -1,4 +1,4 @@
-#include "cli/invocation.h"
+#include "clients/cli/invocation.h"
 
 #include <algorithm>
 

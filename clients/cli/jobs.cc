@@ -1,4 +1,4 @@
-#include "cli/jobs.h"
+#include "clients/cli/jobs.h"
 
 #include <algorithm>
 #include <ostream>

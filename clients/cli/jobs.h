@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "cli/output.h"
+#include "clients/cli/output.h"
 
 namespace cli {
 

@@ -1,4 +1,4 @@
-#include "cli/local_mounts.h"
+#include "clients/cli/local_mounts.h"
 
 #include <sys/stat.h>
 
@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "base/digest.h"
-#include "cli/deployment.h"
+#include "clients/cli/deployment.h"
 #include "docker/file_tree.h"
 #include "docker/mount_source.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/output.h"
+#include "clients/cli/output.h"
 
 namespace cli {
 

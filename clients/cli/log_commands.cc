@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <ostream>
 
-#include "cli/log_lines.h"
-#include "cli/output.h"
+#include "clients/cli/log_lines.h"
+#include "clients/cli/output.h"
 
 namespace cli {
 namespace {

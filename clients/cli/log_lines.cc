@@ -1,4 +1,4 @@
-#include "cli/log_lines.h"
+#include "clients/cli/log_lines.h"
 
 #include <algorithm>
 #include <stdexcept>

@@ -4,11 +4,11 @@
 #include <ostream>
 #include <system_error>
 
-#include "cli/access.h"
-#include "cli/certificates.h"
-#include "cli/login_contexts.h"
-#include "cli/prompts.h"
-#include "cli/sign_in.h"
+#include "clients/cli/access.h"
+#include "clients/cli/certificates.h"
+#include "clients/cli/login_contexts.h"
+#include "clients/cli/prompts.h"
+#include "clients/cli/sign_in.h"
 
 namespace cli {
 namespace {

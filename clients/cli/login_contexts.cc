@@ -1,9 +1,9 @@
-#include "cli/login_contexts.h"
+#include "clients/cli/login_contexts.h"
 
 #include <algorithm>
 #include <sstream>
 
-#include "cli/certificates.h"
+#include "clients/cli/certificates.h"
 
 namespace cli {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/certificate_files.h"
+#include "clients/cli/certificate_files.h"
 
 namespace cli {
 

@@ -1,10 +1,10 @@
-#include "cli/login_link.h"
+#include "clients/cli/login_link.h"
 
 #include <algorithm>
 
 #include "base/url.h"
-#include "cli/errors.h"
-#include "cli/output.h"
+#include "clients/cli/errors.h"
+#include "clients/cli/output.h"
 
 namespace cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <ostream>
 
-#include "cli/access.h"
+#include "clients/cli/access.h"
 
 namespace cli {
 namespace {

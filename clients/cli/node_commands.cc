@@ -6,8 +6,8 @@
 #include <ostream>
 
 #include "base/command.h"
-#include "cli/installer.h"
-#include "cli/nodes.h"
+#include "clients/cli/installer.h"
+#include "clients/cli/nodes.h"
 
 namespace cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <ostream>
 
-#include "cli/nodes.h"
+#include "clients/cli/nodes.h"
 
 namespace cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <list>
 #include <ostream>
 
-#include "cli/nodes.h"
+#include "clients/cli/nodes.h"
 
 namespace cli {
 namespace {

@@ -1,4 +1,4 @@
-#include "cli/nodes.h"
+#include "clients/cli/nodes.h"
 
 #include <algorithm>
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/output.h"
-#include "cli/ssh_host.h"
+#include "clients/cli/output.h"
+#include "clients/cli/ssh_host.h"
 
 namespace cli {
 

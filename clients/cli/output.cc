@@ -1,4 +1,4 @@
-#include "cli/output.h"
+#include "clients/cli/output.h"
 
 #include <algorithm>
 #include <charconv>

@@ -10,8 +10,8 @@
 #include <span>
 #include <thread>
 
-#include "cli/command.h"
-#include "cli/table.h"
+#include "clients/cli/command.h"
+#include "clients/cli/table.h"
 
 namespace cli {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <ostream>
 
-#include "cli/output.h"
-#include "cli/private_socket.h"
+#include "clients/cli/output.h"
+#include "clients/cli/private_socket.h"
 #include "docker/protection.h"
 
 namespace cli {

@@ -2,8 +2,8 @@
 
 #include <ostream>
 
-#include "cli/output.h"
-#include "cli/private_socket.h"
+#include "clients/cli/output.h"
+#include "clients/cli/private_socket.h"
 
 namespace cli {
 namespace {

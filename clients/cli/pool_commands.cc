@@ -4,7 +4,7 @@
 #include <cmath>
 #include <ostream>
 
-#include "cli/provider_options.h"
+#include "clients/cli/provider_options.h"
 
 namespace cli {
 namespace {

@@ -1,4 +1,4 @@
-#include "cli/private_socket.h"
+#include "clients/cli/private_socket.h"
 
 #include <poll.h>
 #include <sys/socket.h>

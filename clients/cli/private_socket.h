@@ -5,7 +5,7 @@
 
 #include <functional>
 
-#include "cli/connection.h"
+#include "clients/cli/connection.h"
 
 namespace cli {
 

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/fd.h"
-#include "cli/invocation.h"
+#include "clients/cli/invocation.h"
 
 namespace cli {
 

@@ -1,11 +1,11 @@
-#include "cli/project_files.h"
+#include "clients/cli/project_files.h"
 
 #include <cstdlib>
 #include <filesystem>
 
 #include "base/base64.h"
-#include "cli/local_mounts.h"
-#include "cli/process.h"
+#include "clients/cli/local_mounts.h"
+#include "clients/cli/process.h"
 #include "docker/project_search.h"
 
 namespace cli {

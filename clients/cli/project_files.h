@@ -2,7 +2,7 @@
 
 // Reads a Compose project from this machine, for a deploy.
 
-#include "cli/output.h"
+#include "clients/cli/output.h"
 #include "docker/compose_variables.h"
 
 namespace cli {

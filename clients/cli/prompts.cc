@@ -1,4 +1,4 @@
-#include "cli/prompts.h"
+#include "clients/cli/prompts.h"
 
 #include <signal.h>
 #include <termios.h>

@@ -2,8 +2,8 @@
 
 #include <ostream>
 
-#include "cli/access.h"
-#include "cli/prompts.h"
+#include "clients/cli/access.h"
+#include "clients/cli/prompts.h"
 
 namespace cli {
 namespace {

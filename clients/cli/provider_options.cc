@@ -1,4 +1,4 @@
-#include "cli/provider_options.h"
+#include "clients/cli/provider_options.h"
 
 #include <algorithm>
 #include <ostream>

@@ -2,7 +2,7 @@
 
 // What the commands of pools and zones share: the choice of a provider, and the list of providers.
 
-#include "cli/output.h"
+#include "clients/cli/output.h"
 
 namespace cli {
 

@@ -1,9 +1,9 @@
-#include "cli/questions.h"
+#include "clients/cli/questions.h"
 
 #include <algorithm>
 #include <ostream>
 
-#include "cli/prompts.h"
+#include "clients/cli/prompts.h"
 
 namespace cli {
 namespace {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "cli/answers_file.h"
-#include "cli/output.h"
+#include "clients/cli/answers_file.h"
+#include "clients/cli/output.h"
 
 namespace cli {
 

@@ -1,11 +1,11 @@
-#include "cli/registry_auth.h"
+#include "clients/cli/registry_auth.h"
 
 #include <algorithm>
 
 #include "base/base64.h"
 #include "base/command.h"
 #include "base/json.h"
-#include "cli/docker_config.h"
+#include "clients/cli/docker_config.h"
 #include "docker/image_reference.h"
 
 namespace cli {

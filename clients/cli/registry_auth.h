@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "cli/connection.h"
+#include "clients/cli/connection.h"
 
 namespace cli {
 

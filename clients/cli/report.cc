@@ -1,10 +1,10 @@
-#include "cli/report.h"
+#include "clients/cli/report.h"
 
 #include <unistd.h>
 
 #include <algorithm>
 
-#include "cli/table.h"
+#include "clients/cli/table.h"
 
 namespace cli {
 namespace {

@@ -1,15 +1,15 @@
-#include "cli/sign_in.h"
+#include "clients/cli/sign_in.h"
 
 #include <algorithm>
 #include <ostream>
 
 #include "base/digest.h"
-#include "cli/browser.h"
-#include "cli/certificates.h"
-#include "cli/code_listener.h"
-#include "cli/output.h"
-#include "cli/prompts.h"
-#include "cli/web_client.h"
+#include "clients/cli/browser.h"
+#include "clients/cli/certificates.h"
+#include "clients/cli/code_listener.h"
+#include "clients/cli/output.h"
+#include "clients/cli/prompts.h"
+#include "clients/cli/web_client.h"
 
 namespace cli {
 namespace {

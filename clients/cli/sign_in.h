@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "cli/command.h"
-#include "cli/login_link.h"
+#include "clients/cli/command.h"
+#include "clients/cli/login_link.h"
 
 namespace cli {
 

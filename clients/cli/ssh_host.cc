@@ -1,13 +1,13 @@
-#include "cli/ssh_host.h"
+#include "clients/cli/ssh_host.h"
 
 #include <fcntl.h>
 
 #include <sstream>
 #include <system_error>
 
-#include "cli/errors.h"
-#include "cli/installer.h"
-#include "cli/table.h"
+#include "clients/cli/errors.h"
+#include "clients/cli/installer.h"
+#include "clients/cli/table.h"
 
 namespace cli {
 namespace {

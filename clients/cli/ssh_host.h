@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "cli/process.h"
+#include "clients/cli/process.h"
 
 namespace cli {
 

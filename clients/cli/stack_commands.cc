@@ -6,9 +6,9 @@
 #include <ostream>
 #include <set>
 
-#include "cli/deployment.h"
-#include "cli/process.h"
-#include "cli/project_files.h"
+#include "clients/cli/deployment.h"
+#include "clients/cli/process.h"
+#include "clients/cli/project_files.h"
 #include "docker/compose_project.h"
 
 namespace cli {

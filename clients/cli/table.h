@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/invocation.h"
+#include "clients/cli/invocation.h"
 
 namespace cli {
 

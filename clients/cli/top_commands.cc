@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "cli/output.h"
+#include "clients/cli/output.h"
 
 namespace cli {
 namespace {

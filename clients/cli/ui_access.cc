@@ -1,4 +1,4 @@
-#include "cli/ui_access.h"
+#include "clients/cli/ui_access.h"
 
 #include <openssl/crypto.h>
 
@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/http_heads.h"
-#include "cli/certificates.h"
+#include "clients/cli/certificates.h"
 #include "docker/target.h"
 
 namespace cli {

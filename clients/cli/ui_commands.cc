@@ -4,10 +4,10 @@
 #include <csignal>
 #include <ostream>
 
-#include "cli/browser.h"
-#include "cli/command.h"
-#include "cli/output.h"
-#include "cli/ui_server.h"
+#include "clients/cli/browser.h"
+#include "clients/cli/command.h"
+#include "clients/cli/output.h"
+#include "clients/cli/ui_server.h"
 
 namespace cli {
 namespace {

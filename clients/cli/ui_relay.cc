@@ -1,4 +1,4 @@
-#include "cli/ui_relay.h"
+#include "clients/cli/ui_relay.h"
 
 #include <atomic>
 #include <optional>

@@ -2,8 +2,8 @@
 
 // One connection of a browser to `docker drover ui`. It blocks, and runs on a thread of its own.
 
-#include "cli/connection.h"
-#include "cli/ui_access.h"
+#include "clients/cli/connection.h"
+#include "clients/cli/ui_access.h"
 
 namespace cli {
 

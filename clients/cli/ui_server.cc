@@ -1,4 +1,4 @@
-#include "cli/ui_server.h"
+#include "clients/cli/ui_server.h"
 
 #include <sys/socket.h>
 
@@ -6,7 +6,7 @@
 
 #include "base/acceptor.h"
 #include "base/tcp.h"
-#include "cli/ui_relay.h"
+#include "clients/cli/ui_relay.h"
 
 namespace cli {
 namespace {

@@ -6,8 +6,8 @@
 #include <list>
 #include <thread>
 
-#include "cli/connection.h"
-#include "cli/ui_access.h"
+#include "clients/cli/connection.h"
+#include "clients/cli/ui_access.h"
 
 namespace cli {
 

@@ -6,7 +6,7 @@
 #include <iostream>
 
 #include "base/wall_clock.h"
-#include "cli/jobs.h"
+#include "clients/cli/jobs.h"
 
 namespace cli {
 namespace {

@@ -1,4 +1,4 @@
-#include "cli/web_client.h"
+#include "clients/cli/web_client.h"
 
 #include <netdb.h>
 #include <openssl/err.h>
@@ -11,9 +11,9 @@
 
 #include "base/fd.h"
 #include "base/http.h"
-#include "cli/errors.h"
-#include "cli/owned.h"
-#include "cli/table.h"
+#include "clients/cli/errors.h"
+#include "clients/cli/owned.h"
+#include "clients/cli/table.h"
 
 namespace cli {
 namespace {

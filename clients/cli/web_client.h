@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/json.h"
-#include "cli/login_link.h"
+#include "clients/cli/login_link.h"
 
 namespace cli {
 

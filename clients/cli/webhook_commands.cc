@@ -2,7 +2,7 @@
 
 #include <ostream>
 
-#include "cli/output.h"
+#include "clients/cli/output.h"
 
 namespace cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <ostream>
 
-#include "cli/provider_options.h"
+#include "clients/cli/provider_options.h"
 
 namespace cli {
 namespace {

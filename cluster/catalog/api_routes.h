@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/task.h"
-#include "catalog/principal.h"
+#include "cluster/catalog/principal.h"
 #include "docker/query.h"
 
 namespace catalog {

@@ -1,4 +1,4 @@
-#include "catalog/api_versions.h"
+#include "cluster/catalog/api_versions.h"
 
 #include <utility>
 

@@ -1,4 +1,4 @@
-#include "catalog/claim_holders.h"
+#include "cluster/catalog/claim_holders.h"
 
 #include <algorithm>
 #include <vector>

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/container_index.h"
-#include "catalog/object_index.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/object_index.h"
 #include "cluster/claim_service.h"
 #include "cluster/records.h"
 

@@ -1,4 +1,4 @@
-#include "catalog/container_index.h"
+#include "cluster/catalog/container_index.h"
 
 #include <algorithm>
 #include <optional>

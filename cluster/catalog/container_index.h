@@ -11,9 +11,9 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/container_record.h"
-#include "catalog/global_labels.h"
-#include "catalog/record_feed.h"
+#include "cluster/catalog/container_record.h"
+#include "cluster/catalog/global_labels.h"
+#include "cluster/catalog/record_feed.h"
 #include "cluster/types.h"
 
 namespace catalog {

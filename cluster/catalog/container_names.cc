@@ -1,4 +1,4 @@
-#include "catalog/container_names.h"
+#include "cluster/catalog/container_names.h"
 
 #include <algorithm>
 #include <optional>

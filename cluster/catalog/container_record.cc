@@ -1,10 +1,10 @@
-#include "catalog/container_record.h"
+#include "cluster/catalog/container_record.h"
 
 #include <algorithm>
 
 #include "base/json.h"
-#include "catalog/container_names.h"
-#include "catalog/record_text.h"
+#include "cluster/catalog/container_names.h"
+#include "cluster/catalog/record_text.h"
 #include "docker/asked_image.h"
 #include "docker/merge_json.h"
 

@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "catalog/record_kind.h"
-#include "catalog/resource_request.h"
+#include "cluster/catalog/record_kind.h"
+#include "cluster/catalog/resource_request.h"
 #include "docker/create_request.h"
 
 namespace catalog {

@@ -1,8 +1,8 @@
-#include "catalog/container_spec.h"
+#include "cluster/catalog/container_spec.h"
 
 #include <initializer_list>
 
-#include "catalog/record_text.h"
+#include "cluster/catalog/record_text.h"
 #include "docker/asked_image.h"
 #include "docker/drawn_address.h"
 #include "docker/joined_ports.h"

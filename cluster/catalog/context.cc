@@ -1,9 +1,9 @@
-#include "catalog/context.h"
+#include "cluster/catalog/context.h"
 
 #include "base/json.h"
-#include "catalog/foreign_holders.h"
 #include "cluster/agent/agent_metrics.h"
 #include "cluster/agent/environments.h"
+#include "cluster/catalog/foreign_holders.h"
 
 namespace catalog {
 namespace {

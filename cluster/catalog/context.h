@@ -7,17 +7,17 @@
 #include <string>
 #include <vector>
 
-#include "catalog/api_routes.h"
-#include "catalog/api_versions.h"
-#include "catalog/claim_holders.h"
-#include "catalog/controller.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
-#include "catalog/object_store.h"
-#include "catalog/publisher.h"
-#include "catalog/restrictions.h"
 #include "cluster/agent/agent.h"
 #include "cluster/agent/environment_view.h"
+#include "cluster/catalog/api_routes.h"
+#include "cluster/catalog/api_versions.h"
+#include "cluster/catalog/claim_holders.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/locator.h"
+#include "cluster/catalog/node_client.h"
+#include "cluster/catalog/object_store.h"
+#include "cluster/catalog/publisher.h"
+#include "cluster/catalog/restrictions.h"
 
 namespace catalog {
 

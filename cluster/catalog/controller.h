@@ -16,8 +16,8 @@
 #include "base/loop.h"
 #include "base/metrics.h"
 #include "base/task.h"
-#include "catalog/leadership.h"
-#include "catalog/record_feed.h"
+#include "cluster/catalog/leadership.h"
+#include "cluster/catalog/record_feed.h"
 #include "cluster/nodes.h"
 
 namespace catalog {

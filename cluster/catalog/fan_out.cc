@@ -1,4 +1,4 @@
-#include "catalog/fan_out.h"
+#include "cluster/catalog/fan_out.h"
 
 namespace catalog {
 

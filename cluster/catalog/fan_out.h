@@ -8,9 +8,9 @@
 
 #include "base/http_client.h"
 #include "base/task.h"
-#include "catalog/merge.h"
-#include "catalog/merge_errors.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/merge.h"
+#include "cluster/catalog/merge_errors.h"
+#include "cluster/catalog/node_client.h"
 #include "cluster/nodes.h"
 #include "docker/engine.h"
 

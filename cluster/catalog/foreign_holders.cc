@@ -1,8 +1,8 @@
-#include "catalog/foreign_holders.h"
+#include "cluster/catalog/foreign_holders.h"
 
-#include "catalog/claim_holders.h"
-#include "catalog/container_record.h"
 #include "cluster/agent/environments.h"
+#include "cluster/catalog/claim_holders.h"
+#include "cluster/catalog/container_record.h"
 
 namespace catalog {
 namespace {

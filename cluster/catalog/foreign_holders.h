@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/record_feed.h"
 #include "cluster/agent/environment_view.h"
+#include "cluster/catalog/record_feed.h"
 
 namespace catalog {
 

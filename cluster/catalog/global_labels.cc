@@ -1,4 +1,4 @@
-#include "catalog/global_labels.h"
+#include "cluster/catalog/global_labels.h"
 
 #include <algorithm>
 #include <cctype>

@@ -20,7 +20,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/container_record.h"
+#include "cluster/catalog/container_record.h"
 
 namespace catalog {
 

@@ -1,4 +1,4 @@
-#include "catalog/held_claim.h"
+#include "cluster/catalog/held_claim.h"
 
 #include <utility>
 

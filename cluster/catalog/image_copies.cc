@@ -1,4 +1,4 @@
-#include "catalog/image_copies.h"
+#include "cluster/catalog/image_copies.h"
 
 #include <algorithm>
 

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/image_record.h"
+#include "cluster/catalog/image_record.h"
 #include "cluster/types.h"
 
 namespace catalog {

@@ -1,4 +1,4 @@
-#include "catalog/image_family.h"
+#include "cluster/catalog/image_family.h"
 
 #include <string_view>
 #include <unordered_map>

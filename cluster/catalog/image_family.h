@@ -8,7 +8,7 @@
 #include <span>
 #include <string>
 
-#include "catalog/merge.h"
+#include "cluster/catalog/merge.h"
 
 namespace catalog {
 

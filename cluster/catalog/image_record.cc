@@ -1,4 +1,4 @@
-#include "catalog/image_record.h"
+#include "cluster/catalog/image_record.h"
 
 #include "base/json.h"
 #include "docker/internal_objects.h"

@@ -14,8 +14,8 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/record_kind.h"
-#include "catalog/record_text.h"
+#include "cluster/catalog/record_kind.h"
+#include "cluster/catalog/record_text.h"
 #include "docker/object_kind.h"
 
 namespace catalog {

@@ -1,4 +1,4 @@
-#include "catalog/join_tokens.h"
+#include "cluster/catalog/join_tokens.h"
 
 #include "base/wall_clock.h"
 #include "cluster/ca/join_token.h"

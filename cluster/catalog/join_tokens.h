@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "catalog/context.h"
 #include "cluster/agent/limited_token.h"
+#include "cluster/catalog/context.h"
 
 namespace catalog {
 

@@ -1,4 +1,4 @@
-#include "catalog/leadership.h"
+#include "cluster/catalog/leadership.h"
 
 #include <algorithm>
 #include <utility>

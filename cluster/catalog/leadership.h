@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/loop.h"
-#include "catalog/record_feed.h"
+#include "cluster/catalog/record_feed.h"
 #include "cluster/nodes.h"
 
 namespace catalog {

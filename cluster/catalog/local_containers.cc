@@ -1,9 +1,9 @@
-#include "catalog/local_containers.h"
+#include "cluster/catalog/local_containers.h"
 
 #include "base/json.h"
-#include "catalog/container_names.h"
-#include "catalog/container_record.h"
-#include "catalog/container_spec.h"
+#include "cluster/catalog/container_names.h"
+#include "cluster/catalog/container_record.h"
+#include "cluster/catalog/container_spec.h"
 #include "docker/merge_json.h"
 
 namespace catalog {

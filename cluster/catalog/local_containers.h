@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/record_text.h"
+#include "cluster/catalog/record_text.h"
 #include "docker/container_table.h"
 
 namespace catalog {

@@ -1,10 +1,10 @@
-#include "catalog/locator.h"
+#include "cluster/catalog/locator.h"
 
 #include <algorithm>
 
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/merge_errors.h"
+#include "cluster/catalog/merge_errors.h"
 #include "docker/heads.h"
 #include "docker/image_content.h"
 

@@ -25,9 +25,9 @@
 #include <vector>
 
 #include "base/task.h"
-#include "catalog/container_index.h"
-#include "catalog/fan_out.h"
-#include "catalog/object_index.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/fan_out.h"
+#include "cluster/catalog/object_index.h"
 #include "cluster/nodes.h"
 #include "docker/engine.h"
 

@@ -1,4 +1,4 @@
-#include "catalog/merge.h"
+#include "cluster/catalog/merge.h"
 
 #include <algorithm>
 #include <limits>

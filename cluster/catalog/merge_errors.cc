@@ -1,4 +1,4 @@
-#include "catalog/merge_errors.h"
+#include "cluster/catalog/merge_errors.h"
 
 #include <algorithm>
 

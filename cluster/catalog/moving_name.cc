@@ -1,4 +1,4 @@
-#include "catalog/moving_name.h"
+#include "cluster/catalog/moving_name.h"
 
 #include "docker/short_id.h"
 

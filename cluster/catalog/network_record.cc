@@ -1,4 +1,4 @@
-#include "catalog/network_record.h"
+#include "cluster/catalog/network_record.h"
 
 #include "base/json.h"
 

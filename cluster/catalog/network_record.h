@@ -13,8 +13,8 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/record_kind.h"
-#include "catalog/record_text.h"
+#include "cluster/catalog/record_kind.h"
+#include "cluster/catalog/record_text.h"
 #include "docker/object_kind.h"
 
 namespace catalog {

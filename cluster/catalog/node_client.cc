@@ -1,4 +1,4 @@
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 
 #include <utility>
 

@@ -1,4 +1,4 @@
-#include "catalog/node_facts.h"
+#include "cluster/catalog/node_facts.h"
 
 #include <map>
 #include <string>

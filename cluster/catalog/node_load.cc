@@ -1,4 +1,4 @@
-#include "catalog/node_load.h"
+#include "cluster/catalog/node_load.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,4 +1,4 @@
-#include "catalog/object_filters.h"
+#include "cluster/catalog/object_filters.h"
 
 #include <algorithm>
 #include <string>

@@ -1,11 +1,11 @@
-#include "catalog/object_index.h"
+#include "cluster/catalog/object_index.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "catalog/image_record.h"
-#include "catalog/network_record.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/image_record.h"
+#include "cluster/catalog/network_record.h"
+#include "cluster/catalog/volume_record.h"
 #include "docker/image_reference.h"
 
 namespace catalog {

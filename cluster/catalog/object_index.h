@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/record_feed.h"
-#include "catalog/tag_index.h"
+#include "cluster/catalog/record_feed.h"
+#include "cluster/catalog/tag_index.h"
 #include "cluster/types.h"
 #include "docker/object_kind.h"
 

@@ -1,13 +1,13 @@
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
 
 #include <utility>
 #include <vector>
 
 #include "base/json.h"
-#include "catalog/fan_out.h"
-#include "catalog/node_client.h"
-#include "catalog/witnesses.h"
 #include "cluster/agent/environment_view.h"
+#include "cluster/catalog/fan_out.h"
+#include "cluster/catalog/node_client.h"
+#include "cluster/catalog/witnesses.h"
 #include "cluster/environment_keys.h"
 
 namespace catalog {

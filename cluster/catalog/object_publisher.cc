@@ -1,4 +1,4 @@
-#include "catalog/object_publisher.h"
+#include "cluster/catalog/object_publisher.h"
 
 #include <algorithm>
 #include <optional>
@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "base/fault.h"
-#include "catalog/image_record.h"
-#include "catalog/network_record.h"
-#include "catalog/published.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/image_record.h"
+#include "cluster/catalog/network_record.h"
+#include "cluster/catalog/published.h"
+#include "cluster/catalog/volume_record.h"
 #include "docker/image_content.h"
 
 namespace catalog {

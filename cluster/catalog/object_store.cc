@@ -1,4 +1,4 @@
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
 
 #include <algorithm>
 #include <exception>

@@ -12,8 +12,8 @@
 #include <utility>
 
 #include "base/task.h"
-#include "catalog/controller.h"
-#include "catalog/object_kind.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/object_kind.h"
 #include "cluster/causality.h"
 #include "cluster/claim_service.h"
 #include "docker/engine.h"

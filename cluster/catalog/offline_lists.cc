@@ -1,4 +1,4 @@
-#include "catalog/offline_lists.h"
+#include "cluster/catalog/offline_lists.h"
 
 #include <algorithm>
 #include <map>
@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "base/json.h"
-#include "catalog/container_record.h"
-#include "catalog/network_record.h"
-#include "catalog/object_filters.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/container_record.h"
+#include "cluster/catalog/network_record.h"
+#include "cluster/catalog/object_filters.h"
+#include "cluster/catalog/volume_record.h"
 #include "docker/merge_json.h"
 
 namespace catalog {

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/container_index.h"
+#include "cluster/catalog/container_index.h"
 #include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "docker/filtered_query.h"

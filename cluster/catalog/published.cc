@@ -1,4 +1,4 @@
-#include "catalog/published.h"
+#include "cluster/catalog/published.h"
 
 #include <string>
 #include <vector>

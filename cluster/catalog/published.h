@@ -9,7 +9,7 @@
 
 #include "base/loop.h"
 #include "base/task.h"
-#include "catalog/record_text.h"
+#include "cluster/catalog/record_text.h"
 #include "cluster/records.h"
 
 namespace catalog {

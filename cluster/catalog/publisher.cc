@@ -1,14 +1,14 @@
-#include "catalog/publisher.h"
+#include "cluster/catalog/publisher.h"
 
 #include <algorithm>
 
 #include "base/fault.h"
 #include "base/offload.h"
-#include "catalog/container_record.h"
-#include "catalog/container_spec.h"
-#include "catalog/node_client.h"
-#include "catalog/node_facts.h"
-#include "catalog/published.h"
+#include "cluster/catalog/container_record.h"
+#include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/node_client.h"
+#include "cluster/catalog/node_facts.h"
+#include "cluster/catalog/published.h"
 #include "docker/engine_event.h"
 
 namespace catalog {

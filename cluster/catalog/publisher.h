@@ -7,12 +7,12 @@
 #include <optional>
 #include <string>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/local_containers.h"
-#include "catalog/node_load.h"
-#include "catalog/object_publisher.h"
-#include "catalog/tag_index.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/local_containers.h"
+#include "cluster/catalog/node_load.h"
+#include "cluster/catalog/object_publisher.h"
+#include "cluster/catalog/tag_index.h"
 #include "cluster/causality.h"
 #include "cluster/own_node.h"
 #include "cluster/records.h"

@@ -1,4 +1,4 @@
-#include "catalog/record_feed.h"
+#include "cluster/catalog/record_feed.h"
 
 #include <algorithm>
 

@@ -20,8 +20,8 @@
 #include <utility>
 #include <vector>
 
-#include "catalog/record_kind.h"
 #include "cluster/agent_listener.h"
+#include "cluster/catalog/record_kind.h"
 
 namespace catalog {
 

@@ -1,4 +1,4 @@
-#include "catalog/record_text.h"
+#include "cluster/catalog/record_text.h"
 
 #include "base/json.h"
 

@@ -1,4 +1,4 @@
-#include "catalog/recovery_step.h"
+#include "cluster/catalog/recovery_step.h"
 
 #include "base/json.h"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/record_kind.h"
+#include "cluster/catalog/record_kind.h"
 
 namespace catalog {
 

@@ -1,10 +1,10 @@
-#include "catalog/rejoined_hosts.h"
+#include "cluster/catalog/rejoined_hosts.h"
 
 #include <functional>
 #include <utility>
 
-#include "catalog/container_record.h"
-#include "catalog/network_record.h"
+#include "cluster/catalog/container_record.h"
+#include "cluster/catalog/network_record.h"
 
 namespace catalog {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/controller.h"
+#include "cluster/catalog/controller.h"
 #include "cluster/records.h"
 
 namespace catalog {

@@ -1,4 +1,4 @@
-#include "catalog/resource_request.h"
+#include "cluster/catalog/resource_request.h"
 
 #include <algorithm>
 #include <charconv>

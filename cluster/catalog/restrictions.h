@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "allowlist/rules.h"
-#include "allowlist/verdict.h"
 #include "base/task.h"
+#include "cluster/catalog/rules.h"
+#include "cluster/catalog/verdict.h"
 
 namespace catalog {
 

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace allowlist {
@@ -18,8 +17,5 @@ struct Rules {
   std::vector<std::string> networkPools;
   std::vector<std::string> nodeAddresses;
 };
-
-// Returns why the text is not an exception, or an empty string.
-std::string whyNoException(std::string_view text);
 
 }  // namespace allowlist

@@ -1,4 +1,4 @@
-#include "catalog/stale_tags.h"
+#include "cluster/catalog/stale_tags.h"
 
 #include <algorithm>
 #include <deque>

@@ -1,4 +1,4 @@
-#include "catalog/tag_index.h"
+#include "cluster/catalog/tag_index.h"
 
 #include <algorithm>
 #include <tuple>

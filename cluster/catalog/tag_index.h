@@ -27,10 +27,10 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/image_copies.h"
-#include "catalog/image_record.h"
-#include "catalog/record_kind.h"
-#include "catalog/record_text.h"
+#include "cluster/catalog/image_copies.h"
+#include "cluster/catalog/image_record.h"
+#include "cluster/catalog/record_kind.h"
+#include "cluster/catalog/record_text.h"
 #include "cluster/types.h"
 
 namespace catalog {

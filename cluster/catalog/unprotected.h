@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/api_error.h"
-#include "catalog/restrictions.h"
+#include "cluster/catalog/restrictions.h"
 
 namespace catalog {
 

@@ -1,4 +1,4 @@
-#include "catalog/volume_record.h"
+#include "cluster/catalog/volume_record.h"
 
 #include "base/json.h"
 #include "docker/internal_objects.h"

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 
 namespace catalog {
 

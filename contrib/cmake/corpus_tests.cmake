@@ -27,4 +27,4 @@ list(JOIN includes "\n" includes)
 
 set(source ${CMAKE_CURRENT_BINARY_DIR}/generated/corpus_tests.cc)
 file(CONFIGURE OUTPUT ${source} CONTENT "@includes@\n@tests@" @ONLY)
-drover_tests(corpus "drover-proxy;drover-verifier" ${source})
+drover_tests(corpus "drover-proxy;drover-verifier" SOURCES ${source})

@@ -1,9 +1,9 @@
-# The executable drover-signin (verifier/main.cc), which droverd looks for in its own directory and in
+# The executable drover-signin (access/verifier/main.cc), which droverd looks for in its own directory and in
 # ../libexec/drover.
 #
 # It does not use drover-flags, because sanitizers do not start within the memory limit of its sandbox.
 # The unit tests and the fuzz targets link the library drover-verifier, which has the sanitizers.
-file(GLOB sources CONFIGURE_DEPENDS verifier/*.cc)
+file(GLOB sources CONFIGURE_DEPENDS access/verifier/*.cc)
 add_executable(drover-signin-program ${sources} base/base64.cc base/json.cc base/json_scanner.cc
                                      base/url.cc)
 set_target_properties(drover-signin-program PROPERTIES OUTPUT_NAME drover-signin UNITY_BUILD ON

@@ -33,7 +33,7 @@ else()
     return()
   endif()
 
-  set(ui_source ${CMAKE_CURRENT_SOURCE_DIR}/ui)
+  set(ui_source ${CMAKE_CURRENT_SOURCE_DIR}/clients/ui)
   file(GLOB ui_entries CONFIGURE_DEPENDS ${ui_source}/*)
   list(FILTER ui_entries EXCLUDE REGEX "/(node_modules|dist|test-results|playwright-report)$")
   set(ui_sources "")

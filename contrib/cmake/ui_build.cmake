@@ -1,4 +1,4 @@
-# A script of cmake/ui.cmake. Copies the files named in LIST from SOURCE to COPY, and builds COPY/dist
+# A script of contrib/cmake/ui.cmake. Copies the files named in LIST from SOURCE to COPY, and builds COPY/dist
 # with NPM. COPY/node_modules is kept until the lockfile changes.
 cmake_minimum_required(VERSION 3.25)
 

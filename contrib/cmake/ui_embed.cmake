@@ -1,4 +1,4 @@
-# A script of cmake/ui.cmake. Writes OUT/ui_files.c, which defines the files in DIST as an array of
+# A script of contrib/cmake/ui.cmake. Writes OUT/ui_files.c, which defines the files in DIST as an array of
 # proxy::UiFile. Formats that are not already compressed are gzipped.
 cmake_minimum_required(VERSION 3.25)
 

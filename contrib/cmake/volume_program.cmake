@@ -1,9 +1,9 @@
-# The library drover-volume-program: the executable drover-volume (replication/main.cc) between the
+# The library drover-volume-program: the executable drover-volume (storage/replication/main.cc) between the
 # symbols droverVolumeProgram and droverVolumeProgramEnd.
 #
 # The program runs in a container that has no libraries, so it is linked statically. It does not use
 # drover-flags, because it is optimized and has no sanitizers in every preset.
-file(GLOB sources CONFIGURE_DEPENDS replication/*.cc)
+file(GLOB sources CONFIGURE_DEPENDS storage/replication/*.cc)
 add_executable(drover-volume ${sources})
 set_target_properties(drover-volume PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
 target_include_directories(drover-volume PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})

@@ -1,4 +1,4 @@
-#include "metadata/metadata_answer.h"
+#include "dns/metadata/metadata_answer.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,4 +1,4 @@
-#include "metadata/metadata_service.h"
+#include "dns/metadata/metadata_service.h"
 
 #include <algorithm>
 #include <chrono>

@@ -11,12 +11,12 @@
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/task.h"
-#include "catalog/container_index.h"
-#include "catalog/record_feed.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/record_feed.h"
 #include "cluster/nodes.h"
+#include "dns/metadata/metadata_answer.h"
+#include "dns/metadata/metadata_tree.h"
 #include "dns/name_service.h"
-#include "metadata/metadata_answer.h"
-#include "metadata/metadata_tree.h"
 #include "overlay/model/service_address.h"
 
 namespace metadata {

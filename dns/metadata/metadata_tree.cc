@@ -1,4 +1,4 @@
-#include "metadata/metadata_tree.h"
+#include "dns/metadata/metadata_tree.h"
 
 #include <algorithm>
 #include <charconv>

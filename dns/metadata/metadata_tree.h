@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/container_index.h"
+#include "cluster/catalog/container_index.h"
 #include "cluster/nodes.h"
 #include "overlay/model/network.h"
 

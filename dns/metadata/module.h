@@ -2,8 +2,8 @@
 
 // Builds and connects the classes of this folder.
 
+#include "dns/metadata/metadata_service.h"
 #include "dns/module.h"
-#include "metadata/metadata_service.h"
 
 namespace metadata {
 

@@ -1,4 +1,4 @@
-#include "health/check.h"
+#include "ingress/health/check.h"
 
 #include <utility>
 

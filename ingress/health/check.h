@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/record_kind.h"
+#include "cluster/catalog/record_kind.h"
 #include "cluster/types.h"
 #include "labels/rule.h"
 

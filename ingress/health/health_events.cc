@@ -1,8 +1,8 @@
-#include "health/health_events.h"
+#include "ingress/health/health_events.h"
 
 #include "base/wall_clock.h"
-#include "catalog/recovery_step.h"
-#include "health/shown_health.h"
+#include "cluster/catalog/recovery_step.h"
+#include "ingress/health/shown_health.h"
 
 namespace health {
 namespace {

@@ -10,8 +10,8 @@
 #include <string>
 
 #include "base/task.h"
-#include "catalog/container_index.h"
-#include "catalog/record_feed.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/record_feed.h"
 
 namespace health {
 

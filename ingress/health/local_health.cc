@@ -1,4 +1,4 @@
-#include "health/local_health.h"
+#include "ingress/health/local_health.h"
 
 #include <algorithm>
 #include <chrono>

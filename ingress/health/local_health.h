@@ -13,14 +13,14 @@
 #include <utility>
 #include <vector>
 
-#include "catalog/controller.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/node_client.h"
 #include "cluster/records.h"
 #include "docker/container_list_cache.h"
 #include "docker/engine_state.h"
-#include "health/observations.h"
-#include "health/target.h"
-#include "health/verdict.h"
+#include "ingress/health/observations.h"
+#include "ingress/health/target.h"
+#include "ingress/health/verdict.h"
 
 namespace health {
 

@@ -1,4 +1,4 @@
-#include "health/module.h"
+#include "ingress/health/module.h"
 
 #include "base/json.h"
 

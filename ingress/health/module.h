@@ -2,10 +2,10 @@
 
 // Builds and connects the classes of this folder.
 
-#include "health/health_events.h"
-#include "health/local_health.h"
-#include "health/observations.h"
-#include "health/observer.h"
+#include "ingress/health/health_events.h"
+#include "ingress/health/local_health.h"
+#include "ingress/health/observations.h"
+#include "ingress/health/observer.h"
 #include "ingress/module.h"
 
 namespace health {

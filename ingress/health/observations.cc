@@ -1,4 +1,4 @@
-#include "health/observations.h"
+#include "ingress/health/observations.h"
 
 namespace health {
 

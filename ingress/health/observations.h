@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/record_feed.h"
-#include "health/check.h"
+#include "cluster/catalog/record_feed.h"
+#include "ingress/health/check.h"
 
 namespace health {
 

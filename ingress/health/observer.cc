@@ -1,4 +1,4 @@
-#include "health/observer.h"
+#include "ingress/health/observer.h"
 
 #include <algorithm>
 #include <chrono>
@@ -10,8 +10,8 @@
 #include "base/http_client.h"
 #include "base/json.h"
 #include "base/wall_clock.h"
-#include "catalog/node_client.h"
-#include "health/probe.h"
+#include "cluster/catalog/node_client.h"
+#include "ingress/health/probe.h"
 #include "labels/decode.h"
 
 namespace health {

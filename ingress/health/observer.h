@@ -11,11 +11,11 @@
 #include <string>
 #include <utility>
 
-#include "catalog/controller.h"
+#include "cluster/catalog/controller.h"
 #include "cluster/records.h"
-#include "health/check.h"
-#include "health/observations.h"
-#include "health/verdict.h"
+#include "ingress/health/check.h"
+#include "ingress/health/observations.h"
+#include "ingress/health/verdict.h"
 #include "labels/health_check.h"
 
 namespace health {

@@ -1,4 +1,4 @@
-#include "health/probe.h"
+#include "ingress/health/probe.h"
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>

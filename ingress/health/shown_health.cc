@@ -1,4 +1,4 @@
-#include "health/shown_health.h"
+#include "ingress/health/shown_health.h"
 
 #include <algorithm>
 #include <chrono>

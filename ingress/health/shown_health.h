@@ -8,9 +8,9 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/container_index.h"
+#include "cluster/catalog/container_index.h"
 #include "docker/filtered_query.h"
-#include "health/observations.h"
+#include "ingress/health/observations.h"
 
 namespace health {
 

@@ -1,4 +1,4 @@
-#include "health/target.h"
+#include "ingress/health/target.h"
 
 #include <charconv>
 

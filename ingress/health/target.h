@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "health/check.h"
+#include "ingress/health/check.h"
 #include "labels/health_check.h"
 
 namespace health {

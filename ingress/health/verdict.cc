@@ -1,4 +1,4 @@
-#include "health/verdict.h"
+#include "ingress/health/verdict.h"
 
 #include <algorithm>
 #include <chrono>

@@ -10,10 +10,10 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/node_client.h"
-#include "catalog/restrictions.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/node_client.h"
+#include "cluster/catalog/restrictions.h"
 #include "cluster/records.h"
 #include "docker/engine_state.h"
 #include "ingress/ports/exposure.h"

@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/container_spec.h"
-#include "catalog/record_kind.h"
+#include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/record_kind.h"
 #include "labels/routes.h"
 
 namespace ingress {

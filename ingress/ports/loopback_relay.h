@@ -11,7 +11,7 @@
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/task.h"
-#include "catalog/record_feed.h"
+#include "cluster/catalog/record_feed.h"
 
 namespace ingress {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include "catalog/controller.h"
+#include "cluster/catalog/controller.h"
 #include "ingress/ports/port_kernel.h"
 #include "ingress/ports/published_ports.h"
 #include "ingress/ports/service_ports.h"

@@ -4,8 +4,8 @@
 #include <tuple>
 #include <utility>
 
-#include "catalog/global_labels.h"
-#include "catalog/moving_name.h"
+#include "cluster/catalog/global_labels.h"
+#include "cluster/catalog/moving_name.h"
 #include "docker/joined_ports.h"
 #include "docker/loopback_address.h"
 #include "docker/short_id.h"

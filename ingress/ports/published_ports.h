@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/container_record.h"
+#include "cluster/catalog/container_record.h"
 #include "cluster/types.h"
 #include "ingress/ports/mesh_ports.h"
 

@@ -4,7 +4,8 @@
 // run, and however many there are on one host. So their engines publish nothing, and other hosts
 // reach them by the mesh (container_ports.h). Pure.
 //
-// A service may have clones that answer in its place, or beside it (services/store/clone.h).
+// A service may have clones that answer in its place, or beside it
+// (workloads/services/store/clone.h).
 
 #include <algorithm>
 #include <cstdint>

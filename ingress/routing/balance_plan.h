@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_record.h"
+#include "cluster/catalog/container_record.h"
 #include "ingress/ports/exposure.h"
 #include "ingress/routing/entry.h"
 #include "labels/routes.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/object_kind.h"
+#include "cluster/catalog/object_kind.h"
 #include "ingress/routing/balance_plan.h"
 
 namespace ingress {

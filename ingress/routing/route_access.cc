@@ -6,7 +6,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "allowlist/inspections.h"
+#include "access/allowlist/inspections.h"
 #include "overlay/model/network.h"
 
 namespace ingress {

@@ -4,7 +4,7 @@
 #include <tuple>
 #include <utility>
 
-#include "catalog/moving_name.h"
+#include "cluster/catalog/moving_name.h"
 #include "docker/loopback_address.h"
 #include "docker/protection.h"
 #include "ingress/routing/route_names.h"

@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/record_feed.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/record_feed.h"
 #include "cluster/nodes.h"
 #include "ingress/ports/service_ports.h"
 #include "ingress/routing/balance_plan.h"

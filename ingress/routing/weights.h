@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "base/status.h"
-#include "catalog/object_kind.h"
+#include "cluster/catalog/object_kind.h"
 
 namespace ingress {
 

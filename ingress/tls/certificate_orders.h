@@ -12,8 +12,8 @@
 #include <set>
 #include <string>
 
-#include "catalog/controller.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/object_store.h"
 #include "ingress/tls/acme.h"
 #include "ingress/tls/cluster_certificates.h"
 #include "ingress/tls/dns_challenges.h"

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "base/task.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
 
 namespace ingress {
 

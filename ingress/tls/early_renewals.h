@@ -10,7 +10,7 @@
 #include <set>
 #include <string>
 
-#include "catalog/controller.h"
+#include "cluster/catalog/controller.h"
 #include "ingress/tls/acme.h"
 
 namespace ingress {

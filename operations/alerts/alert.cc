@@ -1,4 +1,4 @@
-#include "alerts/alert.h"
+#include "operations/alerts/alert.h"
 
 #include "base/json.h"
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/object_kind.h"
+#include "cluster/catalog/object_kind.h"
 
 namespace alerts {
 

@@ -1,4 +1,4 @@
-#include "alerts/conditions.h"
+#include "operations/alerts/conditions.h"
 
 #include <algorithm>
 #include <cmath>

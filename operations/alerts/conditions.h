@@ -6,9 +6,9 @@
 #include <set>
 #include <string>
 
-#include "alerts/alert.h"
-#include "alerts/facts.h"
-#include "alerts/rule.h"
+#include "operations/alerts/alert.h"
+#include "operations/alerts/facts.h"
+#include "operations/alerts/rule.h"
 
 namespace alerts {
 

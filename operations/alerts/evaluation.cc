@@ -1,8 +1,8 @@
-#include "alerts/evaluation.h"
+#include "operations/alerts/evaluation.h"
 
 #include <algorithm>
 
-#include "alerts/conditions.h"
+#include "operations/alerts/conditions.h"
 
 namespace alerts {
 namespace {

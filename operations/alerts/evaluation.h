@@ -8,11 +8,11 @@
 #include <set>
 #include <string>
 
-#include "alerts/alert.h"
-#include "alerts/facts.h"
-#include "alerts/rule.h"
-#include "alerts/silence.h"
 #include "base/time.h"
+#include "operations/alerts/alert.h"
+#include "operations/alerts/facts.h"
+#include "operations/alerts/rule.h"
+#include "operations/alerts/silence.h"
 
 namespace alerts {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "alerts/filter.h"
+#include "operations/alerts/filter.h"
 
 namespace alerts {
 

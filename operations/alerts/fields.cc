@@ -1,4 +1,4 @@
-#include "alerts/fields.h"
+#include "operations/alerts/fields.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "alerts/filter.h"
+#include "operations/alerts/filter.h"
 
 #include <fnmatch.h>
 

@@ -1,4 +1,4 @@
-#include "alerts/ledger.h"
+#include "operations/alerts/ledger.h"
 
 #include <algorithm>
 #include <tuple>

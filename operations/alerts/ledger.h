@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "alerts/evaluation.h"
-#include "hooks/event.h"
+#include "operations/alerts/evaluation.h"
+#include "workloads/hooks/event.h"
 
 namespace alerts {
 

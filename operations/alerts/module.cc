@@ -1,8 +1,8 @@
-#include "alerts/module.h"
+#include "operations/alerts/module.h"
 
-#include "alerts/routes.h"
-#include "alerts/stored.h"
 #include "base/wall_clock.h"
+#include "operations/alerts/routes.h"
+#include "operations/alerts/stored.h"
 
 namespace alerts {
 

@@ -2,9 +2,9 @@
 
 // Builds and connects the classes of this folder.
 
-#include "alerts/monitor.h"
-#include "alerts/observer.h"
-#include "hooks/module.h"
+#include "operations/alerts/monitor.h"
+#include "operations/alerts/observer.h"
+#include "workloads/hooks/module.h"
 
 namespace alerts {
 

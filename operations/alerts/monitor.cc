@@ -1,10 +1,10 @@
-#include "alerts/monitor.h"
+#include "operations/alerts/monitor.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "alerts/stored.h"
 #include "base/status.h"
+#include "operations/alerts/stored.h"
 
 namespace alerts {
 

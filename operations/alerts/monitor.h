@@ -6,8 +6,8 @@
 #include <functional>
 #include <string>
 
-#include "alerts/ledger.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
+#include "operations/alerts/ledger.h"
 
 namespace alerts {
 

@@ -1,13 +1,13 @@
-#include "alerts/observer.h"
+#include "operations/alerts/observer.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "base/hash.h"
 #include "base/wall_clock.h"
-#include "orchestrator/model/container_labels.h"
-#include "services/plan/plan.h"
 #include "storage/jobs/targets.h"
+#include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/services/plan/plan.h"
 
 namespace alerts {
 namespace {

@@ -6,11 +6,11 @@
 #include <map>
 #include <string>
 
-#include "alerts/facts.h"
-#include "alerts/rule.h"
-#include "alerts/windows.h"
-#include "monitoring/module.h"
-#include "providers/module.h"
+#include "operations/alerts/facts.h"
+#include "operations/alerts/rule.h"
+#include "operations/alerts/windows.h"
+#include "operations/monitoring/module.h"
+#include "operations/providers/module.h"
 #include "storage/module.h"
 
 namespace alerts {

@@ -1,11 +1,11 @@
-#include "alerts/routes.h"
+#include "operations/alerts/routes.h"
 
 #include <utility>
 
-#include "alerts/ledger.h"
-#include "alerts/stored.h"
 #include "base/api_error.h"
 #include "base/wall_clock.h"
+#include "operations/alerts/ledger.h"
+#include "operations/alerts/stored.h"
 
 namespace alerts {
 namespace {

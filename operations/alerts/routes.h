@@ -2,8 +2,8 @@
 
 // The routes under /drover/alerts.
 
-#include "catalog/api_routes.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/api_routes.h"
+#include "cluster/catalog/object_store.h"
 
 namespace alerts {
 

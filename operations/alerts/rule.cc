@@ -1,11 +1,11 @@
-#include "alerts/rule.h"
+#include "operations/alerts/rule.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "alerts/filter.h"
-#include "alerts/silence.h"
 #include "base/api_error.h"
+#include "operations/alerts/filter.h"
+#include "operations/alerts/silence.h"
 
 namespace alerts {
 namespace {

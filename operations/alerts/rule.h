@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "alerts/fields.h"
-#include "catalog/object_kind.h"
+#include "cluster/catalog/object_kind.h"
+#include "operations/alerts/fields.h"
 
 namespace alerts {
 

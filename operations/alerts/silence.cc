@@ -1,4 +1,4 @@
-#include "alerts/silence.h"
+#include "operations/alerts/silence.h"
 
 #include <algorithm>
 

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "alerts/alert.h"
-#include "alerts/rule.h"
+#include "operations/alerts/alert.h"
+#include "operations/alerts/rule.h"
 
 namespace alerts {
 

@@ -1,4 +1,4 @@
-#include "alerts/stored.h"
+#include "operations/alerts/stored.h"
 
 #include <algorithm>
 

@@ -2,10 +2,10 @@
 
 // Reads this node's copy of the cluster's rules, silences and alerts.
 
-#include "alerts/alert.h"
-#include "alerts/rule.h"
-#include "alerts/silence.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
+#include "operations/alerts/alert.h"
+#include "operations/alerts/rule.h"
+#include "operations/alerts/silence.h"
 
 namespace alerts {
 

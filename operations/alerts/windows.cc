@@ -1,4 +1,4 @@
-#include "alerts/windows.h"
+#include "operations/alerts/windows.h"
 
 #include <algorithm>
 #include <utility>

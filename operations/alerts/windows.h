@@ -8,8 +8,8 @@
 #include <map>
 #include <string>
 
-#include "alerts/facts.h"
-#include "monitoring/usage.h"
+#include "operations/alerts/facts.h"
+#include "operations/monitoring/usage.h"
 
 namespace alerts {
 

@@ -1,4 +1,4 @@
-#include "diagnosis/cluster_checks.h"
+#include "operations/diagnosis/cluster_checks.h"
 
 #include <algorithm>
 #include <functional>

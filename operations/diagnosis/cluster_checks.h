@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "diagnosis/host_checks.h"
+#include "operations/diagnosis/host_checks.h"
 
 namespace diagnosis {
 

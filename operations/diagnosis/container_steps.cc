@@ -1,4 +1,4 @@
-#include "diagnosis/container_steps.h"
+#include "operations/diagnosis/container_steps.h"
 
 #include <algorithm>
 

@@ -1,12 +1,12 @@
-#include "diagnosis/doctor.h"
+#include "operations/diagnosis/doctor.h"
 
 #include <algorithm>
 
 #include "base/wall_clock.h"
-#include "catalog/leadership.h"
-#include "catalog/locator.h"
 #include "cluster/agent/environments.h"
-#include "diagnosis/parallel.h"
+#include "cluster/catalog/leadership.h"
+#include "cluster/catalog/locator.h"
+#include "operations/diagnosis/parallel.h"
 
 namespace diagnosis {
 namespace {

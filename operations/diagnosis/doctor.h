@@ -7,13 +7,13 @@
 #include <vector>
 
 #include "cluster/agent/agent.h"
-#include "diagnosis/cluster_checks.h"
-#include "diagnosis/peer_checks.h"
-#include "diagnosis/traffic.h"
 #include "ingress/balancer.h"
 #include "ingress/ports/port_service.h"
+#include "operations/diagnosis/cluster_checks.h"
+#include "operations/diagnosis/peer_checks.h"
+#include "operations/diagnosis/traffic.h"
 #include "overlay/datapath/data_path.h"
-#include "services/leader/volume_homes.h"
+#include "workloads/services/leader/volume_homes.h"
 
 namespace diagnosis {
 

@@ -1,4 +1,4 @@
-#include "diagnosis/explanation.h"
+#include "operations/diagnosis/explanation.h"
 
 namespace diagnosis {
 

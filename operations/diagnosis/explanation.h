@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "diagnosis/finding.h"
-#include "scheduler/place.h"
+#include "operations/diagnosis/finding.h"
+#include "workloads/scheduler/place.h"
 
 namespace diagnosis {
 

@@ -1,4 +1,4 @@
-#include "diagnosis/finding.h"
+#include "operations/diagnosis/finding.h"
 
 #include <algorithm>
 

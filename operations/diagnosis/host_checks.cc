@@ -1,4 +1,4 @@
-#include "diagnosis/host_checks.h"
+#include "operations/diagnosis/host_checks.h"
 
 #include "docker/version.h"
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "diagnosis/finding.h"
-#include "diagnosis/host_facts.h"
+#include "operations/diagnosis/finding.h"
+#include "operations/diagnosis/host_facts.h"
 #include "overlay/kernel/mesh.h"
 
 namespace diagnosis {

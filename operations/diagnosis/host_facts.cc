@@ -1,4 +1,4 @@
-#include "diagnosis/host_facts.h"
+#include "operations/diagnosis/host_facts.h"
 
 #include <fcntl.h>
 #include <sys/statvfs.h>
@@ -13,9 +13,9 @@
 #include "base/fd.h"
 #include "base/json.h"
 #include "base/offload.h"
-#include "catalog/node_client.h"
-#include "diagnosis/nat_rules.h"
+#include "cluster/catalog/node_client.h"
 #include "docker/heads.h"
+#include "operations/diagnosis/nat_rules.h"
 #include "overlay/kernel/kernel_plan.h"
 #include "overlay/kernel/nft_exceptions.h"
 #include "storage/worker/worker_image.h"

@@ -2,8 +2,8 @@
 
 // Builds and connects the classes of this folder.
 
-#include "diagnosis/doctor.h"
-#include "services/module.h"
+#include "operations/diagnosis/doctor.h"
+#include "workloads/services/module.h"
 
 namespace diagnosis {
 

@@ -1,4 +1,4 @@
-#include "diagnosis/nat_rules.h"
+#include "operations/diagnosis/nat_rules.h"
 
 #include <algorithm>
 #include <set>

@@ -1,4 +1,4 @@
-#include "diagnosis/peer_checks.h"
+#include "operations/diagnosis/peer_checks.h"
 
 #include <algorithm>
 

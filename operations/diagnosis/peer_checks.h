@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "diagnosis/finding.h"
+#include "operations/diagnosis/finding.h"
 #include "overlay/datapath/probe_table.h"
 
 namespace diagnosis {

@@ -1,4 +1,4 @@
-#include "diagnosis/probe_containers.h"
+#include "operations/diagnosis/probe_containers.h"
 
 #include <arpa/inet.h>
 #include <sys/socket.h>
@@ -10,7 +10,7 @@
 #include "base/url.h"
 #include "ingress/ports/flows.h"
 
-// See cmake/probe_image.cmake.
+// See contrib/cmake/probe_image.cmake.
 extern "C" const char droverProbeImage[], droverProbeImageEnd[];
 
 namespace diagnosis {

@@ -5,11 +5,11 @@
 
 #include <string>
 
-#include "catalog/context.h"
-#include "catalog/controller.h"
-#include "diagnosis/traffic_checks.h"
-#include "orchestrator/images/embedded_image.h"
+#include "cluster/catalog/context.h"
+#include "cluster/catalog/controller.h"
+#include "operations/diagnosis/traffic_checks.h"
 #include "overlay/module.h"
+#include "workloads/orchestrator/images/embedded_image.h"
 
 namespace diagnosis {
 

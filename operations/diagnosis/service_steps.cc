@@ -1,9 +1,9 @@
-#include "diagnosis/service_steps.h"
+#include "operations/diagnosis/service_steps.h"
 
 #include <algorithm>
 #include <optional>
 
-#include "diagnosis/container_steps.h"
+#include "operations/diagnosis/container_steps.h"
 
 namespace diagnosis {
 namespace {

@@ -7,15 +7,15 @@
 #include <set>
 #include <string>
 
-#include "diagnosis/finding.h"
-#include "services/store/service_directory.h"
+#include "operations/diagnosis/finding.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace diagnosis {
 
 struct ServiceFacts {
   const services::Service& service;
   const services::ServiceDirectory::Tasks& tasks;
-  std::string awaited;  // services/store/dependencies.h
+  std::string awaited;  // workloads/services/store/dependencies.h
   bool hasQuorum = true;
   std::map<std::string, std::string> nodeNames = {};  // by ID
   std::set<std::string> downNodes = {};               // IDs

@@ -1,4 +1,4 @@
-#include "diagnosis/traffic.h"
+#include "operations/diagnosis/traffic.h"
 
 #include <algorithm>
 #include <random>
@@ -7,7 +7,7 @@
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
-#include "diagnosis/parallel.h"
+#include "operations/diagnosis/parallel.h"
 #include "overlay/model/network_request.h"
 
 namespace diagnosis {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "diagnosis/probe_containers.h"
+#include "operations/diagnosis/probe_containers.h"
 
 namespace diagnosis {
 

@@ -1,4 +1,4 @@
-#include "diagnosis/traffic_checks.h"
+#include "operations/diagnosis/traffic_checks.h"
 
 #include <algorithm>
 #include <sstream>

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "diagnosis/finding.h"
+#include "operations/diagnosis/finding.h"
 
 namespace diagnosis {
 

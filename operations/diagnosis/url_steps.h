@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "diagnosis/finding.h"
 #include "ingress/haproxy/haproxy.h"
 #include "ingress/routing/balance_plan.h"
+#include "operations/diagnosis/finding.h"
 
 namespace diagnosis {
 

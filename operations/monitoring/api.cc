@@ -1,12 +1,12 @@
-#include "monitoring/api.h"
+#include "operations/monitoring/api.h"
 
 #include <algorithm>
 
 #include "base/api_error.h"
 #include "base/offload.h"
 #include "base/wall_clock.h"
-#include "catalog/fan_out.h"
-#include "monitoring/stats_json.h"
+#include "cluster/catalog/fan_out.h"
+#include "operations/monitoring/stats_json.h"
 
 namespace monitoring {
 namespace {

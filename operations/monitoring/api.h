@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "catalog/context.h"
-#include "monitoring/history.h"
-#include "services/store/service_directory.h"
+#include "cluster/catalog/context.h"
+#include "operations/monitoring/history.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace monitoring {
 

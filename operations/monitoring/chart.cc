@@ -1,8 +1,8 @@
-#include "monitoring/chart.h"
+#include "operations/monitoring/chart.h"
 
 #include <algorithm>
 
-#include "monitoring/json_number.h"
+#include "operations/monitoring/json_number.h"
 
 namespace monitoring {
 namespace {

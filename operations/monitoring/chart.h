@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "monitoring/history_query.h"
-#include "monitoring/series.h"
+#include "operations/monitoring/history_query.h"
+#include "operations/monitoring/series.h"
 
 namespace monitoring {
 

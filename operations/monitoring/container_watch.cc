@@ -1,4 +1,4 @@
-#include "monitoring/container_watch.h"
+#include "operations/monitoring/container_watch.h"
 
 #include <utility>
 

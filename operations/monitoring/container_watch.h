@@ -7,9 +7,9 @@
 #include <set>
 #include <string>
 
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 #include "docker/engine_state.h"
-#include "monitoring/running_container.h"
+#include "operations/monitoring/running_container.h"
 
 namespace monitoring {
 

@@ -1,4 +1,4 @@
-#include "monitoring/counter_files.h"
+#include "operations/monitoring/counter_files.h"
 
 #include <fcntl.h>
 #include <sys/statvfs.h>
@@ -7,7 +7,7 @@
 #include <algorithm>
 
 #include "base/fd.h"
-#include "monitoring/counter_text.h"
+#include "operations/monitoring/counter_text.h"
 
 namespace monitoring {
 namespace {

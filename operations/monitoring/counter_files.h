@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "monitoring/counters.h"
-#include "monitoring/running_container.h"
+#include "operations/monitoring/counters.h"
+#include "operations/monitoring/running_container.h"
 
 namespace monitoring {
 

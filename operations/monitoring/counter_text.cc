@@ -1,4 +1,4 @@
-#include "monitoring/counter_text.h"
+#include "operations/monitoring/counter_text.h"
 
 #include <algorithm>
 #include <charconv>

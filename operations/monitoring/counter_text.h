@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "monitoring/counters.h"
+#include "operations/monitoring/counters.h"
 
 namespace monitoring {
 

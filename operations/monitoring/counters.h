@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "monitoring/usage.h"
+#include "operations/monitoring/usage.h"
 
 namespace monitoring {
 

@@ -1,7 +1,7 @@
-#include "monitoring/gauges.h"
+#include "operations/monitoring/gauges.h"
 
 #include "base/json.h"
-#include "services/plan/plan.h"
+#include "workloads/services/plan/plan.h"
 
 namespace monitoring {
 namespace {

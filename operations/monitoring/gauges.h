@@ -2,9 +2,9 @@
 
 // The Prometheus metrics drover_node_*, drover_container_* and drover_service_*.
 
-#include "catalog/controller.h"
-#include "monitoring/usage.h"
-#include "services/store/service_directory.h"
+#include "cluster/catalog/controller.h"
+#include "operations/monitoring/usage.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace monitoring {
 

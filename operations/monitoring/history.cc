@@ -1,4 +1,4 @@
-#include "monitoring/history.h"
+#include "operations/monitoring/history.h"
 
 #include <utility>
 

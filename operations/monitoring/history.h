@@ -10,8 +10,8 @@
 
 #include "base/log.h"
 #include "base/loop.h"
-#include "monitoring/history_file.h"
-#include "monitoring/recent_samples.h"
+#include "operations/monitoring/history_file.h"
+#include "operations/monitoring/recent_samples.h"
 
 namespace monitoring {
 

@@ -1,4 +1,4 @@
-#include "monitoring/history_file.h"
+#include "operations/monitoring/history_file.h"
 
 #include <fcntl.h>
 #include <sys/statvfs.h>

@@ -11,9 +11,9 @@
 #include <string>
 #include <vector>
 
-#include "monitoring/chart.h"
-#include "monitoring/recent_samples.h"
-#include "monitoring/stored_event.h"
+#include "operations/monitoring/chart.h"
+#include "operations/monitoring/recent_samples.h"
+#include "operations/monitoring/stored_event.h"
 
 namespace cluster {
 class Database;

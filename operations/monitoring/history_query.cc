@@ -1,4 +1,4 @@
-#include "monitoring/history_query.h"
+#include "operations/monitoring/history_query.h"
 
 #include <algorithm>
 #include <span>

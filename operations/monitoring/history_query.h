@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "docker/query.h"
-#include "monitoring/series.h"
+#include "operations/monitoring/series.h"
 
 namespace monitoring {
 

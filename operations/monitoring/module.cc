@@ -1,7 +1,7 @@
-#include "monitoring/module.h"
+#include "operations/monitoring/module.h"
 
 #include "docker/protection.h"
-#include "monitoring/gauges.h"
+#include "operations/monitoring/gauges.h"
 #include "overlay/shown_networks.h"
 
 namespace monitoring {

@@ -5,12 +5,12 @@
 #include <optional>
 #include <string>
 
-#include "monitoring/api.h"
-#include "monitoring/sampler.h"
-#include "monitoring/scrape_targets.h"
-#include "monitoring/settings.h"
-#include "monitoring/usage.h"
-#include "services/module.h"
+#include "operations/monitoring/api.h"
+#include "operations/monitoring/sampler.h"
+#include "operations/monitoring/scrape_targets.h"
+#include "operations/monitoring/settings.h"
+#include "operations/monitoring/usage.h"
+#include "workloads/services/module.h"
 
 namespace monitoring {
 

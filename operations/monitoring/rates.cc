@@ -1,4 +1,4 @@
-#include "monitoring/rates.h"
+#include "operations/monitoring/rates.h"
 
 #include <algorithm>
 

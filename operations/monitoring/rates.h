@@ -4,8 +4,8 @@
 
 #include <cstdint>
 
-#include "monitoring/counters.h"
-#include "monitoring/usage.h"
+#include "operations/monitoring/counters.h"
+#include "operations/monitoring/usage.h"
 
 namespace monitoring {
 

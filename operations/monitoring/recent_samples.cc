@@ -1,4 +1,4 @@
-#include "monitoring/recent_samples.h"
+#include "operations/monitoring/recent_samples.h"
 
 #include <algorithm>
 

@@ -7,8 +7,8 @@
 #include <map>
 #include <vector>
 
-#include "monitoring/chart.h"
-#include "monitoring/series.h"
+#include "operations/monitoring/chart.h"
+#include "operations/monitoring/series.h"
 
 namespace monitoring {
 

@@ -1,8 +1,8 @@
-#include "monitoring/running_container.h"
+#include "operations/monitoring/running_container.h"
 
 #include "base/json.h"
 #include "docker/internal_objects.h"
-#include "services/spec/task.h"
+#include "workloads/services/spec/task.h"
 
 namespace monitoring {
 namespace {

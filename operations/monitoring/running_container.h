@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/container_record.h"
+#include "cluster/catalog/container_record.h"
 #include "labels/metrics_endpoint.h"
-#include "monitoring/usage.h"
+#include "operations/monitoring/usage.h"
 
 namespace monitoring {
 

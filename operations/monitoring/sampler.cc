@@ -1,11 +1,11 @@
-#include "monitoring/sampler.h"
+#include "operations/monitoring/sampler.h"
 
 #include "base/offload.h"
 #include "base/wall_clock.h"
-#include "monitoring/counter_files.h"
-#include "monitoring/counter_text.h"
-#include "monitoring/rates.h"
-#include "monitoring/series.h"
+#include "operations/monitoring/counter_files.h"
+#include "operations/monitoring/counter_text.h"
+#include "operations/monitoring/rates.h"
+#include "operations/monitoring/series.h"
 
 namespace monitoring {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "base/loop.h"
 #include "ingress/balancer.h"
-#include "monitoring/container_watch.h"
-#include "monitoring/counters.h"
+#include "operations/monitoring/container_watch.h"
+#include "operations/monitoring/counters.h"
 
 namespace monitoring {
 

@@ -1,10 +1,10 @@
-#include "monitoring/scrape_targets.h"
+#include "operations/monitoring/scrape_targets.h"
 
 #include <set>
 
 #include "base/api_error.h"
 #include "base/json.h"
-#include "monitoring/series.h"
+#include "operations/monitoring/series.h"
 
 namespace monitoring {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "catalog/context.h"
-#include "monitoring/container_watch.h"
+#include "cluster/catalog/context.h"
+#include "operations/monitoring/container_watch.h"
 
 namespace monitoring {
 

@@ -1,4 +1,4 @@
-#include "monitoring/series.h"
+#include "operations/monitoring/series.h"
 
 #include <algorithm>
 #include <cmath>

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "monitoring/usage.h"
+#include "operations/monitoring/usage.h"
 
 namespace monitoring {
 

@@ -1,10 +1,10 @@
-#include "monitoring/stats_json.h"
+#include "operations/monitoring/stats_json.h"
 
 #include <algorithm>
 #include <map>
 
-#include "monitoring/json_number.h"
-#include "monitoring/rates.h"
+#include "operations/monitoring/json_number.h"
+#include "operations/monitoring/rates.h"
 
 namespace monitoring {
 namespace {

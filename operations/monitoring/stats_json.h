@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "monitoring/usage.h"
+#include "operations/monitoring/usage.h"
 
 namespace monitoring {
 

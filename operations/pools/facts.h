@@ -7,8 +7,8 @@
 #include <set>
 
 #include "labels/policy.h"
-#include "pools/pool.h"
-#include "scheduler/facts.h"
+#include "operations/pools/pool.h"
+#include "workloads/scheduler/facts.h"
 
 namespace pools {
 

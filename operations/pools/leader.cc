@@ -1,11 +1,11 @@
-#include "pools/leader.h"
+#include "operations/pools/leader.h"
 
 #include <algorithm>
 
 #include "base/status.h"
-#include "catalog/join_tokens.h"
-#include "pools/listing.h"
-#include "pools/survey.h"
+#include "cluster/catalog/join_tokens.h"
+#include "operations/pools/listing.h"
+#include "operations/pools/survey.h"
 
 namespace pools {
 namespace {

@@ -3,8 +3,8 @@
 // The leader's part: stores what the planner decides, drains nodes, and asks the providers which
 // instances are terminated. Only the last of these works without a quorum.
 
-#include "pools/plan.h"
-#include "pools/site.h"
+#include "operations/pools/plan.h"
+#include "operations/pools/site.h"
 
 namespace pools {
 

@@ -1,4 +1,4 @@
-#include "pools/lifecycle.h"
+#include "operations/pools/lifecycle.h"
 
 #include <algorithm>
 

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "pools/facts.h"
+#include "operations/pools/facts.h"
 
 namespace pools {
 

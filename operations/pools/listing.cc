@@ -1,4 +1,4 @@
-#include "pools/listing.h"
+#include "operations/pools/listing.h"
 
 #include <algorithm>
 

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "pools/pool.h"
+#include "operations/pools/pool.h"
 
 namespace pools {
 

@@ -1,10 +1,10 @@
-#include "pools/module.h"
+#include "operations/pools/module.h"
 
 #include <algorithm>
 
 #include "base/wall_clock.h"
-#include "pools/routes.h"
-#include "pools/survey.h"
+#include "operations/pools/routes.h"
+#include "operations/pools/survey.h"
 
 namespace pools {
 

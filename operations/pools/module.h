@@ -2,9 +2,9 @@
 
 // Builds and connects the classes of this folder.
 
-#include "monitoring/module.h"
-#include "pools/leader.h"
-#include "pools/worker.h"
+#include "operations/monitoring/module.h"
+#include "operations/pools/leader.h"
+#include "operations/pools/worker.h"
 
 namespace pools {
 

@@ -1,8 +1,8 @@
-#include "pools/plan.h"
+#include "operations/pools/plan.h"
 
 #include <algorithm>
 
-#include "pools/trial.h"
+#include "operations/pools/trial.h"
 
 namespace pools {
 namespace {

@@ -3,7 +3,7 @@
 // The planner: decides how many instances each pool has, and which one leaves. Pure. It only
 // changes the pools; the calls to providers and nodes follow from what is stored.
 
-#include "pools/lifecycle.h"
+#include "operations/pools/lifecycle.h"
 
 namespace pools {
 

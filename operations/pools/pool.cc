@@ -1,4 +1,4 @@
-#include "pools/pool.h"
+#include "operations/pools/pool.h"
 
 #include <algorithm>
 #include <concepts>

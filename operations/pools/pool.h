@@ -5,8 +5,8 @@
 
 #include <optional>
 
-#include "catalog/object_kind.h"
-#include "pools/spec.h"
+#include "cluster/catalog/object_kind.h"
+#include "operations/pools/spec.h"
 
 namespace pools {
 

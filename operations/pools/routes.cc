@@ -1,10 +1,10 @@
-#include "pools/routes.h"
+#include "operations/pools/routes.h"
 
 #include <algorithm>
 
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
-#include "pools/survey.h"
+#include "operations/pools/survey.h"
 
 namespace pools {
 namespace {

@@ -2,7 +2,7 @@
 
 // The routes under /drover/pools.
 
-#include "pools/site.h"
+#include "operations/pools/site.h"
 
 namespace pools {
 

@@ -1,4 +1,4 @@
-#include "pools/site.h"
+#include "operations/pools/site.h"
 
 namespace pools {
 

@@ -2,8 +2,8 @@
 
 // What the classes of this folder share: the other modules, and the stored pools.
 
-#include "pools/facts.h"
-#include "providers/module.h"
+#include "operations/pools/facts.h"
+#include "operations/providers/module.h"
 #include "storage/module.h"
 
 namespace pools {

@@ -1,4 +1,4 @@
-#include "pools/spec.h"
+#include "operations/pools/spec.h"
 
 #include <algorithm>
 

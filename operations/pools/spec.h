@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "providers/protocol.h"
+#include "operations/providers/protocol.h"
 
 namespace pools {
 

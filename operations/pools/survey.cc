@@ -1,12 +1,12 @@
-#include "pools/survey.h"
+#include "operations/pools/survey.h"
 
 #include <algorithm>
 
 #include "base/wall_clock.h"
-#include "catalog/join_tokens.h"
-#include "orchestrator/model/container_labels.h"
-#include "scheduler/world_facts.h"
-#include "services/spec/sidekicks.h"
+#include "cluster/catalog/join_tokens.h"
+#include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/scheduler/world_facts.h"
+#include "workloads/services/spec/sidekicks.h"
 
 namespace pools {
 namespace {

@@ -2,9 +2,9 @@
 
 // Gathers the planner's facts from what the nodes publish.
 
-#include "monitoring/usage.h"
-#include "pools/facts.h"
-#include "pools/site.h"
+#include "operations/monitoring/usage.h"
+#include "operations/pools/facts.h"
+#include "operations/pools/site.h"
 
 namespace pools {
 

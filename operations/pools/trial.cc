@@ -1,8 +1,8 @@
-#include "pools/trial.h"
+#include "operations/pools/trial.h"
 
 #include <algorithm>
 
-#include "scheduler/place.h"
+#include "workloads/scheduler/place.h"
 
 namespace pools {
 namespace {

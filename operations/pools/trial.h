@@ -3,8 +3,8 @@
 // Runs the scheduler on a copy of the cluster, with hosts that do not exist yet or without one that
 // does. Pure.
 
-#include "pools/facts.h"
-#include "scheduler/world.h"
+#include "operations/pools/facts.h"
+#include "workloads/scheduler/world.h"
 
 namespace pools {
 

@@ -1,12 +1,12 @@
-#include "pools/worker.h"
+#include "operations/pools/worker.h"
 
 #include "base/fault.h"
 #include "base/wall_clock.h"
-#include "catalog/join_tokens.h"
-#include "cli/installer.h"
+#include "clients/cli/installer.h"
 #include "cluster/agent/environments.h"
-#include "pools/listing.h"
-#include "pools/survey.h"
+#include "cluster/catalog/join_tokens.h"
+#include "operations/pools/listing.h"
+#include "operations/pools/survey.h"
 
 namespace pools {
 namespace {

@@ -5,8 +5,8 @@
 
 #include <memory>
 
-#include "pools/lifecycle.h"
-#include "pools/site.h"
+#include "operations/pools/lifecycle.h"
+#include "operations/pools/site.h"
 
 namespace pools {
 

@@ -1,4 +1,4 @@
-#include "providers/module.h"
+#include "operations/providers/module.h"
 
 namespace providers {
 

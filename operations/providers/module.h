@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "hooks/module.h"
-#include "providers/programs.h"
-#include "providers/settings.h"
-#include "services/module.h"
+#include "operations/providers/programs.h"
+#include "operations/providers/settings.h"
+#include "workloads/hooks/module.h"
+#include "workloads/services/module.h"
 
 namespace providers {
 

@@ -1,4 +1,4 @@
-#include "providers/programs.h"
+#include "operations/providers/programs.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>

@@ -12,7 +12,7 @@
 #include "base/api_error.h"
 #include "base/loop.h"
 #include "base/task.h"
-#include "providers/protocol.h"
+#include "operations/providers/protocol.h"
 
 namespace providers {
 

@@ -1,4 +1,4 @@
-#include "providers/protocol.h"
+#include "operations/providers/protocol.h"
 
 #include <algorithm>
 #include <cctype>

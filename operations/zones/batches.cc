@@ -1,4 +1,4 @@
-#include "zones/batches.h"
+#include "operations/zones/batches.h"
 
 #include <algorithm>
 

@@ -3,7 +3,7 @@
 // Splits the changes of a zone into requests, so that a name that the provider refuses does not
 // hold up the others. Pure.
 
-#include "zones/records.h"
+#include "operations/zones/records.h"
 
 namespace zones {
 

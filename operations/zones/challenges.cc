@@ -1,10 +1,10 @@
-#include "zones/challenges.h"
+#include "operations/zones/challenges.h"
 
 #include <algorithm>
 
 #include "dns/name_servers.h"
 #include "ingress/tls/certificates.h"
-#include "zones/wanted_names.h"
+#include "operations/zones/wanted_names.h"
 
 namespace zones {
 namespace {

@@ -2,9 +2,9 @@
 
 // Answers ACME DNS-01 challenges through the zones.
 
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
 #include "ingress/tls/dns_challenges.h"
-#include "zones/zone_client.h"
+#include "operations/zones/zone_client.h"
 
 namespace zones {
 

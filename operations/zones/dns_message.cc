@@ -1,4 +1,4 @@
-#include "zones/dns_message.h"
+#include "operations/zones/dns_message.h"
 
 // Without this, ldns defines bool as a macro.
 #define HAVE_STDBOOL_H 1

@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "zones/records.h"
+#include "operations/zones/records.h"
 
 namespace zones {
 

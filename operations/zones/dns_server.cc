@@ -1,4 +1,4 @@
-#include "zones/dns_server.h"
+#include "operations/zones/dns_server.h"
 
 #include <algorithm>
 

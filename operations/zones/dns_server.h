@@ -6,8 +6,8 @@
 #include <memory>
 
 #include "base/stream.h"
-#include "providers/protocol.h"
-#include "zones/dns_message.h"
+#include "operations/providers/protocol.h"
+#include "operations/zones/dns_message.h"
 
 namespace zones {
 

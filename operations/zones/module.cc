@@ -1,10 +1,10 @@
-#include "zones/module.h"
+#include "operations/zones/module.h"
 
 #include <algorithm>
 
-#include "zones/challenges.h"
-#include "zones/zone_reports.h"
-#include "zones/zone_routes.h"
+#include "operations/zones/challenges.h"
+#include "operations/zones/zone_reports.h"
+#include "operations/zones/zone_routes.h"
 
 namespace zones {
 

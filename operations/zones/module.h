@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "providers/module.h"
+#include "operations/providers/module.h"
 
 namespace zones {
 

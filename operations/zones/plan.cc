@@ -1,4 +1,4 @@
-#include "zones/plan.h"
+#include "operations/zones/plan.h"
 
 #include <algorithm>
 

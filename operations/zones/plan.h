@@ -5,8 +5,8 @@
 
 #include <functional>
 
+#include "operations/zones/zone.h"
 #include "overlay/model/address.h"
-#include "zones/zone.h"
 
 namespace zones {
 

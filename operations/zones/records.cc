@@ -1,4 +1,4 @@
-#include "zones/records.h"
+#include "operations/zones/records.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "zones/wanted_names.h"
+#include "operations/zones/wanted_names.h"
 
 #include <algorithm>
 

@@ -2,10 +2,10 @@
 
 // Collects the names that routes and labels ask for, with the addresses of their nodes.
 
-#include "catalog/context.h"
+#include "cluster/catalog/context.h"
 #include "ingress/balancer.h"
-#include "services/store/service_directory.h"
-#include "zones/plan.h"
+#include "operations/zones/plan.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace zones {
 

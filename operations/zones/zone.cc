@@ -1,4 +1,4 @@
-#include "zones/zone.h"
+#include "operations/zones/zone.h"
 
 #include <algorithm>
 

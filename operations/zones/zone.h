@@ -5,9 +5,9 @@
 
 #include <optional>
 
-#include "catalog/object_kind.h"
-#include "providers/protocol.h"
-#include "zones/records.h"
+#include "cluster/catalog/object_kind.h"
+#include "operations/providers/protocol.h"
+#include "operations/zones/records.h"
 
 namespace zones {
 

@@ -1,4 +1,4 @@
-#include "zones/zone_client.h"
+#include "operations/zones/zone_client.h"
 
 namespace zones {
 namespace {

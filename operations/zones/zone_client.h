@@ -2,9 +2,9 @@
 
 // Reads and changes a zone through its provider. All calls throw base::ApiError.
 
-#include "providers/programs.h"
-#include "zones/dns_server.h"
-#include "zones/zone.h"
+#include "operations/providers/programs.h"
+#include "operations/zones/dns_server.h"
+#include "operations/zones/zone.h"
 
 namespace zones {
 

@@ -1,4 +1,4 @@
-#include "zones/zone_controller.h"
+#include "operations/zones/zone_controller.h"
 
 #include <algorithm>
 

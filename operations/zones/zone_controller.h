@@ -4,10 +4,10 @@
 // that a provider that hangs delays no other zone.
 
 #include "base/backoff.h"
-#include "providers/module.h"
-#include "zones/batches.h"
-#include "zones/wanted_names.h"
-#include "zones/zone_client.h"
+#include "operations/providers/module.h"
+#include "operations/zones/batches.h"
+#include "operations/zones/wanted_names.h"
+#include "operations/zones/zone_client.h"
 
 namespace zones {
 

@@ -1,4 +1,4 @@
-#include "zones/zone_reports.h"
+#include "operations/zones/zone_reports.h"
 
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"

@@ -2,8 +2,8 @@
 
 // Turns the stored zones and their statuses into events, warnings and metrics, on every node.
 
-#include "providers/module.h"
-#include "zones/zone.h"
+#include "operations/providers/module.h"
+#include "operations/zones/zone.h"
 
 namespace zones {
 

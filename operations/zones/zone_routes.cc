@@ -1,4 +1,4 @@
-#include "zones/zone_routes.h"
+#include "operations/zones/zone_routes.h"
 
 #include "base/rfc3339.h"
 #include "cluster/environment_keys.h"

@@ -2,7 +2,7 @@
 
 // The routes under /drover/zones. They write zones, and the leader acts on them.
 
-#include "zones/zone_controller.h"
+#include "operations/zones/zone_controller.h"
 
 namespace zones {
 

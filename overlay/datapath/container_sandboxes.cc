@@ -5,7 +5,7 @@
 
 #include "base/fault.h"
 #include "base/json.h"
-#include "catalog/container_record.h"
+#include "cluster/catalog/container_record.h"
 #include "overlay/model/default_network.h"
 #include "overlay/model/service_address.h"
 

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/controller.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/node_client.h"
 #include "docker/engine_state.h"
 #include "overlay/kernel/bridge_ports.h"
 #include "overlay/model/network_directory.h"

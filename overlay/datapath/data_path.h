@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
 #include "cluster/records.h"
 #include "overlay/datapath/probes.h"
 #include "overlay/kernel/firewall.h"

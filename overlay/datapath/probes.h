@@ -8,7 +8,7 @@
 #include <set>
 
 #include "base/fd.h"
-#include "catalog/controller.h"
+#include "cluster/catalog/controller.h"
 #include "overlay/datapath/probe_table.h"
 
 namespace overlay {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_index.h"
+#include "cluster/catalog/container_index.h"
 #include "cluster/types.h"
 #include "overlay/kernel/kernel_plan.h"
 #include "overlay/model/network_directory.h"

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/record_kind.h"
+#include "cluster/catalog/record_kind.h"
 #include "cluster/secret.h"
 #include "cluster/types.h"
 #include "overlay/model/address.h"

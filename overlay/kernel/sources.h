@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_index.h"
+#include "cluster/catalog/container_index.h"
 #include "overlay/kernel/rule_table.h"
 #include "overlay/kernel/tunnel.h"
 #include "overlay/model/network_directory.h"

@@ -1,7 +1,7 @@
 #include "overlay/model/endpoint_config.h"
 
 #include "base/json.h"
-#include "catalog/network_record.h"
+#include "cluster/catalog/network_record.h"
 
 namespace overlay {
 namespace {

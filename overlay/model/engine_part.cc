@@ -4,7 +4,7 @@
 #include <map>
 
 #include "base/json.h"
-#include "catalog/network_record.h"
+#include "cluster/catalog/network_record.h"
 
 namespace overlay {
 namespace {

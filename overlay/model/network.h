@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/object_kind.h"
+#include "cluster/catalog/object_kind.h"
 #include "cluster/types.h"
 #include "overlay/model/address.h"
 
@@ -48,7 +48,8 @@ struct Network {
   bool ipv6 = false;
   bool internal = false;
   bool attachable = false;
-  bool ingress = false;  // never true for a network object; see services/store/swarm_networks.h
+  bool ingress =
+      false;  // never true for a network object; see workloads/services/store/swarm_networks.h
   std::map<std::string, std::string> labels;
   std::map<std::string, std::string> options;
   std::map<std::string, std::string> ipamOptions;

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "base/status.h"
-#include "catalog/object_store.h"
-#include "catalog/record_feed.h"
+#include "cluster/catalog/object_store.h"
+#include "cluster/catalog/record_feed.h"
 #include "overlay/model/network.h"
 
 namespace overlay {

@@ -1,7 +1,7 @@
 #include "proxy/api/access_control.h"
 
-#include "auth/identification.h"
-#include "auth/routes.h"
+#include "access/auth/identification.h"
+#include "access/auth/routes.h"
 #include "docker/version.h"
 #include "proxy/http/relay.h"
 #include "proxy/http/respond.h"

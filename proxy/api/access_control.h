@@ -7,8 +7,8 @@
 #include <memory>
 #include <string>
 
-#include "audit/log.h"
-#include "auth/module.h"
+#include "access/audit/log.h"
+#include "access/auth/module.h"
 #include "proxy/api/local_api.h"
 #include "proxy/guard/request_guard.h"
 #include "proxy/http/gate.h"

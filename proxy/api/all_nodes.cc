@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/api_error.h"
-#include "catalog/merge_errors.h"
-#include "catalog/offline_lists.h"
+#include "cluster/catalog/merge_errors.h"
+#include "cluster/catalog/offline_lists.h"
 #include "docker/heads.h"
 #include "proxy/api/chosen_answer.h"
 #include "proxy/http/respond.h"

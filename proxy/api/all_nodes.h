@@ -11,9 +11,9 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/api_versions.h"
-#include "catalog/fan_out.h"
-#include "catalog/merge.h"
+#include "cluster/catalog/api_versions.h"
+#include "cluster/catalog/fan_out.h"
+#include "cluster/catalog/merge.h"
 #include "docker/filtered_query.h"
 #include "docker/object_kind.h"
 #include "proxy/api/api_context.h"

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/api_versions.h"
 #include "cluster/agent/environment_view.h"
+#include "cluster/catalog/api_versions.h"
 #include "cluster/causality.h"
 #include "proxy/api/local_api.h"
 #include "proxy/api/routes.h"

@@ -2,11 +2,11 @@
 
 // What nearly every handler of the Docker API uses. All of it outlives the handlers.
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
-#include "catalog/restrictions.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/locator.h"
+#include "cluster/catalog/node_client.h"
+#include "cluster/catalog/restrictions.h"
 #include "cluster/records.h"
 #include "proxy/api/local_api.h"
 

@@ -2,20 +2,20 @@
 
 #include <utility>
 
-#include "allowlist/containers.h"
-#include "allowlist/inspections.h"
+#include "access/allowlist/containers.h"
+#include "access/allowlist/inspections.h"
 #include "base/api_error.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/container_spec.h"
-#include "catalog/unprotected.h"
+#include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/unprotected.h"
 #include "docker/merge_json.h"
 #include "docker/query.h"
-#include "orchestrator/create/container_clone.h"
 #include "proxy/guard/predecessor_check.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
-#include "services/store/protected_ports.h"
+#include "workloads/orchestrator/create/container_clone.h"
+#include "workloads/services/store/protected_ports.h"
 
 namespace proxy {
 namespace {

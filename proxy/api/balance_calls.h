@@ -2,12 +2,12 @@
 
 // Clones of containers, which take requests once the load balancer gives them a weight.
 
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
 #include "ingress/module.h"
-#include "orchestrator/create/container_create.h"
 #include "proxy/api/api_context.h"
+#include "workloads/orchestrator/create/container_create.h"
 
-#include "services/store/service_access.h"
+#include "workloads/services/store/service_access.h"
 namespace proxy {
 
 class BalanceCalls {
@@ -21,8 +21,8 @@ class BalanceCalls {
   // All must outlive it.
   explicit BalanceCalls(Parts parts) : parts_(parts) {}
 
-  // POST /containers/{id}/clone?name=NAME, with changes (orchestrator/create/container_clone.h).
-  // Answers as a create does.
+  // POST /containers/{id}/clone?name=NAME, with changes
+  // (workloads/orchestrator/create/container_clone.h). Answers as a create does.
   base::Task<> clone(Exchange& exchange, RouteMatch match);
 
  private:

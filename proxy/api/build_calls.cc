@@ -11,8 +11,8 @@
 #include "docker/image_reference.h"
 #include "docker/query.h"
 #include "docker/version.h"
-#include "orchestrator/images/image_source.h"
-#include "scheduler/build_placement.h"
+#include "workloads/orchestrator/images/image_source.h"
+#include "workloads/scheduler/build_placement.h"
 
 namespace proxy {
 namespace {

@@ -14,12 +14,12 @@
 
 #include "base/transfer.h"
 #include "docker/dockerfile_scanner.h"
-#include "orchestrator/images/admin_images.h"
-#include "orchestrator/images/image_transfer.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
 #include "proxy/http/build_results.h"
-#include "scheduler/scheduler.h"
+#include "workloads/orchestrator/images/admin_images.h"
+#include "workloads/orchestrator/images/image_transfer.h"
+#include "workloads/scheduler/scheduler.h"
 
 namespace proxy {
 

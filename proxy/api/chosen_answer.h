@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/task.h"
-#include "catalog/fan_out.h"
+#include "cluster/catalog/fan_out.h"
 #include "proxy/http/exchange.h"
 
 namespace proxy {

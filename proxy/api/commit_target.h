@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/container_record.h"
+#include "cluster/catalog/container_record.h"
 
 namespace proxy {
 

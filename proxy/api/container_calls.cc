@@ -6,14 +6,12 @@
 
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/volume_record.h"
 #include "docker/joined_ports.h"
 #include "docker/protection.h"
 #include "docker/query.h"
 #include "docker/socket_mounts.h"
-#include "health/shown_health.h"
-#include "orchestrator/container_removal.h"
-#include "orchestrator/names/node_name.h"
+#include "ingress/health/shown_health.h"
 #include "overlay/shown_networks.h"
 #include "proxy/api/commit_target.h"
 #include "proxy/api/protection_guard.h"
@@ -22,6 +20,8 @@
 #include "proxy/http/respond.h"
 #include "proxy/merge/image_ids.h"
 #include "proxy/merge/merge_containers.h"
+#include "workloads/orchestrator/container_removal.h"
+#include "workloads/orchestrator/names/node_name.h"
 
 namespace proxy {
 // ---- inspect

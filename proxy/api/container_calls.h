@@ -4,17 +4,17 @@
 
 #include <string>
 
-#include "health/observations.h"
-#include "health/observer.h"
+#include "ingress/health/observations.h"
+#include "ingress/health/observer.h"
 #include "labels/policy.h"
-#include "orchestrator/move/successors.h"
-#include "orchestrator/names/name_claims.h"
 #include "overlay/model/network_directory.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/global_calls.h"
 #include "proxy/api/object_calls.h"
-#include "scheduler/scheduler.h"
 #include "storage/views.h"
+#include "workloads/orchestrator/move/successors.h"
+#include "workloads/orchestrator/names/name_claims.h"
+#include "workloads/scheduler/scheduler.h"
 
 namespace proxy {
 

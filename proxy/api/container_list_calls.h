@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "catalog/merge.h"
+#include "cluster/catalog/merge.h"
 #include "cluster/freshness.h"
 #include "overlay/host_networks.h"
 #include "proxy/api/api_context.h"

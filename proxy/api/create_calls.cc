@@ -4,17 +4,17 @@
 #include <string>
 #include <utility>
 
-#include "apps/port_checks.h"
-#include "apps/second_writers.h"
 #include "base/offload.h"
 #include "base/url.h"
-#include "orchestrator/create/create_headers.h"
 #include "proxy/guard/joined_namespaces.h"
 #include "proxy/guard/predecessor_check.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
-#include "scheduler/placement_answers.h"
-#include "services/store/protected_ports.h"
+#include "workloads/apps/port_checks.h"
+#include "workloads/apps/second_writers.h"
+#include "workloads/orchestrator/create/create_headers.h"
+#include "workloads/scheduler/placement_answers.h"
+#include "workloads/services/store/protected_ports.h"
 
 namespace proxy {
 namespace {

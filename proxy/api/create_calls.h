@@ -4,12 +4,12 @@
 // answered with what came of it.
 
 #include "ingress/balancer.h"
-#include "orchestrator/create/container_create.h"
-#include "orchestrator/create/create_order.h"
-#include "orchestrator/create/local_create.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/compose_client.h"
-#include "services/store/service_access.h"
+#include "workloads/orchestrator/create/container_create.h"
+#include "workloads/orchestrator/create/create_order.h"
+#include "workloads/orchestrator/create/local_create.h"
+#include "workloads/services/store/service_access.h"
 
 namespace proxy {
 

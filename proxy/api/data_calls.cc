@@ -10,7 +10,7 @@
 #include "labels/protected_label.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
-#include "services/store/shown.h"
+#include "workloads/services/store/shown.h"
 
 namespace proxy {
 namespace {

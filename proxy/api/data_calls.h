@@ -5,8 +5,8 @@
 #include "proxy/api/local_api.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
-#include "services/store/data_edits.h"
-#include "services/store/service_directory.h"
+#include "workloads/services/store/data_edits.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace proxy {
 

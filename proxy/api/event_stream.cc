@@ -5,13 +5,13 @@
 #include <chrono>
 #include <optional>
 
-#include "allowlist/blanking.h"
+#include "access/allowlist/blanking.h"
 #include "base/fault.h"
 #include "base/http_heads.h"
 #include "base/wall_clock.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 #include "docker/protection.h"
-#include "health/shown_health.h"
+#include "ingress/health/shown_health.h"
 #include "overlay/shown_networks.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/event_format.h"

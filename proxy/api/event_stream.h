@@ -15,12 +15,12 @@
 #include "cluster/records.h"
 #include "docker/engine.h"
 #include "docker/filtered_query.h"
-#include "health/health_events.h"
+#include "ingress/health/health_events.h"
 #include "overlay/host_networks.h"
 #include "overlay/model/network_directory.h"
 #include "proxy/http/exchange.h"
 #include "proxy/merge/merge_events.h"
-#include "services/store/service_events.h"
+#include "workloads/services/store/service_events.h"
 
 namespace proxy {
 

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <optional>
 
-#include "apps/second_writers.h"
 #include "base/api_error.h"
 #include "base/json.h"
-#include "orchestrator/container_removal.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
-#include "scheduler/placement_answers.h"
+#include "workloads/apps/second_writers.h"
+#include "workloads/orchestrator/container_removal.h"
+#include "workloads/scheduler/placement_answers.h"
 
 namespace proxy {
 namespace {

@@ -8,12 +8,12 @@
 #include <string>
 
 #include "base/status.h"
-#include "orchestrator/global/global_plan.h"
-#include "orchestrator/names/name_claims.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/compose_client.h"
 #include "proxy/api/object_calls.h"
-#include "services/store/service_directory.h"
+#include "workloads/orchestrator/global/global_plan.h"
+#include "workloads/orchestrator/names/name_claims.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace proxy {
 

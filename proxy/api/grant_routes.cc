@@ -2,13 +2,13 @@
 
 #include <set>
 
-#include "auth/model/grants.h"
-#include "auth/routes.h"
+#include "access/auth/model/grants.h"
+#include "access/auth/routes.h"
+#include "access/signin/invitation.h"
 #include "base/api_error.h"
 #include "base/json.h"
 #include "base/wall_clock.h"
-#include "services/webhooks/webhook.h"
-#include "signin/invitation.h"
+#include "workloads/services/webhooks/webhook.h"
 
 namespace proxy {
 namespace {

@@ -3,7 +3,7 @@
 // /drover/access/grants: lists and revokes the roles, credentials and webhooks that a user has
 // given to others.
 
-#include "auth/site.h"
+#include "access/auth/site.h"
 
 namespace proxy {
 

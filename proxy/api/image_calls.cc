@@ -6,9 +6,9 @@
 
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/fan_out.h"
-#include "catalog/merge_errors.h"
-#include "catalog/stale_tags.h"
+#include "cluster/catalog/fan_out.h"
+#include "cluster/catalog/merge_errors.h"
+#include "cluster/catalog/stale_tags.h"
 #include "docker/heads.h"
 #include "docker/image_reference.h"
 #include "docker/pseudo_image.h"

@@ -6,16 +6,16 @@
 #include <vector>
 
 #include "base/status.h"
-#include "catalog/stale_tags.h"
+#include "cluster/catalog/stale_tags.h"
 #include "cluster/causality.h"
 #include "docker/filtered_query.h"
-#include "orchestrator/create/container_create.h"
-#include "orchestrator/images/admin_images.h"
-#include "orchestrator/images/image_transfer.h"
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
 #include "proxy/merge/image_filter.h"
+#include "workloads/orchestrator/create/container_create.h"
+#include "workloads/orchestrator/images/admin_images.h"
+#include "workloads/orchestrator/images/image_transfer.h"
 
 namespace proxy {
 

@@ -2,9 +2,9 @@
 
 #include "base/json.h"
 #include "base/wall_clock.h"
-#include "catalog/join_tokens.h"
-#include "catalog/leadership.h"
 #include "cluster/agent/environments.h"
+#include "cluster/catalog/join_tokens.h"
+#include "cluster/catalog/leadership.h"
 #include "labels/node_rules.h"
 #include "labels/quantity.h"
 

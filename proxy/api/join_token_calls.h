@@ -2,7 +2,7 @@
 
 // The routes under /drover/join-tokens: join tokens with an expiry time and a number of uses.
 
-#include "catalog/context.h"
+#include "cluster/catalog/context.h"
 
 namespace proxy {
 

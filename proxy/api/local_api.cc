@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 #include "docker/query.h"
 #include "docker/version.h"
 #include "proxy/api/routes.h"

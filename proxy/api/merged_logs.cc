@@ -8,7 +8,7 @@
 #include "base/fault.h"
 #include "base/http_heads.h"
 #include "base/wall_clock.h"
-#include "catalog/unprotected.h"
+#include "cluster/catalog/unprotected.h"
 #include "docker/status_text.h"
 #include "docker/version.h"
 

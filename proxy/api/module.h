@@ -6,11 +6,11 @@
 #include <string>
 
 #include "cluster/agent/agent.h"
-#include "health/module.h"
+#include "ingress/health/module.h"
 #include "proxy/api/api.h"
 #include "proxy/http/metrics.h"
-#include "services/module.h"
 #include "storage/module.h"
+#include "workloads/services/module.h"
 
 namespace proxy {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/locator.h"
-#include "orchestrator/images/admin_images.h"
+#include "cluster/catalog/locator.h"
+#include "workloads/orchestrator/images/admin_images.h"
 
 namespace proxy {
 

@@ -15,8 +15,8 @@
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
-#include "services/store/service_directory.h"
-#include "services/store/swarm_networks.h"
+#include "workloads/services/store/service_directory.h"
+#include "workloads/services/store/swarm_networks.h"
 
 namespace proxy {
 

@@ -7,12 +7,12 @@
 
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/merge_errors.h"
+#include "cluster/catalog/merge_errors.h"
 #include "docker/heads.h"
 #include "docker/request_types.h"
-#include "orchestrator/names/node_name.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
+#include "workloads/orchestrator/names/node_name.h"
 
 namespace proxy {
 namespace {

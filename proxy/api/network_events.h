@@ -5,7 +5,7 @@
 
 #include "cluster/nodes.h"
 #include "overlay/model/network_directory.h"
-#include "services/store/service_events.h"
+#include "workloads/services/store/service_events.h"
 
 namespace proxy {
 

@@ -2,7 +2,7 @@
 
 #include "base/api_error.h"
 #include "base/wall_clock.h"
-#include "catalog/fan_out.h"
+#include "cluster/catalog/fan_out.h"
 #include "docker/merge_json.h"
 #include "proxy/api/removal_rights.h"
 #include "proxy/merge/prune_plan.h"

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "catalog/context.h"
-#include "catalog/controller.h"
+#include "cluster/catalog/context.h"
+#include "cluster/catalog/controller.h"
 #include "overlay/datapath/data_path.h"
 #include "overlay/kernel/kernel_plan.h"
 

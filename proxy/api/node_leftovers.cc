@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/json.h"
-#include "catalog/network_record.h"
+#include "cluster/catalog/network_record.h"
 #include "docker/internal_objects.h"
 #include "docker/pseudo_image.h"
 

@@ -5,8 +5,8 @@
 #include "base/json.h"
 #include "cluster/agent/environments.h"
 #include "proxy/api/node_leftovers.h"
-#include "services/node/departure.h"
 #include "storage/views.h"
+#include "workloads/services/node/departure.h"
 
 namespace proxy {
 namespace {

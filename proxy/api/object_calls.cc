@@ -5,10 +5,10 @@
 #include "base/json.h"
 #include "base/url.h"
 #include "docker/heads.h"
-#include "orchestrator/names/node_name.h"
 #include "proxy/api/routes.h"
 #include "proxy/http/relay.h"
 #include "proxy/http/respond.h"
+#include "workloads/orchestrator/names/node_name.h"
 
 namespace proxy {
 

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "orchestrator/move/successors.h"
 #include "proxy/api/api_context.h"
+#include "workloads/orchestrator/move/successors.h"
 
 namespace proxy {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "catalog/api_routes.h"
+#include "cluster/catalog/api_routes.h"
 #include "proxy/http/respond.h"
 
 namespace proxy {

@@ -5,7 +5,7 @@
 #include "base/api_error.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/volume_record.h"
 #include "docker/protection.h"
 
 namespace proxy {

@@ -3,12 +3,12 @@
 // Rejects a client's request that would remove a locked object or change a system object
 // (docker/protection.h). droverd's own updates, failovers and drains do not pass through here.
 
-#include "catalog/container_index.h"
+#include "cluster/catalog/container_index.h"
 #include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "docker/filtered_query.h"
 #include "proxy/http/route.h"
-#include "services/spec/service.h"
+#include "workloads/services/spec/service.h"
 
 namespace proxy {
 

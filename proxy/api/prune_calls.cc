@@ -6,13 +6,13 @@
 #include "base/fault.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/volume_record.h"
 #include "docker/protection.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/api/removal_rights.h"
 #include "proxy/http/respond.h"
-#include "services/plan/plan.h"
-#include "services/spec/task_volumes.h"
+#include "workloads/services/plan/plan.h"
+#include "workloads/services/spec/task_volumes.h"
 
 namespace proxy {
 namespace {

@@ -7,7 +7,7 @@
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/api_context.h"
 #include "proxy/merge/prune_plan.h"
-#include "services/store/service_directory.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace proxy {
 

@@ -1,8 +1,8 @@
 #include "proxy/api/removal_rights.h"
 
-#include "allowlist/exceptions.h"
+#include "access/allowlist/exceptions.h"
 #include "base/status.h"
-#include "catalog/unprotected.h"
+#include "cluster/catalog/unprotected.h"
 
 namespace proxy {
 

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "catalog/restrictions.h"
+#include "cluster/catalog/restrictions.h"
 #include "proxy/http/exchange.h"
 
 namespace proxy {

@@ -6,9 +6,9 @@
 
 #include "base/url.h"
 #include "docker/query.h"
-#include "orchestrator/names/reserved_names.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/http/respond.h"
+#include "workloads/orchestrator/names/reserved_names.h"
 
 namespace proxy {
 

@@ -2,9 +2,9 @@
 
 // POST /containers/{id}/rename: the name is claimed from the cluster before the engine is asked.
 
-#include "orchestrator/names/name_claims.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
+#include "workloads/orchestrator/names/name_claims.h"
 
 namespace proxy {
 

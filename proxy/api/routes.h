@@ -7,7 +7,7 @@
 #include <tuple>
 #include <vector>
 
-#include "catalog/api_routes.h"
+#include "cluster/catalog/api_routes.h"
 #include "proxy/api/access_control.h"
 #include "proxy/api/balance_calls.h"
 #include "proxy/api/build_calls.h"

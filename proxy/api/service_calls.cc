@@ -2,25 +2,25 @@
 
 #include <utility>
 
-#include "apps/port_checks.h"
-#include "apps/second_writers.h"
 #include "base/api_error.h"
 #include "base/json.h"
 #include "base/url.h"
 #include "docker/query.h"
 #include "docker/request_types.h"
-#include "orchestrator/model/container_labels.h"
 #include "proxy/api/merged_logs.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
-#include "scheduler/placement_answers.h"
-#include "services/node/route_checks.h"
-#include "services/node/service_ingress.h"
-#include "services/spec/spec_json.h"
-#include "services/spec/volume_options.h"
-#include "services/store/clone.h"
-#include "services/store/protection_warnings.h"
+#include "workloads/apps/port_checks.h"
+#include "workloads/apps/second_writers.h"
+#include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/scheduler/placement_answers.h"
+#include "workloads/services/node/route_checks.h"
+#include "workloads/services/node/service_ingress.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/spec/volume_options.h"
+#include "workloads/services/store/clone.h"
+#include "workloads/services/store/protection_warnings.h"
 
 namespace proxy {
 namespace {

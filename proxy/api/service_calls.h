@@ -5,13 +5,13 @@
 #include <vector>
 
 #include "ingress/balancer.h"
-#include "orchestrator/images/image_trust.h"
-#include "orchestrator/move/draining.h"
 #include "overlay/model/network_directory.h"
 #include "proxy/api/api_context.h"
-#include "services/store/service_directory.h"
-#include "services/store/service_edits.h"
-#include "services/store/shown.h"
+#include "workloads/orchestrator/images/image_trust.h"
+#include "workloads/orchestrator/move/draining.h"
+#include "workloads/services/store/service_directory.h"
+#include "workloads/services/store/service_edits.h"
+#include "workloads/services/store/shown.h"
 
 namespace proxy {
 
@@ -32,7 +32,7 @@ class ServiceCalls {
   base::Task<> create(Exchange& exchange, RouteMatch match);
   base::Task<> inspect(Exchange& exchange, RouteMatch match);
   base::Task<> update(Exchange& exchange, RouteMatch match);
-  // The body: what is to be different (services/store/clone.h).
+  // The body: what is to be different (workloads/services/store/clone.h).
   base::Task<> clone(Exchange& exchange, RouteMatch match);
   base::Task<> remove(Exchange& exchange, RouteMatch match);
   base::Task<> logs(Exchange& exchange, RouteMatch match);

@@ -19,8 +19,8 @@
 #include "proxy/api/swarm_spec.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
-#include "scheduler/placement_answers.h"
-#include "services/node/departure.h"
+#include "workloads/scheduler/placement_answers.h"
+#include "workloads/services/node/departure.h"
 
 namespace proxy {
 namespace {

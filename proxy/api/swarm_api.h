@@ -6,10 +6,10 @@
 #include <string>
 
 #include "cluster/agent/agent.h"
-#include "orchestrator/move/draining.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/node_moves.h"
 #include "storage/views.h"
+#include "workloads/orchestrator/move/draining.h"
 
 namespace proxy {
 

@@ -16,7 +16,7 @@
 #include "proxy/merge/event_format.h"
 #include "proxy/merge/image_ids.h"
 #include "proxy/merge/merge_usage.h"
-#include "scheduler/placement_answers.h"
+#include "workloads/scheduler/placement_answers.h"
 
 namespace proxy {
 namespace {

@@ -4,19 +4,19 @@
 
 #include <vector>
 
-#include "catalog/api_versions.h"
-#include "catalog/merge.h"
-#include "catalog/object_index.h"
 #include "cluster/agent/agent.h"
-#include "health/health_events.h"
-#include "orchestrator/move/rebalancing.h"
+#include "cluster/catalog/api_versions.h"
+#include "cluster/catalog/merge.h"
+#include "cluster/catalog/object_index.h"
+#include "ingress/health/health_events.h"
 #include "overlay/host_networks.h"
 #include "overlay/model/network_directory.h"
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/swarm_api.h"
 #include "proxy/merge/merge_info.h"
-#include "services/store/service_events.h"
+#include "workloads/orchestrator/move/rebalancing.h"
+#include "workloads/services/store/service_events.h"
 
 namespace proxy {
 

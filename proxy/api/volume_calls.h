@@ -5,13 +5,13 @@
 
 #include <string>
 
-#include "catalog/held_claim.h"
+#include "cluster/catalog/held_claim.h"
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
 #include "storage/requests.h"
 #include "storage/views.h"
-#include "volumes/volume_claims.h"
+#include "workloads/volumes/volume_claims.h"
 
 namespace proxy {
 

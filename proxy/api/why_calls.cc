@@ -2,19 +2,19 @@
 
 #include <algorithm>
 
-#include "allowlist/blanking.h"
+#include "access/allowlist/blanking.h"
 #include "base/api_error.h"
 #include "base/host_addresses.h"
 #include "base/wall_clock.h"
-#include "catalog/container_spec.h"
-#include "catalog/leadership.h"
-#include "catalog/unprotected.h"
-#include "diagnosis/container_steps.h"
-#include "diagnosis/service_steps.h"
+#include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/leadership.h"
+#include "cluster/catalog/unprotected.h"
 #include "docker/query.h"
 #include "labels/decode.h"
+#include "operations/diagnosis/container_steps.h"
+#include "operations/diagnosis/service_steps.h"
 #include "proxy/http/respond.h"
-#include "services/store/dependencies.h"
+#include "workloads/services/store/dependencies.h"
 
 namespace proxy {
 namespace {

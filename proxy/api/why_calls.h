@@ -2,13 +2,13 @@
 
 // GET /drover/why: gathers the state that diagnosis/ explains for a container, a service or a URL.
 
-#include "diagnosis/explanation.h"
-#include "diagnosis/url_steps.h"
 #include "ingress/balancer.h"
-#include "orchestrator/create/placement_log.h"
+#include "operations/diagnosis/explanation.h"
+#include "operations/diagnosis/url_steps.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/container_calls.h"
-#include "services/leader/task_runner.h"
+#include "workloads/orchestrator/create/placement_log.h"
+#include "workloads/services/leader/task_runner.h"
 
 namespace proxy {
 

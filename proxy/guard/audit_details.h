@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "allowlist/requests.h"
+#include "access/allowlist/requests.h"
 
 namespace proxy {
 

@@ -4,16 +4,16 @@
 #include <tuple>
 #include <utility>
 
-#include "allowlist/containers.h"
+#include "access/allowlist/containers.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/container_spec.h"
+#include "cluster/catalog/container_spec.h"
 #include "docker/asked_image.h"
 #include "docker/heads.h"
 #include "docker/protection.h"
-#include "orchestrator/names/node_name.h"
-#include "services/spec/sidekicks.h"
-#include "services/spec/task.h"
+#include "workloads/orchestrator/names/node_name.h"
+#include "workloads/services/spec/sidekicks.h"
+#include "workloads/services/spec/task.h"
 
 namespace proxy {
 namespace {

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "allowlist/inspections.h"
-#include "catalog/context.h"
-#include "orchestrator/move/successors.h"
+#include "access/allowlist/inspections.h"
+#include "cluster/catalog/context.h"
+#include "workloads/orchestrator/move/successors.h"
 
 namespace proxy {
 

@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-#include "allowlist/requests.h"
+#include "access/allowlist/requests.h"
 
 namespace proxy {
 

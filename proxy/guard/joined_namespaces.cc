@@ -4,10 +4,10 @@
 #include <string_view>
 #include <utility>
 
-#include "allowlist/inspections.h"
+#include "access/allowlist/inspections.h"
 #include "base/json.h"
 #include "base/status.h"
-#include "catalog/unprotected.h"
+#include "cluster/catalog/unprotected.h"
 
 namespace proxy {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/restrictions.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/restrictions.h"
 #include "docker/create_request.h"
 
 namespace proxy {

@@ -1,6 +1,6 @@
 #include "proxy/guard/predecessor_check.h"
 
-#include "catalog/unprotected.h"
+#include "cluster/catalog/unprotected.h"
 #include "docker/short_id.h"
 #include "labels/identity.h"
 

@@ -3,9 +3,9 @@
 // Keeps a non-admin's container from replacing a protected one. A successor may take the fixed
 // addresses of its predecessor, which Compose's label or an affinity names.
 
-#include "catalog/container_index.h"
-#include "catalog/restrictions.h"
-#include "orchestrator/create/create_order.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/restrictions.h"
+#include "workloads/orchestrator/create/create_order.h"
 
 namespace proxy {
 

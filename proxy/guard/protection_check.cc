@@ -2,18 +2,18 @@
 
 #include <algorithm>
 
-#include "allowlist/exceptions.h"
+#include "access/allowlist/exceptions.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/network_record.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/network_record.h"
+#include "cluster/catalog/volume_record.h"
 #include "docker/internal_objects.h"
 #include "docker/protection.h"
-#include "orchestrator/names/node_name.h"
-#include "services/spec/predefined_networks.h"
-#include "services/spec/spec_json.h"
-#include "services/spec/task_files.h"
 #include "storage/jobs/volume_access.h"
+#include "workloads/orchestrator/names/node_name.h"
+#include "workloads/services/spec/predefined_networks.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/spec/task_files.h"
 
 namespace proxy {
 namespace {

@@ -11,8 +11,8 @@
 #include "proxy/guard/container_verdicts.h"
 #include "proxy/guard/stored_protection.h"
 #include "proxy/guard/volume_users.h"
-#include "services/module.h"
 #include "storage/worker/directory.h"
+#include "workloads/services/module.h"
 
 namespace proxy {
 

@@ -2,23 +2,23 @@
 
 #include <algorithm>
 
-#include "allowlist/exceptions.h"
-#include "allowlist/queries.h"
+#include "access/allowlist/exceptions.h"
+#include "access/allowlist/queries.h"
 #include "base/json.h"
 #include "base/offload.h"
 #include "base/url.h"
-#include "catalog/unprotected.h"
+#include "cluster/catalog/unprotected.h"
 #include "docker/heads.h"
 #include "docker/image_reference.h"
 #include "docker/query.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
-#include "orchestrator/names/reserved_names.h"
 #include "proxy/guard/audit_details.h"
 #include "proxy/guard/request_rewrite.h"
 #include "proxy/guard/response_blanking.h"
 #include "proxy/http/respond.h"
-#include "services/spec/container_template.h"
+#include "workloads/orchestrator/names/reserved_names.h"
+#include "workloads/services/spec/container_template.h"
 
 namespace proxy {
 namespace {

@@ -6,11 +6,11 @@
 #include <functional>
 #include <memory>
 
-#include "catalog/context.h"
+#include "cluster/catalog/context.h"
 #include "proxy/http/exchange.h"
 #include "proxy/http/route.h"
-#include "services/module.h"
 #include "storage/worker/directory.h"
+#include "workloads/services/module.h"
 
 namespace proxy {
 

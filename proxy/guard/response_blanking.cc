@@ -1,6 +1,6 @@
 #include "proxy/guard/response_blanking.h"
 
-#include "allowlist/blanking.h"
+#include "access/allowlist/blanking.h"
 #include "docker/merge_json.h"
 
 namespace proxy {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "catalog/principal.h"
+#include "cluster/catalog/principal.h"
 #include "proxy/guard/guarded_routes.h"
 #include "proxy/guard/protection_check.h"
 

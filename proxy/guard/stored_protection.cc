@@ -8,7 +8,7 @@
 #include "base/digest.h"
 #include "base/json.h"
 #include "docker/internal_objects.h"
-#include "services/spec/task.h"
+#include "workloads/services/spec/task.h"
 
 namespace proxy {
 namespace {

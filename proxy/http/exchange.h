@@ -10,7 +10,7 @@
 #include "base/http.h"
 #include "base/stream.h"
 #include "base/task.h"
-#include "catalog/principal.h"
+#include "cluster/catalog/principal.h"
 #include "proxy/http/body_budget.h"
 #include "proxy/http/forwarding.h"
 

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "auth/model/credential.h"
+#include "access/auth/model/credential.h"
 #include "cluster/nodes.h"
 
 namespace proxy {

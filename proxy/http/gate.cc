@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "auth/browser_session.h"
+#include "access/auth/browser_session.h"
 #include "docker/engine_state.h"
 #include "docker/protection.h"
 #include "docker/target.h"

@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "base/http.h"
-#include "catalog/principal.h"
+#include "cluster/catalog/principal.h"
 #include "proxy/http/route.h"
 
 namespace proxy {

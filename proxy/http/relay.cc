@@ -5,7 +5,7 @@
 #include "base/http_heads.h"
 #include "base/transfer.h"
 #include "base/tunnel.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 #include "proxy/http/respond.h"
 
 namespace proxy {

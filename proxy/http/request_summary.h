@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "base/time.h"
-#include "catalog/principal.h"
+#include "cluster/catalog/principal.h"
 #include "proxy/http/route.h"
 
 namespace proxy {

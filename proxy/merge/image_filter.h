@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "catalog/merge.h"
+#include "cluster/catalog/merge.h"
 
 namespace proxy {
 

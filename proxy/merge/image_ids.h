@@ -1,12 +1,12 @@
 #pragma once
 
-// Shows one ID for an image whose copies have different IDs (catalog/image_copies.h). Clients such
-// as Compose and Ansible compare a container's image ID with the ID of its tag. Pure.
+// Shows one ID for an image whose copies have different IDs (cluster/catalog/image_copies.h).
+// Clients such as Compose and Ansible compare a container's image ID with the ID of its tag. Pure.
 
 #include <string>
 #include <string_view>
 
-#include "catalog/image_copies.h"
+#include "cluster/catalog/image_copies.h"
 
 namespace proxy {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/status.h"
-#include "catalog/container_record.h"
+#include "cluster/catalog/container_record.h"
 #include "docker/filtered_query.h"
 
 namespace proxy {

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/merge.h"
+#include "cluster/catalog/merge.h"
 #include "proxy/merge/merge_plan.h"
 
 namespace proxy {

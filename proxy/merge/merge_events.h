@@ -15,7 +15,7 @@
 #include <string_view>
 #include <tuple>
 
-#include "catalog/merge.h"
+#include "cluster/catalog/merge.h"
 
 namespace proxy {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/merge.h"
+#include "cluster/catalog/merge.h"
 
 namespace proxy {
 

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/image_family.h"
+#include "cluster/catalog/image_family.h"
 #include "docker/filtered_query.h"
 
 namespace proxy {

@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "base/json.h"
-#include "catalog/network_record.h"
+#include "cluster/catalog/network_record.h"
 #include "docker/version.h"
 #include "labels/protection_labels.h"
 #include "labels/quantity.h"
-#include "services/spec/task.h"
+#include "workloads/services/spec/task.h"
 
 namespace proxy {
 namespace {

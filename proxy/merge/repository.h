@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/merge.h"
+#include "cluster/catalog/merge.h"
 
 namespace proxy {
 

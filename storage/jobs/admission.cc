@@ -1,11 +1,11 @@
 #include "storage/jobs/admission.h"
 
 #include "labels/protected_label.h"
-#include "orchestrator/model/container_labels.h"
 #include "storage/jobs/home_check.h"
 #include "storage/jobs/inherited_protection.h"
 #include "storage/jobs/label_sources.h"
 #include "storage/jobs/volume_access.h"
+#include "workloads/orchestrator/model/container_labels.h"
 
 namespace storage {
 

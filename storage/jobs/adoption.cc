@@ -4,11 +4,11 @@
 #include "base/wall_clock.h"
 #include "docker/internal_objects.h"
 #include "docker/status_text.h"
-#include "orchestrator/model/container_labels.h"
 #include "storage/jobs/groups.h"
 #include "storage/jobs/home_check.h"
 #include "storage/jobs/label_sources.h"
 #include "storage/jobs/per_node_volumes.h"
+#include "workloads/orchestrator/model/container_labels.h"
 
 namespace storage {
 namespace {

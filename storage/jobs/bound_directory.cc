@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "base/offload.h"
-#include "services/spec/mount_options.h"
+#include "workloads/services/spec/mount_options.h"
 
 namespace storage {
 namespace {

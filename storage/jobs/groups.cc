@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "base/wall_clock.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/volume_record.h"
 #include "storage/jobs/label_sources.h"
-#include "volumes/volume_conflicts.h"
+#include "workloads/volumes/volume_conflicts.h"
 
 namespace storage {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "allowlist/inspections.h"
+#include "access/allowlist/inspections.h"
 #include "labels/protected_label.h"
 #include "storage/jobs/adoption.h"
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "catalog/volume_record.h"
+#include "cluster/catalog/volume_record.h"
 #include "storage/jobs/users.h"
-#include "volumes/volume_conflicts.h"
+#include "workloads/volumes/volume_conflicts.h"
 
 namespace storage {
 

@@ -9,7 +9,7 @@ namespace {
 constexpr uint64_t littleBytes = 64 * 1024 * 1024;
 constexpr uint64_t fewFiles = 2'000;
 constexpr int maxLiveScans = 6;
-// After this time, a file that was just written is no longer suspect (replication/scan.h).
+// After this time, a file that was just written is no longer suspect (storage/replication/scan.h).
 constexpr milliseconds suspectFor(2'050);
 
 }  // namespace

@@ -1,7 +1,7 @@
 #include "storage/jobs/target_checks.h"
 
 #include "base/wall_clock.h"
-#include "volumes/volume_conflicts.h"
+#include "workloads/volumes/volume_conflicts.h"
 
 namespace storage {
 namespace {

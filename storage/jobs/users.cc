@@ -4,11 +4,11 @@
 
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/container_spec.h"
+#include "cluster/catalog/container_spec.h"
 #include "docker/internal_objects.h"
 #include "labels/decode.h"
-#include "orchestrator/model/container_labels.h"
 #include "storage/jobs/groups.h"
+#include "workloads/orchestrator/model/container_labels.h"
 
 namespace storage {
 namespace {

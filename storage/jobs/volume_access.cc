@@ -1,7 +1,7 @@
 #include "storage/jobs/volume_access.h"
 
-#include "allowlist/inspections.h"
-#include "catalog/unprotected.h"
+#include "access/allowlist/inspections.h"
+#include "cluster/catalog/unprotected.h"
 
 namespace storage {
 

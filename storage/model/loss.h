@@ -11,7 +11,7 @@
 
 namespace storage {
 
-// What the home has found (replication/home.h). Times are seconds since 1970.
+// What the home has found (storage/replication/home.h). Times are seconds since 1970.
 struct HomeFacts {
   bool exists = false, isEmpty = false;
   uint64_t identity = 0;

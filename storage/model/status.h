@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/record_kind.h"
+#include "cluster/catalog/record_kind.h"
 #include "storage/model/volume.h"
 
 namespace storage {

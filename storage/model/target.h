@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/json.h"
-#include "catalog/object_kind.h"
+#include "cluster/catalog/object_kind.h"
 
 namespace storage {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "catalog/object_kind.h"
+#include "cluster/catalog/object_kind.h"
 #include "labels/storage_policy.h"
 
 namespace storage {

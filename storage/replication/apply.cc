@@ -1,4 +1,4 @@
-#include "replication/apply.h"
+#include "storage/replication/apply.h"
 
 #include <fcntl.h>
 
@@ -6,10 +6,10 @@
 #include <cerrno>
 #include <stdexcept>
 
-#include "replication/attributes.h"
-#include "replication/files.h"
-#include "replication/frame.h"
-#include "replication/index.h"
+#include "storage/replication/attributes.h"
+#include "storage/replication/files.h"
+#include "storage/replication/frame.h"
+#include "storage/replication/index.h"
 
 namespace replication {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/fd.h"
-#include "replication/operation.h"
+#include "storage/replication/operation.h"
 
 namespace replication {
 

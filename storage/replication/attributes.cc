@@ -1,4 +1,4 @@
-#include "replication/attributes.h"
+#include "storage/replication/attributes.h"
 
 #include <fcntl.h>
 #include <linux/limits.h>
@@ -10,8 +10,8 @@
 #include <stdexcept>
 #include <vector>
 
-#include "replication/files.h"
-#include "replication/frame.h"
+#include "storage/replication/files.h"
+#include "storage/replication/frame.h"
 
 namespace replication {
 namespace {

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <utility>
 
-#include "replication/files.h"
-#include "replication/frame.h"
+#include "storage/replication/files.h"
+#include "storage/replication/frame.h"
 
 namespace replication {
 

@@ -1,11 +1,11 @@
-#include "replication/file_diff.h"
+#include "storage/replication/file_diff.h"
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <utility>
 
-#include "replication/files.h"
+#include "storage/replication/files.h"
 
 namespace replication {
 namespace {

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "replication/index.h"
-#include "replication/operation.h"
+#include "storage/replication/index.h"
+#include "storage/replication/operation.h"
 
 namespace replication {
 

@@ -1,4 +1,4 @@
-#include "replication/files.h"
+#include "storage/replication/files.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-#include "replication/frame.h"
+#include "storage/replication/frame.h"
 
 #include <zstd.h>
 
@@ -7,7 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "replication/files.h"
+#include "storage/replication/files.h"
 
 namespace replication {
 

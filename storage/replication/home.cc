@@ -1,4 +1,4 @@
-#include "replication/home.h"
+#include "storage/replication/home.h"
 
 #include <fcntl.h>
 #include <linux/magic.h>
@@ -12,7 +12,7 @@
 #include <optional>
 #include <sstream>
 
-#include "replication/index.h"
+#include "storage/replication/index.h"
 
 namespace replication {
 namespace {

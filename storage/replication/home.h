@@ -8,7 +8,7 @@
 
 #include <string>
 
-#include "replication/channel.h"
+#include "storage/replication/channel.h"
 
 namespace replication {
 

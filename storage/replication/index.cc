@@ -1,4 +1,4 @@
-#include "replication/index.h"
+#include "storage/replication/index.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -7,9 +7,9 @@
 #include <cstring>
 #include <unordered_map>
 
-#include "replication/files.h"
-#include "replication/frame.h"
-#include "replication/operation.h"
+#include "storage/replication/files.h"
+#include "storage/replication/frame.h"
+#include "storage/replication/operation.h"
 
 // An index is a version, the seed, the token, and the entries depth first. It is split into frames
 // between any two values.

@@ -1,11 +1,11 @@
-#include "replication/lock.h"
+#include "storage/replication/lock.h"
 
 #include <fcntl.h>
 
 #include <cerrno>
 #include <csignal>
 
-#include "replication/files.h"
+#include "storage/replication/files.h"
 
 namespace replication {
 

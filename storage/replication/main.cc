@@ -12,10 +12,10 @@
 #include <filesystem>
 #include <map>
 
-#include "replication/home.h"
-#include "replication/receiver.h"
-#include "replication/sender.h"
-#include "replication/supervisor.h"
+#include "storage/replication/home.h"
+#include "storage/replication/receiver.h"
+#include "storage/replication/sender.h"
+#include "storage/replication/supervisor.h"
 
 namespace replication {
 namespace {

@@ -1,12 +1,12 @@
-#include "replication/operation.h"
+#include "storage/replication/operation.h"
 
 #include <sys/stat.h>
 
 #include <climits>
 
-#include "replication/attributes.h"
-#include "replication/files.h"
-#include "replication/frame.h"
+#include "storage/replication/attributes.h"
+#include "storage/replication/files.h"
+#include "storage/replication/frame.h"
 
 namespace replication {
 namespace {

@@ -1,6 +1,6 @@
-#include "replication/receiver.h"
+#include "storage/replication/receiver.h"
 
-#include "replication/scan.h"
+#include "storage/replication/scan.h"
 
 namespace replication {
 namespace {

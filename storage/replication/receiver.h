@@ -7,8 +7,8 @@
 // 3. It stores passes until the commit, and reports "prepared".
 // 4. It waits for the command "apply", and reports "applied".
 
-#include "replication/channel.h"
-#include "replication/replica.h"
+#include "storage/replication/channel.h"
+#include "storage/replication/replica.h"
 
 namespace replication {
 

@@ -1,4 +1,4 @@
-#include "replication/replica.h"
+#include "storage/replication/replica.h"
 
 #include <fcntl.h>
 
@@ -8,9 +8,9 @@
 #include <filesystem>
 #include <system_error>
 
-#include "replication/files.h"
-#include "replication/frame.h"
-#include "replication/home.h"
+#include "storage/replication/files.h"
+#include "storage/replication/frame.h"
+#include "storage/replication/home.h"
 
 namespace replication {
 namespace {

@@ -11,9 +11,9 @@
 #include <string>
 
 #include "base/fd.h"
-#include "replication/apply.h"
-#include "replication/lock.h"
-#include "replication/replica_state.h"
+#include "storage/replication/apply.h"
+#include "storage/replication/lock.h"
+#include "storage/replication/replica_state.h"
 
 namespace replication {
 

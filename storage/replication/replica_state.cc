@@ -1,4 +1,4 @@
-#include "replication/replica_state.h"
+#include "storage/replication/replica_state.h"
 
 #include <fcntl.h>
 
@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "replication/files.h"
-#include "replication/frame.h"
-#include "replication/index.h"
+#include "storage/replication/files.h"
+#include "storage/replication/frame.h"
+#include "storage/replication/index.h"
 
 namespace replication {
 namespace {

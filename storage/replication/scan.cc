@@ -1,4 +1,4 @@
-#include "replication/scan.h"
+#include "storage/replication/scan.h"
 
 #include <fcntl.h>
 #include <linux/fs.h>
@@ -10,8 +10,8 @@
 #include <climits>
 #include <stdexcept>
 
-#include "replication/attributes.h"
-#include "replication/files.h"
+#include "storage/replication/attributes.h"
+#include "storage/replication/files.h"
 
 namespace replication {
 namespace {

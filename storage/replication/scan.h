@@ -19,9 +19,9 @@
 #include <vector>
 
 #include "base/fd.h"
-#include "replication/file_diff.h"
-#include "replication/index.h"
-#include "replication/operation.h"
+#include "storage/replication/file_diff.h"
+#include "storage/replication/index.h"
+#include "storage/replication/operation.h"
 
 namespace replication {
 

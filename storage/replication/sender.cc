@@ -1,4 +1,4 @@
-#include "replication/sender.h"
+#include "storage/replication/sender.h"
 
 #include <fcntl.h>
 #include <sys/random.h>
@@ -8,8 +8,8 @@
 #include <optional>
 #include <stdexcept>
 
-#include "replication/home.h"
-#include "replication/replica_state.h"
+#include "storage/replication/home.h"
+#include "storage/replication/replica_state.h"
 
 namespace replication {
 namespace {

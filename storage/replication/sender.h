@@ -8,8 +8,8 @@
 
 #include <string>
 
-#include "replication/channel.h"
-#include "replication/scan.h"
+#include "storage/replication/channel.h"
+#include "storage/replication/scan.h"
 
 namespace replication {
 

@@ -1,4 +1,4 @@
-#include "replication/supervisor.h"
+#include "storage/replication/supervisor.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -13,8 +13,8 @@
 #include <optional>
 #include <stdexcept>
 
-#include "replication/lock.h"
-#include "replication/replica.h"
+#include "storage/replication/lock.h"
+#include "storage/replication/replica.h"
 
 namespace replication {
 namespace {

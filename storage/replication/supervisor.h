@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "replication/channel.h"
+#include "storage/replication/channel.h"
 
 namespace replication {
 

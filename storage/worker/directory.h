@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
 #include "storage/model/volume.h"
 
 namespace storage {

@@ -3,7 +3,7 @@
 #include <stdexcept>
 
 #include "base/json.h"
-#include "replication/frame.h"
+#include "storage/replication/frame.h"
 #include "storage/worker/waiting.h"
 
 namespace storage {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 #include "storage/worker/exec_output.h"
 
 namespace storage {

@@ -1,7 +1,7 @@
 #pragma once
 
 // Takes the output of an exec apart: Docker's multiplexed stream, and the status lines that
-// drover-volume writes to stderr (replication/channel.h). Pure.
+// drover-volume writes to stderr (storage/replication/channel.h). Pure.
 
 #include <cstdint>
 #include <deque>

@@ -4,7 +4,7 @@
 
 #include "base/offload.h"
 #include "base/private_file.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
 
 namespace storage {
 

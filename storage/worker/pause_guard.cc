@@ -12,7 +12,7 @@
 #include <csignal>
 #include <system_error>
 
-#include "cli/client.h"
+#include "clients/cli/client.h"
 #include "docker/heads.h"
 
 namespace storage {

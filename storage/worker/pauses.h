@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "catalog/context.h"
+#include "cluster/catalog/context.h"
 #include "storage/worker/host_programs.h"
 
 namespace storage {

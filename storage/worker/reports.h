@@ -7,12 +7,12 @@
 #include <map>
 #include <string>
 
-#include "hooks/runner.h"
-#include "services/store/service_events.h"
 #include "storage/model/status.h"
 #include "storage/worker/directory.h"
 #include "storage/worker/peers.h"
 #include "storage/worker/waiting.h"
+#include "workloads/hooks/runner.h"
+#include "workloads/services/store/service_events.h"
 
 namespace storage {
 

@@ -88,7 +88,7 @@ class Repository {
   struct Run {
     Arguments arguments;
     Arguments options = {};    // of `drover-volume run`
-    Arguments variables = {};  // see replication/supervisor.h
+    Arguments variables = {};  // see storage/replication/supervisor.h
     Exec::Sink sink = nullptr;
     bool mayBeMissing = false;
     bool isProbe = false;

@@ -4,14 +4,14 @@
 
 #include <string>
 
-#include "orchestrator/module.h"
-#include "services/module.h"
 #include "storage/worker/jobs.h"
 #include "storage/worker/meetings.h"
 #include "storage/worker/pauses.h"
 #include "storage/worker/reports.h"
 #include "storage/worker/scratch.h"
 #include "storage/worker/workers.h"
+#include "workloads/orchestrator/module.h"
+#include "workloads/services/module.h"
 
 namespace storage {
 

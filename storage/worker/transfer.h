@@ -1,7 +1,7 @@
 #pragma once
 
 // One run of the change stream between two workers, which this node relays and directs. The steps
-// are those of replication/sender.h and replication/receiver.h.
+// are those of storage/replication/sender.h and storage/replication/receiver.h.
 
 #include <functional>
 #include <memory>

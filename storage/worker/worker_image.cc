@@ -15,7 +15,7 @@
 #include "base/digest.h"
 #include "docker/internal_objects.h"
 
-// See cmake/volume_program.cmake.
+// See contrib/cmake/volume_program.cmake.
 extern "C" const char droverVolumeProgram[], droverVolumeProgramEnd[];
 
 namespace storage {

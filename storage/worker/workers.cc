@@ -9,9 +9,9 @@
 #include "base/url.h"
 #include "docker/image_pull.h"
 #include "docker/internal_objects.h"
-#include "orchestrator/images/image_rules.h"
 #include "storage/model/snapshot.h"
 #include "storage/worker/worker_image.h"
+#include "workloads/orchestrator/images/image_rules.h"
 
 namespace storage {
 namespace {

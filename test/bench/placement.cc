@@ -4,7 +4,7 @@
 // usage: drover-bench-placement [NODES...]
 
 #include "labels/decode.h"
-#include "scheduler/place.h"
+#include "workloads/scheduler/place.h"
 
 #include <algorithm>
 #include <chrono>

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "services/plan/plan.h"
-#include "test/services/spec_text.h"
+#include "test/workloads/services/spec_text.h"
+#include "workloads/services/plan/plan.h"
 
 namespace {
 

@@ -1,6 +1,6 @@
 // Creating a container in a cluster: on which node it comes to be, and what that costs.
 
-#include "orchestrator/create/container_create.h"
+#include "workloads/orchestrator/create/container_create.h"
 
 #include <criterion/criterion.h>
 

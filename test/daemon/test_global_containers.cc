@@ -1,6 +1,6 @@
 // Global containers: what each node does on its own engine as originals come, change and go.
 
-#include "orchestrator/global/global_containers.h"
+#include "workloads/orchestrator/global/global_containers.h"
 
 #include <criterion/criterion.h>
 

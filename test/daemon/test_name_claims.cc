@@ -1,6 +1,6 @@
 // Names of containers: to whom one is granted, until when it is kept, and when it is free again.
 
-#include "orchestrator/names/name_claims.h"
+#include "workloads/orchestrator/names/name_claims.h"
 
 #include <criterion/criterion.h>
 

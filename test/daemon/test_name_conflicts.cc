@@ -1,7 +1,7 @@
 // Two containers of one name on two hosts: one gives way, but not to one that is merely not known
 // yet to be gone.
 
-#include "orchestrator/names/name_conflicts.h"
+#include "workloads/orchestrator/names/name_conflicts.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // The typed store, on whole clusters.
 
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
 
 #include <criterion/criterion.h>
 

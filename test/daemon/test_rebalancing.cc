@@ -1,6 +1,6 @@
 // Moves on demand: what is moved, what never is, and what comes of a move that fails.
 
-#include "orchestrator/move/rebalancing.h"
+#include "workloads/orchestrator/move/rebalancing.h"
 
 #include <criterion/criterion.h>
 

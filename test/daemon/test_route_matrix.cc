@@ -7,7 +7,7 @@
 #include <regex>
 #include <sstream>
 
-#include "auth/model/roles.h"
+#include "access/auth/model/roles.h"
 #include "base/digest.h"
 #include "base/wall_clock.h"
 #include "test/cluster_checks.h"
@@ -162,7 +162,7 @@ Test(route_matrix, every_route_has_a_permission) {
   std::set<std::string> lines;
   for (const proxy::Route& route : hosts.one().droverd->handlers.api.routes()) {
     const std::optional<auth::ActionRule> rule = auth::ruleOf(route.action);
-    cr_expect(rule.has_value(), "the action %s of %s is missing in auth/model/roles.cc",
+    cr_expect(rule.has_value(), "the action %s of %s is missing in access/auth/model/roles.cc",
               route.action.data(), route.pattern.data());
     std::string line(route.method.empty() ? "*" : route.method);
     line.append(" ")

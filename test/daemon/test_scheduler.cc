@@ -1,7 +1,7 @@
 // What placement knows of a cluster, from records and from creates that are under way; and that the
 // chosen node has the last word.
 
-#include "scheduler/scheduler.h"
+#include "workloads/scheduler/scheduler.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // Volumes of one name on several nodes: which of them are one too many.
 
-#include "volumes/volume_conflicts.h"
+#include "workloads/volumes/volume_conflicts.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // Which volumes may be moved as long as nobody has used them.
 
-#include "volumes/volume_move.h"
+#include "workloads/volumes/volume_move.h"
 
 #include <criterion/criterion.h>
 

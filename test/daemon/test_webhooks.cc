@@ -1,6 +1,6 @@
 // Webhooks that update services, with an engine that stands in for the registry.
 
-#include "services/webhooks/webhooks.h"
+#include "workloads/services/webhooks/webhooks.h"
 
 #include <criterion/criterion.h>
 

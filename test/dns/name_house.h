@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/record_feed.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/record_feed.h"
 #include "overlay/model/network_directory.h"
 #include "test/container_records.h"
 #include "test/node_id.h"

@@ -4,7 +4,7 @@
 
 #include <stdexcept>
 
-#include "auth/identification.h"
+#include "access/auth/identification.h"
 #include "test/faults/virtual_time.h"
 
 namespace faults {

@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "auth/model/decision.h"
+#include "access/auth/model/decision.h"
 #include "test/faults/access_requests.h"
 
 namespace faults {

@@ -7,7 +7,7 @@
 #include <stdexcept>
 
 #include "base/acceptor.h"
-#include "health/check.h"
+#include "ingress/health/check.h"
 #include "test/faults/virtual_time.h"
 
 namespace faults {

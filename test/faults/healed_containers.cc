@@ -4,9 +4,9 @@
 #include <chrono>
 #include <stdexcept>
 
-#include "orchestrator/model/container_labels.h"
-#include "orchestrator/model/healed.h"
 #include "test/faults/virtual_time.h"
+#include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/orchestrator/model/healed.h"
 
 namespace faults {
 namespace {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/model/container_labels.h"
 #include "test/faults/scenario.h"
+#include "workloads/orchestrator/model/container_labels.h"
 
 namespace faults {
 

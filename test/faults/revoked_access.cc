@@ -6,7 +6,7 @@
 #include <numeric>
 #include <stdexcept>
 
-#include "auth/model/garbage.h"
+#include "access/auth/model/garbage.h"
 
 namespace faults {
 namespace {

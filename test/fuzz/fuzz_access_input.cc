@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "auth/model/subject.h"
+#include "access/auth/model/subject.h"
 #include "base/base64.h"
 #include "proxy/http/forwarding.h"
 #include "test/fuzz/feed.h"

@@ -4,10 +4,10 @@
 #include <string>
 #include <string_view>
 
-#include "allowlist/blanking.h"
-#include "allowlist/inspections.h"
-#include "allowlist/queries.h"
-#include "allowlist/requests.h"
+#include "access/allowlist/blanking.h"
+#include "access/allowlist/inspections.h"
+#include "access/allowlist/queries.h"
+#include "access/allowlist/requests.h"
 #include "base/api_error.h"
 #include "docker/create_request.h"
 #include "test/fuzz/feed.h"

@@ -1,11 +1,11 @@
 // Any bytes as a file of the audit log, as the texts of an entry, as a query, as a cursor, as
 // another node's part of a page, or as the address of a syslog server.
 
-#include "audit/chain_check.h"
-#include "audit/page.h"
-#include "audit/settings.h"
+#include "access/audit/chain_check.h"
+#include "access/audit/page.h"
+#include "access/audit/settings.h"
 #include "base/api_error.h"
-#include "cli/audit_table.h"
+#include "clients/cli/audit_table.h"
 #include "test/fuzz/feed.h"
 
 #include <algorithm>

@@ -5,10 +5,10 @@
 #include <filesystem>
 #include <stdexcept>
 
-#include "replication/files.h"
-#include "replication/frame.h"
-#include "replication/index.h"
-#include "replication/operation.h"
+#include "storage/replication/files.h"
+#include "storage/replication/frame.h"
+#include "storage/replication/index.h"
+#include "storage/replication/operation.h"
 #include "test/fuzz/feed.h"
 
 namespace {

@@ -3,11 +3,11 @@
 #include <sstream>
 #include <string>
 
-#include "cli/arguments.h"
-#include "cli/errors.h"
-#include "cli/invocation.h"
-#include "cli/log_lines.h"
-#include "cli/table.h"
+#include "clients/cli/arguments.h"
+#include "clients/cli/errors.h"
+#include "clients/cli/invocation.h"
+#include "clients/cli/log_lines.h"
+#include "clients/cli/table.h"
 #include "test/fuzz/feed.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

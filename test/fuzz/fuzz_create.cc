@@ -6,13 +6,13 @@
 #include <string_view>
 
 #include "base/json.h"
-#include "catalog/container_index.h"
 #include "cluster/ca/cluster_config.h"
+#include "cluster/catalog/container_index.h"
 #include "cluster/node_record.h"
 #include "docker/merge_json.h"
 #include "labels/decode.h"
-#include "orchestrator/create/create_order.h"
 #include "test/fuzz/feed.h"
+#include "workloads/orchestrator/create/create_order.h"
 
 namespace {
 

@@ -3,10 +3,10 @@
 
 #include <string_view>
 
-#include "diagnosis/container_steps.h"
-#include "diagnosis/nat_rules.h"
-#include "diagnosis/traffic_checks.h"
-#include "diagnosis/url_steps.h"
+#include "operations/diagnosis/container_steps.h"
+#include "operations/diagnosis/nat_rules.h"
+#include "operations/diagnosis/traffic_checks.h"
+#include "operations/diagnosis/url_steps.h"
 #include "test/fuzz/feed.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

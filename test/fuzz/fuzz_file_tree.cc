@@ -3,8 +3,8 @@
 
 #include "docker/compose_project.h"
 #include "docker/file_tree.h"
-#include "services/spec/image_user.h"
 #include "test/fuzz/feed.h"
+#include "workloads/services/spec/image_user.h"
 
 #include <string>
 

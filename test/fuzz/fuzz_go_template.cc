@@ -4,8 +4,8 @@
 #include <string_view>
 
 #include "base/api_error.h"
-#include "templates/go_template.h"
 #include "test/fuzz/feed.h"
+#include "workloads/apps/templates/go_template.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

@@ -1,7 +1,7 @@
 // What an OIDC provider sends: an object with a token, a key set, claims and userinfo.
 
+#include "access/verifier/id_token.h"
 #include "test/fuzz/feed.h"
-#include "verifier/id_token.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const rapidjson::Document input = base::parseJson({reinterpret_cast<const char*>(data), size});

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "base/api_error.h"
-#include "templates/format.h"
 #include "test/fuzz/feed.h"
+#include "workloads/apps/templates/format.h"
 
 namespace {
 

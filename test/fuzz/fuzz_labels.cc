@@ -9,8 +9,8 @@
 #include "labels/keys.h"
 #include "labels/storage_policy.h"
 #include "labels/text.h"
-#include "scheduler/place.h"
 #include "test/fuzz/feed.h"
+#include "workloads/scheduler/place.h"
 
 #include "base/json.h"
 

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "metadata/metadata_answer.h"
+#include "dns/metadata/metadata_answer.h"
 #include "test/fuzz/feed.h"
 
 // The first line is a path, the second the header Accept, and the rest the tree, JSON.

@@ -3,11 +3,11 @@
 
 #include "base/api_error.h"
 #include "base/json.h"
-#include "monitoring/chart.h"
-#include "monitoring/counter_text.h"
-#include "monitoring/running_container.h"
-#include "monitoring/stats_json.h"
-#include "monitoring/stored_event.h"
+#include "operations/monitoring/chart.h"
+#include "operations/monitoring/counter_text.h"
+#include "operations/monitoring/running_container.h"
+#include "operations/monitoring/stats_json.h"
+#include "operations/monitoring/stored_event.h"
 #include "test/fuzz/feed.h"
 
 #include <string>

@@ -1,8 +1,8 @@
 // Any bytes as a notification target, or as the text of an event that is mailed.
 
-#include "hooks/mail.h"
-#include "hooks/target.h"
 #include "test/fuzz/feed.h"
+#include "workloads/hooks/mail.h"
+#include "workloads/hooks/target.h"
 
 #include <algorithm>
 #include <string>

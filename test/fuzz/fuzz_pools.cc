@@ -2,7 +2,7 @@
 
 #include <cstdlib>
 
-#include "pools/listing.h"
+#include "operations/pools/listing.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

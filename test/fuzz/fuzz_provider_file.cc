@@ -2,8 +2,8 @@
 
 #include <string_view>
 
+#include "access/signin/provider_settings.h"
 #include "base/api_error.h"
-#include "signin/provider_settings.h"
 #include "test/fuzz/feed.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

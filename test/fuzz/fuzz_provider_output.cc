@@ -4,7 +4,7 @@
 
 #include "base/utf8.h"
 #include "labels/text.h"
-#include "providers/protocol.h"
+#include "operations/providers/protocol.h"
 #include "test/fuzz/feed.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

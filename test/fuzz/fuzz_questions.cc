@@ -3,9 +3,9 @@
 #include <string_view>
 
 #include "base/api_error.h"
-#include "templates/answers.h"
-#include "templates/versions.h"
 #include "test/fuzz/feed.h"
+#include "workloads/apps/templates/answers.h"
+#include "workloads/apps/templates/versions.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const auto parsed = base::parseYamlTree({reinterpret_cast<const char*>(data), size});

@@ -4,20 +4,20 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/container_record.h"
-#include "catalog/container_spec.h"
-#include "catalog/global_labels.h"
-#include "catalog/image_record.h"
-#include "catalog/network_record.h"
-#include "catalog/object_index.h"
-#include "catalog/record_feed.h"
-#include "catalog/recovery_step.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/container_record.h"
+#include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/global_labels.h"
+#include "cluster/catalog/image_record.h"
+#include "cluster/catalog/network_record.h"
+#include "cluster/catalog/object_index.h"
+#include "cluster/catalog/record_feed.h"
+#include "cluster/catalog/recovery_step.h"
+#include "cluster/catalog/volume_record.h"
 #include "docker/merge_json.h"
-#include "health/check.h"
-#include "health/target.h"
-#include "orchestrator/model/healed.h"
+#include "ingress/health/check.h"
+#include "ingress/health/target.h"
 #include "test/fuzz/feed.h"
+#include "workloads/orchestrator/model/healed.h"
 
 namespace {
 

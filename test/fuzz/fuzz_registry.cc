@@ -3,8 +3,8 @@
 #include <string>
 #include <string_view>
 
-#include "services/store/registry_lookup.h"
 #include "test/fuzz/feed.h"
+#include "workloads/services/store/registry_lookup.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);

@@ -11,8 +11,8 @@
 #include "ingress/routing/weights.h"
 #include "labels/problem.h"
 #include "labels/rancher_balancer.h"
-#include "orchestrator/create/container_clone.h"
 #include "test/fuzz/feed.h"
+#include "workloads/orchestrator/create/container_clone.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   std::string_view body(reinterpret_cast<const char*>(data), size);

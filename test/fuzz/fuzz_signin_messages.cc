@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <string>
 
+#include "access/signin/identity.h"
+#include "access/signin/invitation.h"
+#include "access/signin/oauth_flow.h"
 #include "base/api_error.h"
-#include "signin/identity.h"
-#include "signin/invitation.h"
-#include "signin/oauth_flow.h"
 #include "test/fuzz/feed.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

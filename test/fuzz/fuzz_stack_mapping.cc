@@ -1,12 +1,12 @@
 // Any bytes as Compose's model of a project. It is refused with 400, or its specs can be stored,
 // compared and exported.
 
-#include "apps/model/data_changes.h"
-#include "apps/model/export.h"
-#include "apps/model/mapping.h"
-#include "apps/model/plan.h"
 #include "base/api_error.h"
 #include "test/fuzz/feed.h"
+#include "workloads/apps/model/data_changes.h"
+#include "workloads/apps/model/export.h"
+#include "workloads/apps/model/mapping.h"
+#include "workloads/apps/model/plan.h"
 
 #include <string>
 

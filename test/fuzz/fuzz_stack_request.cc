@@ -1,9 +1,9 @@
 // Any bytes as the body of a deploy, and as a Compose file whose references are searched. No path
 // that is accepted leaves the project.
 
-#include "apps/model/request.h"
 #include "base/api_error.h"
 #include "test/fuzz/feed.h"
+#include "workloads/apps/model/request.h"
 
 #include <string>
 

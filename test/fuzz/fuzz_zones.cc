@@ -4,9 +4,9 @@
 
 #include "base/api_error.h"
 #include "labels/external_dns.h"
+#include "operations/zones/dns_message.h"
+#include "operations/zones/plan.h"
 #include "test/fuzz/feed.h"
-#include "zones/dns_message.h"
-#include "zones/plan.h"
 
 namespace {
 

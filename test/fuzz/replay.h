@@ -1,7 +1,7 @@
 #pragma once
 
-// Replays the corpus of a fuzz target as a unit test. cmake/corpus_tests.cmake generates one test
-// for each target.
+// Replays the corpus of a fuzz target as a unit test. contrib/cmake/corpus_tests.cmake generates
+// one test for each target.
 
 #include <criterion/criterion.h>
 

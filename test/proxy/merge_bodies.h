@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/merge.h"
+#include "cluster/catalog/merge.h"
 
 namespace bodies {
 

@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "catalog/image_record.h"
-#include "catalog/network_record.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/image_record.h"
+#include "cluster/catalog/network_record.h"
+#include "cluster/catalog/volume_record.h"
 
 using namespace catalog;
 

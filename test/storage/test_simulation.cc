@@ -1,7 +1,7 @@
 // A model of hosts that move two volumes of one container, and fail them over, under seeded crashes
 // and partitions. The decisions are those of storage/model/plan.h. The steps around them imitate
-// storage/jobs and replication/replica.h, one step per tick, so that a fault can fall between any
-// two. The files are reduced to a count of writes; test/replication covers real ones.
+// storage/jobs and storage/replication/replica.h, one step per tick, so that a fault can fall
+// between any two. The files are reduced to a count of writes; test/replication covers real ones.
 
 #include <criterion/criterion.h>
 

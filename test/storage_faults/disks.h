@@ -37,7 +37,8 @@ struct Content {
   bool isEmpty() const { return *this == Content(); }
 };
 
-// These two follow replication/replica_state.h. A commit holds the result of its spooled passes.
+// These two follow storage/replication/replica_state.h. A commit holds the result of its spooled
+// passes.
 struct Commit {
   uint64_t sequence = 0, epoch = 0;
   int64_t capturedAtMs = 0;

@@ -1,7 +1,7 @@
 #pragma once
 
-// A fake of replication/replica.h, with the same methods, states and locks. It notices a tree that
-// was replaced, but no other change from outside.
+// A fake of storage/replication/replica.h, with the same methods, states and locks. It notices a
+// tree that was replaced, but no other change from outside.
 
 #include <string>
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// A fake of `drover-volume run -- /restic` (replication/supervisor.h), for the commands of
+// A fake of `drover-volume run -- /restic` (storage/replication/supervisor.h), for the commands of
 // storage/worker/repository.cc that save, list, copy, restore and forget snapshots. A repository is
 // a list of snapshots. It has no locks or keys, and is never damaged.
 

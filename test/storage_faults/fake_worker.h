@@ -1,8 +1,8 @@
 #pragma once
 
-// A fake of drover-volume (replication/main.cc). It has the real status lines and command frames.
-// Its change stream sends a whole tree as one number, and has no suspect or skipped files and no
-// verification. Its estimates are 0. test/replication covers the real program.
+// A fake of drover-volume (storage/replication/main.cc). It has the real status lines and command
+// frames. Its change stream sends a whole tree as one number, and has no suspect or skipped files
+// and no verification. Its estimates are 0. test/replication covers the real program.
 
 #include "test/storage_faults/process.h"
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/stream.h"
-#include "replication/frame.h"
+#include "storage/replication/frame.h"
 #include "test/storage_faults/world.h"
 
 namespace storage_faults {

@@ -1,10 +1,10 @@
-#include "apps/anonymous_volumes.h"
+#include "workloads/apps/anonymous_volumes.h"
 
 #include <algorithm>
 
-#include "apps/model/json_edit.h"
 #include "base/api_error.h"
 #include "base/url.h"
+#include "workloads/apps/model/json_edit.h"
 
 namespace apps {
 namespace {

@@ -2,7 +2,7 @@
 
 // Compose passes a container's anonymous volumes to its successor. A service's tasks get new ones.
 
-#include "apps/stacks.h"
+#include "workloads/apps/stacks.h"
 
 namespace apps {
 

@@ -1,4 +1,4 @@
-#include "apps/catalog_cache.h"
+#include "workloads/apps/catalog_cache.h"
 
 #include <unistd.h>
 
@@ -6,12 +6,12 @@
 #include <set>
 #include <utility>
 
-#include "apps/tools/shipped_files.h"
 #include "base/digest.h"
 #include "base/fault.h"
 #include "base/offload.h"
 #include "base/private_file.h"
-#include "templates/catalog.h"
+#include "workloads/apps/templates/catalog.h"
+#include "workloads/apps/tools/shipped_files.h"
 
 namespace apps {
 namespace {

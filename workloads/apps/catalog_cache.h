@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
-#include "apps/catalog_object.h"
-#include "apps/catalog_pack.h"
-#include "apps/tools/git.h"
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/status.h"
+#include "workloads/apps/catalog_object.h"
+#include "workloads/apps/catalog_pack.h"
+#include "workloads/apps/tools/git.h"
 
 namespace apps {
 

@@ -1,4 +1,4 @@
-#include "apps/catalog_object.h"
+#include "workloads/apps/catalog_object.h"
 
 #include "base/json.h"
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "apps/model/git_remote.h"
-#include "catalog/object_kind.h"
+#include "cluster/catalog/object_kind.h"
+#include "workloads/apps/model/git_remote.h"
 
 namespace apps {
 

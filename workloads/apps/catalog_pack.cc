@@ -1,4 +1,4 @@
-#include "apps/catalog_pack.h"
+#include "workloads/apps/catalog_pack.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -11,8 +11,8 @@
 #include "base/base64.h"
 #include "base/digest.h"
 #include "base/json.h"
-#include "templates/answers.h"
-#include "templates/catalog.h"
+#include "workloads/apps/templates/answers.h"
+#include "workloads/apps/templates/catalog.h"
 
 namespace apps {
 namespace {

@@ -1,4 +1,4 @@
-#include "apps/catalog_views.h"
+#include "workloads/apps/catalog_views.h"
 
 #include <algorithm>
 #include <cctype>
@@ -8,7 +8,7 @@
 #include "base/base64.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
-#include "templates/catalog.h"
+#include "workloads/apps/templates/catalog.h"
 
 namespace apps {
 namespace {

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "apps/catalog_object.h"
-#include "apps/catalog_pack.h"
+#include "workloads/apps/catalog_object.h"
+#include "workloads/apps/catalog_pack.h"
 
 namespace apps {
 

@@ -1,4 +1,4 @@
-#include "apps/catalogs.h"
+#include "workloads/apps/catalogs.h"
 
 #include <re2/re2.h>
 
@@ -6,9 +6,9 @@
 #include <functional>
 #include <utility>
 
-#include "apps/catalog_views.h"
 #include "base/offload.h"
 #include "base/wall_clock.h"
+#include "workloads/apps/catalog_views.h"
 
 namespace apps {
 namespace {

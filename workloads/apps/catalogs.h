@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "apps/catalog_cache.h"
-#include "apps/model/template_origin.h"
-#include "apps/tools/git.h"
-#include "catalog/context.h"
+#include "cluster/catalog/context.h"
+#include "workloads/apps/catalog_cache.h"
+#include "workloads/apps/model/template_origin.h"
+#include "workloads/apps/tools/git.h"
 
 namespace apps {
 

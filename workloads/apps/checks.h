@@ -2,9 +2,9 @@
 
 // Checks the specs of a stack against the cluster, before anything is written.
 
-#include "apps/model/json_edit.h"
-#include "apps/model/request.h"
-#include "apps/stacks.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/request.h"
+#include "workloads/apps/stacks.h"
 
 namespace apps {
 

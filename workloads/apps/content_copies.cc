@@ -1,11 +1,11 @@
-#include "apps/content_copies.h"
+#include "workloads/apps/content_copies.h"
 
 #include <algorithm>
 
-#include "apps/model/data_changes.h"
-#include "apps/model/json_edit.h"
 #include "base/digest.h"
-#include "services/spec/task_files.h"
+#include "workloads/apps/model/data_changes.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/services/spec/task_files.h"
 
 namespace apps {
 namespace {

@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "apps/stacks.h"
-#include "apps/tools/content_store.h"
+#include "workloads/apps/stacks.h"
+#include "workloads/apps/tools/content_store.h"
 
 namespace apps {
 

@@ -1,10 +1,10 @@
-#include "apps/data_checks.h"
+#include "workloads/apps/data_checks.h"
 
 #include <algorithm>
 
-#include "apps/model/json_edit.h"
-#include "apps/model/writers.h"
-#include "services/spec/shared_directory.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/writers.h"
+#include "workloads/services/spec/shared_directory.h"
 
 namespace apps {
 

@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "apps/model/plan.h"
-#include "catalog/object_index.h"
-#include "services/spec/service.h"
+#include "cluster/catalog/object_index.h"
+#include "workloads/apps/model/plan.h"
+#include "workloads/services/spec/service.h"
 
 namespace apps {
 

@@ -1,9 +1,9 @@
-#include "apps/deployer.h"
+#include "workloads/apps/deployer.h"
 
-#include "apps/model/data_changes.h"
-#include "apps/sources.h"
 #include "base/wall_clock.h"
-#include "services/plan/unplaced.h"
+#include "workloads/apps/model/data_changes.h"
+#include "workloads/apps/sources.h"
+#include "workloads/services/plan/unplaced.h"
 
 namespace apps {
 namespace {

@@ -7,9 +7,9 @@
 #include <set>
 #include <string>
 
-#include "apps/mount_delivery.h"
-#include "apps/stack_edits.h"
-#include "hooks/module.h"
+#include "workloads/apps/mount_delivery.h"
+#include "workloads/apps/stack_edits.h"
+#include "workloads/hooks/module.h"
 
 namespace apps {
 

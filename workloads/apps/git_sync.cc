@@ -1,12 +1,12 @@
-#include "apps/git_sync.h"
+#include "workloads/apps/git_sync.h"
 
 #include <re2/re2.h>
 
 #include <algorithm>
 
-#include "apps/deployer.h"
-#include "apps/model/stopping.h"
 #include "base/fault.h"
+#include "workloads/apps/deployer.h"
+#include "workloads/apps/model/stopping.h"
 
 namespace apps {
 namespace {

@@ -6,8 +6,8 @@
 #include <map>
 #include <string>
 
-#include "apps/planner.h"
-#include "hooks/module.h"
+#include "workloads/apps/planner.h"
+#include "workloads/hooks/module.h"
 
 namespace apps {
 

@@ -1,11 +1,11 @@
-#include "apps/ignored_protection.h"
+#include "workloads/apps/ignored_protection.h"
 
 #include <algorithm>
 #include <set>
 
-#include "apps/model/json_edit.h"
 #include "base/api_error.h"
 #include "labels/protected_label.h"
+#include "workloads/apps/model/json_edit.h"
 
 namespace apps {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "apps/model/plan.h"
-#include "catalog/context.h"
+#include "cluster/catalog/context.h"
 #include "overlay/model/network_directory.h"
+#include "workloads/apps/model/plan.h"
 
 namespace apps {
 

@@ -1,6 +1,6 @@
 // Decides which image each service of a stack runs.
 
-#include "apps/checks.h"
+#include "workloads/apps/checks.h"
 
 #include "base/fault.h"
 #include "docker/pseudo_image.h"

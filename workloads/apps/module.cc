@@ -1,4 +1,4 @@
-#include "apps/module.h"
+#include "workloads/apps/module.h"
 
 namespace apps {
 

@@ -4,10 +4,10 @@
 
 #include <string>
 
-#include "apps/deployer.h"
-#include "apps/git_sync.h"
-#include "apps/settings.h"
-#include "apps/stack_routes.h"
+#include "workloads/apps/deployer.h"
+#include "workloads/apps/git_sync.h"
+#include "workloads/apps/settings.h"
+#include "workloads/apps/stack_routes.h"
 
 namespace apps {
 

@@ -1,10 +1,10 @@
-#include "apps/mount_delivery.h"
+#include "workloads/apps/mount_delivery.h"
 
 #include <algorithm>
 
-#include "apps/model/data_changes.h"
-#include "apps/model/json_edit.h"
 #include "docker/version.h"
+#include "workloads/apps/model/data_changes.h"
+#include "workloads/apps/model/json_edit.h"
 
 namespace apps {
 namespace {

@@ -3,10 +3,10 @@
 // Brings the trees of a stack to the nodes of its tasks: content as files that the container
 // mounts, and data as a merge into its volume. The functions throw base::ApiError.
 
-#include "apps/content_copies.h"
-#include "apps/model/json_edit.h"
-#include "apps/stack_access.h"
-#include "apps/tools/merge_runner.h"
+#include "workloads/apps/content_copies.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/stack_access.h"
+#include "workloads/apps/tools/merge_runner.h"
 
 namespace apps {
 

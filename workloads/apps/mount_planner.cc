@@ -1,11 +1,11 @@
-#include "apps/mount_planner.h"
+#include "workloads/apps/mount_planner.h"
 
 #include <algorithm>
 
-#include "apps/model/mapping.h"
 #include "base/utf8.h"
 #include "labels/text.h"
-#include "services/spec/task_files.h"
+#include "workloads/apps/model/mapping.h"
+#include "workloads/services/spec/task_files.h"
 
 namespace apps {
 namespace {

@@ -4,9 +4,9 @@
 // would overwrite, hide or detach data, and the copies of its files. The functions throw
 // base::ApiError, and their arguments must outlive their tasks.
 
-#include "apps/model/data_changes.h"
-#include "apps/mount_delivery.h"
-#include "apps/mount_sources.h"
+#include "workloads/apps/model/data_changes.h"
+#include "workloads/apps/mount_delivery.h"
+#include "workloads/apps/mount_sources.h"
 
 namespace apps {
 

@@ -1,9 +1,9 @@
-#include "apps/mount_sources.h"
+#include "workloads/apps/mount_sources.h"
 
 #include <algorithm>
 
-#include "apps/tools/git_listing.h"
 #include "base/digest.h"
+#include "workloads/apps/tools/git_listing.h"
 
 namespace apps {
 namespace {

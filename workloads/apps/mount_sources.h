@@ -4,9 +4,9 @@
 // among the project's files. The functions throw base::ApiError, and their arguments must outlive
 // their tasks.
 
-#include "apps/content_copies.h"
-#include "apps/model/mounted_paths.h"
-#include "apps/sources.h"
+#include "workloads/apps/content_copies.h"
+#include "workloads/apps/model/mounted_paths.h"
+#include "workloads/apps/sources.h"
 
 namespace apps {
 

@@ -1,4 +1,4 @@
-#include "apps/node_checks.h"
+#include "workloads/apps/node_checks.h"
 
 #include <algorithm>
 

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "apps/model/plan.h"
-#include "apps/stacks.h"
+#include "workloads/apps/model/plan.h"
+#include "workloads/apps/stacks.h"
 
 namespace apps {
 

@@ -1,10 +1,10 @@
 // Checks on which nodes the services of a stack could run.
 
-#include "apps/checks.h"
+#include "workloads/apps/checks.h"
 
-#include "apps/model/loopback.h"
 #include "docker/mount_source.h"
-#include "services/plan/unplaced.h"
+#include "workloads/apps/model/loopback.h"
+#include "workloads/services/plan/unplaced.h"
 
 namespace apps {
 namespace {

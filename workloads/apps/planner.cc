@@ -1,13 +1,13 @@
-#include "apps/planner.h"
+#include "workloads/apps/planner.h"
 
 #include <set>
 
-#include "apps/model/json_edit.h"
-#include "apps/model/loopback.h"
-#include "apps/model/lost_variables.h"
-#include "apps/tools/compose.h"
 #include "base/sandbox.h"
 #include "docker/project_search.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/loopback.h"
+#include "workloads/apps/model/lost_variables.h"
+#include "workloads/apps/tools/compose.h"
 
 namespace apps {
 namespace {

@@ -4,10 +4,10 @@
 // computes the plan, and stores a revision for the leader to apply. Nothing is written unless
 // every step passes. The functions return the plan's JSON and throw base::ApiError.
 
-#include "apps/checks.h"
-#include "apps/mount_planner.h"
-#include "apps/sources.h"
-#include "apps/stack_access.h"
+#include "workloads/apps/checks.h"
+#include "workloads/apps/mount_planner.h"
+#include "workloads/apps/sources.h"
+#include "workloads/apps/stack_access.h"
 
 namespace apps {
 

@@ -1,13 +1,13 @@
-#include "apps/port_checks.h"
+#include "workloads/apps/port_checks.h"
 
 #include <algorithm>
 #include <functional>
 
-#include "apps/model/stopping.h"
-#include "apps/model/writers.h"
 #include "base/api_error.h"
 #include "docker/loopback_address.h"
-#include "services/spec/spec_json.h"
+#include "workloads/apps/model/stopping.h"
+#include "workloads/apps/model/writers.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace apps {
 namespace {

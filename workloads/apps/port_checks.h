@@ -6,11 +6,11 @@
 #include <span>
 #include <string>
 
-#include "catalog/container_index.h"
+#include "cluster/catalog/container_index.h"
 #include "cluster/nodes.h"
 #include "ingress/balancer.h"
 #include "labels/policy.h"
-#include "services/store/service_directory.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace apps {
 

@@ -1,4 +1,4 @@
-#include "apps/port_probes.h"
+#include "workloads/apps/port_probes.h"
 
 #include <algorithm>
 #include <utility>

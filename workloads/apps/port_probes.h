@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "apps/model/port_verdict.h"
-#include "catalog/controller.h"
+#include "cluster/catalog/controller.h"
 #include "ingress/ports/port_service.h"
 #include "ingress/routing/backend_probe.h"
-#include "services/store/service_directory.h"
+#include "workloads/apps/model/port_verdict.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace apps {
 

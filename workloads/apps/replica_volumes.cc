@@ -1,7 +1,7 @@
 // Checks the named volumes that several tasks mount. Each node has its own, which begins empty.
 
-#include "apps/checks.h"
-#include "apps/model/stopping.h"
+#include "workloads/apps/checks.h"
+#include "workloads/apps/model/stopping.h"
 
 namespace apps {
 namespace {

@@ -1,12 +1,12 @@
-#include "apps/route_changes.h"
+#include "workloads/apps/route_changes.h"
 
 #include <algorithm>
 
-#include "apps/model/json_edit.h"
-#include "apps/model/port_verdict.h"
-#include "apps/model/stopping.h"
 #include "ingress/routing/route_rivals.h"
-#include "services/node/route_checks.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/port_verdict.h"
+#include "workloads/apps/model/stopping.h"
+#include "workloads/services/node/route_checks.h"
 
 namespace apps {
 namespace {

@@ -2,8 +2,8 @@
 
 // Compares the routes of a stack's services with each other, and with those of the running stack.
 
-#include "apps/model/specs.h"
 #include "ingress/balancer.h"
+#include "workloads/apps/model/specs.h"
 
 namespace apps {
 

@@ -1,16 +1,16 @@
-#include "apps/second_writers.h"
+#include "workloads/apps/second_writers.h"
 
 #include <algorithm>
 #include <vector>
 
-#include "apps/model/json_edit.h"
-#include "apps/model/stopping.h"
 #include "base/api_error.h"
-#include "catalog/container_spec.h"
+#include "cluster/catalog/container_spec.h"
 #include "docker/mount_source.h"
 #include "labels/routes.h"
 #include "labels/text.h"
-#include "services/spec/spec_json.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/stopping.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace apps {
 namespace {

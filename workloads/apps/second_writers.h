@@ -3,13 +3,13 @@
 // Keeps stacks and Compose projects from starting a second writer on the same data. The rule is in
 // model/writers.h; these functions decide which workloads it is applied to.
 
-#include "apps/model/plan.h"
-#include "apps/model/specs.h"
-#include "apps/model/writers.h"
-#include "catalog/container_index.h"
+#include "cluster/catalog/container_index.h"
 #include "cluster/nodes.h"
 #include "cluster/records.h"
-#include "services/store/service_directory.h"
+#include "workloads/apps/model/plan.h"
+#include "workloads/apps/model/specs.h"
+#include "workloads/apps/model/writers.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace apps {
 

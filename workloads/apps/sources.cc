@@ -1,11 +1,11 @@
-#include "apps/sources.h"
+#include "workloads/apps/sources.h"
 
 #include <algorithm>
 
 #include "labels/text.h"
-#include "templates/answers.h"
-#include "templates/format.h"
-#include "templates/versions.h"
+#include "workloads/apps/templates/answers.h"
+#include "workloads/apps/templates/format.h"
+#include "workloads/apps/templates/versions.h"
 
 namespace apps {
 namespace {

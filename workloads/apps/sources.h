@@ -3,9 +3,9 @@
 // Gets the files of a deploy from its request, a Git repository, a catalog or the current revision,
 // and turns them into a Compose project. The functions throw base::ApiError.
 
-#include "apps/catalogs.h"
-#include "apps/model/request.h"
-#include "apps/stacks.h"
+#include "workloads/apps/catalogs.h"
+#include "workloads/apps/model/request.h"
+#include "workloads/apps/stacks.h"
 
 namespace apps {
 

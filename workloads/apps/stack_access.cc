@@ -1,14 +1,14 @@
-#include "apps/stack_access.h"
+#include "workloads/apps/stack_access.h"
 
 #include <algorithm>
 
-#include "allowlist/inspections.h"
-#include "allowlist/requests.h"
-#include "apps/catalog_object.h"
-#include "apps/model/json_edit.h"
-#include "catalog/unprotected.h"
-#include "services/spec/spec_json.h"
-#include "services/store/protection_warnings.h"
+#include "access/allowlist/inspections.h"
+#include "access/allowlist/requests.h"
+#include "cluster/catalog/unprotected.h"
+#include "workloads/apps/catalog_object.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/store/protection_warnings.h"
 
 namespace apps {
 namespace {

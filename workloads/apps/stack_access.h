@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "apps/stacks.h"
+#include "workloads/apps/stacks.h"
 
 namespace apps {
 

@@ -1,23 +1,23 @@
-#include "apps/stack_edits.h"
+#include "workloads/apps/stack_edits.h"
 
 #include <algorithm>
 #include <set>
 
-#include "apps/anonymous_volumes.h"
-#include "apps/checks.h"
-#include "apps/model/json_edit.h"
-#include "apps/model/removals.h"
-#include "apps/model/stopping.h"
-#include "apps/port_checks.h"
-#include "apps/second_writers.h"
 #include "base/base64.h"
 #include "base/wall_clock.h"
-#include "catalog/unprotected.h"
-#include "orchestrator/model/container_labels.h"
+#include "cluster/catalog/unprotected.h"
 #include "overlay/model/network_request.h"
-#include "services/spec/port_address.h"
-#include "services/spec/spec_json.h"
-#include "services/store/dependencies.h"
+#include "workloads/apps/anonymous_volumes.h"
+#include "workloads/apps/checks.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/removals.h"
+#include "workloads/apps/model/stopping.h"
+#include "workloads/apps/port_checks.h"
+#include "workloads/apps/second_writers.h"
+#include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/services/spec/port_address.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/store/dependencies.h"
 
 namespace apps {
 namespace {

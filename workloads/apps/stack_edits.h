@@ -5,7 +5,7 @@
 
 #include <functional>
 
-#include "apps/stack_access.h"
+#include "workloads/apps/stack_access.h"
 
 namespace apps {
 

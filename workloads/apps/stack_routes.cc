@@ -1,9 +1,9 @@
-#include "apps/stack_routes.h"
+#include "workloads/apps/stack_routes.h"
 
 #include <algorithm>
 
-#include "apps/model/export.h"
-#include "apps/module.h"
+#include "workloads/apps/model/export.h"
+#include "workloads/apps/module.h"
 
 namespace apps {
 namespace {

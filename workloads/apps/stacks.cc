@@ -1,14 +1,14 @@
-#include "apps/stacks.h"
+#include "workloads/apps/stacks.h"
 
 #include <algorithm>
 
-#include "apps/model/json_edit.h"
-#include "apps/port_checks.h"
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
-#include "services/node/service_ingress.h"
-#include "services/plan/places.h"
-#include "services/spec/predefined_networks.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/port_checks.h"
+#include "workloads/services/node/service_ingress.h"
+#include "workloads/services/plan/places.h"
+#include "workloads/services/spec/predefined_networks.h"
 
 namespace apps {
 namespace {

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "apps/model/convergence.h"
-#include "apps/model/plan.h"
-#include "apps/port_probes.h"
-#include "catalog/context.h"
-#include "services/module.h"
+#include "cluster/catalog/context.h"
+#include "workloads/apps/model/convergence.h"
+#include "workloads/apps/model/plan.h"
+#include "workloads/apps/port_probes.h"
+#include "workloads/services/module.h"
 
 namespace apps {
 

@@ -1,4 +1,4 @@
-#include "hooks/alertmanager.h"
+#include "workloads/hooks/alertmanager.h"
 
 #include <chrono>
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "hooks/event.h"
-#include "hooks/hook.h"
+#include "workloads/hooks/event.h"
+#include "workloads/hooks/hook.h"
 
 namespace hooks {
 

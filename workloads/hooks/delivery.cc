@@ -1,4 +1,4 @@
-#include "hooks/delivery.h"
+#include "workloads/hooks/delivery.h"
 
 #include <algorithm>
 #include <iomanip>
@@ -7,7 +7,7 @@
 #include "base/command.h"
 #include "base/response_text.h"
 #include "base/wall_clock.h"
-#include "hooks/mail.h"
+#include "workloads/hooks/mail.h"
 
 namespace hooks {
 namespace {

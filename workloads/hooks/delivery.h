@@ -6,8 +6,8 @@
 #include <string>
 
 #include "base/status.h"
-#include "hooks/event.h"
-#include "hooks/hook.h"
+#include "workloads/hooks/event.h"
+#include "workloads/hooks/hook.h"
 
 namespace hooks {
 

@@ -1,4 +1,4 @@
-#include "hooks/event.h"
+#include "workloads/hooks/event.h"
 
 #include "base/json.h"
 

@@ -1,11 +1,11 @@
-#include "hooks/hook.h"
+#include "workloads/hooks/hook.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "docker/merge_json.h"
-#include "hooks/alertmanager.h"
-#include "hooks/mail.h"
+#include "workloads/hooks/alertmanager.h"
+#include "workloads/hooks/mail.h"
 
 namespace hooks {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/status.h"
-#include "hooks/event.h"
+#include "workloads/hooks/event.h"
 
 namespace hooks {
 

@@ -1,4 +1,4 @@
-#include "hooks/mail.h"
+#include "workloads/hooks/mail.h"
 
 #include <algorithm>
 #include <cctype>

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "hooks/event.h"
-#include "hooks/hook.h"
+#include "workloads/hooks/event.h"
+#include "workloads/hooks/hook.h"
 
 namespace hooks {
 

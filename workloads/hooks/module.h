@@ -4,11 +4,11 @@
 
 #include <string>
 
-#include "hooks/runner.h"
-#include "hooks/settings.h"
-#include "hooks/targets.h"
-#include "hooks/watch.h"
 #include "ingress/module.h"
+#include "workloads/hooks/runner.h"
+#include "workloads/hooks/settings.h"
+#include "workloads/hooks/targets.h"
+#include "workloads/hooks/watch.h"
 
 namespace hooks {
 

@@ -1,4 +1,4 @@
-#include "hooks/runner.h"
+#include "workloads/hooks/runner.h"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "base/backoff.h"
 #include "base/fault.h"
 #include "base/offload.h"
-#include "hooks/alertmanager.h"
+#include "workloads/hooks/alertmanager.h"
 
 namespace hooks {
 namespace {

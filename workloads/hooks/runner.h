@@ -13,9 +13,9 @@
 #include "base/loop.h"
 #include "base/status.h"
 #include "base/task.h"
-#include "hooks/delivery.h"
-#include "hooks/event.h"
-#include "hooks/hook.h"
+#include "workloads/hooks/delivery.h"
+#include "workloads/hooks/event.h"
+#include "workloads/hooks/hook.h"
 
 namespace hooks {
 

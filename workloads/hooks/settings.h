@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/setting.h"
-#include "hooks/hook.h"
+#include "workloads/hooks/hook.h"
 
 namespace hooks {
 

@@ -1,10 +1,10 @@
-#include "hooks/target.h"
+#include "workloads/hooks/target.h"
 
 #include <algorithm>
 #include <cctype>
 
 #include "base/json.h"
-#include "hooks/mail.h"
+#include "workloads/hooks/mail.h"
 
 namespace hooks {
 namespace {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/status.h"
-#include "catalog/object_kind.h"
-#include "hooks/hook.h"
+#include "cluster/catalog/object_kind.h"
+#include "workloads/hooks/hook.h"
 
 namespace hooks {
 

@@ -1,4 +1,4 @@
-#include "hooks/targets.h"
+#include "workloads/hooks/targets.h"
 
 #include <algorithm>
 #include <utility>

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "catalog/context.h"
-#include "hooks/target.h"
+#include "cluster/catalog/context.h"
+#include "workloads/hooks/target.h"
 
 namespace hooks {
 

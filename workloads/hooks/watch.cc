@@ -1,4 +1,4 @@
-#include "hooks/watch.h"
+#include "workloads/hooks/watch.h"
 
 #include <sys/statvfs.h>
 
@@ -9,8 +9,8 @@
 
 #include "base/json.h"
 #include "base/wall_clock.h"
-#include "orchestrator/model/healed.h"
-#include "orchestrator/move/relocation.h"
+#include "workloads/orchestrator/model/healed.h"
+#include "workloads/orchestrator/move/relocation.h"
 
 namespace hooks {
 namespace {

@@ -8,12 +8,12 @@
 #include <set>
 #include <string>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/object_store.h"
 #include "docker/engine_state.h"
-#include "hooks/event.h"
-#include "hooks/runner.h"
+#include "workloads/hooks/event.h"
+#include "workloads/hooks/runner.h"
 
 namespace hooks {
 

@@ -1,4 +1,4 @@
-#include "orchestrator/container_removal.h"
+#include "workloads/orchestrator/container_removal.h"
 
 #include <algorithm>
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/container_record.h"
+#include "cluster/catalog/container_record.h"
 #include "labels/policy.h"
 
 namespace orchestrator {

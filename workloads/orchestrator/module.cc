@@ -1,4 +1,4 @@
-#include "orchestrator/module.h"
+#include "workloads/orchestrator/module.h"
 
 #include "base/api_error.h"
 #include "base/json.h"

@@ -5,17 +5,17 @@
 #include <string>
 
 #include "ingress/module.h"
-#include "orchestrator/create/container_create.h"
-#include "orchestrator/failover/fencing.h"
-#include "orchestrator/failover/healing.h"
-#include "orchestrator/failover/recovery.h"
-#include "orchestrator/global/global_containers.h"
-#include "orchestrator/images/admin_images.h"
-#include "orchestrator/move/draining.h"
-#include "orchestrator/move/rebalance_settings.h"
-#include "orchestrator/move/rebalancing.h"
-#include "orchestrator/names/name_conflicts.h"
-#include "volumes/module.h"
+#include "workloads/orchestrator/create/container_create.h"
+#include "workloads/orchestrator/failover/fencing.h"
+#include "workloads/orchestrator/failover/healing.h"
+#include "workloads/orchestrator/failover/recovery.h"
+#include "workloads/orchestrator/global/global_containers.h"
+#include "workloads/orchestrator/images/admin_images.h"
+#include "workloads/orchestrator/move/draining.h"
+#include "workloads/orchestrator/move/rebalance_settings.h"
+#include "workloads/orchestrator/move/rebalancing.h"
+#include "workloads/orchestrator/names/name_conflicts.h"
+#include "workloads/volumes/module.h"
 
 namespace orchestrator {
 

@@ -1,4 +1,4 @@
-#include "scheduler/amounts.h"
+#include "workloads/scheduler/amounts.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,4 +1,4 @@
-#include "scheduler/build_placement.h"
+#include "workloads/scheduler/build_placement.h"
 
 #include "base/json.h"
 #include "docker/heads.h"

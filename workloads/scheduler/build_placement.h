@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/locator.h"
-#include "scheduler/scheduler.h"
+#include "cluster/catalog/locator.h"
+#include "workloads/scheduler/scheduler.h"
 
 namespace scheduler {
 

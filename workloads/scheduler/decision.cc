@@ -1,12 +1,12 @@
-#include "scheduler/decision.h"
+#include "workloads/scheduler/decision.h"
 
 #include "base/hash.h"
-#include "catalog/moving_name.h"
+#include "cluster/catalog/moving_name.h"
 #include "docker/image_reference.h"
 #include "labels/fields.h"
 #include "labels/text.h"
-#include "scheduler/place.h"
-#include "scheduler/units.h"
+#include "workloads/scheduler/place.h"
+#include "workloads/scheduler/units.h"
 
 #include <algorithm>
 

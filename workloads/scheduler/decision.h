@@ -5,7 +5,7 @@
 // from.
 
 #include "labels/policy.h"
-#include "scheduler/world.h"
+#include "workloads/scheduler/world.h"
 
 #include <string>
 #include <vector>

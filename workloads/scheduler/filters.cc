@@ -1,10 +1,10 @@
-#include "scheduler/filters.h"
+#include "workloads/scheduler/filters.h"
 
 #include "docker/loopback_address.h"
 #include "labels/text.h"
-#include "scheduler/amounts.h"
-#include "scheduler/place.h"
-#include "scheduler/platform.h"
+#include "workloads/scheduler/amounts.h"
+#include "workloads/scheduler/place.h"
+#include "workloads/scheduler/platform.h"
 
 #include <algorithm>
 

@@ -3,7 +3,7 @@
 // What rules a node out. Each filter is one question; they are asked in the order of the list, and
 // the first that says no is the one that is told.
 
-#include "scheduler/decision.h"
+#include "workloads/scheduler/decision.h"
 
 #include <span>
 #include <string>

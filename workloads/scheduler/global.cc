@@ -1,7 +1,7 @@
-#include "scheduler/global.h"
+#include "workloads/scheduler/global.h"
 
-#include "scheduler/decision.h"
-#include "scheduler/filters.h"
+#include "workloads/scheduler/decision.h"
+#include "workloads/scheduler/filters.h"
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 
 // Containers of which each node that is eligible has one.
 
-#include "scheduler/place.h"
+#include "workloads/scheduler/place.h"
 
 #include <string>
 #include <string_view>

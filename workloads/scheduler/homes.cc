@@ -1,4 +1,4 @@
-#include "scheduler/homes.h"
+#include "workloads/scheduler/homes.h"
 
 #include <algorithm>
 
@@ -6,7 +6,7 @@
 #include "docker/loopback_address.h"
 #include "labels/fields.h"
 #include "labels/text.h"
-#include "scheduler/projects.h"
+#include "workloads/scheduler/projects.h"
 
 namespace scheduler {
 namespace {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "labels/policy.h"
-#include "scheduler/place.h"
-#include "scheduler/world.h"
+#include "workloads/scheduler/place.h"
+#include "workloads/scheduler/world.h"
 
 namespace scheduler {
 

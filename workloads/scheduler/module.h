@@ -2,9 +2,9 @@
 
 // Builds and connects the classes of this folder.
 
-#include "catalog/context.h"
-#include "scheduler/placement_settings.h"
-#include "scheduler/scheduler.h"
+#include "cluster/catalog/context.h"
+#include "workloads/scheduler/placement_settings.h"
+#include "workloads/scheduler/scheduler.h"
 
 namespace scheduler {
 

@@ -1,7 +1,7 @@
-#include "scheduler/place.h"
+#include "workloads/scheduler/place.h"
 
-#include "scheduler/decision.h"
-#include "scheduler/filters.h"
+#include "workloads/scheduler/decision.h"
+#include "workloads/scheduler/filters.h"
 
 #include <algorithm>
 #include <map>

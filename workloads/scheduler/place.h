@@ -7,8 +7,8 @@
 // which is best. The caller tries the candidates in order, since the engine has the last word.
 
 #include "labels/policy.h"
-#include "scheduler/score.h"
-#include "scheduler/world.h"
+#include "workloads/scheduler/score.h"
+#include "workloads/scheduler/world.h"
 
 #include <functional>
 #include <string>

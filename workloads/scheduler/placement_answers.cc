@@ -1,4 +1,4 @@
-#include "scheduler/placement_answers.h"
+#include "workloads/scheduler/placement_answers.h"
 
 #include <algorithm>
 #include <optional>

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "scheduler/place.h"
+#include "workloads/scheduler/place.h"
 
 namespace scheduler {
 

@@ -1,4 +1,4 @@
-#include "scheduler/platform.h"
+#include "workloads/scheduler/platform.h"
 
 #include "labels/text.h"
 

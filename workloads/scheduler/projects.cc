@@ -1,11 +1,11 @@
-#include "scheduler/projects.h"
+#include "workloads/scheduler/projects.h"
 
 #include <algorithm>
 #include <tuple>
 
 #include "labels/fields.h"
 #include "labels/text.h"
-#include "scheduler/filters.h"
+#include "workloads/scheduler/filters.h"
 
 namespace scheduler {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "labels/policy.h"
-#include "scheduler/world.h"
+#include "workloads/scheduler/world.h"
 
 namespace scheduler {
 

@@ -1,11 +1,11 @@
-#include "scheduler/rebalance.h"
+#include "workloads/scheduler/rebalance.h"
 
 #include "docker/joined_ports.h"
 #include "docker/loopback_address.h"
 #include "docker/protection.h"
-#include "scheduler/amounts.h"
-#include "scheduler/decision.h"
-#include "scheduler/homes.h"
+#include "workloads/scheduler/amounts.h"
+#include "workloads/scheduler/decision.h"
+#include "workloads/scheduler/homes.h"
 
 #include <algorithm>
 #include <set>

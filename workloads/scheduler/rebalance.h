@@ -3,7 +3,7 @@
 // Which container to move when nodes are loaded unevenly: one at a time, so that the caller can
 // wait until it runs before asking again.
 
-#include "scheduler/place.h"
+#include "workloads/scheduler/place.h"
 
 #include <optional>
 #include <span>

@@ -1,10 +1,10 @@
-#include "scheduler/scheduler.h"
+#include "workloads/scheduler/scheduler.h"
 
 #include <algorithm>
 
-#include "scheduler/global.h"
-#include "scheduler/homes.h"
-#include "scheduler/world_facts.h"
+#include "workloads/scheduler/global.h"
+#include "workloads/scheduler/homes.h"
+#include "workloads/scheduler/world_facts.h"
 
 namespace scheduler {
 namespace {

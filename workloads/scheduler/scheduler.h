@@ -18,22 +18,22 @@
 #include <utility>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/container_record.h"
-#include "catalog/image_record.h"
-#include "catalog/locator.h"
-#include "catalog/network_record.h"
-#include "catalog/record_feed.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/container_record.h"
+#include "cluster/catalog/image_record.h"
+#include "cluster/catalog/locator.h"
+#include "cluster/catalog/network_record.h"
+#include "cluster/catalog/record_feed.h"
+#include "cluster/catalog/volume_record.h"
 #include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "docker/object_kind.h"
 #include "docker/removed_binds.h"
-#include "scheduler/place.h"
-#include "scheduler/placement_settings.h"
-#include "scheduler/projects.h"
-#include "scheduler/rebalance.h"
-#include "scheduler/units.h"
+#include "workloads/scheduler/place.h"
+#include "workloads/scheduler/placement_settings.h"
+#include "workloads/scheduler/projects.h"
+#include "workloads/scheduler/rebalance.h"
+#include "workloads/scheduler/units.h"
 
 namespace scheduler {
 
@@ -118,7 +118,7 @@ class Scheduler {
   // Our records were published: those of pending containers may be among them.
   void published();
 
-  // What this node is for a global container with this policy (scheduler/global.h).
+  // What this node is for a global container with this policy (workloads/scheduler/global.h).
   struct GlobalFit {
     bool takes = false;  // is to have one
     bool keeps = false;  // may go on having one
@@ -150,14 +150,14 @@ class Scheduler {
   std::vector<std::string> publishAddresses(const std::string& node);
 
   // Returns the move that evens the load best after the moves in `assumed`, which a dry run has
-  // planned. See scheduler/rebalance.h.
+  // planned. See workloads/scheduler/rebalance.h.
   std::optional<Move> rebalance(std::span<const Movable> movables, Movers movers,
                                 std::span<const Move> assumed);
   // Returns why rebalancing never moves this container, or an empty string.
   std::string whyNotRebalanced(const labels::Policy& policy, const Container& container);
   // As it is known by record or expectation; nullptr if it is not. Valid until the next change.
   const Container* container(const std::string& id) const { return world_.container(id); }
-  // See scheduler/units.h; none if that one is not known.
+  // See workloads/scheduler/units.h; none if that one is not known.
   std::vector<const Container*> restOfUnit(const std::string& id) const {
     const Container* known = container(id);
     return known ? scheduler::restOfUnit(*known, world_) : std::vector<const Container*>();
@@ -182,7 +182,7 @@ class Scheduler {
   // Another one has its place, whatever the records of its lost node say.
   void containerReplaced(const std::string& id) { world_.eraseContainer(id); }
 
-  // See scheduler/units.h.
+  // See workloads/scheduler/units.h.
   std::map<std::string, std::string> ownOfUnit(const labels::Policy& policy) const {
     return scheduler::ownOfUnit(policy, world_);
   }

@@ -1,9 +1,9 @@
-#include "scheduler/score.h"
+#include "workloads/scheduler/score.h"
 
 #include "base/hash.h"
-#include "scheduler/amounts.h"
-#include "scheduler/decision.h"
-#include "scheduler/place.h"
+#include "workloads/scheduler/amounts.h"
+#include "workloads/scheduler/decision.h"
+#include "workloads/scheduler/place.h"
 
 #include <algorithm>
 #include <cmath>

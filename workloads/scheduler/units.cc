@@ -1,8 +1,8 @@
-#include "scheduler/units.h"
+#include "workloads/scheduler/units.h"
 
 #include <algorithm>
 
-#include "allowlist/inspections.h"
+#include "access/allowlist/inspections.h"
 #include "labels/fields.h"
 
 namespace scheduler {

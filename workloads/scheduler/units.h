@@ -4,7 +4,7 @@
 // units: containers of equal number that belong together.
 
 #include "labels/policy.h"
-#include "scheduler/world.h"
+#include "workloads/scheduler/world.h"
 
 #include <map>
 #include <string>

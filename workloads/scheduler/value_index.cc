@@ -1,4 +1,4 @@
-#include "scheduler/value_index.h"
+#include "workloads/scheduler/value_index.h"
 
 #include <algorithm>
 

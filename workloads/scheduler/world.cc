@@ -1,10 +1,10 @@
-#include "scheduler/world.h"
+#include "workloads/scheduler/world.h"
 
 #include "docker/image_reference.h"
 #include "labels/fields.h"
 #include "labels/words.h"
-#include "scheduler/platform.h"
-#include "scheduler/projects.h"
+#include "workloads/scheduler/platform.h"
+#include "workloads/scheduler/projects.h"
 
 #include <algorithm>
 #include <charconv>

@@ -13,9 +13,9 @@
 
 #include "labels/identity.h"
 #include "labels/node_rules.h"
-#include "scheduler/facts.h"
-#include "scheduler/managed_volume.h"
-#include "scheduler/value_index.h"
+#include "workloads/scheduler/facts.h"
+#include "workloads/scheduler/managed_volume.h"
+#include "workloads/scheduler/value_index.h"
 
 #include <array>
 #include <functional>

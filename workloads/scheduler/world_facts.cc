@@ -1,9 +1,9 @@
-#include "scheduler/world_facts.h"
+#include "workloads/scheduler/world_facts.h"
 
 #include <algorithm>
 
 #include "base/json.h"
-#include "catalog/global_labels.h"
+#include "cluster/catalog/global_labels.h"
 #include "labels/decode.h"
 
 namespace scheduler {

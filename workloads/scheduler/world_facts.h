@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "catalog/container_record.h"
+#include "cluster/catalog/container_record.h"
 #include "cluster/nodes.h"
-#include "scheduler/facts.h"
+#include "workloads/scheduler/facts.h"
 
 namespace scheduler {
 

@@ -1,8 +1,8 @@
-#include "services/module.h"
+#include "workloads/services/module.h"
 
-#include "services/node/service_ingress.h"
-#include "services/spec/spec_json.h"
-#include "services/store/protected_ports.h"
+#include "workloads/services/node/service_ingress.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/store/protected_ports.h"
 
 namespace services {
 namespace {

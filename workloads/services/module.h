@@ -2,19 +2,19 @@
 
 // Builds and connects the classes of this folder.
 
-#include "orchestrator/module.h"
-#include "services/leader/autoscaler.h"
-#include "services/leader/image_watch.h"
-#include "services/leader/service_controller.h"
-#include "services/leader/template_watch.h"
-#include "services/leader/virtual_ips.h"
-#include "services/node/file_keeper.h"
-#include "services/node/local_restarts.h"
-#include "services/node/sidekick_keeper.h"
-#include "services/store/data_edits.h"
-#include "services/store/node_events.h"
-#include "services/store/service_access.h"
-#include "services/webhooks/webhooks.h"
+#include "workloads/orchestrator/module.h"
+#include "workloads/services/leader/autoscaler.h"
+#include "workloads/services/leader/image_watch.h"
+#include "workloads/services/leader/service_controller.h"
+#include "workloads/services/leader/template_watch.h"
+#include "workloads/services/leader/virtual_ips.h"
+#include "workloads/services/node/file_keeper.h"
+#include "workloads/services/node/local_restarts.h"
+#include "workloads/services/node/sidekick_keeper.h"
+#include "workloads/services/store/data_edits.h"
+#include "workloads/services/store/node_events.h"
+#include "workloads/services/store/service_access.h"
+#include "workloads/services/webhooks/webhooks.h"
 
 namespace services {
 

@@ -2,11 +2,11 @@
 
 // Builds and connects the classes of this folder.
 
-#include "catalog/context.h"
-#include "scheduler/module.h"
-#include "volumes/volume_claims.h"
-#include "volumes/volume_conflicts.h"
-#include "volumes/volume_move.h"
+#include "cluster/catalog/context.h"
+#include "workloads/scheduler/module.h"
+#include "workloads/volumes/volume_claims.h"
+#include "workloads/volumes/volume_conflicts.h"
+#include "workloads/volumes/volume_move.h"
 
 namespace volumes {
 

@@ -1,13 +1,13 @@
-#include "volumes/volume_claims.h"
+#include "workloads/volumes/volume_claims.h"
 
 #include <algorithm>
 
 #include "base/backoff.h"
 #include "base/fault.h"
 #include "base/url.h"
-#include "catalog/leadership.h"
-#include "catalog/merge_errors.h"
 #include "cluster/ca/join_token.h"
+#include "cluster/catalog/leadership.h"
+#include "cluster/catalog/merge_errors.h"
 
 namespace volumes {
 namespace {

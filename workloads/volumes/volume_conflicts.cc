@@ -1,10 +1,10 @@
-#include "volumes/volume_conflicts.h"
+#include "workloads/volumes/volume_conflicts.h"
 
 #include <algorithm>
 #include <map>
 #include <utility>
 
-#include "catalog/volume_record.h"
+#include "cluster/catalog/volume_record.h"
 
 namespace volumes {
 namespace {

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/object_index.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/object_index.h"
 #include "cluster/records.h"
 
 namespace volumes {

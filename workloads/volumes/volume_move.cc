@@ -1,4 +1,4 @@
-#include "volumes/volume_move.h"
+#include "workloads/volumes/volume_move.h"
 
 #include <algorithm>
 #include <filesystem>

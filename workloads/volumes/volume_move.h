@@ -13,16 +13,16 @@
 #include <vector>
 
 #include "base/status.h"
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
-#include "catalog/object_index.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/locator.h"
+#include "cluster/catalog/node_client.h"
+#include "cluster/catalog/object_index.h"
 #include "cluster/causality.h"
 #include "cluster/records.h"
 #include "labels/policy.h"
-#include "scheduler/scheduler.h"
-#include "volumes/volume_claims.h"
+#include "workloads/scheduler/scheduler.h"
+#include "workloads/volumes/volume_claims.h"
 
 namespace volumes {
 

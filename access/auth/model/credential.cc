@@ -1,4 +1,4 @@
-#include "auth/model/credential.h"
+#include "access/auth/model/credential.h"
 
 #include <algorithm>
 #include <iterator>

@@ -1,4 +1,4 @@
-#include "auth/model/decision.h"
+#include "access/auth/model/decision.h"
 
 namespace auth {
 namespace {

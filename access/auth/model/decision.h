@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "auth/model/directory.h"
+#include "access/auth/model/directory.h"
 
 namespace auth {
 

@@ -1,4 +1,4 @@
-#include "auth/model/directory.h"
+#include "access/auth/model/directory.h"
 
 #include <algorithm>
 

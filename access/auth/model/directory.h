@@ -10,8 +10,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "auth/model/credential.h"
-#include "auth/model/objects.h"
+#include "access/auth/model/credential.h"
+#include "access/auth/model/objects.h"
 
 namespace auth {
 

@@ -1,4 +1,4 @@
-#include "auth/model/garbage.h"
+#include "access/auth/model/garbage.h"
 
 #include <algorithm>
 #include <unordered_set>

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "auth/model/directory.h"
+#include "access/auth/model/directory.h"
 
 namespace auth {
 

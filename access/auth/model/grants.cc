@@ -1,4 +1,4 @@
-#include "auth/model/grants.h"
+#include "access/auth/model/grants.h"
 
 #include <algorithm>
 

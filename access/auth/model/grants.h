@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "auth/model/directory.h"
-#include "catalog/principal.h"
+#include "access/auth/model/directory.h"
+#include "cluster/catalog/principal.h"
 
 namespace auth {
 

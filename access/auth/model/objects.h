@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "auth/model/roles.h"
-#include "catalog/object_kind.h"
-#include "catalog/restrictions.h"
+#include "access/auth/model/roles.h"
+#include "cluster/catalog/object_kind.h"
+#include "cluster/catalog/restrictions.h"
 #include "cluster/environment_keys.h"
 
 namespace auth {

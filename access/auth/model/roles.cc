@@ -1,4 +1,4 @@
-#include "auth/model/roles.h"
+#include "access/auth/model/roles.h"
 
 #include <algorithm>
 #include <iterator>

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "catalog/principal.h"
+#include "cluster/catalog/principal.h"
 
 namespace auth {
 

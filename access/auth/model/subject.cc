@@ -1,4 +1,4 @@
-#include "auth/model/subject.h"
+#include "access/auth/model/subject.h"
 
 #include <algorithm>
 

@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-#include "auth/model/directory.h"
+#include "access/auth/model/directory.h"
 #include "base/status.h"
 
 namespace auth {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "allowlist/containers.h"
-#include "allowlist/requests.h"
+#include "access/allowlist/containers.h"
+#include "access/allowlist/requests.h"
 #include "docker/merge_json.h"
 
 namespace test {

@@ -1,9 +1,9 @@
 #include <algorithm>
 #include <ctime>
 
-#include "allowlist/inspections.h"
+#include "access/allowlist/inspections.h"
 #include "docker/root_exceptions.h"
-#include "test/allowlist/checks.h"
+#include "test/access/allowlist/checks.h"
 
 using allowlist::checkContainer;
 using test::devRules;

@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "base/json.h"
-#include "test/allowlist/checks.h"
+#include "test/access/allowlist/checks.h"
 
 using allowlist::Body;
 

@@ -1,7 +1,7 @@
 // test/integration/test_cluster_members.py judges the inspections of real engines.
 
-#include "allowlist/inspections.h"
-#include "test/allowlist/checks.h"
+#include "access/allowlist/inspections.h"
+#include "test/access/allowlist/checks.h"
 
 using test::devRules;
 using test::expectAllowed;

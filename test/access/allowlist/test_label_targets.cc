@@ -2,7 +2,7 @@
 
 #include "labels/object_keys.h"
 #include "labels/storage_labels.h"
-#include "test/allowlist/checks.h"
+#include "test/access/allowlist/checks.h"
 
 namespace {
 

@@ -1,8 +1,8 @@
-#include "allowlist/blanking.h"
-#include "allowlist/exceptions.h"
-#include "allowlist/queries.h"
+#include "access/allowlist/blanking.h"
+#include "access/allowlist/exceptions.h"
+#include "access/allowlist/queries.h"
 #include "base/api_error.h"
-#include "test/allowlist/checks.h"
+#include "test/access/allowlist/checks.h"
 
 using allowlist::Body;
 using test::devRules;

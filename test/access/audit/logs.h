@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "audit/chain_check.h"
-#include "audit/chain_writer.h"
-#include "audit/files.h"
-#include "audit/scan.h"
+#include "access/audit/chain_check.h"
+#include "access/audit/chain_writer.h"
+#include "access/audit/files.h"
+#include "access/audit/scan.h"
 #include "base/json.h"
 #include "test/stage.h"
 

@@ -1,7 +1,7 @@
-#include "audit/chain_check.h"
+#include "access/audit/chain_check.h"
 
 #include "base/digest.h"
-#include "test/audit/logs.h"
+#include "test/access/audit/logs.h"
 #include "test/texts.h"
 
 using test::AuditDirectory;

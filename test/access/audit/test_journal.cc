@@ -1,12 +1,12 @@
-#include "audit/journal.h"
+#include "access/audit/journal.h"
 
 #include <sys/resource.h>
 #include <sys/un.h>
 
 #include <algorithm>
 
-#include "audit/syslog_export.h"
-#include "test/audit/logs.h"
+#include "access/audit/syslog_export.h"
+#include "test/access/audit/logs.h"
 #include "test/faults/virtual_time.h"
 #include "test/texts.h"
 

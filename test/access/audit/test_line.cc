@@ -1,8 +1,8 @@
-#include "audit/line.h"
+#include "access/audit/line.h"
 
-#include "audit/settings.h"
-#include "audit/syslog_export.h"
-#include "test/audit/logs.h"
+#include "access/audit/settings.h"
+#include "access/audit/syslog_export.h"
+#include "test/access/audit/logs.h"
 
 namespace {
 

@@ -1,4 +1,4 @@
-#include "audit/page.h"
+#include "access/audit/page.h"
 
 #include <sys/times.h>
 
@@ -6,7 +6,7 @@
 #include <set>
 
 #include "base/api_error.h"
-#include "test/audit/logs.h"
+#include "test/access/audit/logs.h"
 
 using test::Texts;
 

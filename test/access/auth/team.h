@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "auth/model/decision.h"
+#include "access/auth/model/decision.h"
 
 namespace test {
 

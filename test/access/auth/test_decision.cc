@@ -1,10 +1,10 @@
-#include "auth/model/decision.h"
+#include "access/auth/model/decision.h"
 
 #include <criterion/criterion.h>
 
 #include <ctime>
 
-#include "test/auth/team.h"
+#include "test/access/auth/team.h"
 
 using namespace auth;
 using test::Team;

@@ -1,8 +1,8 @@
-#include "auth/model/garbage.h"
+#include "access/auth/model/garbage.h"
 
 #include <criterion/criterion.h>
 
-#include "test/auth/team.h"
+#include "test/access/auth/team.h"
 
 using namespace auth;
 using test::Team;

@@ -1,10 +1,10 @@
 // What a user has given to others.
 
-#include "auth/model/grants.h"
+#include "access/auth/model/grants.h"
 
 #include <criterion/criterion.h>
 
-#include "test/auth/team.h"
+#include "test/access/auth/team.h"
 
 namespace {
 

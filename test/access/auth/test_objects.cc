@@ -1,4 +1,4 @@
-#include "auth/model/objects.h"
+#include "access/auth/model/objects.h"
 
 #include <criterion/criterion.h>
 

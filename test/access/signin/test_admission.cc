@@ -2,8 +2,8 @@
 
 #include <criterion/criterion.h>
 
-#include "signin/identity.h"
-#include "signin/invitation.h"
+#include "access/signin/identity.h"
+#include "access/signin/invitation.h"
 
 namespace {
 

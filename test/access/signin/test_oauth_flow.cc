@@ -1,6 +1,6 @@
 // The state of an OAuth sign-in, and where its code can go.
 
-#include "signin/oauth_flow.h"
+#include "access/signin/oauth_flow.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // Provider files as people write them.
 
-#include "signin/provider_settings.h"
+#include "access/signin/provider_settings.h"
 
 #include <criterion/criterion.h>
 

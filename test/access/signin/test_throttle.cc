@@ -1,13 +1,13 @@
 // Delays after wrong passwords, and the queue of drover-signin.
 
-#include "signin/throttle.h"
+#include "access/signin/throttle.h"
 
 #include <criterion/criterion.h>
 
 #include <list>
 #include <optional>
 
-#include "signin/run_queue.h"
+#include "access/signin/run_queue.h"
 
 namespace {
 

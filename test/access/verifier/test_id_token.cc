@@ -1,11 +1,11 @@
 // The claims of ID tokens, and the values in LDAP filters. The integration tests have signed
 // tokens.
 
-#include "verifier/id_token.h"
+#include "access/verifier/id_token.h"
 
 #include <criterion/criterion.h>
 
-#include "verifier/ldap_connection.h"
+#include "access/verifier/ldap_connection.h"
 
 namespace {
 

@@ -10,7 +10,7 @@
 #include <sstream>
 #include <thread>
 
-#include "cli/arguments.h"
+#include "clients/cli/arguments.h"
 
 namespace test {
 

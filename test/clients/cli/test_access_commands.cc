@@ -2,8 +2,8 @@
 
 #include <criterion/criterion.h>
 
-#include "cli/table.h"
-#include "test/cli/scripted_command.h"
+#include "clients/cli/table.h"
+#include "test/clients/cli/scripted_command.h"
 #include "test/texts.h"
 
 namespace {

@@ -1,6 +1,6 @@
 // The file of --answers.
 
-#include "cli/answers_file.h"
+#include "clients/cli/answers_file.h"
 
 #include <criterion/criterion.h>
 

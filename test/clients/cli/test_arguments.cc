@@ -1,11 +1,11 @@
-#include "cli/arguments.h"
+#include "clients/cli/arguments.h"
 
 #include <criterion/criterion.h>
 
 #include <sstream>
 
-#include "cli/errors.h"
-#include "cli/invocation.h"
+#include "clients/cli/errors.h"
+#include "clients/cli/invocation.h"
 #include "test/texts.h"
 
 namespace {

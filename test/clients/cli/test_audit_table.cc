@@ -1,4 +1,4 @@
-#include "cli/audit_table.h"
+#include "clients/cli/audit_table.h"
 
 #include <criterion/criterion.h>
 

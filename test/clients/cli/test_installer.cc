@@ -1,6 +1,6 @@
 #include <criterion/criterion.h>
 
-#include "cli/installer.h"
+#include "clients/cli/installer.h"
 
 // EC2 limits user data to 16 KiB.
 Test(installer, user_data_has_the_code_of_one_kind_and_fits_the_limit) {

@@ -2,9 +2,9 @@
 
 #include <criterion/criterion.h>
 
-#include "cli/docker_config.h"
-#include "cli/login_contexts.h"
-#include "cli/login_link.h"
+#include "clients/cli/docker_config.h"
+#include "clients/cli/login_contexts.h"
+#include "clients/cli/login_link.h"
 
 namespace {
 

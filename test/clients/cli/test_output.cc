@@ -1,14 +1,14 @@
-#include "cli/output.h"
+#include "clients/cli/output.h"
 
 #include <criterion/criterion.h>
 
 #include <sstream>
 
 #include "base/json.h"
-#include "cli/errors.h"
-#include "cli/log_lines.h"
-#include "cli/report.h"
-#include "cli/table.h"
+#include "clients/cli/errors.h"
+#include "clients/cli/log_lines.h"
+#include "clients/cli/report.h"
+#include "clients/cli/table.h"
 #include "test/texts.h"
 
 namespace {

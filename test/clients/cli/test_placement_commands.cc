@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "test/cli/scripted_command.h"
+#include "test/clients/cli/scripted_command.h"
 #include "test/texts.h"
 
 namespace {

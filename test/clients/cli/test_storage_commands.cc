@@ -4,8 +4,8 @@
 
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
-#include "cli/table.h"
-#include "test/cli/scripted_command.h"
+#include "clients/cli/table.h"
+#include "test/clients/cli/scripted_command.h"
 #include "test/texts.h"
 
 namespace {

@@ -1,6 +1,6 @@
 // Which requests the relay of `docker drover ui` passes on.
 
-#include "cli/ui_access.h"
+#include "clients/cli/ui_access.h"
 
 #include <criterion/criterion.h>
 

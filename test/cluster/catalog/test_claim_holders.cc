@@ -1,6 +1,6 @@
 // Who holds the names of containers and volumes, by the records of all nodes.
 
-#include "catalog/claim_holders.h"
+#include "cluster/catalog/claim_holders.h"
 
 #include <criterion/criterion.h>
 

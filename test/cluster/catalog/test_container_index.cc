@@ -1,6 +1,6 @@
 // Looking containers up as dockerd does, over those of all nodes.
 
-#include "catalog/container_index.h"
+#include "cluster/catalog/container_index.h"
 
 #include <criterion/criterion.h>
 

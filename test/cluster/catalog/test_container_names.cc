@@ -1,13 +1,13 @@
 // What containers are called, as inspections tell and records keep it.
 
-#include "catalog/container_names.h"
+#include "cluster/catalog/container_names.h"
 
 #include <criterion/criterion.h>
 
 #include <string>
 
-#include "catalog/container_record.h"
-#include "catalog/record_text.h"
+#include "cluster/catalog/container_record.h"
+#include "cluster/catalog/record_text.h"
 #include "docker/kept_names.h"
 #include "test/container_records.h"
 

@@ -1,12 +1,12 @@
 // Records of containers: made of list and inspection by their owner, read by all.
 
-#include "catalog/container_record.h"
+#include "cluster/catalog/container_record.h"
 
 #include <criterion/criterion.h>
 
 #include <string>
 
-#include "catalog/local_containers.h"
+#include "cluster/catalog/local_containers.h"
 #include "test/container_records.h"
 
 using namespace docker;

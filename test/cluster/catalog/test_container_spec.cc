@@ -1,12 +1,12 @@
 // What is needed to create a container again, from the engine's inspection of it.
 
-#include "catalog/container_spec.h"
+#include "cluster/catalog/container_spec.h"
 
 #include <criterion/criterion.h>
 
 #include <string>
 
-#include "catalog/local_containers.h"
+#include "cluster/catalog/local_containers.h"
 #include "test/container_records.h"
 
 using namespace catalog;

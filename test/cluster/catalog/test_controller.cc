@@ -1,4 +1,4 @@
-#include "catalog/controller.h"
+#include "cluster/catalog/controller.h"
 
 #include <criterion/criterion.h>
 

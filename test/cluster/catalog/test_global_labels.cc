@@ -1,6 +1,6 @@
 // The labels of global containers and of their copies: what they say, and how bodies get them.
 
-#include "catalog/global_labels.h"
+#include "cluster/catalog/global_labels.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // For how long a claim that ended as unreachable is tried again.
 
-#include "catalog/held_claim.h"
+#include "cluster/catalog/held_claim.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // Which images were made of which, by all engines.
 
-#include "catalog/image_family.h"
+#include "cluster/catalog/image_family.h"
 
 #include <criterion/criterion.h>
 

@@ -1,7 +1,7 @@
 // Who has an object: who is asked for it and in which order, and what is said when somebody cannot
 // be asked.
 
-#include "catalog/locator.h"
+#include "cluster/catalog/locator.h"
 
 #include <criterion/criterion.h>
 
@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "catalog/record_feed.h"
+#include "cluster/catalog/record_feed.h"
 #include "docker/heads.h"
 #include "test/container_records.h"
 #include "test/fake_docker.h"

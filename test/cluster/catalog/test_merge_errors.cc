@@ -1,6 +1,6 @@
 // What the client hears where nodes do not agree.
 
-#include "catalog/merge_errors.h"
+#include "cluster/catalog/merge_errors.h"
 #include "docker/heads.h"
 
 #include <criterion/criterion.h>

@@ -1,6 +1,6 @@
 // What containers are called that are to take the place of others.
 
-#include "catalog/moving_name.h"
+#include "cluster/catalog/moving_name.h"
 
 #include <criterion/criterion.h>
 

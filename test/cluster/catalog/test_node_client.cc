@@ -1,6 +1,6 @@
 // One node called: what it is asked, what came of it, and what our list of containers hears.
 
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 
 #include <criterion/criterion.h>
 

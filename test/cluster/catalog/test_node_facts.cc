@@ -1,6 +1,6 @@
 // What a node publishes of its engine.
 
-#include "catalog/node_facts.h"
+#include "cluster/catalog/node_facts.h"
 
 #include <criterion/criterion.h>
 

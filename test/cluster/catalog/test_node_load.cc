@@ -1,6 +1,6 @@
 // How busy this host is, as it is told to others.
 
-#include "catalog/node_load.h"
+#include "cluster/catalog/node_load.h"
 
 #include <criterion/criterion.h>
 

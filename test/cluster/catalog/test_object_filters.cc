@@ -1,6 +1,6 @@
 // Filters of lists of networks and volumes whose engine cannot be asked.
 
-#include "catalog/object_filters.h"
+#include "cluster/catalog/object_filters.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // Who holds which network, volume and image, by the records of all nodes.
 
-#include "catalog/object_index.h"
+#include "cluster/catalog/object_index.h"
 
 #include <criterion/criterion.h>
 

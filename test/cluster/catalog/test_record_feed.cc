@@ -1,6 +1,6 @@
 // Who is told of which records: each decoded once, in the order of those who follow.
 
-#include "catalog/record_feed.h"
+#include "cluster/catalog/record_feed.h"
 
 #include <criterion/criterion.h>
 

@@ -5,12 +5,12 @@
 
 #include <string>
 
-#include "catalog/container_record.h"
-#include "catalog/container_spec.h"
-#include "catalog/image_record.h"
-#include "catalog/network_record.h"
-#include "catalog/tag_index.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/container_record.h"
+#include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/image_record.h"
+#include "cluster/catalog/network_record.h"
+#include "cluster/catalog/tag_index.h"
+#include "cluster/catalog/volume_record.h"
 #include "docker/create_request.h"
 #include "docker/object_kind.h"
 #include "test/golden.h"

@@ -1,6 +1,6 @@
 // What containers ask of their host, from create requests, inspections and records.
 
-#include "catalog/resource_request.h"
+#include "cluster/catalog/resource_request.h"
 
 #include <criterion/criterion.h>
 

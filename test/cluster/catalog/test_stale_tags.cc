@@ -1,6 +1,6 @@
 // A node's list of images without the tags that mean other images.
 
-#include "catalog/stale_tags.h"
+#include "cluster/catalog/stale_tags.h"
 
 #include <criterion/criterion.h>
 

@@ -1,12 +1,12 @@
 // What tags mean by the records of all nodes, and what a node tells of its own.
 
-#include "catalog/tag_index.h"
+#include "cluster/catalog/tag_index.h"
 
 #include <criterion/criterion.h>
 
 #include <string>
 
-#include "catalog/object_index.h"
+#include "cluster/catalog/object_index.h"
 #include "test/node_id.h"
 
 using namespace catalog;

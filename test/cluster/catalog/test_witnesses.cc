@@ -1,6 +1,6 @@
 // Which nodes have to know of a rescheduled container.
 
-#include "catalog/witnesses.h"
+#include "cluster/catalog/witnesses.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // What containers learn of themselves and of those that they work with.
 
-#include "metadata/metadata_service.h"
+#include "dns/metadata/metadata_service.h"
 
 #include <criterion/criterion.h>
 

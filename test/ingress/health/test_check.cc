@@ -1,13 +1,13 @@
 // What is to be checked by what an engine tells, and how nodes tell each other.
 
-#include "health/check.h"
+#include "ingress/health/check.h"
 
 #include <criterion/criterion.h>
 
 #include <string>
 
-#include "health/probe.h"
-#include "health/target.h"
+#include "ingress/health/probe.h"
+#include "ingress/health/target.h"
 #include "test/node_id.h"
 
 using namespace health;

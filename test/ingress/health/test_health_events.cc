@@ -1,13 +1,13 @@
 // Events of containers that nodes check, as their records tell.
 
-#include "health/health_events.h"
+#include "ingress/health/health_events.h"
 
 #include <criterion/criterion.h>
 
 #include <string>
 
 #include "base/wall_clock.h"
-#include "catalog/recovery_step.h"
+#include "cluster/catalog/recovery_step.h"
 #include "test/node_id.h"
 
 using test::node;

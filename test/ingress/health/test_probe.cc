@@ -1,6 +1,6 @@
 // One probe against servers that answer well, wrong, late or not at all.
 
-#include "health/probe.h"
+#include "ingress/health/probe.h"
 
 #include <criterion/criterion.h>
 #include <netinet/in.h>

@@ -1,6 +1,6 @@
 // What clients see of containers that nodes check.
 
-#include "health/shown_health.h"
+#include "ingress/health/shown_health.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // Who checks a container, what an observer thinks probe by probe, and what all of them come to.
 
-#include "health/verdict.h"
+#include "ingress/health/verdict.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // The condition of each rule.
 
-#include "alerts/conditions.h"
+#include "operations/alerts/conditions.h"
 
 #include <criterion/criterion.h>
 

@@ -1,12 +1,12 @@
 // Three nodes that evaluate the rules and share a ledger: each incident is sent once.
 
-#include "alerts/evaluation.h"
+#include "operations/alerts/evaluation.h"
 
 #include <criterion/criterion.h>
 
 #include <array>
 
-#include "alerts/ledger.h"
+#include "operations/alerts/ledger.h"
 
 using namespace alerts;
 

@@ -1,6 +1,6 @@
 // The limits and the formats of the ledger.
 
-#include "alerts/ledger.h"
+#include "operations/alerts/ledger.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // Changes of rules, their limits, and their stored form.
 
-#include "alerts/rule.h"
+#include "operations/alerts/rule.h"
 
 #include <criterion/criterion.h>
 

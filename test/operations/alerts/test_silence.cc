@@ -1,6 +1,6 @@
 // What silences match, and their limits.
 
-#include "alerts/silence.h"
+#include "operations/alerts/silence.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // Counts of the last minutes.
 
-#include "alerts/windows.h"
+#include "operations/alerts/windows.h"
 
 #include <criterion/criterion.h>
 

@@ -1,8 +1,8 @@
 #include <criterion/criterion.h>
 
-#include "diagnosis/cluster_checks.h"
-#include "diagnosis/host_checks.h"
-#include "diagnosis/peer_checks.h"
+#include "operations/diagnosis/cluster_checks.h"
+#include "operations/diagnosis/host_checks.h"
+#include "operations/diagnosis/peer_checks.h"
 
 namespace {
 

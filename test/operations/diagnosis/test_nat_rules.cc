@@ -1,6 +1,6 @@
 // The networks whose NAT rule is missing. The rules are as iptables 1.8.9 lists Engine 28's.
 
-#include "diagnosis/nat_rules.h"
+#include "operations/diagnosis/nat_rules.h"
 
 #include <criterion/criterion.h>
 

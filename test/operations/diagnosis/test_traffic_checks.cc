@@ -1,6 +1,6 @@
 // The checks of `doctor` that send traffic from a container.
 
-#include "diagnosis/traffic_checks.h"
+#include "operations/diagnosis/traffic_checks.h"
 
 #include <criterion/criterion.h>
 

@@ -1,4 +1,4 @@
-#include "diagnosis/url_steps.h"
+#include "operations/diagnosis/url_steps.h"
 
 #include <criterion/criterion.h>
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "base/json.h"
-#include "monitoring/chart.h"
-#include "monitoring/recent_samples.h"
+#include "operations/monitoring/chart.h"
+#include "operations/monitoring/recent_samples.h"
 
 namespace test {
 

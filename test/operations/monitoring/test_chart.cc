@@ -1,8 +1,8 @@
-#include "monitoring/chart.h"
+#include "operations/monitoring/chart.h"
 
 #include <criterion/criterion.h>
 
-#include "test/monitoring/samples.h"
+#include "test/operations/monitoring/samples.h"
 
 using test::sampleAt;
 using test::usingCores;

@@ -1,13 +1,13 @@
 // The files have the formats of proc(5) and of the kernel's cgroup-v1 and cgroup-v2 documents.
 
-#include "monitoring/counter_files.h"
+#include "operations/monitoring/counter_files.h"
 
 #include <criterion/criterion.h>
 
 #include <filesystem>
 #include <fstream>
 
-#include "monitoring/counter_text.h"
+#include "operations/monitoring/counter_text.h"
 #include "test/stage.h"
 
 namespace {

@@ -1,4 +1,4 @@
-#include "monitoring/history_file.h"
+#include "operations/monitoring/history_file.h"
 
 #include <criterion/criterion.h>
 
@@ -8,8 +8,8 @@
 #include "base/wall_clock.h"
 #include "cluster/agent/database.h"
 #include "cluster/agent/store_error.h"
-#include "monitoring/history.h"
-#include "test/monitoring/samples.h"
+#include "operations/monitoring/history.h"
+#include "test/operations/monitoring/samples.h"
 #include "test/stage.h"
 #include "test/texts.h"
 

@@ -1,9 +1,9 @@
-#include "monitoring/history_query.h"
+#include "operations/monitoring/history_query.h"
 
 #include <criterion/criterion.h>
 
 #include "base/api_error.h"
-#include "test/monitoring/samples.h"
+#include "test/operations/monitoring/samples.h"
 #include "test/texts.h"
 
 namespace {

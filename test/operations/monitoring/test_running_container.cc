@@ -1,4 +1,4 @@
-#include "monitoring/running_container.h"
+#include "operations/monitoring/running_container.h"
 
 #include <criterion/criterion.h>
 

@@ -1,4 +1,4 @@
-#include "monitoring/scrape_targets.h"
+#include "operations/monitoring/scrape_targets.h"
 
 #include <criterion/criterion.h>
 

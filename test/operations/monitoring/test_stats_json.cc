@@ -1,10 +1,10 @@
-#include "monitoring/stats_json.h"
+#include "operations/monitoring/stats_json.h"
 
 #include <criterion/criterion.h>
 
 #include <cmath>
 
-#include "monitoring/json_number.h"
+#include "operations/monitoring/json_number.h"
 
 Test(stats_json, routes_are_summed_and_malformed_parts_are_left_out) {
   monitoring::Sample busy, slow;

@@ -1,4 +1,4 @@
-#include "monitoring/stored_event.h"
+#include "operations/monitoring/stored_event.h"
 
 #include <criterion/criterion.h>
 

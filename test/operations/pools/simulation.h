@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <random>
 
-#include "pools/plan.h"
+#include "operations/pools/plan.h"
 
 namespace test {
 

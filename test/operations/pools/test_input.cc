@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 
 #include "base/api_error.h"
-#include "pools/listing.h"
+#include "operations/pools/listing.h"
 
 Test(spec, invalid_members_are_refused_with_their_cause) {
   const std::pair<std::string, std::string> cases[] = {

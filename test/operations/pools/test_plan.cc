@@ -1,6 +1,6 @@
 // The planner, in a simulated cluster.
 
-#include "test/pools/simulation.h"
+#include "test/operations/pools/simulation.h"
 #include "test/seeds.h"
 
 using pools::Phase;

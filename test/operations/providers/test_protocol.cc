@@ -1,6 +1,6 @@
 // Options, descriptions and error messages of providers.
 
-#include "providers/protocol.h"
+#include "operations/providers/protocol.h"
 
 #include <criterion/criterion.h>
 

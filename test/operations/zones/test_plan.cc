@@ -1,13 +1,13 @@
 // The plan of a zone, and the parsers of keys and labels.
 
-#include "zones/plan.h"
+#include "operations/zones/plan.h"
 
 #include <criterion/criterion.h>
 
 #include "base/api_error.h"
 #include "labels/external_dns.h"
-#include "zones/batches.h"
-#include "zones/dns_message.h"
+#include "operations/zones/batches.h"
+#include "operations/zones/dns_message.h"
 
 namespace {
 

@@ -6,10 +6,10 @@
 #include <string>
 
 #include "cluster/causality.h"
-#include "orchestrator/create/create_headers.h"
 #include "proxy/api/routes.h"
 #include "test/golden.h"
 #include "test/house.h"
+#include "workloads/orchestrator/create/create_headers.h"
 
 Test(peer_paths_format, those_of_then_have_their_rows) {
   std::istringstream lines(test::golden("peer_paths"));

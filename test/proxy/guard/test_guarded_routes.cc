@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <string>
 
-#include "auth/model/roles.h"
+#include "access/auth/model/roles.h"
 #include "proxy/api/routes.h"
 #include "proxy/guard/audit_details.h"
 

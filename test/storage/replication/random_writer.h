@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "base/fd.h"
-#include "replication/index.h"
-#include "test/replication/trees.h"
+#include "storage/replication/index.h"
+#include "test/storage/replication/trees.h"
 
 namespace test {
 

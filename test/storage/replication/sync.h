@@ -10,10 +10,10 @@
 #include <optional>
 #include <thread>
 
-#include "replication/receiver.h"
-#include "replication/sender.h"
-#include "test/replication/trees.h"
+#include "storage/replication/receiver.h"
+#include "storage/replication/sender.h"
 #include "test/stage.h"
+#include "test/storage/replication/trees.h"
 
 namespace test {
 

@@ -1,7 +1,7 @@
 #include <criterion/criterion.h>
 
-#include "replication/attributes.h"
-#include "test/replication/sync.h"
+#include "storage/replication/attributes.h"
+#include "test/storage/replication/sync.h"
 
 Test(apply, a_hostile_stream_changes_nothing_outside) {
   using enum replication::Operation::Kind;

@@ -5,9 +5,9 @@
 
 #include <atomic>
 
-#include "test/replication/random_writer.h"
-#include "test/replication/sync.h"
 #include "test/seeds.h"
+#include "test/storage/replication/random_writer.h"
+#include "test/storage/replication/sync.h"
 
 namespace {
 

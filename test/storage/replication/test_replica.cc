@@ -1,7 +1,7 @@
 #include <criterion/criterion.h>
 
-#include "replication/home.h"
-#include "test/replication/sync.h"
+#include "storage/replication/home.h"
+#include "test/storage/replication/sync.h"
 
 namespace {
 

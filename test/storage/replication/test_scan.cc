@@ -1,7 +1,7 @@
 #include <criterion/criterion.h>
 #include <sys/mman.h>
 
-#include "test/replication/sync.h"
+#include "test/storage/replication/sync.h"
 
 using replication::blockSize;
 

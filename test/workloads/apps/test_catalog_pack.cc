@@ -1,14 +1,14 @@
 // The file in which a node keeps a catalog, and the responses that are read from it.
 
-#include "apps/catalog_pack.h"
+#include "workloads/apps/catalog_pack.h"
 
 #include <criterion/criterion.h>
 #include <unistd.h>
 
-#include "apps/catalog_views.h"
 #include "base/api_error.h"
 #include "base/json.h"
 #include "base/private_file.h"
+#include "workloads/apps/catalog_views.h"
 
 namespace {
 

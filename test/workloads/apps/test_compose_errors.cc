@@ -1,6 +1,6 @@
 // What is added to Compose's errors. The messages are those of Compose 2.26.1.
 
-#include "apps/model/compose_errors.h"
+#include "workloads/apps/model/compose_errors.h"
 
 #include <criterion/criterion.h>
 

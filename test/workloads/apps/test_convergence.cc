@@ -1,10 +1,10 @@
 // When a revision has succeeded or failed.
 
-#include "apps/model/convergence.h"
+#include "workloads/apps/model/convergence.h"
 
 #include <criterion/criterion.h>
 
-#include "services/plan/places.h"
+#include "workloads/services/plan/places.h"
 
 using namespace apps;
 using namespace std::chrono_literals;

@@ -1,10 +1,10 @@
 // The server of a Git URL, and where a non-admin's server may be. Nothing is contacted.
 
-#include "apps/model/git_host.h"
+#include "workloads/apps/model/git_host.h"
 
 #include <criterion/criterion.h>
 
-#include "apps/model/stack.h"
+#include "workloads/apps/model/stack.h"
 
 Test(git_host, is_found_in_each_form_of_url) {
   const char* cases[][3] = {{"https://git.example/a@b:c", "git.example", "443"},

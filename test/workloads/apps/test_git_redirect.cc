@@ -1,6 +1,6 @@
 // Which redirects of a Git server are followed with a token.
 
-#include "apps/model/git_redirect.h"
+#include "workloads/apps/model/git_redirect.h"
 
 #include <criterion/criterion.h>
 

@@ -1,11 +1,11 @@
 // Compose's output becomes specs. The integration tests compare them with `docker stack deploy`.
 
-#include "apps/model/mapping.h"
+#include "workloads/apps/model/mapping.h"
 
 #include <criterion/criterion.h>
 
-#include "apps/model/json_edit.h"
 #include "base/api_error.h"
+#include "workloads/apps/model/json_edit.h"
 
 using namespace apps;
 

@@ -1,14 +1,14 @@
 // The merge of local files into a directory of this machine.
 
-#include "apps/merge/merge.h"
+#include "workloads/apps/merge/merge.h"
 
 #include <criterion/criterion.h>
 
 #include <filesystem>
 #include <fstream>
 
-#include "apps/merge/volume_directory.h"
-#include "apps/tools/content_store.h"
+#include "workloads/apps/merge/volume_directory.h"
+#include "workloads/apps/tools/content_store.h"
 
 namespace {
 

@@ -1,12 +1,12 @@
 // What relative bind mounts become, and what a deploy would do to their data.
 
-#include "apps/model/mounted_paths.h"
+#include "workloads/apps/model/mounted_paths.h"
 
 #include <criterion/criterion.h>
 
-#include "apps/model/data_changes.h"
-#include "apps/model/mapping.h"
 #include "labels/text.h"
+#include "workloads/apps/model/data_changes.h"
+#include "workloads/apps/model/mapping.h"
 
 namespace {
 

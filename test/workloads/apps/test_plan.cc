@@ -1,11 +1,11 @@
 // Plans, manual changes, replica counts, and the stored form of a stack.
 
-#include "apps/model/plan.h"
+#include "workloads/apps/model/plan.h"
 
 #include <criterion/criterion.h>
 
-#include "apps/model/json_edit.h"
-#include "apps/model/stopping.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/stopping.h"
 
 using namespace apps;
 

@@ -1,6 +1,6 @@
 // Which closed ports hold a deploy up.
 
-#include "apps/model/port_verdict.h"
+#include "workloads/apps/model/port_verdict.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // When a deploy removes a service that it drops.
 
-#include "apps/model/removals.h"
+#include "workloads/apps/model/removals.h"
 
 #include <criterion/criterion.h>
 

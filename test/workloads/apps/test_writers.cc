@@ -1,6 +1,6 @@
 // Which two workloads would damage each other's data.
 
-#include "apps/model/writers.h"
+#include "workloads/apps/model/writers.h"
 
 #include <criterion/criterion.h>
 

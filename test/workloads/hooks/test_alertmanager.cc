@@ -1,6 +1,6 @@
 // Which hooks get repetitions, and in which bodies.
 
-#include "hooks/alertmanager.h"
+#include "workloads/hooks/alertmanager.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // Items of the setting `hooks`: how they are read, who hears what, and their bodies.
 
-#include "hooks/hook.h"
+#include "workloads/hooks/hook.h"
 
 #include <criterion/criterion.h>
 

@@ -1,12 +1,12 @@
 // Hooks that send mail. test_cluster_notifications.py sends their messages to a real server.
 
-#include "hooks/mail.h"
+#include "workloads/hooks/mail.h"
 
 #include <criterion/criterion.h>
 
 #include <utility>
 
-#include "hooks/target.h"
+#include "workloads/hooks/target.h"
 
 namespace {
 

@@ -1,6 +1,6 @@
 // The program of a hook: what it gets, and what comes of one that fails.
 
-#include "hooks/runner.h"
+#include "workloads/hooks/runner.h"
 
 #include <criterion/criterion.h>
 #include <sys/stat.h>

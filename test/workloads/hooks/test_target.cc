@@ -1,6 +1,6 @@
 // Notification targets: how they are read, and what is shown of their URLs.
 
-#include "hooks/target.h"
+#include "workloads/hooks/target.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // Which volumes go with a container.
 
-#include "orchestrator/container_removal.h"
+#include "workloads/orchestrator/container_removal.h"
 
 #include <criterion/criterion.h>
 

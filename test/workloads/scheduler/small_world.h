@@ -3,7 +3,7 @@
 // Worlds of a few nodes, and requests, for tests of placement.
 
 #include "labels/decode.h"
-#include "scheduler/place.h"
+#include "workloads/scheduler/place.h"
 
 #include <criterion/criterion.h>
 

@@ -4,7 +4,7 @@
 
 #include "base/url.h"
 #include "labels/decode.h"
-#include "scheduler/build_placement.h"
+#include "workloads/scheduler/build_placement.h"
 
 using scheduler::buildAsCreate;
 

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "labels/decode.h"
-#include "test/scheduler/small_world.h"
+#include "test/workloads/scheduler/small_world.h"
 
 using labels::Policy;
 using labels::Protocol;

@@ -1,6 +1,6 @@
 // The io.drover.* labels: what they mean, and what is said of mistakes.
 
-#include "test/scheduler/small_world.h"
+#include "test/workloads/scheduler/small_world.h"
 
 #include "labels/keys.h"
 

@@ -1,8 +1,8 @@
 // Each filter: whom it removes, and what it says.
 
-#include "scheduler/filters.h"
+#include "workloads/scheduler/filters.h"
 
-#include "test/scheduler/small_world.h"
+#include "test/workloads/scheduler/small_world.h"
 
 #include <set>
 #include <string>

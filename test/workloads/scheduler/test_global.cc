@@ -1,8 +1,8 @@
 // On which nodes a global container belongs.
 
-#include "scheduler/global.h"
+#include "workloads/scheduler/global.h"
 
-#include "test/scheduler/small_world.h"
+#include "test/workloads/scheduler/small_world.h"
 
 #include <string>
 

@@ -1,9 +1,9 @@
 // Containers run where their loopback ports, bind mounts and single-host networks are.
 
-#include "scheduler/homes.h"
+#include "workloads/scheduler/homes.h"
 
-#include "test/scheduler/small_world.h"
 #include "test/texts.h"
+#include "test/workloads/scheduler/small_world.h"
 
 namespace {
 

@@ -1,6 +1,6 @@
 // When replicas of a Compose service share the ports of one node.
 
-#include "test/scheduler/small_world.h"
+#include "test/workloads/scheduler/small_world.h"
 
 Test(joined_replicas, only_a_replica_joins_and_only_when_no_node_has_the_port_free) {
   const small::Pairs web{{"com.docker.compose.project", "shop"},

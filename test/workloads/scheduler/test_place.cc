@@ -1,8 +1,8 @@
 // Which of the possible nodes: strategies, ties, what is told.
 
-#include "scheduler/place.h"
+#include "workloads/scheduler/place.h"
 
-#include "test/scheduler/small_world.h"
+#include "test/workloads/scheduler/small_world.h"
 
 #include <map>
 #include <set>

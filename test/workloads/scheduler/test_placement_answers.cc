@@ -1,6 +1,6 @@
 // What clients are told about a placement.
 
-#include "scheduler/placement_answers.h"
+#include "workloads/scheduler/placement_answers.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // What a node runs.
 
-#include "scheduler/platform.h"
+#include "workloads/scheduler/platform.h"
 
 #include <criterion/criterion.h>
 

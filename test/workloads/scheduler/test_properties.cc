@@ -1,6 +1,6 @@
 // What holds for any request and any world: random ones, from fixed seeds.
 
-#include "test/scheduler/small_world.h"
+#include "test/workloads/scheduler/small_world.h"
 
 #include "labels/keys.h"
 #include "test/seeds.h"

@@ -1,9 +1,9 @@
 // The labels of Rancher 1.x. Where its documents and its program disagreed, a test with a comment
 // says which of them we follow.
 
-#include "test/scheduler/small_world.h"
+#include "test/workloads/scheduler/small_world.h"
 
-#include "scheduler/global.h"
+#include "workloads/scheduler/global.h"
 
 #include <string>
 

@@ -1,8 +1,8 @@
 // Which single move evens the load.
 
-#include "scheduler/rebalance.h"
+#include "workloads/scheduler/rebalance.h"
 
-#include "test/scheduler/small_world.h"
+#include "test/workloads/scheduler/small_world.h"
 
 #include <string>
 

@@ -1,7 +1,7 @@
 // Classic Swarm's expressions. The tests follow the list of its own integration suite: affinities,
 // constraints, dependencies, ports, slots, resources, whitelists.
 
-#include "test/scheduler/small_world.h"
+#include "test/workloads/scheduler/small_world.h"
 
 #include <string>
 

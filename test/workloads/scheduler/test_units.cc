@@ -1,8 +1,8 @@
 // Containers as Compose names them, and those that are meant.
 
-#include "scheduler/units.h"
+#include "workloads/scheduler/units.h"
 
-#include "test/scheduler/small_world.h"
+#include "test/workloads/scheduler/small_world.h"
 
 using labels::Policy;
 using small::container;

@@ -1,8 +1,8 @@
 // The World's indexes stay true while things come and go.
 
-#include "scheduler/world.h"
+#include "workloads/scheduler/world.h"
 
-#include "test/scheduler/small_world.h"
+#include "test/workloads/scheduler/small_world.h"
 
 #include <random>
 #include <string>

@@ -1,6 +1,6 @@
 // What placement makes of records.
 
-#include "scheduler/world_facts.h"
+#include "workloads/scheduler/world_facts.h"
 
 #include <criterion/criterion.h>
 

@@ -1,12 +1,12 @@
 #pragma once
 
-// The functions of services/spec for specs that a test writes as text.
+// The functions of workloads/services/spec for specs that a test writes as text.
 
 #include <string>
 #include <string_view>
 
-#include "services/spec/service.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/service.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 

@@ -2,11 +2,11 @@
 
 #include <criterion/criterion.h>
 
-#include "services/spec/data_object.h"
-#include "services/spec/service.h"
-#include "services/spec/task.h"
-#include "test/services/service_stage.h"
-#include "test/services/spec_text.h"
+#include "test/workloads/services/service_stage.h"
+#include "test/workloads/services/spec_text.h"
+#include "workloads/services/spec/data_object.h"
+#include "workloads/services/spec/service.h"
+#include "workloads/services/spec/task.h"
 
 using namespace services;
 using namespace test;

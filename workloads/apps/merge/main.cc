@@ -15,9 +15,9 @@
 #include <map>
 #include <span>
 
-#include "apps/merge/merge.h"
 #include "base/digest.h"
 #include "docker/file_tree.h"
+#include "workloads/apps/merge/merge.h"
 
 // The program is linked statically, and OpenSSL would make it several times as large.
 std::string base::sha256(std::string_view bytes) {

@@ -1,4 +1,4 @@
-#include "apps/merge/merge.h"
+#include "workloads/apps/merge/merge.h"
 
 #include <algorithm>
 #include <array>
@@ -8,8 +8,8 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "apps/merge/volume_directory.h"
 #include "base/digest.h"
+#include "workloads/apps/merge/volume_directory.h"
 
 namespace apps {
 namespace {

@@ -1,4 +1,4 @@
-#include "apps/merge/volume_directory.h"
+#include "workloads/apps/merge/volume_directory.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 
-#include "apps/model/mapping_parts.h"
 #include "base/digest.h"
-#include "services/spec/image_user.h"
-#include "services/spec/task_files.h"
+#include "workloads/apps/model/mapping_parts.h"
+#include "workloads/services/spec/image_user.h"
+#include "workloads/services/spec/task_files.h"
 
 namespace apps {
 namespace {

@@ -1,4 +1,4 @@
-#include "apps/model/compose_errors.h"
+#include "workloads/apps/model/compose_errors.h"
 
 #include <re2/re2.h>
 

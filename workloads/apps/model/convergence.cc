@@ -1,9 +1,9 @@
-#include "apps/model/convergence.h"
+#include "workloads/apps/model/convergence.h"
 
 #include <algorithm>
 
-#include "apps/model/stopping.h"
-#include "services/plan/plan.h"
+#include "workloads/apps/model/stopping.h"
+#include "workloads/services/plan/plan.h"
 
 namespace apps {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "services/spec/service.h"
+#include "workloads/services/spec/service.h"
 
 namespace apps {
 

@@ -1,11 +1,11 @@
-#include "apps/model/data_changes.h"
+#include "workloads/apps/model/data_changes.h"
 
 #include <algorithm>
 
-#include "apps/model/json_edit.h"
 #include "docker/compose_project.h"
 #include "docker/file_tree.h"
-#include "services/spec/task_volumes.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/services/spec/task_volumes.h"
 
 namespace apps {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "apps/model/specs.h"
-#include "services/spec/task_files.h"
+#include "workloads/apps/model/specs.h"
+#include "workloads/services/spec/task_files.h"
 
 namespace apps {
 

@@ -1,11 +1,11 @@
-#include "apps/model/export.h"
+#include "workloads/apps/model/export.h"
 
 #include <set>
 
-#include "apps/model/mapping_parts.h"
-#include "apps/model/stopping.h"
 #include "base/yaml_writer.h"
-#include "services/spec/task_files.h"
+#include "workloads/apps/model/mapping_parts.h"
+#include "workloads/apps/model/stopping.h"
+#include "workloads/services/spec/task_files.h"
 
 namespace apps {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "apps/model/specs.h"
+#include "workloads/apps/model/specs.h"
 
 namespace apps {
 

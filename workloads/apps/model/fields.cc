@@ -1,11 +1,11 @@
-#include "apps/model/fields.h"
+#include "workloads/apps/model/fields.h"
 
 #include <re2/re2.h>
 
-#include "apps/model/json_edit.h"
 #include "base/digest.h"
-#include "services/spec/spec.h"
-#include "services/spec/spec_json.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/services/spec/spec.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace apps {
 namespace {

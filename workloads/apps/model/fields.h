@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "apps/model/specs.h"
+#include "workloads/apps/model/specs.h"
 
 namespace apps {
 

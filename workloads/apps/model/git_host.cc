@@ -1,9 +1,9 @@
-#include "apps/model/git_host.h"
+#include "workloads/apps/model/git_host.h"
 
 #include <arpa/inet.h>
 #include <re2/re2.h>
 
-#include "allowlist/exceptions.h"
+#include "access/allowlist/exceptions.h"
 
 namespace apps {
 

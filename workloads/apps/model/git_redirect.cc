@@ -1,9 +1,9 @@
-#include "apps/model/git_redirect.h"
+#include "workloads/apps/model/git_redirect.h"
 
 #include <re2/re2.h>
 
-#include "apps/model/git_host.h"
 #include "labels/text.h"
+#include "workloads/apps/model/git_host.h"
 
 namespace apps {
 

@@ -1,4 +1,4 @@
-#include "apps/model/git_remote.h"
+#include "workloads/apps/model/git_remote.h"
 
 #include <re2/re2.h>
 

@@ -1,4 +1,4 @@
-#include "apps/model/json_edit.h"
+#include "workloads/apps/model/json_edit.h"
 
 #include <algorithm>
 

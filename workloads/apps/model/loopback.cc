@@ -1,12 +1,12 @@
-#include "apps/model/loopback.h"
+#include "workloads/apps/model/loopback.h"
 
 #include <algorithm>
 
 #include "docker/loopback_address.h"
 #include "labels/decode.h"
-#include "scheduler/projects.h"
-#include "services/spec/spec.h"
-#include "services/spec/spec_json.h"
+#include "workloads/scheduler/projects.h"
+#include "workloads/services/spec/spec.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace apps {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "apps/model/json_edit.h"
+#include "workloads/apps/model/json_edit.h"
 
 namespace apps {
 

@@ -1,11 +1,11 @@
-#include "apps/model/lost_variables.h"
+#include "workloads/apps/model/lost_variables.h"
 
 #include <re2/re2.h>
 
 #include <algorithm>
 
-#include "apps/model/request.h"
 #include "docker/project_search.h"
+#include "workloads/apps/model/request.h"
 
 namespace apps {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "apps/model/stack.h"
+#include "workloads/apps/model/stack.h"
 
 namespace apps {
 

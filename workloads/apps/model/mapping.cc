@@ -1,11 +1,11 @@
-#include "apps/model/mapping.h"
+#include "workloads/apps/model/mapping.h"
 
 #include <algorithm>
 
-#include "apps/model/mapping_parts.h"
 #include "base/api_error.h"
 #include "overlay/model/network_request.h"
-#include "services/spec/task_files.h"
+#include "workloads/apps/model/mapping_parts.h"
+#include "workloads/services/spec/task_files.h"
 
 namespace apps {
 namespace {

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "apps/model/mounted_paths.h"
-#include "apps/model/specs.h"
 #include "docker/compose_project.h"
+#include "workloads/apps/model/mounted_paths.h"
+#include "workloads/apps/model/specs.h"
 
 namespace apps {
 

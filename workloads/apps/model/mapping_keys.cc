@@ -4,9 +4,9 @@
 #include <charconv>
 #include <cmath>
 
-#include "apps/model/mapping_parts.h"
 #include "base/api_error.h"
 #include "labels/quantity.h"
+#include "workloads/apps/model/mapping_parts.h"
 
 namespace apps {
 namespace {

@@ -7,9 +7,9 @@
 #include <span>
 #include <string>
 
-#include "apps/model/json_edit.h"
-#include "apps/model/mapping.h"
 #include "base/yaml_tree.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/mapping.h"
 
 namespace apps {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "apps/model/mapping_parts.h"
-#include "services/spec/mount_options.h"
+#include "workloads/apps/model/mapping_parts.h"
+#include "workloads/services/spec/mount_options.h"
 
 namespace apps {
 namespace {

@@ -1,4 +1,4 @@
-#include "apps/model/mounted_paths.h"
+#include "workloads/apps/model/mounted_paths.h"
 
 #include <re2/re2.h>
 

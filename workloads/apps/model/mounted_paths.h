@@ -9,9 +9,9 @@
 #include <set>
 #include <string>
 
-#include "apps/model/json_edit.h"
 #include "docker/compose_project.h"
 #include "docker/file_tree.h"
+#include "workloads/apps/model/json_edit.h"
 
 namespace apps {
 

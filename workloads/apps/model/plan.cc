@@ -1,13 +1,13 @@
-#include "apps/model/plan.h"
+#include "workloads/apps/model/plan.h"
 
 #include <algorithm>
 #include <array>
 #include <functional>
 
-#include "apps/model/fields.h"
-#include "apps/model/json_edit.h"
-#include "apps/model/stopping.h"
 #include "labels/text.h"
+#include "workloads/apps/model/fields.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/stopping.h"
 
 namespace apps {
 namespace {

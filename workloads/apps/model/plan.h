@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "apps/model/redaction.h"
-#include "apps/model/stack.h"
+#include "workloads/apps/model/redaction.h"
+#include "workloads/apps/model/stack.h"
 
 namespace apps {
 

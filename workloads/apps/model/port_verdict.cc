@@ -1,8 +1,8 @@
-#include "apps/model/port_verdict.h"
+#include "workloads/apps/model/port_verdict.h"
 
 #include <algorithm>
 
-#include "apps/model/json_edit.h"
+#include "workloads/apps/model/json_edit.h"
 
 namespace apps {
 namespace {

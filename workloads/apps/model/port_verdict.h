@@ -7,7 +7,7 @@
 #include <span>
 #include <string>
 
-#include "apps/model/specs.h"
+#include "workloads/apps/model/specs.h"
 
 namespace apps {
 

@@ -1,4 +1,4 @@
-#include "apps/model/redaction.h"
+#include "workloads/apps/model/redaction.h"
 
 #include <re2/re2.h>
 

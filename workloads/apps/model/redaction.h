@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "apps/model/stack.h"
+#include "workloads/apps/model/stack.h"
 
 namespace apps {
 

@@ -1,15 +1,15 @@
-#include "apps/model/removals.h"
+#include "workloads/apps/model/removals.h"
 
 #include <algorithm>
 #include <set>
 
-#include "apps/model/json_edit.h"
-#include "apps/model/stopping.h"
-#include "apps/model/writers.h"
 #include "docker/mount_source.h"
-#include "services/node/route_checks.h"
-#include "services/spec/spec.h"
-#include "services/spec/spec_json.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/stopping.h"
+#include "workloads/apps/model/writers.h"
+#include "workloads/services/node/route_checks.h"
+#include "workloads/services/spec/spec.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace apps {
 namespace {

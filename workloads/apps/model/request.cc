@@ -1,16 +1,16 @@
-#include "apps/model/request.h"
+#include "workloads/apps/model/request.h"
 
 #include <re2/re2.h>
 
 #include <algorithm>
 
-#include "apps/model/json_edit.h"
 #include "base/api_error.h"
 #include "base/spelling.h"
 #include "base/utf8.h"
 #include "docker/file_tree.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
+#include "workloads/apps/model/json_edit.h"
 
 namespace apps {
 namespace {

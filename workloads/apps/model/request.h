@@ -6,9 +6,9 @@
 #include <set>
 #include <string>
 
-#include "apps/model/stack.h"
-#include "catalog/api_routes.h"
+#include "cluster/catalog/api_routes.h"
 #include "docker/project_search.h"
+#include "workloads/apps/model/stack.h"
 
 namespace apps {
 

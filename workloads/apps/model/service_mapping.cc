@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <tuple>
 
-#include "apps/model/mapping_parts.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
-#include "services/spec/task_files.h"
+#include "workloads/apps/model/mapping_parts.h"
+#include "workloads/services/spec/task_files.h"
 
 namespace apps {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "services/spec/data_object.h"
+#include "workloads/services/spec/data_object.h"
 
 namespace apps {
 

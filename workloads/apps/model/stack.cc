@@ -1,14 +1,14 @@
-#include "apps/model/stack.h"
+#include "workloads/apps/model/stack.h"
 
 #include <algorithm>
 #include <array>
 
-#include "apps/model/json_edit.h"
 #include "base/api_error.h"
 #include "base/base64.h"
 #include "base/rfc3339.h"
 #include "base/utf8.h"
 #include "docker/image_reference.h"
+#include "workloads/apps/model/json_edit.h"
 
 namespace apps {
 namespace {

@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
-#include "apps/model/git_remote.h"
-#include "apps/model/specs.h"
-#include "apps/model/template_origin.h"
-#include "catalog/object_kind.h"
+#include "cluster/catalog/object_kind.h"
 #include "docker/compose_project.h"
+#include "workloads/apps/model/git_remote.h"
+#include "workloads/apps/model/specs.h"
+#include "workloads/apps/model/template_origin.h"
 
 namespace apps {
 

@@ -1,7 +1,7 @@
-#include "apps/model/stopping.h"
+#include "workloads/apps/model/stopping.h"
 
-#include "apps/model/json_edit.h"
 #include "labels/quantity.h"
+#include "workloads/apps/model/json_edit.h"
 
 namespace apps {
 namespace {

@@ -1,9 +1,9 @@
-#include "apps/model/working_directory.h"
+#include "workloads/apps/model/working_directory.h"
 
 #include <re2/re2.h>
 
-#include "apps/model/json_edit.h"
 #include "docker/compose_project.h"
+#include "workloads/apps/model/json_edit.h"
 
 namespace apps {
 

@@ -1,16 +1,16 @@
-#include "apps/model/writers.h"
+#include "workloads/apps/model/writers.h"
 
 #include <algorithm>
 
-#include "apps/model/json_edit.h"
-#include "apps/model/specs.h"
-#include "apps/model/stopping.h"
 #include "docker/compose_project.h"
 #include "docker/mount_source.h"
 #include "labels/text.h"
-#include "services/spec/mount_options.h"
-#include "services/spec/spec_json.h"
-#include "services/spec/task.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/specs.h"
+#include "workloads/apps/model/stopping.h"
+#include "workloads/services/spec/mount_options.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/spec/task.h"
 
 namespace apps {
 namespace {

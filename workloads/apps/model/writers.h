@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/container_record.h"
+#include "cluster/catalog/container_record.h"
 #include "docker/create_request.h"
 
 namespace apps {

@@ -1,4 +1,4 @@
-#include "templates/answers.h"
+#include "workloads/apps/templates/answers.h"
 
 #include <openssl/rand.h>
 #include <re2/re2.h>

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/yaml_tree.h"
-#include "templates/question.h"
+#include "workloads/apps/templates/question.h"
 
 namespace templates {
 

@@ -1,4 +1,4 @@
-#include "templates/catalog.h"
+#include "workloads/apps/templates/catalog.h"
 
 #include <re2/re2.h>
 
@@ -8,7 +8,7 @@
 
 #include "base/api_error.h"
 #include "base/utf8.h"
-#include "templates/answers.h"
+#include "workloads/apps/templates/answers.h"
 
 namespace templates {
 namespace {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "templates/format.h"
+#include "workloads/apps/templates/format.h"
 
 namespace templates {
 

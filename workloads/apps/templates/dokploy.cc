@@ -11,10 +11,10 @@
 #include "base/json.h"
 #include "base/yaml_tree.h"
 #include "labels/text.h"
-#include "templates/dokploy_blueprint.h"
-#include "templates/dokploy_expansion.h"
-#include "templates/format.h"
-#include "templates/importing.h"
+#include "workloads/apps/templates/dokploy_blueprint.h"
+#include "workloads/apps/templates/dokploy_expansion.h"
+#include "workloads/apps/templates/format.h"
+#include "workloads/apps/templates/importing.h"
 
 namespace templates::dokploy {
 namespace {

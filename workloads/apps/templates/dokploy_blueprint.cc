@@ -1,7 +1,7 @@
-#include "templates/dokploy_blueprint.h"
+#include "workloads/apps/templates/dokploy_blueprint.h"
 
 #include "labels/text.h"
-#include "templates/importing.h"
+#include "workloads/apps/templates/importing.h"
 
 #include <re2/re2.h>
 #include <toml++/toml.h>

@@ -1,4 +1,4 @@
-#include "templates/dokploy_expansion.h"
+#include "workloads/apps/templates/dokploy_expansion.h"
 
 #include <charconv>
 #include <ctime>
@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "labels/text.h"
-#include "templates/importing.h"
-#include "templates/jwt.h"
+#include "workloads/apps/templates/importing.h"
+#include "workloads/apps/templates/jwt.h"
 
 namespace templates::dokploy {
 namespace {

@@ -8,8 +8,8 @@
 
 #include <vector>
 
-#include "templates/dokploy_blueprint.h"
-#include "templates/question.h"
+#include "workloads/apps/templates/dokploy_blueprint.h"
+#include "workloads/apps/templates/question.h"
 
 namespace templates::dokploy {
 

@@ -7,8 +7,8 @@
 
 #include "base/api_error.h"
 #include "base/yaml_tree.h"
-#include "templates/catalog.h"
-#include "templates/versions.h"
+#include "workloads/apps/templates/catalog.h"
+#include "workloads/apps/templates/versions.h"
 
 namespace templates {
 namespace {

@@ -1,4 +1,4 @@
-#include "templates/format.h"
+#include "workloads/apps/templates/format.h"
 
 #include "base/api_error.h"
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "docker/compose_project.h"
-#include "templates/question.h"
+#include "workloads/apps/templates/question.h"
 
 namespace templates {
 

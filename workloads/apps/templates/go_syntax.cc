@@ -1,10 +1,10 @@
-#include "templates/go_syntax.h"
+#include "workloads/apps/templates/go_syntax.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "labels/text.h"
-#include "templates/importing.h"
+#include "workloads/apps/templates/importing.h"
 
 namespace templates::go {
 namespace {

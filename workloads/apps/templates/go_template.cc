@@ -1,4 +1,4 @@
-#include "templates/go_template.h"
+#include "workloads/apps/templates/go_template.h"
 
 #include <algorithm>
 #include <charconv>
@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "templates/go_syntax.h"
-#include "templates/importing.h"
+#include "workloads/apps/templates/go_syntax.h"
+#include "workloads/apps/templates/importing.h"
 
 namespace templates::go {
 namespace {

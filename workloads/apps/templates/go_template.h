@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "templates/question.h"
+#include "workloads/apps/templates/question.h"
 
 namespace templates {
 

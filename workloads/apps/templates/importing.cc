@@ -1,4 +1,4 @@
-#include "templates/importing.h"
+#include "workloads/apps/templates/importing.h"
 
 #include <cctype>
 #include <utility>

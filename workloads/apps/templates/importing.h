@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "docker/compose_project.h"
-#include "templates/question.h"
+#include "workloads/apps/templates/question.h"
 
 namespace templates::importing {
 

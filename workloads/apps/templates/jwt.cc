@@ -1,8 +1,8 @@
-#include "templates/jwt.h"
+#include "workloads/apps/templates/jwt.h"
 
 #include "base/base64.h"
 #include "base/json.h"
-#include "templates/importing.h"
+#include "workloads/apps/templates/importing.h"
 
 #include <openssl/evp.h>
 #include <openssl/hmac.h>

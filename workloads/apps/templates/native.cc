@@ -3,9 +3,9 @@
 
 #include "base/api_error.h"
 #include "base/yaml_tree.h"
-#include "templates/answers.h"
-#include "templates/format.h"
-#include "templates/versions.h"
+#include "workloads/apps/templates/answers.h"
+#include "workloads/apps/templates/format.h"
+#include "workloads/apps/templates/versions.h"
 
 namespace templates {
 namespace {

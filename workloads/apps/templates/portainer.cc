@@ -8,9 +8,9 @@
 
 #include "base/json.h"
 #include "labels/text.h"
-#include "templates/format.h"
-#include "templates/importing.h"
-#include "templates/portainer.h"
+#include "workloads/apps/templates/format.h"
+#include "workloads/apps/templates/importing.h"
+#include "workloads/apps/templates/portainer.h"
 
 namespace templates::portainer {
 namespace {

@@ -4,10 +4,10 @@
 #include <string>
 
 #include "base/yaml_tree.h"
-#include "templates/answers.h"
-#include "templates/format.h"
-#include "templates/go_template.h"
-#include "templates/importing.h"
+#include "workloads/apps/templates/answers.h"
+#include "workloads/apps/templates/format.h"
+#include "workloads/apps/templates/go_template.h"
+#include "workloads/apps/templates/importing.h"
 
 namespace templates::rancher {
 namespace {

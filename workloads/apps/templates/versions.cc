@@ -1,4 +1,4 @@
-#include "templates/versions.h"
+#include "workloads/apps/templates/versions.h"
 
 #include <algorithm>
 #include <cctype>

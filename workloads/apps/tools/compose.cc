@@ -1,20 +1,20 @@
-#include "apps/tools/compose.h"
+#include "workloads/apps/tools/compose.h"
 
 #include <re2/re2.h>
 #include <unistd.h>
 
 #include <algorithm>
 
-#include "apps/model/compose_errors.h"
-#include "apps/model/json_edit.h"
-#include "apps/model/mapping.h"
-#include "apps/model/working_directory.h"
-#include "apps/tools/shipped_files.h"
 #include "base/api_error.h"
 #include "base/sandbox.h"
 #include "base/yaml_tree.h"
 #include "docker/project_search.h"
 #include "labels/text.h"
+#include "workloads/apps/model/compose_errors.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/mapping.h"
+#include "workloads/apps/model/working_directory.h"
+#include "workloads/apps/tools/shipped_files.h"
 
 namespace apps {
 namespace {

@@ -1,4 +1,4 @@
-#include "apps/tools/content_store.h"
+#include "workloads/apps/tools/content_store.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -9,7 +9,7 @@
 #include <sstream>
 #include <system_error>
 
-#include "allowlist/fields.h"
+#include "access/allowlist/fields.h"
 #include "base/api_error.h"
 #include "base/fd.h"
 #include "base/private_file.h"

@@ -1,4 +1,4 @@
-#include "apps/tools/git.h"
+#include "workloads/apps/tools/git.h"
 
 #include <re2/re2.h>
 #include <unistd.h>
@@ -7,15 +7,15 @@
 #include <fstream>
 #include <sstream>
 
-#include "apps/model/git_host.h"
-#include "apps/model/git_redirect.h"
-#include "apps/tools/git_access.h"
 #include "base/api_error.h"
 #include "base/base64.h"
 #include "base/sandbox.h"
 #include "base/text_file.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
+#include "workloads/apps/model/git_host.h"
+#include "workloads/apps/model/git_redirect.h"
+#include "workloads/apps/tools/git_access.h"
 
 namespace apps {
 namespace {

@@ -11,10 +11,10 @@
 #include <string>
 #include <vector>
 
-#include "apps/model/git_remote.h"
 #include "base/loop.h"
 #include "docker/compose_project.h"
-#include "services/store/service_access.h"
+#include "workloads/apps/model/git_remote.h"
+#include "workloads/services/store/service_access.h"
 
 namespace apps {
 

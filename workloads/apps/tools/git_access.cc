@@ -1,12 +1,12 @@
-#include "apps/tools/git_access.h"
+#include "workloads/apps/tools/git_access.h"
 
 #include <algorithm>
 
-#include "allowlist/exceptions.h"
-#include "apps/model/git_host.h"
+#include "access/allowlist/exceptions.h"
 #include "base/api_error.h"
 #include "base/host_addresses.h"
-#include "catalog/unprotected.h"
+#include "cluster/catalog/unprotected.h"
+#include "workloads/apps/model/git_host.h"
 
 namespace apps {
 

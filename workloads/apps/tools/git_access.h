@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "apps/model/git_remote.h"
 #include "base/loop.h"
-#include "services/store/service_access.h"
+#include "workloads/apps/model/git_remote.h"
+#include "workloads/services/store/service_access.h"
 
 namespace apps {
 

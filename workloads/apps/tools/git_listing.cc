@@ -1,8 +1,8 @@
-#include "apps/tools/git_listing.h"
+#include "workloads/apps/tools/git_listing.h"
 
-#include "apps/model/mounted_paths.h"
 #include "base/api_error.h"
 #include "base/offload.h"
+#include "workloads/apps/model/mounted_paths.h"
 
 namespace apps {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "apps/tools/content_store.h"
-#include "apps/tools/git.h"
+#include "workloads/apps/tools/content_store.h"
+#include "workloads/apps/tools/git.h"
 
 namespace apps {
 

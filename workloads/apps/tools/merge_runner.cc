@@ -1,14 +1,14 @@
-#include "apps/tools/merge_runner.h"
+#include "workloads/apps/tools/merge_runner.h"
 
 #include <fstream>
 
 #include "base/api_error.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
 #include "docker/internal_objects.h"
 
-// See cmake/merge_image.cmake.
+// See contrib/cmake/merge_image.cmake.
 extern "C" const char droverMergeImage[], droverMergeImageEnd[];
 
 namespace apps {

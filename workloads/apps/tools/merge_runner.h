@@ -8,11 +8,11 @@
 #include <optional>
 #include <string>
 
-#include "apps/merge/merge.h"
-#include "apps/tools/content_store.h"
-#include "catalog/node_client.h"
-#include "orchestrator/images/embedded_image.h"
-#include "services/spec/image_user.h"
+#include "cluster/catalog/node_client.h"
+#include "workloads/apps/merge/merge.h"
+#include "workloads/apps/tools/content_store.h"
+#include "workloads/orchestrator/images/embedded_image.h"
+#include "workloads/services/spec/image_user.h"
 
 namespace apps {
 

@@ -1,4 +1,4 @@
-#include "apps/tools/shipped_files.h"
+#include "workloads/apps/tools/shipped_files.h"
 
 extern "C" const char droverShippedFiles[];
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// The files of contrib/ that the build embeds in droverd (cmake/shipped_files.cmake).
+// The files of contrib/ that the build embeds in droverd (contrib/cmake/shipped_files.cmake).
 
 #include <string_view>
 

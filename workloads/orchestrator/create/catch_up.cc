@@ -1,11 +1,11 @@
-#include "orchestrator/create/catch_up.h"
+#include "workloads/orchestrator/create/catch_up.h"
 
 #include <string>
 #include <utility>
 
 #include "base/fault.h"
 #include "base/json.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 
 namespace orchestrator {
 

@@ -7,7 +7,7 @@
 #include <functional>
 #include <vector>
 
-#include "catalog/controller.h"
+#include "cluster/catalog/controller.h"
 #include "cluster/causality.h"
 
 namespace orchestrator {

@@ -1,6 +1,6 @@
-#include "orchestrator/create/container_clone.h"
+#include "workloads/orchestrator/create/container_clone.h"
 
-#include "allowlist/containers.h"
+#include "access/allowlist/containers.h"
 #include "base/merge_patch.h"
 #include "docker/create_request.h"
 #include "labels/routes.h"

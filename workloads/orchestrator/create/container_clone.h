@@ -6,14 +6,15 @@
 #include <string>
 #include <string_view>
 
-#include "allowlist/rules.h"
+#include "cluster/catalog/rules.h"
 
 namespace orchestrator {
 
-// The body of its create request. `spec` and `name`: of the original (catalog/container_spec.h).
-// `changes`: a merge patch (RFC 7396), applied last. It has none of the original's published ports,
-// aliases and addresses, and is a one-off to Compose, so nothing reaches it that was meant for the
-// original. Nothing if `spec` or `changes` is no JSON object.
+// The body of its create request. `spec` and `name`: of the original
+// (cluster/catalog/container_spec.h). `changes`: a merge patch (RFC 7396), applied last. It has
+// none of the original's published ports, aliases and addresses, and is a one-off to Compose, so
+// nothing reaches it that was meant for the original. Nothing if `spec` or `changes` is no JSON
+// object.
 std::optional<std::string> cloneRequest(std::string_view spec, const std::string& name,
                                         std::string_view changes);
 

@@ -1,10 +1,10 @@
-#include "orchestrator/create/container_create.h"
+#include "workloads/orchestrator/create/container_create.h"
 
 #include <algorithm>
 
 #include "base/http_heads.h"
 #include "base/url.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 #include "docker/asked_image.h"
 #include "docker/heads.h"
 #include "docker/image_pull.h"
@@ -12,11 +12,11 @@
 #include "docker/member_mark.h"
 #include "docker/query.h"
 #include "labels/bounds.h"
-#include "orchestrator/create/create_headers.h"
-#include "orchestrator/create/link_environment.h"
-#include "orchestrator/images/image_source.h"
-#include "orchestrator/model/container_labels.h"
-#include "scheduler/placement_answers.h"
+#include "workloads/orchestrator/create/create_headers.h"
+#include "workloads/orchestrator/create/link_environment.h"
+#include "workloads/orchestrator/images/image_source.h"
+#include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/scheduler/placement_answers.h"
 
 namespace orchestrator {
 namespace {

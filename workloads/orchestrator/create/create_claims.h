@@ -10,8 +10,8 @@
 
 #include "base/status.h"
 #include "base/task.h"
-#include "orchestrator/names/name_claims.h"
-#include "volumes/volume_claims.h"
+#include "workloads/orchestrator/names/name_claims.h"
+#include "workloads/volumes/volume_claims.h"
 
 namespace orchestrator {
 

@@ -18,7 +18,7 @@ constexpr std::string_view reasonHeader = "Drover-Reason";
 constexpr std::string_view leaveToEngineHeader = "Drover-Leave-To-Engine";
 
 // Of what the driver of services asks for: the term for which it is that
-// (services/leader/service_controller.h). A node that has heard of a later one refuses.
+// (workloads/services/leader/service_controller.h). A node that has heard of a later one refuses.
 constexpr std::string_view termHeader = "Drover-Term";
 
 }  // namespace orchestrator

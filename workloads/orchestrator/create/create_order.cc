@@ -1,4 +1,4 @@
-#include "orchestrator/create/create_order.h"
+#include "workloads/orchestrator/create/create_order.h"
 
 #include <algorithm>
 #include <map>
@@ -7,15 +7,15 @@
 #include <vector>
 
 #include "base/json.h"
-#include "catalog/moving_name.h"
+#include "cluster/catalog/moving_name.h"
 #include "docker/asked_image.h"
 #include "docker/joined_ports.h"
 #include "docker/query.h"
 #include "docker/version.h"
 #include "labels/protection_labels.h"
 #include "labels/rancher_balancer.h"
-#include "orchestrator/names/name_claims.h"
-#include "orchestrator/names/reserved_names.h"
+#include "workloads/orchestrator/names/name_claims.h"
+#include "workloads/orchestrator/names/reserved_names.h"
 
 namespace orchestrator {
 namespace {

@@ -10,8 +10,8 @@
 
 #include "base/http.h"
 #include "base/status.h"
-#include "catalog/container_record.h"
-#include "catalog/held_claim.h"
+#include "cluster/catalog/container_record.h"
+#include "cluster/catalog/held_claim.h"
 #include "docker/create_request.h"
 #include "labels/decode.h"
 

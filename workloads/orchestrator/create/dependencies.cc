@@ -1,10 +1,10 @@
-#include "orchestrator/create/dependencies.h"
+#include "workloads/orchestrator/create/dependencies.h"
 
 #include <algorithm>
 #include <set>
 #include <utility>
 
-#include "catalog/merge_errors.h"
+#include "cluster/catalog/merge_errors.h"
 #include "docker/heads.h"
 
 namespace orchestrator {

@@ -10,14 +10,14 @@
 
 #include "base/status.h"
 #include "base/task.h"
-#include "catalog/locator.h"
+#include "cluster/catalog/locator.h"
 #include "cluster/causality.h"
 #include "labels/policy.h"
-#include "orchestrator/create/catch_up.h"
-#include "orchestrator/create/create_claims.h"
 #include "overlay/model/network_directory.h"
-#include "scheduler/scheduler.h"
-#include "volumes/volume_claims.h"
+#include "workloads/orchestrator/create/catch_up.h"
+#include "workloads/orchestrator/create/create_claims.h"
+#include "workloads/scheduler/scheduler.h"
+#include "workloads/volumes/volume_claims.h"
 
 namespace orchestrator {
 

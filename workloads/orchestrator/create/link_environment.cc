@@ -1,4 +1,4 @@
-#include "orchestrator/create/link_environment.h"
+#include "workloads/orchestrator/create/link_environment.h"
 
 #include <algorithm>
 #include <cctype>

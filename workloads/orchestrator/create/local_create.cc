@@ -1,4 +1,4 @@
-#include "orchestrator/create/local_create.h"
+#include "workloads/orchestrator/create/local_create.h"
 
 #include <algorithm>
 #include <fstream>
@@ -11,13 +11,13 @@
 #include "base/json.h"
 #include "base/offload.h"
 #include "base/url.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 #include "docker/image_pull.h"
 #include "docker/image_reference.h"
 #include "docker/version.h"
-#include "orchestrator/create/member_references.h"
-#include "orchestrator/create/rancher_dns.h"
-#include "orchestrator/images/image_rules.h"
+#include "workloads/orchestrator/create/member_references.h"
+#include "workloads/orchestrator/create/rancher_dns.h"
+#include "workloads/orchestrator/images/image_rules.h"
 
 namespace orchestrator {
 namespace {

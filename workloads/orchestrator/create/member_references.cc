@@ -1,12 +1,12 @@
-#include "orchestrator/create/member_references.h"
+#include "workloads/orchestrator/create/member_references.h"
 
 #include <string>
 #include <utility>
 
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/node_client.h"
-#include "catalog/unprotected.h"
+#include "cluster/catalog/node_client.h"
+#include "cluster/catalog/unprotected.h"
 #include "docker/heads.h"
 #include "docker/member_mark.h"
 

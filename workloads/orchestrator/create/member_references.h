@@ -6,7 +6,7 @@
 // checked. By then, a protected container may have taken a name in that request.
 
 #include "base/status.h"
-#include "catalog/restrictions.h"
+#include "cluster/catalog/restrictions.h"
 #include "docker/create_request.h"
 #include "docker/local_engine.h"
 

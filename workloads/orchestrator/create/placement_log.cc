@@ -1,4 +1,4 @@
-#include "orchestrator/create/placement_log.h"
+#include "workloads/orchestrator/create/placement_log.h"
 
 #include <filesystem>
 #include <fstream>

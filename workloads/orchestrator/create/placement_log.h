@@ -9,7 +9,7 @@
 #include <string>
 
 #include "base/log.h"
-#include "catalog/container_index.h"
+#include "cluster/catalog/container_index.h"
 
 namespace orchestrator {
 

@@ -1,4 +1,4 @@
-#include "orchestrator/create/rancher_dns.h"
+#include "workloads/orchestrator/create/rancher_dns.h"
 
 #include <iterator>
 #include <sstream>

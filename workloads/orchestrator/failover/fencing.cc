@@ -1,10 +1,10 @@
-#include "orchestrator/failover/fencing.h"
+#include "workloads/orchestrator/failover/fencing.h"
 
 #include <utility>
 #include <vector>
 
-#include "orchestrator/model/container_labels.h"
-#include "orchestrator/model/healed.h"
+#include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/orchestrator/model/healed.h"
 
 namespace orchestrator {
 namespace {

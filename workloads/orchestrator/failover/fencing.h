@@ -9,13 +9,13 @@
 #include <set>
 #include <string>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/node_client.h"
-#include "catalog/object_store.h"
-#include "orchestrator/failover/lost_after.h"
-#include "orchestrator/model/healing_settings.h"
-#include "scheduler/scheduler.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/node_client.h"
+#include "cluster/catalog/object_store.h"
+#include "workloads/orchestrator/failover/lost_after.h"
+#include "workloads/orchestrator/model/healing_settings.h"
+#include "workloads/scheduler/scheduler.h"
 
 namespace orchestrator {
 

@@ -1,17 +1,17 @@
-#include "orchestrator/failover/healing.h"
+#include "workloads/orchestrator/failover/healing.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "catalog/container_spec.h"
-#include "catalog/held_claim.h"
-#include "catalog/moving_name.h"
-#include "catalog/offline_lists.h"
-#include "catalog/witnesses.h"
+#include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/held_claim.h"
+#include "cluster/catalog/moving_name.h"
+#include "cluster/catalog/offline_lists.h"
+#include "cluster/catalog/witnesses.h"
 #include "docker/short_id.h"
 #include "labels/decode.h"
-#include "orchestrator/failover/fencing.h"
-#include "orchestrator/model/container_labels.h"
+#include "workloads/orchestrator/failover/fencing.h"
+#include "workloads/orchestrator/model/container_labels.h"
 
 namespace orchestrator {
 namespace {

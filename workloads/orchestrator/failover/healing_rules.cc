@@ -1,4 +1,4 @@
-#include "orchestrator/failover/healing_rules.h"
+#include "workloads/orchestrator/failover/healing_rules.h"
 
 #include <algorithm>
 #include <set>
@@ -6,12 +6,12 @@
 #include <vector>
 
 #include "base/json.h"
-#include "catalog/container_spec.h"
+#include "cluster/catalog/container_spec.h"
 #include "docker/short_id.h"
 #include "labels/decode.h"
-#include "orchestrator/model/container_labels.h"
-#include "orchestrator/move/relocation.h"
-#include "scheduler/homes.h"
+#include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/orchestrator/move/relocation.h"
+#include "workloads/scheduler/homes.h"
 
 namespace orchestrator {
 

@@ -8,14 +8,14 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/locator.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/locator.h"
 #include "cluster/nodes.h"
 #include "cluster/records.h"
 #include "docker/create_request.h"
-#include "orchestrator/model/healed.h"
-#include "orchestrator/model/healing_settings.h"
-#include "scheduler/scheduler.h"
+#include "workloads/orchestrator/model/healed.h"
+#include "workloads/orchestrator/model/healing_settings.h"
+#include "workloads/scheduler/scheduler.h"
 
 namespace orchestrator {
 

@@ -1,4 +1,4 @@
-#include "orchestrator/failover/lost_after.h"
+#include "workloads/orchestrator/failover/lost_after.h"
 
 #include <algorithm>
 #include <charconv>

@@ -5,8 +5,8 @@
 // on writing beside its successor. A label can change while its node is cut off, and the others
 // forget it when they restart. So each node copies its label to an object, which needs a quorum.
 
-#include "catalog/controller.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/object_store.h"
 #include "cluster/records.h"
 
 namespace orchestrator {

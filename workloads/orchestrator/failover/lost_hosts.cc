@@ -1,4 +1,4 @@
-#include "orchestrator/failover/lost_hosts.h"
+#include "workloads/orchestrator/failover/lost_hosts.h"
 
 #include <algorithm>
 #include <ctime>
@@ -8,7 +8,7 @@
 #include "base/connection_refused.h"
 #include "base/fault.h"
 #include "base/stream.h"
-#include "catalog/leadership.h"
+#include "cluster/catalog/leadership.h"
 #include "cluster/slow_links.h"
 
 namespace orchestrator {

@@ -14,7 +14,7 @@
 #include "base/loop.h"
 #include "base/task.h"
 #include "cluster/nodes.h"
-#include "orchestrator/failover/lost_after.h"
+#include "workloads/orchestrator/failover/lost_after.h"
 
 namespace orchestrator {
 

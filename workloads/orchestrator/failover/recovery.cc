@@ -1,9 +1,9 @@
-#include "orchestrator/failover/recovery.h"
+#include "workloads/orchestrator/failover/recovery.h"
 
 #include <chrono>
 #include <utility>
 
-#include "catalog/recovery_step.h"
+#include "cluster/catalog/recovery_step.h"
 #include "cluster/wall_clock.h"
 #include "labels/decode.h"
 

@@ -14,12 +14,12 @@
 
 #include "base/backoff.h"
 #include "base/status.h"
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/locator.h"
+#include "cluster/catalog/node_client.h"
 #include "cluster/records.h"
-#include "orchestrator/move/relocation.h"
+#include "workloads/orchestrator/move/relocation.h"
 
 namespace orchestrator {
 

@@ -1,15 +1,15 @@
-#include "orchestrator/global/global_containers.h"
+#include "workloads/orchestrator/global/global_containers.h"
 
 #include <algorithm>
 
 #include "base/fault.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/container_record.h"
-#include "catalog/container_spec.h"
+#include "cluster/catalog/container_record.h"
+#include "cluster/catalog/container_spec.h"
 #include "docker/merge_json.h"
 #include "labels/decode.h"
-#include "orchestrator/global/global_sidekicks.h"
+#include "workloads/orchestrator/global/global_sidekicks.h"
 
 namespace orchestrator {
 namespace {

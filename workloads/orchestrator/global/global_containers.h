@@ -12,16 +12,16 @@
 
 #include "base/backoff.h"
 #include "base/status.h"
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/locator.h"
+#include "cluster/catalog/node_client.h"
 #include "cluster/records.h"
-#include "orchestrator/create/container_create.h"
-#include "orchestrator/global/global_plan.h"
-#include "orchestrator/names/container_rename.h"
-#include "orchestrator/names/name_claims.h"
-#include "scheduler/scheduler.h"
+#include "workloads/orchestrator/create/container_create.h"
+#include "workloads/orchestrator/global/global_plan.h"
+#include "workloads/orchestrator/names/container_rename.h"
+#include "workloads/orchestrator/names/name_claims.h"
+#include "workloads/scheduler/scheduler.h"
 
 namespace orchestrator {
 

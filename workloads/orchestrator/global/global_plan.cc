@@ -1,4 +1,4 @@
-#include "orchestrator/global/global_plan.h"
+#include "workloads/orchestrator/global/global_plan.h"
 
 #include <algorithm>
 #include <map>

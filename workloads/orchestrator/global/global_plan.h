@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/global_labels.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/global_labels.h"
 
 namespace orchestrator {
 

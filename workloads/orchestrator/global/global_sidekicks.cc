@@ -1,10 +1,10 @@
-#include "orchestrator/global/global_sidekicks.h"
+#include "workloads/orchestrator/global/global_sidekicks.h"
 
 #include <algorithm>
 #include <set>
 
 #include "labels/identity.h"
-#include "orchestrator/model/container_labels.h"
+#include "workloads/orchestrator/model/container_labels.h"
 
 namespace orchestrator {
 namespace {

@@ -11,9 +11,9 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/container_index.h"
+#include "cluster/catalog/container_index.h"
 #include "labels/policy.h"
-#include "orchestrator/global/global_plan.h"
+#include "workloads/orchestrator/global/global_plan.h"
 
 namespace orchestrator {
 

@@ -1,4 +1,4 @@
-#include "orchestrator/images/admin_images.h"
+#include "workloads/orchestrator/images/admin_images.h"
 
 #include <algorithm>
 #include <set>

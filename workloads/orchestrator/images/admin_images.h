@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "catalog/context.h"
+#include "cluster/catalog/context.h"
 
 namespace orchestrator {
 

@@ -1,12 +1,12 @@
-#include "orchestrator/images/embedded_image.h"
+#include "workloads/orchestrator/images/embedded_image.h"
 
 #include "base/api_error.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
 #include "docker/image_pull.h"
 #include "docker/internal_objects.h"
-#include "orchestrator/images/image_rules.h"
+#include "workloads/orchestrator/images/image_rules.h"
 
 namespace orchestrator {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 
 namespace orchestrator {
 

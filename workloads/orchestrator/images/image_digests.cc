@@ -1,4 +1,4 @@
-#include "orchestrator/images/image_digests.h"
+#include "workloads/orchestrator/images/image_digests.h"
 
 #include <vector>
 

@@ -9,7 +9,7 @@
 
 #include "base/loop.h"
 #include "base/task.h"
-#include "catalog/locator.h"
+#include "cluster/catalog/locator.h"
 #include "docker/engine.h"
 #include "docker/local_engine.h"
 

@@ -1,8 +1,8 @@
-#include "orchestrator/images/image_rules.h"
+#include "workloads/orchestrator/images/image_rules.h"
 
 #include <algorithm>
 
-#include "allowlist/inspections.h"
+#include "access/allowlist/inspections.h"
 #include "base/json.h"
 #include "docker/asked_image.h"
 #include "docker/image_reference.h"

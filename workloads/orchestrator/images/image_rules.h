@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "allowlist/rules.h"
-#include "allowlist/verdict.h"
+#include "cluster/catalog/rules.h"
+#include "cluster/catalog/verdict.h"
 #include "docker/create_request.h"
 
 namespace orchestrator {

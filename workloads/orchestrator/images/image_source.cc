@@ -1,8 +1,8 @@
-#include "orchestrator/images/image_source.h"
+#include "workloads/orchestrator/images/image_source.h"
 
 #include <string>
 
-#include "scheduler/platform.h"
+#include "workloads/scheduler/platform.h"
 
 namespace orchestrator {
 

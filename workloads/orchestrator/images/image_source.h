@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/locator.h"
+#include "cluster/catalog/locator.h"
 #include "cluster/nodes.h"
 
 namespace orchestrator {

@@ -1,4 +1,4 @@
-#include "orchestrator/images/image_transfer.h"
+#include "workloads/orchestrator/images/image_transfer.h"
 
 #include "base/api_error.h"
 #include "base/fault.h"

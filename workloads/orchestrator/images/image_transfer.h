@@ -10,8 +10,8 @@
 
 #include "base/log.h"
 #include "base/task.h"
-#include "catalog/locator.h"
-#include "catalog/publisher.h"
+#include "cluster/catalog/locator.h"
+#include "cluster/catalog/publisher.h"
 #include "cluster/causality.h"
 #include "cluster/nodes.h"
 #include "docker/engine.h"

@@ -1,14 +1,14 @@
-#include "orchestrator/images/image_trust.h"
+#include "workloads/orchestrator/images/image_trust.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "allowlist/containers.h"
-#include "allowlist/inspections.h"
+#include "access/allowlist/containers.h"
+#include "access/allowlist/inspections.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/node_client.h"
-#include "catalog/unprotected.h"
+#include "cluster/catalog/node_client.h"
+#include "cluster/catalog/unprotected.h"
 #include "docker/heads.h"
 #include "docker/image_pull.h"
 #include "docker/image_reference.h"
@@ -18,8 +18,8 @@
 #include "docker/registry_auth.h"
 #include "labels/keys.h"
 #include "labels/text.h"
-#include "orchestrator/images/admin_images.h"
-#include "orchestrator/images/image_rules.h"
+#include "workloads/orchestrator/images/admin_images.h"
+#include "workloads/orchestrator/images/image_rules.h"
 
 namespace orchestrator {
 

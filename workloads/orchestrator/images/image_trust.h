@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "base/status.h"
-#include "catalog/locator.h"
-#include "catalog/restrictions.h"
+#include "cluster/catalog/locator.h"
+#include "cluster/catalog/restrictions.h"
 #include "docker/create_request.h"
 #include "docker/local_engine.h"
 

@@ -1,4 +1,4 @@
-#include "orchestrator/model/container_labels.h"
+#include "workloads/orchestrator/model/container_labels.h"
 
 #include <algorithm>
 #include <vector>

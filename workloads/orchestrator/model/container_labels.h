@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "catalog/container_index.h"
-#include "catalog/container_record.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/container_record.h"
 #include "labels/policy.h"
 
 namespace orchestrator {

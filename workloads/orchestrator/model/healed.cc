@@ -1,4 +1,4 @@
-#include "orchestrator/model/healed.h"
+#include "workloads/orchestrator/model/healed.h"
 
 #include "base/json.h"
 

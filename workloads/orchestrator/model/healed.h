@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/container_record.h"
-#include "catalog/object_kind.h"
+#include "cluster/catalog/container_record.h"
+#include "cluster/catalog/object_kind.h"
 #include "cluster/types.h"
 #include "docker/create_request.h"
 

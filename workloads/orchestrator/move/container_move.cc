@@ -1,18 +1,18 @@
-#include "orchestrator/move/container_move.h"
+#include "workloads/orchestrator/move/container_move.h"
 
 #include <algorithm>
 #include <optional>
 
 #include "base/api_error.h"
 #include "base/json.h"
-#include "catalog/container_spec.h"
+#include "cluster/catalog/container_spec.h"
 #include "docker/drawn_address.h"
 #include "docker/heads.h"
 #include "docker/protection.h"
 #include "labels/decode.h"
-#include "orchestrator/model/container_labels.h"
-#include "orchestrator/model/healed.h"
 #include "overlay/model/endpoint_config.h"
+#include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/orchestrator/model/healed.h"
 
 namespace orchestrator {
 namespace {

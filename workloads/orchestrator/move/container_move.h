@@ -25,20 +25,20 @@
 #include <vector>
 
 #include "base/status.h"
-#include "catalog/container_index.h"
-#include "catalog/locator.h"
-#include "catalog/moving_name.h"
-#include "catalog/node_client.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/locator.h"
+#include "cluster/catalog/moving_name.h"
+#include "cluster/catalog/node_client.h"
+#include "cluster/catalog/object_store.h"
 #include "cluster/causality.h"
 #include "cluster/records.h"
 #include "docker/create_request.h"
-#include "orchestrator/create/container_create.h"
-#include "orchestrator/move/successors.h"
-#include "orchestrator/move/units.h"
-#include "orchestrator/names/container_rename.h"
-#include "orchestrator/names/name_claims.h"
-#include "scheduler/scheduler.h"
+#include "workloads/orchestrator/create/container_create.h"
+#include "workloads/orchestrator/move/successors.h"
+#include "workloads/orchestrator/move/units.h"
+#include "workloads/orchestrator/names/container_rename.h"
+#include "workloads/orchestrator/names/name_claims.h"
+#include "workloads/scheduler/scheduler.h"
 
 namespace orchestrator {
 

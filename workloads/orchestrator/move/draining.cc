@@ -1,11 +1,11 @@
-#include "orchestrator/move/draining.h"
+#include "workloads/orchestrator/move/draining.h"
 
 #include <algorithm>
 #include <utility>
 #include <vector>
 
 #include "labels/quantity.h"
-#include "orchestrator/model/container_labels.h"
+#include "workloads/orchestrator/model/container_labels.h"
 
 namespace orchestrator {
 namespace {

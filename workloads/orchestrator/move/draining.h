@@ -9,12 +9,12 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
 #include "cluster/records.h"
-#include "orchestrator/model/healing_settings.h"
-#include "orchestrator/move/container_move.h"
-#include "orchestrator/move/relocation.h"
+#include "workloads/orchestrator/model/healing_settings.h"
+#include "workloads/orchestrator/move/container_move.h"
+#include "workloads/orchestrator/move/relocation.h"
 
 namespace orchestrator {
 

@@ -1,4 +1,4 @@
-#include "orchestrator/move/rebalance_selection.h"
+#include "workloads/orchestrator/move/rebalance_selection.h"
 
 #include <sstream>
 

@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "catalog/container_record.h"
+#include "cluster/catalog/container_record.h"
 #include "docker/query.h"
 
 namespace orchestrator {

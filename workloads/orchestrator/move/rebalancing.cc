@@ -1,11 +1,11 @@
-#include "orchestrator/move/rebalancing.h"
+#include "workloads/orchestrator/move/rebalancing.h"
 
 #include <algorithm>
 #include <set>
 #include <utility>
 
 #include "base/api_error.h"
-#include "orchestrator/model/container_labels.h"
+#include "workloads/orchestrator/model/container_labels.h"
 
 namespace orchestrator {
 namespace {

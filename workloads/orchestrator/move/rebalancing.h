@@ -1,8 +1,8 @@
 #pragma once
 
-// Moves containers when nodes are loaded unevenly; scheduler/rebalance.h decides which. Containers
-// labeled io.drover.rebalance=true move automatically, and others only on request. The leader makes
-// all moves, one at a time. Any node can plan a dry run.
+// Moves containers when nodes are loaded unevenly; workloads/scheduler/rebalance.h decides which.
+// Containers labeled io.drover.rebalance=true move automatically, and others only on request. The
+// leader makes all moves, one at a time. Any node can plan a dry run.
 
 #include <cstdint>
 #include <map>
@@ -13,17 +13,17 @@
 #include <vector>
 
 #include "base/json.h"
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/locator.h"
+#include "cluster/catalog/node_client.h"
 #include "cluster/causality.h"
 #include "cluster/records.h"
-#include "orchestrator/move/container_move.h"
-#include "orchestrator/move/rebalance_selection.h"
-#include "orchestrator/move/relocation.h"
-#include "scheduler/rebalance.h"
-#include "scheduler/scheduler.h"
+#include "workloads/orchestrator/move/container_move.h"
+#include "workloads/orchestrator/move/rebalance_selection.h"
+#include "workloads/orchestrator/move/relocation.h"
+#include "workloads/scheduler/rebalance.h"
+#include "workloads/scheduler/scheduler.h"
 
 namespace orchestrator {
 

@@ -1,13 +1,13 @@
-#include "orchestrator/move/relocation.h"
+#include "workloads/orchestrator/move/relocation.h"
 
 #include <algorithm>
 #include <optional>
 #include <utility>
 
-#include "catalog/container_spec.h"
-#include "catalog/moving_name.h"
+#include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/moving_name.h"
 #include "labels/decode.h"
-#include "scheduler/homes.h"
+#include "workloads/scheduler/homes.h"
 
 namespace orchestrator {
 namespace {

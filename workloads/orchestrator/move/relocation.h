@@ -8,14 +8,14 @@
 #include <vector>
 
 #include "base/status.h"
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/locator.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/locator.h"
 #include "cluster/causality.h"
 #include "cluster/records.h"
-#include "orchestrator/create/catch_up.h"
-#include "orchestrator/move/container_move.h"
-#include "scheduler/scheduler.h"
+#include "workloads/orchestrator/create/catch_up.h"
+#include "workloads/orchestrator/move/container_move.h"
+#include "workloads/scheduler/scheduler.h"
 
 namespace orchestrator {
 

@@ -1,4 +1,4 @@
-#include "orchestrator/move/successors.h"
+#include "workloads/orchestrator/move/successors.h"
 
 #include <algorithm>
 #include <utility>

@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/object_store.h"
 
 namespace orchestrator {
 

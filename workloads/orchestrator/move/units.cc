@@ -1,4 +1,4 @@
-#include "orchestrator/move/units.h"
+#include "workloads/orchestrator/move/units.h"
 
 #include <algorithm>
 #include <functional>
@@ -6,7 +6,7 @@
 #include <numeric>
 #include <string_view>
 
-#include "catalog/container_spec.h"
+#include "cluster/catalog/container_spec.h"
 #include "docker/create_request.h"
 #include "labels/identity.h"
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_index.h"
+#include "cluster/catalog/container_index.h"
 #include "cluster/records.h"
-#include "scheduler/scheduler.h"
+#include "workloads/scheduler/scheduler.h"
 
 namespace orchestrator {
 

@@ -1,4 +1,4 @@
-#include "orchestrator/names/container_rename.h"
+#include "workloads/orchestrator/names/container_rename.h"
 
 #include <utility>
 #include <vector>

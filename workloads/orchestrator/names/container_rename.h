@@ -7,10 +7,10 @@
 
 #include "base/status.h"
 #include "base/task.h"
-#include "catalog/container_index.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/node_client.h"
 #include "cluster/nodes.h"
-#include "orchestrator/names/name_claims.h"
+#include "workloads/orchestrator/names/name_claims.h"
 
 namespace orchestrator {
 

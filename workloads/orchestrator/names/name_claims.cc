@@ -1,14 +1,14 @@
-#include "orchestrator/names/name_claims.h"
+#include "workloads/orchestrator/names/name_claims.h"
 
 #include <algorithm>
 
 #include "base/fault.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/claim_holders.h"
-#include "catalog/fan_out.h"
-#include "catalog/leadership.h"
 #include "cluster/ca/join_token.h"
+#include "cluster/catalog/claim_holders.h"
+#include "cluster/catalog/fan_out.h"
+#include "cluster/catalog/leadership.h"
 
 namespace orchestrator {
 namespace {

@@ -14,14 +14,14 @@
 #include "base/loop.h"
 #include "base/status.h"
 #include "base/task.h"
-#include "catalog/container_index.h"
-#include "catalog/held_claim.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/held_claim.h"
+#include "cluster/catalog/locator.h"
+#include "cluster/catalog/node_client.h"
 #include "cluster/claim_service.h"
 #include "cluster/nodes.h"
 #include "docker/engine.h"
-#include "scheduler/scheduler.h"
+#include "workloads/scheduler/scheduler.h"
 
 namespace orchestrator {
 

@@ -1,4 +1,4 @@
-#include "orchestrator/names/name_conflicts.h"
+#include "workloads/orchestrator/names/name_conflicts.h"
 
 #include <algorithm>
 #include <tuple>

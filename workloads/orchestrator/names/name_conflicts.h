@@ -15,10 +15,10 @@
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/task.h"
-#include "catalog/container_index.h"
-#include "catalog/node_client.h"
-#include "catalog/record_feed.h"
-#include "catalog/restrictions.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/node_client.h"
+#include "cluster/catalog/record_feed.h"
+#include "cluster/catalog/restrictions.h"
 #include "cluster/nodes.h"
 
 namespace orchestrator {

@@ -1,10 +1,10 @@
-#include "orchestrator/names/node_name.h"
+#include "workloads/orchestrator/names/node_name.h"
 
 #include <algorithm>
 
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/locator.h"
+#include "cluster/catalog/locator.h"
 #include "docker/merge_json.h"
 #include "labels/text.h"
 

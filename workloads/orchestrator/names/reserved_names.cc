@@ -1,9 +1,9 @@
-#include "orchestrator/names/reserved_names.h"
+#include "workloads/orchestrator/names/reserved_names.h"
 
 #include <algorithm>
 #include <vector>
 
-#include "catalog/moving_name.h"
+#include "cluster/catalog/moving_name.h"
 #include "labels/text.h"
 
 namespace orchestrator {

@@ -1,4 +1,4 @@
-#include "services/leader/autoscaler.h"
+#include "workloads/services/leader/autoscaler.h"
 
 #include <algorithm>
 #include <chrono>
@@ -7,8 +7,8 @@
 
 #include "base/api_error.h"
 #include "base/json.h"
-#include "services/plan/plan.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/plan/plan.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

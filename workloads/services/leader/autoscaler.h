@@ -12,12 +12,12 @@
 #include <utility>
 #include <vector>
 
-#include "catalog/controller.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/locator.h"
+#include "cluster/catalog/node_client.h"
 #include "labels/autoscale.h"
-#include "services/store/service_directory.h"
-#include "services/store/service_edits.h"
+#include "workloads/services/store/service_directory.h"
+#include "workloads/services/store/service_edits.h"
 
 namespace services {
 

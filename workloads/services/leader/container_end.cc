@@ -1,4 +1,4 @@
-#include "services/leader/container_end.h"
+#include "workloads/services/leader/container_end.h"
 
 #include <csignal>
 

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "base/json.h"
-#include "catalog/node_client.h"
-#include "services/spec/task.h"
+#include "cluster/catalog/node_client.h"
+#include "workloads/services/spec/task.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/leader/image_watch.h"
+#include "workloads/services/leader/image_watch.h"
 
 #include <algorithm>
 #include <utility>

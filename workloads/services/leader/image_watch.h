@@ -12,9 +12,9 @@
 #include <utility>
 #include <vector>
 
-#include "catalog/controller.h"
-#include "services/store/image_update.h"
-#include "services/store/service_directory.h"
+#include "cluster/catalog/controller.h"
+#include "workloads/services/store/image_update.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

@@ -1,11 +1,11 @@
-#include "services/leader/service_controller.h"
+#include "workloads/services/leader/service_controller.h"
 
 #include <algorithm>
 #include <utility>
 #include <vector>
 
 #include "base/wall_clock.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

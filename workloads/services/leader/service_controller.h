@@ -13,14 +13,14 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/object_store.h"
-#include "orchestrator/failover/lost_hosts.h"
-#include "scheduler/scheduler.h"
-#include "services/leader/task_runner.h"
-#include "services/plan/plan.h"
-#include "services/store/service_directory.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/object_store.h"
+#include "workloads/orchestrator/failover/lost_hosts.h"
+#include "workloads/scheduler/scheduler.h"
+#include "workloads/services/leader/task_runner.h"
+#include "workloads/services/plan/plan.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

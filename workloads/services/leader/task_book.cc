@@ -1,4 +1,4 @@
-#include "services/leader/task_book.h"
+#include "workloads/services/leader/task_book.h"
 
 #include <algorithm>
 #include <utility>

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "cluster/records.h"
-#include "services/spec/task.h"
-#include "services/store/service_directory.h"
+#include "workloads/services/spec/task.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

@@ -1,11 +1,11 @@
-#include "services/leader/task_placement.h"
+#include "workloads/services/leader/task_placement.h"
 
 #include <algorithm>
 
 #include "labels/text.h"
-#include "services/leader/volume_groups.h"
-#include "services/plan/unplaced.h"
-#include "services/spec/constraint.h"
+#include "workloads/services/leader/volume_groups.h"
+#include "workloads/services/plan/unplaced.h"
+#include "workloads/services/spec/constraint.h"
 
 namespace services {
 namespace {

@@ -8,10 +8,10 @@
 
 #include "base/loop.h"
 #include "labels/policy.h"
-#include "scheduler/scheduler.h"
-#include "services/leader/task_book.h"
-#include "services/leader/volume_homes.h"
-#include "services/plan/rejections.h"
+#include "workloads/scheduler/scheduler.h"
+#include "workloads/services/leader/task_book.h"
+#include "workloads/services/leader/volume_homes.h"
+#include "workloads/services/plan/rejections.h"
 
 namespace services {
 

@@ -1,16 +1,16 @@
 // What a task requests: its container, and the policy by which the scheduler places it.
 
-#include "services/leader/task_runner.h"
+#include "workloads/services/leader/task_runner.h"
 
 #include <algorithm>
 
-#include "catalog/volume_record.h"
+#include "cluster/catalog/volume_record.h"
 #include "labels/decode.h"
 #include "labels/fields.h"
-#include "services/spec/constraint.h"
-#include "services/spec/predefined_networks.h"
-#include "services/spec/sidekicks.h"
-#include "services/spec/task_request.h"
+#include "workloads/services/spec/constraint.h"
+#include "workloads/services/spec/predefined_networks.h"
+#include "workloads/services/spec/sidekicks.h"
+#include "workloads/services/spec/task_request.h"
 
 namespace services {
 namespace {

@@ -1,4 +1,4 @@
-#include "services/leader/task_runner.h"
+#include "workloads/services/leader/task_runner.h"
 
 #include <algorithm>
 #include <utility>
@@ -6,8 +6,8 @@
 #include "base/fault.h"
 #include "base/wall_clock.h"
 #include "cluster/ca/draw.h"
-#include "services/plan/unplaced.h"
-#include "services/store/dependencies.h"
+#include "workloads/services/plan/unplaced.h"
+#include "workloads/services/store/dependencies.h"
 
 namespace services {
 namespace {

@@ -10,23 +10,23 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/container_record.h"
-#include "catalog/controller.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/container_record.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/locator.h"
+#include "cluster/catalog/node_client.h"
 #include "cluster/records.h"
-#include "orchestrator/create/container_create.h"
 #include "overlay/model/network_directory.h"
-#include "scheduler/scheduler.h"
-#include "services/leader/task_book.h"
-#include "services/leader/task_placement.h"
-#include "services/node/file_delivery.h"
-#include "services/plan/plan.h"
-#include "services/spec/task.h"
-#include "services/spec/task_request.h"
-#include "services/store/service_access.h"
-#include "services/store/service_directory.h"
+#include "workloads/orchestrator/create/container_create.h"
+#include "workloads/scheduler/scheduler.h"
+#include "workloads/services/leader/task_book.h"
+#include "workloads/services/leader/task_placement.h"
+#include "workloads/services/node/file_delivery.h"
+#include "workloads/services/plan/plan.h"
+#include "workloads/services/spec/task.h"
+#include "workloads/services/spec/task_request.h"
+#include "workloads/services/store/service_access.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

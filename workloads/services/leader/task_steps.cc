@@ -1,6 +1,6 @@
 // The steps of a task that call an engine. task_runner.cc decides which step is next.
 
-#include "services/leader/task_runner.h"
+#include "workloads/services/leader/task_runner.h"
 
 #include <algorithm>
 #include <utility>
@@ -12,11 +12,11 @@
 #include "docker/status_text.h"
 #include "labels/keys.h"
 #include "labels/text.h"
-#include "services/leader/container_end.h"
-#include "services/node/task_containers.h"
-#include "services/node/task_user.h"
-#include "services/spec/container_template.h"
-#include "services/spec/task_request.h"
+#include "workloads/services/leader/container_end.h"
+#include "workloads/services/node/task_containers.h"
+#include "workloads/services/node/task_user.h"
+#include "workloads/services/spec/container_template.h"
+#include "workloads/services/spec/task_request.h"
 
 namespace services {
 namespace {

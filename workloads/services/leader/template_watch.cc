@@ -1,13 +1,13 @@
-#include "services/leader/template_watch.h"
+#include "workloads/services/leader/template_watch.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "base/api_error.h"
-#include "catalog/container_spec.h"
-#include "catalog/unprotected.h"
-#include "services/spec/container_template.h"
-#include "services/spec/spec_json.h"
+#include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/unprotected.h"
+#include "workloads/services/spec/container_template.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

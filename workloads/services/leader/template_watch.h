@@ -6,10 +6,10 @@
 #include <map>
 #include <string>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
 #include "cluster/records.h"
-#include "services/store/service_edits.h"
+#include "workloads/services/store/service_edits.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/leader/virtual_ips.h"
+#include "workloads/services/leader/virtual_ips.h"
 
 #include <functional>
 #include <utility>

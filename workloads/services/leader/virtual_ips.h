@@ -9,10 +9,10 @@
 #include <set>
 #include <string>
 
-#include "catalog/controller.h"
+#include "cluster/catalog/controller.h"
 #include "overlay/model/network_directory.h"
-#include "services/leader/service_controller.h"
-#include "services/store/service_directory.h"
+#include "workloads/services/leader/service_controller.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

@@ -1,11 +1,11 @@
-#include "services/leader/volume_groups.h"
+#include "workloads/services/leader/volume_groups.h"
 
 #include <algorithm>
 #include <map>
 #include <utility>
 
-#include "services/spec/shared_directory.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/shared_directory.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

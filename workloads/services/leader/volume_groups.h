@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "services/leader/volume_homes.h"
+#include "workloads/services/leader/volume_homes.h"
 
 namespace services {
 

@@ -1,15 +1,15 @@
-#include "services/leader/volume_homes.h"
+#include "workloads/services/leader/volume_homes.h"
 
 #include <algorithm>
 #include <tuple>
 #include <utility>
 
 #include "base/wall_clock.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/volume_record.h"
 #include "docker/loopback_address.h"
-#include "services/spec/port_address.h"
-#include "services/spec/spec_json.h"
-#include "volumes/volume_conflicts.h"
+#include "workloads/services/spec/port_address.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/volumes/volume_conflicts.h"
 
 namespace services {
 namespace {

@@ -10,15 +10,15 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/object_index.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/object_index.h"
+#include "cluster/catalog/object_store.h"
 #include "cluster/records.h"
-#include "orchestrator/move/draining.h"
-#include "services/spec/bind_homes.h"
-#include "services/spec/task_volumes.h"
-#include "services/store/service_directory.h"
+#include "workloads/orchestrator/move/draining.h"
+#include "workloads/services/spec/bind_homes.h"
+#include "workloads/services/spec/task_volumes.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/node/departure.h"
+#include "workloads/services/node/departure.h"
 
 #include <set>
 #include <string>
@@ -7,9 +7,9 @@
 #include "base/fault.h"
 #include "base/json.h"
 #include "base/url.h"
-#include "catalog/network_record.h"
-#include "services/spec/sidekicks.h"
-#include "services/spec/task.h"
+#include "cluster/catalog/network_record.h"
+#include "workloads/services/spec/sidekicks.h"
+#include "workloads/services/spec/task.h"
 
 namespace services {
 namespace {

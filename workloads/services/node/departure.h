@@ -4,7 +4,7 @@
 
 #include "base/log.h"
 #include "base/task.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 
 namespace services {
 

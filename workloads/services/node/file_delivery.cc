@@ -1,11 +1,11 @@
-#include "services/node/file_delivery.h"
+#include "workloads/services/node/file_delivery.h"
 
 #include <utility>
 #include <vector>
 
 #include "base/api_error.h"
 #include "base/json.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 
 namespace services {
 namespace {

@@ -10,10 +10,10 @@
 #include "base/task.h"
 #include "cluster/causality.h"
 #include "cluster/nodes.h"
-#include "services/node/file_keeper.h"
-#include "services/spec/task_request.h"
-#include "services/spec/template.h"
-#include "services/store/service_directory.h"
+#include "workloads/services/node/file_keeper.h"
+#include "workloads/services/spec/task_request.h"
+#include "workloads/services/spec/template.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

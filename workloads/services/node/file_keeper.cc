@@ -1,4 +1,4 @@
-#include "services/node/file_keeper.h"
+#include "workloads/services/node/file_keeper.h"
 
 #include <fcntl.h>
 #include <linux/magic.h>
@@ -15,8 +15,8 @@
 #include "base/base64.h"
 #include "base/fd.h"
 #include "base/json.h"
-#include "services/spec/sidekicks.h"
-#include "services/spec/task.h"
+#include "workloads/services/spec/sidekicks.h"
+#include "workloads/services/spec/task.h"
 
 namespace services {
 namespace {

@@ -7,8 +7,8 @@
 #include <map>
 #include <string>
 
-#include "catalog/controller.h"
-#include "services/spec/task_files.h"
+#include "cluster/catalog/controller.h"
+#include "workloads/services/spec/task_files.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/node/local_restarts.h"
+#include "workloads/services/node/local_restarts.h"
 
 #include <algorithm>
 #include <chrono>
@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/json.h"
-#include "services/plan/places.h"
+#include "workloads/services/plan/places.h"
 
 namespace services {
 namespace {

@@ -9,12 +9,12 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/node_client.h"
-#include "services/node/file_delivery.h"
-#include "services/spec/task.h"
-#include "services/store/service_directory.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/node_client.h"
+#include "workloads/services/node/file_delivery.h"
+#include "workloads/services/spec/task.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

@@ -1,11 +1,11 @@
-#include "services/node/route_checks.h"
+#include "workloads/services/node/route_checks.h"
 
 #include <algorithm>
 
 #include "base/api_error.h"
 #include "labels/problem.h"
-#include "services/spec/spec_json.h"
-#include "services/spec/task.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/spec/task.h"
 
 namespace services {
 namespace {

@@ -3,8 +3,8 @@
 // Refuses a service whose routes would take a site down.
 
 #include "ingress/balancer.h"
-#include "services/spec/service.h"
-#include "services/spec/spec.h"
+#include "workloads/services/spec/service.h"
+#include "workloads/services/spec/spec.h"
 
 namespace services {
 

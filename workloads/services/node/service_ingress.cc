@@ -1,4 +1,4 @@
-#include "services/node/service_ingress.h"
+#include "workloads/services/node/service_ingress.h"
 
 #include <algorithm>
 #include <set>
@@ -9,9 +9,9 @@
 #include "labels/problem.h"
 #include "labels/quantity.h"
 #include "labels/routes.h"
-#include "services/spec/service_labels.h"
-#include "services/spec/spec_json.h"
-#include "services/store/clone.h"
+#include "workloads/services/spec/service_labels.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/store/clone.h"
 
 namespace services {
 namespace {

@@ -7,7 +7,7 @@
 #include "ingress/balancer.h"
 #include "ingress/ports/container_ports.h"
 #include "ingress/ports/port_service.h"
-#include "services/store/service_directory.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

@@ -1,9 +1,9 @@
-#include "services/node/sidekick_keeper.h"
+#include "workloads/services/node/sidekick_keeper.h"
 
 #include <utility>
 
 #include "base/json.h"
-#include "services/spec/sidekicks.h"
+#include "workloads/services/spec/sidekicks.h"
 
 namespace services {
 namespace {

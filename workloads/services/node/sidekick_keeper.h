@@ -7,10 +7,10 @@
 #include <optional>
 #include <string>
 
-#include "catalog/container_index.h"
-#include "catalog/controller.h"
-#include "catalog/node_client.h"
-#include "services/store/service_directory.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/node_client.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

@@ -1,11 +1,11 @@
-#include "services/node/task_containers.h"
+#include "workloads/services/node/task_containers.h"
 
 #include <utility>
 #include <vector>
 
 #include "docker/registry_auth.h"
 #include "labels/decode.h"
-#include "services/spec/sidekicks.h"
+#include "workloads/services/spec/sidekicks.h"
 
 namespace services {
 

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "base/task.h"
-#include "catalog/node_client.h"
-#include "orchestrator/create/container_create.h"
+#include "cluster/catalog/node_client.h"
+#include "workloads/orchestrator/create/container_create.h"
 
 namespace services {
 

@@ -1,9 +1,9 @@
-#include "services/node/task_user.h"
+#include "workloads/services/node/task_user.h"
 
 #include <utility>
 
 #include "labels/text.h"
-#include "services/spec/image_user.h"
+#include "workloads/services/spec/image_user.h"
 
 namespace services {
 namespace {

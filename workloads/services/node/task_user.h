@@ -6,7 +6,7 @@
 
 #include "base/status.h"
 #include "base/task.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/node_client.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/plan/places.h"
+#include "workloads/services/plan/places.h"
 
 #include <algorithm>
 #include <tuple>

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "services/plan/plan.h"
+#include "workloads/services/plan/plan.h"
 
 namespace services {
 

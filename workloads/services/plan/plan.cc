@@ -1,11 +1,11 @@
-#include "services/plan/plan.h"
+#include "workloads/services/plan/plan.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "services/plan/places.h"
-#include "services/plan/scale_down.h"
-#include "services/spec/task_volumes.h"
+#include "workloads/services/plan/places.h"
+#include "workloads/services/plan/scale_down.h"
+#include "workloads/services/spec/task_volumes.h"
 
 namespace services {
 namespace {

@@ -17,8 +17,8 @@
 #include <string>
 #include <vector>
 
-#include "services/spec/service.h"
-#include "services/spec/task.h"
+#include "workloads/services/spec/service.h"
+#include "workloads/services/spec/task.h"
 
 namespace services {
 

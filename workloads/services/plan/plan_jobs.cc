@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "services/plan/places.h"
+#include "workloads/services/plan/places.h"
 
 namespace services {
 

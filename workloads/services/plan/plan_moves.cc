@@ -4,7 +4,7 @@
 #include <map>
 #include <tuple>
 
-#include "services/plan/places.h"
+#include "workloads/services/plan/places.h"
 
 namespace services {
 namespace {

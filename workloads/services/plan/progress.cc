@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "services/plan/places.h"
-#include "services/plan/plan.h"
+#include "workloads/services/plan/places.h"
+#include "workloads/services/plan/plan.h"
 
 namespace services {
 

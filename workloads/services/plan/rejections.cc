@@ -1,4 +1,4 @@
-#include "services/plan/rejections.h"
+#include "workloads/services/plan/rejections.h"
 
 #include <algorithm>
 #include <chrono>

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/time.h"
-#include "scheduler/place.h"
-#include "services/spec/task.h"
+#include "workloads/scheduler/place.h"
+#include "workloads/services/spec/task.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/plan/scale_down.h"
+#include "workloads/services/plan/scale_down.h"
 
 #include <algorithm>
 

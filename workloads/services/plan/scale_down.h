@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "services/plan/places.h"
+#include "workloads/services/plan/places.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/plan/unplaced.h"
+#include "workloads/services/plan/unplaced.h"
 
 #include <algorithm>
 #include <utility>

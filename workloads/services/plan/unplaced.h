@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "scheduler/place.h"
+#include "workloads/scheduler/place.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/spec/bind_homes.h"
+#include "workloads/services/spec/bind_homes.h"
 
 #include <algorithm>
 #include <vector>

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "services/spec/task_volumes.h"
+#include "workloads/services/spec/task_volumes.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/spec/constraint.h"
+#include "workloads/services/spec/constraint.h"
 
 #include <algorithm>
 #include <array>

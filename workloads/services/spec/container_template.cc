@@ -1,15 +1,15 @@
-#include "services/spec/container_template.h"
+#include "workloads/services/spec/container_template.h"
 
 #include <algorithm>
 
-#include "catalog/moving_name.h"
+#include "cluster/catalog/moving_name.h"
 #include "docker/create_request.h"
 #include "docker/protection.h"
 #include "labels/identity.h"
 #include "labels/quantity.h"
 #include "overlay/model/default_network.h"
-#include "services/spec/spec_json.h"
-#include "services/spec/task.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/spec/task.h"
 
 namespace services {
 namespace {

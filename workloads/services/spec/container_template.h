@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/container_record.h"
-#include "services/spec/service.h"
+#include "cluster/catalog/container_record.h"
+#include "workloads/services/spec/service.h"
 
 namespace services {
 
@@ -16,7 +16,8 @@ inline constexpr std::string_view scaleLabel = "io.drover.scale";
 // The name of the service that a container is the template of; empty if it is none's.
 std::string serviceMadeOf(const catalog::ContainerFacts& facts);
 
-// Its ServiceSpec. `spec`: the container's (catalog/container_spec.h). `origin`: Spec::madeOf.
+// Its ServiceSpec. `spec`: the container's (cluster/catalog/container_spec.h). `origin`:
+// Spec::madeOf.
 std::string specFromTemplate(std::string_view spec, const std::string& name,
                              const std::string& origin);
 

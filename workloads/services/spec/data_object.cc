@@ -1,10 +1,10 @@
-#include "services/spec/data_object.h"
+#include "workloads/services/spec/data_object.h"
 
 #include <algorithm>
 #include <cctype>
 
 #include "base/base64.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/object_kind.h"
+#include "cluster/catalog/object_kind.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/spec/image_user.h"
+#include "workloads/services/spec/image_user.h"
 
 #include <algorithm>
 #include <charconv>

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <string>
 
-#include "services/spec/spec.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/spec.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 

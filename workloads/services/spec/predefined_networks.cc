@@ -1,4 +1,4 @@
-#include "services/spec/predefined_networks.h"
+#include "workloads/services/spec/predefined_networks.h"
 
 #include "base/digest.h"
 

@@ -1,4 +1,4 @@
-#include "services/spec/service.h"
+#include "workloads/services/spec/service.h"
 
 #include <algorithm>
 #include <array>
@@ -7,8 +7,8 @@
 #include "base/digest.h"
 #include "labels/keys.h"
 #include "labels/text.h"
-#include "services/spec/sidekicks.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/sidekicks.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

@@ -11,9 +11,9 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/object_kind.h"
-#include "services/spec/spec.h"
-#include "services/spec/task.h"
+#include "cluster/catalog/object_kind.h"
+#include "workloads/services/spec/spec.h"
+#include "workloads/services/spec/task.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/spec/service_labels.h"
+#include "workloads/services/spec/service_labels.h"
 
 #include <algorithm>
 #include <array>

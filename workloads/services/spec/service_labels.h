@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 

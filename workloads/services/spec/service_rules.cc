@@ -1,13 +1,13 @@
-#include "services/spec/service_rules.h"
+#include "workloads/services/spec/service_rules.h"
 
 #include <algorithm>
 
-#include "allowlist/containers.h"
+#include "access/allowlist/containers.h"
 #include "docker/create_request.h"
 #include "labels/text.h"
-#include "services/spec/sidekicks.h"
-#include "services/spec/spec_json.h"
-#include "services/spec/task_files.h"
+#include "workloads/services/spec/sidekicks.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/spec/task_files.h"
 
 namespace services {
 namespace {

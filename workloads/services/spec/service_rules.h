@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "allowlist/rules.h"
-#include "allowlist/verdict.h"
-#include "services/spec/task_request.h"
+#include "cluster/catalog/rules.h"
+#include "cluster/catalog/verdict.h"
+#include "workloads/services/spec/task_request.h"
 
 namespace services {
 

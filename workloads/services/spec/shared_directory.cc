@@ -1,9 +1,9 @@
-#include "services/spec/shared_directory.h"
+#include "workloads/services/spec/shared_directory.h"
 
 #include <map>
 
 #include "docker/mount_source.h"
-#include "services/spec/mount_options.h"
+#include "workloads/services/spec/mount_options.h"
 
 namespace services {
 namespace {

@@ -1,4 +1,4 @@
-#include "services/spec/sidekicks.h"
+#include "workloads/services/spec/sidekicks.h"
 
 #include <algorithm>
 #include <map>
@@ -9,7 +9,7 @@
 #include "docker/merge_json.h"
 #include "docker/protection.h"
 #include "labels/identity.h"
-#include "services/spec/task.h"
+#include "workloads/services/spec/task.h"
 
 namespace services {
 namespace {

@@ -1,4 +1,4 @@
-#include "services/spec/spec.h"
+#include "workloads/services/spec/spec.h"
 
 #include <algorithm>
 
@@ -9,9 +9,9 @@
 #include "labels/quantity.h"
 #include "labels/routes.h"
 #include "labels/text.h"
-#include "services/spec/constraint.h"
-#include "services/spec/spec_json.h"
-#include "services/spec/task_files.h"
+#include "workloads/services/spec/constraint.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/spec/task_files.h"
 
 namespace services {
 namespace {

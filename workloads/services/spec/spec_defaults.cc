@@ -1,6 +1,6 @@
 // The defaults that swarm mode fills into a spec, and the revision of the result.
 
-#include "services/spec/spec.h"
+#include "workloads/services/spec/spec.h"
 
 #include <algorithm>
 #include <array>
@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "base/hash.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

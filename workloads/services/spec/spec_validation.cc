@@ -1,6 +1,6 @@
 // Which specs are rejected, with the messages of swarm mode where it rejects them too.
 
-#include "services/spec/spec.h"
+#include "workloads/services/spec/spec.h"
 
 #include <algorithm>
 #include <cctype>
@@ -10,10 +10,10 @@
 #include "docker/image_reference.h"
 #include "labels/protection_labels.h"
 #include "labels/quantity.h"
-#include "services/spec/constraint.h"
-#include "services/spec/predefined_networks.h"
-#include "services/spec/rpc_error.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/constraint.h"
+#include "workloads/services/spec/predefined_networks.h"
+#include "workloads/services/spec/rpc_error.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

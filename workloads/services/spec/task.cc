@@ -1,4 +1,4 @@
-#include "services/spec/task.h"
+#include "workloads/services/spec/task.h"
 
 #include <array>
 #include <charconv>

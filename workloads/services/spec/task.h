@@ -13,8 +13,8 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/container_record.h"
-#include "catalog/record_kind.h"
+#include "cluster/catalog/container_record.h"
+#include "cluster/catalog/record_kind.h"
 
 namespace services {
 

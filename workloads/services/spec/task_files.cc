@@ -1,4 +1,4 @@
-#include "services/spec/task_files.h"
+#include "workloads/services/spec/task_files.h"
 
 #include <charconv>
 

@@ -1,4 +1,4 @@
-#include "services/spec/task_request.h"
+#include "workloads/services/spec/task_request.h"
 
 #include <algorithm>
 #include <cctype>
@@ -6,14 +6,14 @@
 #include <vector>
 
 #include "base/json.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/volume_record.h"
 #include "labels/text.h"
-#include "services/spec/port_address.h"
-#include "services/spec/predefined_networks.h"
-#include "services/spec/spec_json.h"
-#include "services/spec/task_files.h"
-#include "services/spec/task_volumes.h"
-#include "services/spec/template.h"
+#include "workloads/services/spec/port_address.h"
+#include "workloads/services/spec/predefined_networks.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/spec/task_files.h"
+#include "workloads/services/spec/task_volumes.h"
+#include "workloads/services/spec/template.h"
 
 namespace services {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "services/spec/service.h"
-#include "services/spec/task.h"
+#include "workloads/services/spec/service.h"
+#include "workloads/services/spec/task.h"
 
 namespace services {
 

@@ -1,13 +1,13 @@
-#include "services/spec/task_volumes.h"
+#include "workloads/services/spec/task_volumes.h"
 
 #include <algorithm>
 
 #include "docker/mount_source.h"
 #include "labels/storage_policy.h"
 #include "labels/text.h"
-#include "services/spec/mount_options.h"
-#include "services/spec/spec_json.h"
-#include "services/spec/template.h"
+#include "workloads/services/spec/mount_options.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/spec/template.h"
 
 namespace services {
 namespace {

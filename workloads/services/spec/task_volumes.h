@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/json.h"
-#include "services/spec/service.h"
-#include "services/spec/task.h"
-#include "services/spec/task_request.h"
+#include "workloads/services/spec/service.h"
+#include "workloads/services/spec/task.h"
+#include "workloads/services/spec/task_request.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/spec/template.h"
+#include "workloads/services/spec/template.h"
 
 #include <optional>
 

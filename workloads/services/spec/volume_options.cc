@@ -1,4 +1,4 @@
-#include "services/spec/volume_options.h"
+#include "workloads/services/spec/volume_options.h"
 
 #include <algorithm>
 #include <map>
@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "base/url.h"
-#include "catalog/fan_out.h"
-#include "catalog/volume_record.h"
+#include "cluster/catalog/fan_out.h"
+#include "cluster/catalog/volume_record.h"
 #include "labels/storage_policy.h"
-#include "services/spec/mount_options.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/mount_options.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

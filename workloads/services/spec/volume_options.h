@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/task.h"
-#include "catalog/locator.h"
-#include "catalog/node_client.h"
-#include "services/spec/spec.h"
+#include "cluster/catalog/locator.h"
+#include "cluster/catalog/node_client.h"
+#include "workloads/services/spec/spec.h"
 
 namespace services {
 

@@ -1,11 +1,11 @@
-#include "services/spec/volume_use.h"
+#include "workloads/services/spec/volume_use.h"
 
 #include <algorithm>
 #include <charconv>
 #include <set>
 
 #include "base/json.h"
-#include "services/spec/sidekicks.h"
+#include "workloads/services/spec/sidekicks.h"
 
 namespace services {
 namespace {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "services/spec/service.h"
-#include "services/spec/task_request.h"
+#include "workloads/services/spec/service.h"
+#include "workloads/services/spec/task_request.h"
 
 namespace services {
 

@@ -1,10 +1,10 @@
-#include "services/store/clone.h"
+#include "workloads/services/store/clone.h"
 
 #include <algorithm>
 #include <map>
 
 #include "base/merge_patch.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

@@ -15,7 +15,7 @@
 #include <string_view>
 
 #include "ingress/ports/service_ports.h"
-#include "services/store/service_directory.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/store/data_edits.h"
+#include "workloads/services/store/data_edits.h"
 
 #include <algorithm>
 #include <utility>
@@ -8,8 +8,8 @@
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "labels/quantity.h"
-#include "services/spec/rpc_error.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/rpc_error.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

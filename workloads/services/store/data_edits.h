@@ -9,9 +9,9 @@
 #include <string_view>
 
 #include "base/task.h"
-#include "catalog/object_store.h"
-#include "services/store/service_directory.h"
-#include "services/store/service_edits.h"
+#include "cluster/catalog/object_store.h"
+#include "workloads/services/store/service_directory.h"
+#include "workloads/services/store/service_edits.h"
 
 namespace services {
 

@@ -1,11 +1,11 @@
-#include "services/store/dependencies.h"
+#include "workloads/services/store/dependencies.h"
 
 #include <algorithm>
 #include <set>
 #include <string_view>
 
-#include "services/plan/plan.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/plan/plan.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "services/store/service_directory.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

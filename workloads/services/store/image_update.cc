@@ -1,11 +1,11 @@
-#include "services/store/image_update.h"
+#include "workloads/services/store/image_update.h"
 
 #include <exception>
 #include <utility>
 
 #include "base/offload.h"
 #include "docker/registry_auth.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

@@ -10,12 +10,12 @@
 #include <string>
 
 #include "base/status.h"
-#include "catalog/controller.h"
-#include "catalog/node_client.h"
+#include "cluster/catalog/controller.h"
+#include "cluster/catalog/node_client.h"
 #include "docker/image_reference.h"
-#include "services/store/registry_lookup.h"
-#include "services/store/service_directory.h"
-#include "services/store/service_edits.h"
+#include "workloads/services/store/registry_lookup.h"
+#include "workloads/services/store/service_directory.h"
+#include "workloads/services/store/service_edits.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/store/node_events.h"
+#include "workloads/services/store/node_events.h"
 
 #include <utility>
 

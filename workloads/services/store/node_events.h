@@ -7,9 +7,9 @@
 #include <map>
 #include <string>
 
-#include "catalog/controller.h"
-#include "orchestrator/move/draining.h"
-#include "services/store/service_events.h"
+#include "cluster/catalog/controller.h"
+#include "workloads/orchestrator/move/draining.h"
+#include "workloads/services/store/service_events.h"
 
 namespace services {
 

@@ -1,8 +1,8 @@
-#include "services/store/port_choice.h"
+#include "workloads/services/store/port_choice.h"
 
 #include <algorithm>
 
-#include "services/spec/rpc_error.h"
+#include "workloads/services/spec/rpc_error.h"
 
 namespace services {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "services/store/service_directory.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/store/protected_ports.h"
+#include "workloads/services/store/protected_ports.h"
 
 #include <algorithm>
 #include <map>

@@ -5,13 +5,13 @@
 
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/restrictions.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/restrictions.h"
 #include "cluster/nodes.h"
 #include "docker/create_request.h"
 #include "labels/ports.h"
-#include "services/store/port_choice.h"
-#include "services/store/service_directory.h"
+#include "workloads/services/store/port_choice.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

@@ -1,12 +1,12 @@
-#include "services/store/protection_warnings.h"
+#include "workloads/services/store/protection_warnings.h"
 
 #include <algorithm>
 #include <map>
 
-#include "allowlist/exceptions.h"
-#include "allowlist/inspections.h"
-#include "catalog/unprotected.h"
-#include "services/spec/spec_json.h"
+#include "access/allowlist/exceptions.h"
+#include "access/allowlist/inspections.h"
+#include "cluster/catalog/unprotected.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "services/store/service_access.h"
+#include "workloads/services/store/service_access.h"
 
 namespace services {
 

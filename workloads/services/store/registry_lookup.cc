@@ -1,4 +1,4 @@
-#include "services/store/registry_lookup.h"
+#include "workloads/services/store/registry_lookup.h"
 
 #include <algorithm>
 #include <charconv>
@@ -14,7 +14,7 @@
 #include "docker/registry_auth.h"
 #include "labels/text.h"
 #include "overlay/model/address.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

@@ -1,16 +1,16 @@
-#include "services/store/service_access.h"
+#include "workloads/services/store/service_access.h"
 
 #include <algorithm>
 
-#include "allowlist/inspections.h"
-#include "allowlist/requests.h"
-#include "catalog/unprotected.h"
+#include "access/allowlist/inspections.h"
+#include "access/allowlist/requests.h"
+#include "cluster/catalog/unprotected.h"
 #include "docker/create_request.h"
-#include "orchestrator/images/image_rules.h"
-#include "services/spec/predefined_networks.h"
-#include "services/spec/sidekicks.h"
-#include "services/spec/spec_json.h"
-#include "services/store/protected_ports.h"
+#include "workloads/orchestrator/images/image_rules.h"
+#include "workloads/services/spec/predefined_networks.h"
+#include "workloads/services/spec/sidekicks.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/store/protected_ports.h"
 
 namespace services {
 namespace {

@@ -12,16 +12,16 @@
 #include <string>
 #include <vector>
 
-#include "catalog/container_index.h"
-#include "catalog/principal.h"
-#include "catalog/restrictions.h"
+#include "cluster/catalog/container_index.h"
+#include "cluster/catalog/principal.h"
+#include "cluster/catalog/restrictions.h"
 #include "cluster/nodes.h"
 #include "cluster/object_service.h"
 #include "labels/ports.h"
 #include "overlay/model/network_directory.h"
-#include "services/spec/service_rules.h"
-#include "services/spec/volume_use.h"
-#include "services/store/service_directory.h"
+#include "workloads/services/spec/service_rules.h"
+#include "workloads/services/spec/volume_use.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/store/service_directory.h"
+#include "workloads/services/store/service_directory.h"
 
 #include <utility>
 

@@ -12,12 +12,12 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/object_store.h"
-#include "catalog/record_feed.h"
-#include "services/plan/plan.h"
-#include "services/spec/data_object.h"
-#include "services/spec/service.h"
-#include "services/spec/task.h"
+#include "cluster/catalog/object_store.h"
+#include "cluster/catalog/record_feed.h"
+#include "workloads/services/plan/plan.h"
+#include "workloads/services/spec/data_object.h"
+#include "workloads/services/spec/service.h"
+#include "workloads/services/spec/task.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/store/service_edits.h"
+#include "workloads/services/store/service_edits.h"
 
 #include <algorithm>
 #include <utility>
@@ -9,14 +9,14 @@
 #include "base/wall_clock.h"
 #include "docker/registry_auth.h"
 #include "labels/decode.h"
-#include "services/spec/predefined_networks.h"
-#include "services/spec/rpc_error.h"
-#include "services/spec/service_labels.h"
-#include "services/spec/sidekicks.h"
-#include "services/spec/spec_json.h"
-#include "services/spec/task_files.h"
-#include "services/spec/task_request.h"
-#include "services/spec/task_volumes.h"
+#include "workloads/services/spec/predefined_networks.h"
+#include "workloads/services/spec/rpc_error.h"
+#include "workloads/services/spec/service_labels.h"
+#include "workloads/services/spec/sidekicks.h"
+#include "workloads/services/spec/spec_json.h"
+#include "workloads/services/spec/task_files.h"
+#include "workloads/services/spec/task_request.h"
+#include "workloads/services/spec/task_volumes.h"
 
 namespace services {
 namespace {

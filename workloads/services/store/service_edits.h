@@ -9,12 +9,12 @@
 #include <functional>
 #include <string>
 
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
 #include "overlay/model/network_directory.h"
-#include "services/store/port_choice.h"
-#include "services/store/service_access.h"
-#include "services/store/service_directory.h"
-#include "services/store/swarm_networks.h"
+#include "workloads/services/store/port_choice.h"
+#include "workloads/services/store/service_access.h"
+#include "workloads/services/store/service_directory.h"
+#include "workloads/services/store/swarm_networks.h"
 
 namespace services {
 

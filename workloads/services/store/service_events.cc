@@ -1,4 +1,4 @@
-#include "services/store/service_events.h"
+#include "workloads/services/store/service_events.h"
 
 #include <algorithm>
 #include <array>
@@ -6,7 +6,7 @@
 
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "base/task.h"
 #include "docker/filtered_query.h"
-#include "services/store/service_directory.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/store/shown.h"
+#include "workloads/services/store/shown.h"
 
 #include <algorithm>
 #include <ctime>
@@ -7,7 +7,7 @@
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "docker/merge_json.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

@@ -10,9 +10,9 @@
 
 #include "docker/filtered_query.h"
 #include "overlay/model/network_directory.h"
-#include "services/plan/plan.h"
-#include "services/spec/service.h"
-#include "services/spec/task.h"
+#include "workloads/services/plan/plan.h"
+#include "workloads/services/spec/service.h"
+#include "workloads/services/spec/task.h"
 
 namespace services {
 

@@ -1,4 +1,4 @@
-#include "services/store/swarm_networks.h"
+#include "workloads/services/store/swarm_networks.h"
 
 #include <algorithm>
 
@@ -8,9 +8,9 @@
 #include "docker/short_id.h"
 #include "overlay/kernel/mesh.h"
 #include "overlay/model/network_request.h"
-#include "services/spec/predefined_networks.h"
-#include "services/spec/rpc_error.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/predefined_networks.h"
+#include "workloads/services/spec/rpc_error.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

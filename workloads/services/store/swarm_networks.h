@@ -13,10 +13,10 @@
 #include <utility>
 
 #include "base/task.h"
-#include "catalog/object_store.h"
+#include "cluster/catalog/object_store.h"
 #include "overlay/model/network.h"
 #include "overlay/model/network_directory.h"
-#include "services/store/service_directory.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace services {
 

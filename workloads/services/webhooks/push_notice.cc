@@ -1,10 +1,10 @@
-#include "services/webhooks/push_notice.h"
+#include "workloads/services/webhooks/push_notice.h"
 
 #include <algorithm>
 #include <cctype>
 #include <string>
 
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

@@ -1,9 +1,9 @@
-#include "services/webhooks/webhook.h"
+#include "workloads/services/webhooks/webhook.h"
 
 #include <algorithm>
 
 #include "base/digest.h"
-#include "services/spec/spec_json.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {

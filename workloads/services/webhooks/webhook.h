@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "catalog/object_kind.h"
+#include "cluster/catalog/object_kind.h"
 
 namespace services {
 

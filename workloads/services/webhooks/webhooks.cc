@@ -1,4 +1,4 @@
-#include "services/webhooks/webhooks.h"
+#include "workloads/services/webhooks/webhooks.h"
 
 #include <algorithm>
 #include <optional>
@@ -9,7 +9,7 @@
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "cluster/ca/join_token.h"
-#include "services/webhooks/push_notice.h"
+#include "workloads/services/webhooks/push_notice.h"
 
 namespace services {
 namespace {

@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
-#include "catalog/api_routes.h"
-#include "catalog/object_store.h"
-#include "services/store/image_update.h"
-#include "services/store/service_directory.h"
-#include "services/store/service_edits.h"
-#include "services/webhooks/webhook.h"
+#include "cluster/catalog/api_routes.h"
+#include "cluster/catalog/object_store.h"
+#include "workloads/services/store/image_update.h"
+#include "workloads/services/store/service_directory.h"
+#include "workloads/services/store/service_edits.h"
+#include "workloads/services/webhooks/webhook.h"
 
 namespace services {
 

@@ -1,6 +1,6 @@
 // Reading questions, and checking and completing answers.
 
-#include "templates/answers.h"
+#include "workloads/apps/templates/answers.h"
 
 #include <criterion/criterion.h>
 

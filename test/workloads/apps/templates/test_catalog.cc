@@ -1,6 +1,6 @@
 // Catalogs in Rancher's layout, the native format, and the templates that drover ships.
 
-#include "templates/catalog.h"
+#include "workloads/apps/templates/catalog.h"
 
 #include <criterion/criterion.h>
 
@@ -9,7 +9,7 @@
 #include <iterator>
 
 #include "base/api_error.h"
-#include "templates/answers.h"
+#include "workloads/apps/templates/answers.h"
 
 namespace {
 

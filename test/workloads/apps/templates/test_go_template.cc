@@ -1,4 +1,4 @@
-#include "templates/go_template.h"
+#include "workloads/apps/templates/go_template.h"
 
 #include <criterion/criterion.h>
 
@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "test/templates/refusal.h"
+#include "test/workloads/apps/templates/refusal.h"
 
 namespace go_template_tests {
 namespace {

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "base/yaml_tree.h"
-#include "templates/answers.h"
-#include "templates/format.h"
-#include "test/templates/refusal.h"
+#include "test/workloads/apps/templates/refusal.h"
+#include "workloads/apps/templates/answers.h"
+#include "workloads/apps/templates/format.h"
 
 namespace importer_tests {
 namespace {

@@ -1,6 +1,6 @@
 // The order of versions, and ranges.
 
-#include "templates/versions.h"
+#include "workloads/apps/templates/versions.h"
 
 #include <criterion/criterion.h>
 

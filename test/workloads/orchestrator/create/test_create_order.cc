@@ -1,6 +1,6 @@
 // What an engine gets for what was asked for.
 
-#include "orchestrator/create/create_order.h"
+#include "workloads/orchestrator/create/create_order.h"
 
 #include <criterion/criterion.h>
 

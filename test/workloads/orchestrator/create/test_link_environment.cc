@@ -1,6 +1,6 @@
 // What a container that links to others finds in its environment.
 
-#include "orchestrator/create/link_environment.h"
+#include "workloads/orchestrator/create/link_environment.h"
 
 #include <criterion/criterion.h>
 

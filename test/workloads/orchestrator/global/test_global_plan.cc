@@ -1,13 +1,13 @@
 // What a node does for global containers, step by step.
 
-#include "orchestrator/global/global_plan.h"
+#include "workloads/orchestrator/global/global_plan.h"
 
 #include <criterion/criterion.h>
 
 #include <string>
 
 #include "test/container_records.h"
-#include "test/orchestrator/global_letters.h"
+#include "test/workloads/orchestrator/global_letters.h"
 
 using namespace catalog;
 using namespace letters;

@@ -1,6 +1,6 @@
 // Sidekicks of global containers: which they are, and what copies use in their place.
 
-#include "orchestrator/global/global_sidekicks.h"
+#include "workloads/orchestrator/global/global_sidekicks.h"
 
 #include <criterion/criterion.h>
 
@@ -10,8 +10,8 @@
 #include "test/container_records.h"
 
 #include "labels/decode.h"
-#include "orchestrator/model/container_labels.h"
-#include "test/orchestrator/global_letters.h"
+#include "test/workloads/orchestrator/global_letters.h"
+#include "workloads/orchestrator/model/container_labels.h"
 
 using namespace catalog;
 using namespace letters;

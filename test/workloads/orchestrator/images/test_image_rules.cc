@@ -1,10 +1,10 @@
 // What an image may contribute to a container, and what the clone of a member starts from.
 
-#include "orchestrator/images/image_rules.h"
+#include "workloads/orchestrator/images/image_rules.h"
 
 #include <criterion/criterion.h>
 
-#include "orchestrator/create/container_clone.h"
+#include "workloads/orchestrator/create/container_clone.h"
 
 namespace {
 

@@ -1,7 +1,7 @@
 // What is remembered of containers whose host was lost, and which of them can be made again.
 
-#include "orchestrator/model/container_labels.h"
-#include "orchestrator/model/healed.h"
+#include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/orchestrator/model/healed.h"
 
 #include <criterion/criterion.h>
 

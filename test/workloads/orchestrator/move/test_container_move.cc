@@ -1,6 +1,6 @@
 // When a container counts as well, and what it cannot share with its successor.
 
-#include "orchestrator/move/container_move.h"
+#include "workloads/orchestrator/move/container_move.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // A container that took the place of another one is found by that one's id.
 
-#include "orchestrator/move/successors.h"
+#include "workloads/orchestrator/move/successors.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // Which containers move together, and in which order.
 
-#include "orchestrator/move/units.h"
+#include "workloads/orchestrator/move/units.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // NODE/NAME, as classic Swarm called what is on one node.
 
-#include "orchestrator/names/node_name.h"
+#include "workloads/orchestrator/names/node_name.h"
 
 #include <criterion/criterion.h>
 

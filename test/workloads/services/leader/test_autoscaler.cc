@@ -1,6 +1,6 @@
 // How many tasks a service chooses to have.
 
-#include "services/leader/autoscaler.h"
+#include "workloads/services/leader/autoscaler.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // Which tasks a node starts again by itself.
 
-#include "services/node/local_restarts.h"
+#include "workloads/services/node/local_restarts.h"
 
 #include <criterion/criterion.h>
 

@@ -1,11 +1,11 @@
 // What is done next for a service, and what comes of it in a world of chance.
 
-#include "services/plan/plan.h"
+#include "workloads/services/plan/plan.h"
 
 #include <criterion/criterion.h>
 
 #include "test/seeds.h"
-#include "test/services/service_stage.h"
+#include "test/workloads/services/service_stage.h"
 
 using namespace services;
 using namespace test;

@@ -2,8 +2,8 @@
 
 #include <criterion/criterion.h>
 
-#include "services/plan/plan.h"
-#include "test/services/service_stage.h"
+#include "test/workloads/services/service_stage.h"
+#include "workloads/services/plan/plan.h"
 
 using namespace services;
 using namespace test;

@@ -1,6 +1,6 @@
 // The node that a slot returns to for its absolute bind mount.
 
-#include "services/spec/bind_homes.h"
+#include "workloads/services/spec/bind_homes.h"
 
 #include <criterion/criterion.h>
 

@@ -1,6 +1,6 @@
 // The user that a container runs as.
 
-#include "services/spec/image_user.h"
+#include "workloads/services/spec/image_user.h"
 
 #include <criterion/criterion.h>
 

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "services/spec/mount_options.h"
+#include "workloads/services/spec/mount_options.h"
 
 namespace {
 

@@ -1,6 +1,6 @@
 // The labels of a service that are rejected, and those that draw a warning.
 
-#include "services/spec/service_labels.h"
+#include "workloads/services/spec/service_labels.h"
 
 #include <criterion/criterion.h>
 

@@ -1,13 +1,13 @@
 // The allow-list for services.
 
-#include "services/spec/service_rules.h"
+#include "workloads/services/spec/service_rules.h"
 
 #include <criterion/criterion.h>
 
 #include <string>
 
 #include "docker/merge_json.h"
-#include "test/services/spec_text.h"
+#include "test/workloads/services/spec_text.h"
 
 namespace {
 

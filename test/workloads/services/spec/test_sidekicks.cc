@@ -1,6 +1,6 @@
 // The containers of a task, and their order.
 
-#include "services/spec/sidekicks.h"
+#include "workloads/services/spec/sidekicks.h"
 
 #include <criterion/criterion.h>
 

@@ -1,13 +1,13 @@
 // What is read of a ServiceSpec, what is refused, and how it is shown.
 
-#include "services/spec/spec.h"
+#include "workloads/services/spec/spec.h"
 
 #include <criterion/criterion.h>
 
 #include "base/json.h"
-#include "services/spec/constraint.h"
-#include "test/services/service_stage.h"
-#include "test/services/spec_text.h"
+#include "test/workloads/services/service_stage.h"
+#include "test/workloads/services/spec_text.h"
+#include "workloads/services/spec/constraint.h"
 
 using namespace services;
 using namespace test;

@@ -1,13 +1,13 @@
 // What an engine is asked for to make a task's container.
 
-#include "services/spec/task_request.h"
+#include "workloads/services/spec/task_request.h"
 
 #include <criterion/criterion.h>
 
 #include "docker/create_request.h"
 #include "labels/decode.h"
-#include "services/spec/template.h"
-#include "test/services/service_stage.h"
+#include "test/workloads/services/service_stage.h"
+#include "workloads/services/spec/template.h"
 
 using namespace services;
 using namespace test;

@@ -1,10 +1,10 @@
-#include "services/spec/task_volumes.h"
+#include "workloads/services/spec/task_volumes.h"
 
 #include <criterion/criterion.h>
 
 #include <string>
 
-#include "test/services/service_stage.h"
+#include "test/workloads/services/service_stage.h"
 
 namespace {
 

@@ -1,12 +1,12 @@
 // Clones: what they are made of, and who answers for whom.
 
-#include "services/store/clone.h"
+#include "workloads/services/store/clone.h"
 
 #include <criterion/criterion.h>
 
 #include "base/json.h"
-#include "test/services/service_stage.h"
-#include "test/services/spec_text.h"
+#include "test/workloads/services/service_stage.h"
+#include "test/workloads/services/spec_text.h"
 
 using namespace services;
 using namespace test;

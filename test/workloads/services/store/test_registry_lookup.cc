@@ -1,7 +1,7 @@
 // The registry is a mock that follows the OCI Distribution Specification and the token
 // authentication of Docker Hub, which cannot run here.
 
-#include "services/store/registry_lookup.h"
+#include "workloads/services/store/registry_lookup.h"
 
 #include <criterion/criterion.h>
 

@@ -1,11 +1,11 @@
 // Webhooks: what one can be asked for, what it scales to, and what registries tell.
 
-#include "services/webhooks/webhook.h"
+#include "workloads/services/webhooks/webhook.h"
 
 #include <criterion/criterion.h>
 
-#include "services/webhooks/push_notice.h"
-#include "test/services/service_stage.h"
+#include "test/workloads/services/service_stage.h"
+#include "workloads/services/webhooks/push_notice.h"
 
 using namespace services;
 
