@@ -21,6 +21,7 @@
 #include "base/api_error.h"
 #include "base/fd.h"
 #include "base/poll.h"
+#include "base/semaphore.h"
 
 namespace base {
 namespace {
@@ -152,35 +153,18 @@ class SandboxedChild {
 
 struct SandboxQuota {
   const char* programs;
-  ptrdiff_t atOnce;
+  Semaphore slots;
 };
-// By SandboxQueue.
-constexpr std::array<SandboxQuota, 5> sandboxQuotas{{{"Compose commands", 4},
-                                                     {"Git commands", 4},
-                                                     {"sign-ins", 3},
-                                                     {"provider calls", 4},
-                                                     {"slow provider calls", 4}}};
 
-// A place in a queue. The first places are those of the programs that run.
-class SandboxPlace {
- public:
-  explicit SandboxPlace(SandboxQueue queue) : index_(static_cast<size_t>(queue)) {
-    queues[index_].push_back(this);
-  }
-  SandboxPlace(const SandboxPlace&) = delete;
-  SandboxPlace& operator=(const SandboxPlace&) = delete;
-  ~SandboxPlace() { std::erase(queues[index_], this); }
-
-  const SandboxQuota& quota() const { return sandboxQuotas[index_]; }
-  bool mayRun() const {
-    return std::ranges::find(queues[index_], this) - queues[index_].begin() < quota().atOnce;
-  }
-
- private:
-  // A limit of the process, like that on descriptors.
-  static inline std::array<std::vector<const SandboxPlace*>, sandboxQuotas.size()> queues;
-  size_t index_;
-};
+// These are limits of the process, like that on descriptors.
+SandboxQuota& quotaOf(SandboxQueue queue) {
+  static std::array<SandboxQuota, 5> quotas{{{"Compose commands", Semaphore(4)},
+                                             {"Git commands", Semaphore(4)},
+                                             {"sign-ins", Semaphore(3)},
+                                             {"provider calls", Semaphore(4)},
+                                             {"slow provider calls", Semaphore(4)}}};
+  return quotas.at(static_cast<size_t>(queue));
+}
 
 }  // namespace
 
@@ -215,13 +199,12 @@ std::string SandboxDirectory::write(const std::string& name, std::string_view co
 
 Task<CommandResult> runSandboxed(Loop& loop, const SandboxDirectory& directory,
                                  SandboxedCommand command) {
-  const SandboxPlace place(command.queue);
-  for (const Time until = loop.now() + 4 * command.timeout; !place.mayRun();) {
-    if (loop.now() >= until)
-      throw ApiError(503, std::string("too many other ") + place.quota().programs +
-                              " are running on this node; try again later");
-    co_await sleepFor(loop, milliseconds(20));
-  }
+  SandboxQuota& quota = quotaOf(command.queue);
+  const std::optional<Semaphore::Permit> slot =
+      co_await quota.slots.acquireBy(loop, loop.now() + 4 * command.timeout);
+  if (!slot)
+    throw ApiError(503, std::string("too many other ") + quota.programs +
+                            " are running on this node; try again later");
   const Fd program(::open(command.words.front().c_str(), O_PATH | O_CLOEXEC));
   if (!program) throwSandboxError("cannot run " + command.words.front());
   const Fd in = memoryFile(command.input), out = memoryFile({}), err = memoryFile({});

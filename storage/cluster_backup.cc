@@ -93,7 +93,7 @@ void ClusterBackup::reconcile() {
 }
 
 base::Task<> ClusterBackup::saveAll() {
-  const Locks::Guard lock = co_await site_.locks.acquire(backupLock, "cluster");
+  const base::KeyedLock::Guard lock = co_await site_.locks.acquire(backupLock, "cluster");
   if (!site_.context.leadership.hasQuorum()) co_return;
   std::string firstError;
   const std::map<std::string, Target> targets = site_.context.store.list(targetKind);

@@ -205,7 +205,7 @@ class ClusterRestore {
 }  // namespace
 
 base::Task<> restoreCluster(Site& site, ClusterRestoreRequest request, Job& job) {
-  const Locks::Guard lock = co_await site.locks.acquire("restore", "cluster");
+  const base::KeyedLock::Guard lock = co_await site.locks.acquire("restore", "cluster");
   ClusterRestore restore(site, std::move(request), job);
   co_await restore.run();
 }

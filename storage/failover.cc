@@ -181,7 +181,8 @@ Failover::Plan Failover::planPromotion(const Volume& volume) const {
 }
 
 base::Task<> Failover::failOver(std::string id, base::Time lostAt) {
-  const Locks::Guard lock = co_await site_.locks.acquire("failover", site_.volumes.get(id).home);
+  const base::KeyedLock::Guard lock =
+      co_await site_.locks.acquire("failover", site_.volumes.get(id).home);
   const Volume volume = site_.volumes.get(id);
   const Handover* handover = site_.volumes.handoverOf(volume);
   if (site_.peers.isUp(volume.home) ||
@@ -209,7 +210,7 @@ base::Task<> Failover::stopContainers(Volume volume) {
 }
 
 base::Task<> Failover::failOverLost(std::string id) {
-  const Locks::Guard lock = co_await site_.locks.acquire("failover", site_.peers.self());
+  const base::KeyedLock::Guard lock = co_await site_.locks.acquire("failover", site_.peers.self());
   const Volume volume = site_.volumes.get(id);
   if (!volume.loss || !site_.isHome(volume) || site_.volumes.handoverOf(volume)) co_return;
   co_await stopContainers(volume);

@@ -143,7 +143,7 @@ base::Task<> Freezer::thaw(std::string container) {
 }
 
 base::Task<> Freezer::save() {
-  const Locks::Guard lock = co_await site_.locks.acquire("status", "frozen");
+  const base::KeyedLock::Guard lock = co_await site_.locks.acquire("status", "frozen");
   std::string text;
   for (const auto& [id, ran] : frozen_) text += id + (ran ? " 1\n" : " 0\n");
   co_await writeMarker(site_.context.loop, site_.directory + "/frozen", std::move(text));

@@ -130,7 +130,7 @@ base::Task<> HolderDuties::retire(Volume volume) {
   const bool isFormer = co_await site_.volumes.update(volume.id, std::move(confirm));
   if (!isFormer) co_return;
   if (exists) {
-    const Locks::Guard unmounted = co_await site_.workers.unmountVolume(volume.id);
+    const base::KeyedLock::Guard unmounted = co_await site_.workers.unmountVolume(volume.id);
     const JobNeeds needs{.store = volume.id, .hasEngineVolumes = true};
     const Workers::JobWorker worker = co_await site_.workers.startJob(self, needs);
     const std::string store = co_await site_.workers.pathOfVolume(workerName(volume.id));

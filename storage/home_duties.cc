@@ -292,7 +292,7 @@ base::Task<> HomeDuties::backUp(std::vector<Volume> group, std::vector<std::stri
 // One drill covers all volumes of a container.
 base::Task<> HomeDuties::drill(std::string id) {
   const int64_t before = site_.reports.of(site_.volumes.get(id)).lastDrill;
-  const Locks::Guard lock = co_await site_.locks.acquire("drill", "scheduled");
+  const base::KeyedLock::Guard lock = co_await site_.locks.acquire("drill", "scheduled");
   if (site_.reports.of(site_.volumes.get(id)).lastDrill != before) co_return;
   if (hasOnlyEarlyBackup(site_.volumes.get(id), site_.reports.of(site_.volumes.get(id)))) {
     const std::string error = co_await errorOf(discardResult(runDrill(site_, id, nullptr)));
@@ -317,7 +317,7 @@ base::Task<> HomeDuties::forget(std::string id) {
   if (hasSnapshots) site_.reports.edit(id, [](VolumeStatus& status) { status.lastSnapshot = 1; });
   if (!isObsolete(site_.volumes.get(id))) co_return;
   // Without the object, "docker volume rm" would not make the worker let go of the volume.
-  Locks::Guard unmounted = co_await site_.workers.unmountVolume(id);
+  base::KeyedLock::Guard unmounted = co_await site_.workers.unmountVolume(id);
   if (!isObsolete(site_.volumes.get(id))) co_return;
   co_await site_.context.store.erase(storedVolumeKind, id);
   unmounted.release();

@@ -101,7 +101,7 @@ base::Task<std::string> restoreNewVolume(Site& site, Operations& operations, std
     return true;
   };
   if (known) {
-    const Locks::Guard files = co_await site.locks.acquire(captureLock, id);
+    const base::KeyedLock::Guard files = co_await site.locks.acquire(captureLock, id);
     co_await site.volumes.update(id, std::move(redirect));
   }
   co_await operations.restores.resume(id, std::move(progress));

@@ -286,7 +286,7 @@ void Restarts::load() {
 }
 
 base::Task<> Restarts::save() {
-  const Locks::Guard lock = co_await site_.locks.acquire("status", "user-stops");
+  const base::KeyedLock::Guard lock = co_await site_.locks.acquire("status", "user-stops");
   std::string text = currentBootId() + "\n";
   for (const auto& [id, hasRestarted] : stopped_) text += id + "\n";
   co_await writeMarker(site_.context.loop, site_.directory + "/user-stops", std::move(text));

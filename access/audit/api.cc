@@ -14,8 +14,6 @@ constexpr std::string_view scanRoute = "/drover/v1/audit/scan",
                            chainRoute = "/drover/v1/audit/chain",
                            headsRoute = "/drover/v1/audit/heads";
 constexpr base::milliseconds scanTimeout(20'000), verifyTimeout(600'000);
-// Of the four threads that also sync files and resolve names.
-constexpr size_t maxReaders = 2;
 
 std::string shortId(const cluster::Node& node) {
   constexpr size_t length = 12;
@@ -169,14 +167,7 @@ base::Task<> Api::callOne(Call& call, std::string_view route, Part part,
 }
 
 base::Task<std::string> Api::runPart(Part part, std::string request) {
-  struct Reader {
-    explicit Reader(Api& owner) : api(owner) { api.readers_++; }
-    ~Reader() { api.readers_--; }
-    Api& api;
-  };
-  constexpr base::milliseconds retryDelay(20);
-  while (readers_ >= maxReaders) co_await base::sleepFor(c_.loop, retryDelay);
-  const Reader reader(*this);
+  const base::Semaphore::Permit reader = co_await readers_.acquire(c_.loop);
   try {
     base::Task<std::string> work = (this->*part)(std::move(request));
     co_return co_await work;

@@ -10,6 +10,7 @@
 #include "access/audit/chain_check.h"
 #include "access/audit/journal.h"
 #include "access/audit/scan.h"
+#include "base/semaphore.h"
 #include "cluster/catalog/context.h"
 
 namespace audit {
@@ -44,7 +45,7 @@ class Api {
   catalog::Context& c_;
   const std::unique_ptr<Journal>& journal_;
   const std::string directory_;
-  size_t readers_ = 0;
+  base::Semaphore readers_{2};  // of the four threads that also sync files and resolve names
 };
 
 }  // namespace audit

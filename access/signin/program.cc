@@ -12,7 +12,7 @@
 namespace signin {
 namespace {
 
-constexpr base::milliseconds programTimeout(10'000), queueTimeout(15'000), queuePoll(10);
+constexpr base::milliseconds programTimeout(10'000);
 
 std::string programPath() {
   const auto own = std::filesystem::read_symlink("/proc/self/exe").parent_path();
@@ -65,13 +65,9 @@ ProviderError::ProviderError(const std::string& provider, std::string why)
       cause(std::move(why)) {}
 
 base::Task<rapidjson::Document> Program::run(Call call) {
-  const RunQueue::Ticket ticket(queue_, call.provider ? call.provider->id : "",
-                                networkOf(call.client));
-  for (const base::Time deadline = loop_.now() + queueTimeout; !ticket.mayRun();) {
-    if (loop_.now() >= deadline)
-      throw TooManyAttempts("too many sign-ins are in progress", programTimeout);
-    co_await base::sleepFor(loop_, queuePoll);
-  }
+  std::string provider = call.provider ? call.provider->id : "", client = networkOf(call.client);
+  const RunQueue::Ticket ticket =
+      co_await queue_.enter(loop_, std::move(provider), std::move(client));
   const base::SandboxDirectory directory("/dev/shm", base::sandboxUser);
   if (call.provider) {
     const rapidjson::Document settings = base::parseJson(call.provider->settings);

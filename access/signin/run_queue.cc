@@ -5,37 +5,42 @@
 #include "access/signin/throttle.h"
 
 namespace signin {
+namespace {
 
-RunQueue::Ticket::Ticket(RunQueue& queue, std::string provider, std::string client)
-    : queue_(queue) {
-  if (std::ranges::count(queue.entries_, provider, &Entry::provider) >= maxPerProvider ||
-      std::ranges::count(queue.entries_, client, &Entry::client) >= maxPerClient)
-    throw TooManyAttempts("too many sign-ins are in progress", std::chrono::seconds(2));
-  entry_ = queue.entries_.insert(queue.entries_.end(), {std::move(provider), std::move(client)});
-  queue.fillSlots();
+constexpr std::chrono::seconds longestWait(15), retryWhenFull(2), retryAfterWait(10);
+
+base::Task<base::Semaphore::Permit> slotOf(base::Loop& loop, base::Semaphore& slots,
+                                           base::Time deadline) {
+  std::optional<base::Semaphore::Permit> slot = co_await slots.acquireBy(loop, deadline);
+  if (!slot) throw TooManyAttempts("too many sign-ins are in progress", retryAfterWait);
+  co_return std::move(*slot);
 }
 
-RunQueue::Ticket::~Ticket() {
-  queue_.entries_.erase(entry_);
-  queue_.fillSlots();
-}
+}  // namespace
 
-void RunQueue::fillSlots() {
-  auto running = std::ranges::count(entries_, true, &Entry::isRunning);
-  for (Entry& next : entries_) {
-    if (running == slots) return;
-    const auto blocks = [&](const Entry& other) {
-      return other.isRunning && !next.provider.empty() && other.provider == next.provider;
-    };
-    const auto runsSameKind = [&](const Entry& other) {
-      return other.isRunning && other.provider.empty() == next.provider.empty();
-    };
-    if (next.isRunning || std::ranges::any_of(entries_, blocks) ||
-        std::ranges::count_if(entries_, runsSameKind) == slotsPerKind)
-      continue;
-    next.isRunning = true;
-    running++;
+base::Task<RunQueue::Ticket> RunQueue::enter(base::Loop& loop, std::string provider,
+                                             std::string client) {
+  if (std::ranges::count(entries_, provider, &Entry::provider) >= maxPerProvider ||
+      std::ranges::count(entries_, client, &Entry::client) >= maxPerClient)
+    throw TooManyAttempts("too many sign-ins are in progress", retryWhenFull);
+  const auto entry = entries_.insert(entries_.end(), {provider, std::move(client)});
+  Ticket ticket{base::ScopeGuard([this, entry] { leave(entry); }), {}, {}};
+  const base::Time deadline = loop.now() + longestWait;
+  if (!provider.empty()) {
+    base::Semaphore& own = ofProvider_.try_emplace(provider, 1).first->second;
+    base::Semaphore::Permit slot = co_await slotOf(loop, own, deadline);
+    ticket.ofProvider.emplace(std::move(slot));
   }
+  base::Semaphore& shared = provider.empty() ? ofPasswords_ : ofProviders_;
+  base::Semaphore::Permit slot = co_await slotOf(loop, shared, deadline);
+  ticket.ofKind.emplace(std::move(slot));
+  co_return ticket;
+}
+
+void RunQueue::leave(std::list<Entry>::iterator entry) {
+  if (std::ranges::count(entries_, entry->provider, &Entry::provider) == 1)
+    ofProvider_.erase(entry->provider);
+  entries_.erase(entry);
 }
 
 }  // namespace signin

@@ -1,44 +1,41 @@
 #pragma once
 
-// Decides when a call of drover-signin may run: three at a time, in the order of arrival. Providers
-// get two slots at most, one each, so that those that hang do not block local passwords. Local
+// Decides when a call of drover-signin may ask for one of the sandbox's three slots. Providers get
+// two slots at most, one each, so that those that hang do not block local passwords. Local
 // passwords also get two at most.
 
 #include <list>
+#include <map>
+#include <optional>
 #include <string>
+
+#include "base/semaphore.h"
 
 namespace signin {
 
 class RunQueue {
-  struct Entry {
-    std::string provider, client;
-    bool isRunning = false;
-  };
-
  public:
-  // A place in the queue, and later a slot.
-  class Ticket {
-   public:
-    // `provider` is empty for local passwords. Throws TooManyAttempts if the provider or the client
-    // has too many tickets.
-    Ticket(RunQueue& queue, std::string provider, std::string client);
-    Ticket(const Ticket&) = delete;
-    Ticket& operator=(const Ticket&) = delete;
-    ~Ticket();
-
-    bool mayRun() const { return entry_->isRunning; }
-
-   private:
-    RunQueue& queue_;
-    std::list<Entry>::iterator entry_;
+  // The caller may run the program for as long as it has this.
+  struct Ticket {
+    base::ScopeGuard place;
+    std::optional<base::Semaphore::Permit> ofProvider, ofKind;
   };
 
-  static constexpr int slots = 3, slotsPerKind = 2, maxPerProvider = 32, maxPerClient = 8;
+  // `provider` is empty for local passwords. Throws TooManyAttempts if the provider or the client
+  // has too many calls, or after a wait of 15 seconds.
+  base::Task<Ticket> enter(base::Loop& loop, std::string provider, std::string client);
+
+  static constexpr int slotsPerKind = 2, maxPerProvider = 32, maxPerClient = 8;
 
  private:
-  void fillSlots();
+  struct Entry {
+    std::string provider, client;
+  };
+  void leave(std::list<Entry>::iterator entry);
 
   std::list<Entry> entries_;
+  std::map<std::string, base::Semaphore> ofProvider_;
+  base::Semaphore ofProviders_{slotsPerKind}, ofPasswords_{slotsPerKind};
 };
 
 }  // namespace signin

@@ -13,29 +13,6 @@ constexpr size_t maxUnsavedEventBytes = size_t{8} << 20;
 
 }  // namespace
 
-// The exclusive use of the file. Callers wait on the loop, so that a slow disk does not occupy all
-// threads of the pool.
-class History::Turn {
- public:
-  explicit Turn(History& history) : history_(history) {}
-  Turn(const Turn&) = delete;
-  Turn& operator=(const Turn&) = delete;
-  ~Turn() {
-    if (!isHeld_) return;
-    history_.isFileInUse_ = false;
-    history_.wakeWaiters_.start({}, [&released = history_.fileReleased_] { released.fire(); });
-  }
-
-  base::Task<> acquire() {
-    while (history_.isFileInUse_) co_await history_.fileReleased_.wait();
-    isHeld_ = history_.isFileInUse_ = true;
-  }
-
- private:
-  History& history_;
-  bool isHeld_ = false;
-};
-
 History::History(base::Loop& loop, base::Log& log, std::string path, size_t maxBytes)
     : loop_(loop), log_(log), file_(std::make_shared<HistoryFile>(std::move(path), maxBytes)) {}
 
@@ -50,14 +27,13 @@ base::Task<> History::saveIfDue() {
   const int64_t minute = roundDown(recent_.newest(), minuteTier.width);
   const bool isDue = std::exchange(savedMinute_, minute) != minute;
   isSaving_ = true;
+  const base::ScopeGuard done([this] { isSaving_ = false; });
   co_await save(isDue);
-  isSaving_ = false;
 }
 
 base::Task<> History::save(bool withSamples) {
   if (!withSamples && unsavedEvents_.empty()) co_return;
-  Turn turn(*this);
-  co_await turn.acquire();
+  const base::Semaphore::Permit turn = co_await fileTurns_.acquire(loop_);
   const int64_t through = recent_.newest();
   std::vector<MinuteBucket> minutes;
   if (withSamples) minutes = recent_.unsaved();
@@ -77,8 +53,7 @@ base::Task<> History::save(bool withSamples) {
 }
 
 base::Task<> History::clear() {
-  Turn turn(*this);
-  co_await turn.acquire();
+  const base::Semaphore::Permit turn = co_await fileTurns_.acquire(loop_);
   recent_ = {};
   unsavedEvents_.clear();
   unsavedEventBytes_ = 0;
@@ -102,8 +77,7 @@ void History::setError(std::string error) {
 base::Task<std::string> History::chart(HistoryQuery query) {
   Chart chart(std::move(query));
   if (chart.query().start < recent_.start()) {
-    Turn turn(*this);
-    co_await turn.acquire();
+    const base::Semaphore::Permit turn = co_await fileTurns_.acquire(loop_);
     auto read = [file = file_, query = chart.query(), before = recent_.start()] {
       try {
         Chart stored(query);
@@ -121,8 +95,7 @@ base::Task<std::string> History::chart(HistoryQuery query) {
 
 base::Task<std::string> History::events(EventQuery query) {
   co_await save(false);
-  Turn turn(*this);
-  co_await turn.acquire();
+  const base::Semaphore::Permit turn = co_await fileTurns_.acquire(loop_);
   auto read = [file = file_, query] {
     try {
       return file->events(query);

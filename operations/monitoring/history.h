@@ -10,6 +10,7 @@
 
 #include "base/log.h"
 #include "base/loop.h"
+#include "base/semaphore.h"
 #include "operations/monitoring/history_file.h"
 #include "operations/monitoring/recent_samples.h"
 
@@ -37,7 +38,6 @@ class History {
   base::Task<std::string> events(EventQuery query);
 
  private:
-  class Turn;
   base::Task<> save(bool withSamples);
   void setError(std::string error);
 
@@ -50,9 +50,8 @@ class History {
   int64_t savedMinute_ = 0;
   bool isSaving_ = false;
   std::string error_;
-  bool isFileInUse_ = false;
-  base::Event fileReleased_;
-  base::Timer wakeWaiters_{loop_};
+  // Callers wait on the loop, so that a slow disk does not occupy all threads of the pool.
+  base::Semaphore fileTurns_{1};
 };
 
 }  // namespace monitoring

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/scope_guard.h"
 #include "base/status.h"
 #include "cluster/catalog/join_tokens.h"
 #include "operations/pools/listing.h"
@@ -82,9 +83,9 @@ base::Task<> Leader::tend(Pool pool) {
 }
 
 base::Task<> Leader::setAvailability(cluster::NodeView node, std::string availability) {
+  const base::ScopeGuard done([&] { updating_.erase(std::string(node.id.text())); });
   base::Task<> update = site_.c.agent.updateNode(node.id, availability, node.record.labels);
   const base::Status status = co_await base::statusOf(std::move(update));
-  updating_.erase(std::string(node.id.text()));
   if (!status.ok())
     site_.c.log.warn("failed to set the availability of a pool's node, retrying",
                      {{"node", node.name}, {"reason", status.why()}});
@@ -131,6 +132,12 @@ bool Leader::isListDue(const Pool& pool) {
 }
 
 base::Task<> Leader::list(Pool pool) {
+  base::ScopeGuard finish([&] {
+    const auto inventory = inventories_.find(pool.id);
+    if (inventory == inventories_.end()) return;
+    inventory->second.isListing = false;
+    inventory->second.listedAt = site_.c.loop.now();
+  });
   providers::Call call =
       Site::callOf(pool, "list", std::chrono::minutes(1), [&](base::JsonWriter& json) {
         json.list("Instances");
@@ -152,8 +159,7 @@ base::Task<> Leader::list(Pool pool) {
     isThrottled = failure.isThrottled;
   }
   Inventory& inventory = inventories_[pool.id];
-  inventory.isListing = false;
-  inventory.listedAt = site_.c.loop.now();
+  finish.now();
   inventory.delays = listing ? 0 : inventory.delays + 1;
   if (!isThrottled) inventory.errors = listing ? 0 : inventory.errors + 1;
   if (!listing)

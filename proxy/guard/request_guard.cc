@@ -6,6 +6,7 @@
 #include "access/allowlist/queries.h"
 #include "base/json.h"
 #include "base/offload.h"
+#include "base/scope_guard.h"
 #include "base/url.h"
 #include "cluster/catalog/unprotected.h"
 #include "docker/heads.h"
@@ -60,11 +61,6 @@ void refuseReservedTags(const RouteMatch& match) {
   }
 }
 
-struct FilterReset {
-  Exchange& exchange;
-  ~FilterReset() { exchange.filterResponse = nullptr; }
-};
-
 }  // namespace
 
 struct RequestGuard::Members {
@@ -115,7 +111,7 @@ RequestGuard::~RequestGuard() {
 }
 
 base::Task<> RequestGuard::pass(Exchange& exchange, RouteMatch match, Handle handle) {
-  const FilterReset reset{exchange};
+  const base::ScopeGuard reset([&exchange] { exchange.filterResponse = nullptr; });
   if (match.route().pattern == "/drover/history/events" && !exchange.principal.isAdmin())
     exchange.filterResponse =
         std::bind_front(blankedResponse, std::ref(members_->protection), exchange.principal.role,

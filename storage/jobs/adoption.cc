@@ -203,7 +203,7 @@ base::Task<> Adoption::adoptUnlessStale(std::string name) {
 }
 
 base::Task<std::string> Adoption::adopt(std::string name, std::optional<Volume> from) {
-  const Locks::Guard lock = co_await site_.locks.acquire("adopt", name);
+  const base::KeyedLock::Guard lock = co_await site_.locks.acquire("adopt", name);
   if (const Volume* known = site_.volumes.named(name)) co_return known->id;
   const std::optional<std::string> inspection = co_await site_.workers.inspectVolume(name);
   if (!inspection) throw base::ApiError(404, "no such volume: " + name);
@@ -281,7 +281,7 @@ base::Task<> Adoption::release(std::string id) {
   if (!users.empty())
     throw base::ApiError(
         409, "remove " + volume.name + ": volume is in use - [" + users.front().id + "]");
-  const Locks::Guard adopting = co_await site_.locks.acquire("adopt", volume.name);
+  const base::KeyedLock::Guard adopting = co_await site_.locks.acquire("adopt", volume.name);
   Directory::Change remove = [&](Volume& each) {
     markRemoved(each, base::unixTime());
     return each.epoch == volume.epoch;

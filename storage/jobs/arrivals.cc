@@ -58,7 +58,7 @@ base::Task<std::string> Arrivals::awaitEnd(std::string request) {
 }
 
 base::Task<> Arrivals::arrive(std::string leadId) {
-  const Locks::Guard lock = co_await site_.locks.acquire("arrive", leadId);
+  const base::KeyedLock::Guard lock = co_await site_.locks.acquire("arrive", leadId);
   const Volume lead = site_.volumes.get(leadId);
   if (!lead.handover || lead.handover->phase != Handover::Phase::committed || !site_.isHome(lead))
     co_return;

@@ -138,7 +138,7 @@ base::Task<> Backups::open(Repository& repository, Volume volume, Target target)
 base::Task<std::string> Backups::copyHere(std::string request) {
   const rapidjson::Document json = base::parseJson(request);
   const std::string id = requestedId(request), snapshotId(base::text(json, "Snapshot"));
-  const Locks::Guard lock = co_await site_.locks.acquire(backupLock, id);
+  const base::KeyedLock::Guard lock = co_await site_.locks.acquire(backupLock, id);
   const Volume volume = site_.volumes.get(id);
   const Target target = writableTarget(site_, volume);
   SnapshotList all;
@@ -167,7 +167,8 @@ base::Task<std::string> Backups::copyHere(std::string request) {
 }
 
 base::Task<std::string> Backups::expireHere(std::string request) {
-  const Locks::Guard lock = co_await site_.locks.acquire(backupLock, requestedId(request));
+  const base::KeyedLock::Guard lock =
+      co_await site_.locks.acquire(backupLock, requestedId(request));
   const Volume volume = site_.volumes.get(requestedId(request));
   if (site_.reports.of(volume).errors.contains(activity::targetCheck)) co_return "{}";
   const Target target = writableTarget(site_, volume);

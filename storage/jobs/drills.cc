@@ -1,5 +1,6 @@
 #include "storage/jobs/drills.h"
 
+#include "base/scope_guard.h"
 #include "base/wall_clock.h"
 #include "storage/jobs/groups.h"
 #include "storage/model/drill.h"
@@ -17,10 +18,10 @@ class Drill {
   base::Task<std::string> run() {
     co_await chooseContainer();
     // Retention must not remove the backup while it is read.
-    Locks::Guard backups = co_await site_.locks.acquire(backupLock, idsOf(volumes_));
+    base::KeyedLock::Guard backups = co_await site_.locks.acquire(backupLock, idsOf(volumes_));
     co_await chooseBackup();
-    const Locks::Guard inUse = co_await site_.locks.acquire(scratchLock, copy_);
-    const Finally cleanUp([this] { site_.scratch.watch(); });
+    const base::KeyedLock::Guard inUse = co_await site_.locks.acquire(scratchLock, copy_);
+    const base::ScopeGuard cleanUp([this] { site_.scratch.watch(); });
     // The container keeps a prune from removing the scratch volumes.
     co_await callEngine("/containers/create?name=" + copy_,
                         drillContainerBody(inspection_, scratch_), "create the drill's container");
@@ -166,7 +167,7 @@ class Drill {
 
 base::Task<std::string> runDrill(Site& site, std::string id, Progress progress) {
   // A drill takes as much space and memory as its application.
-  const Locks::Guard lock = co_await site.locks.acquire("drill", "any");
+  const base::KeyedLock::Guard lock = co_await site.locks.acquire("drill", "any");
   const Volume volume = site.volumes.get(id);
   if (volume.policy.backupTarget.empty())
     throw base::ApiError(409, "volume " + volume.name + " has no label io.drover.backup.target");

@@ -84,7 +84,7 @@ base::Task<> recordDirectory(Site& site, Volume volume, Worker worker, Report re
 }  // namespace
 
 base::Task<std::string> checkHome(Site& site, std::string id) {
-  const Locks::Guard lock = co_await site.locks.acquire("check", id);
+  const base::KeyedLock::Guard lock = co_await site.locks.acquire("check", id);
   const uint64_t epoch = site.volumes.get(id).epoch;
   const Arguments examine =
       words("examine", std::string("tree=") + livePath, std::string("store=") + storePath);

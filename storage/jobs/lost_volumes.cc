@@ -132,8 +132,8 @@ base::Task<bool> saveSuccessor(Site& site, Volume volume, Snapshot snapshot) {
 
 base::Task<std::string> acceptLost(Site& site, std::string id, Progress progress) {
   const std::vector<std::string> ids = idsOf(groupOf(site, site.volumes.get(id)));
-  const Locks::Guard repositories = co_await site.locks.acquire(snapshotLock, ids);
-  const Locks::Guard files = co_await site.locks.acquire(captureLock, ids);
+  const base::KeyedLock::Guard repositories = co_await site.locks.acquire(snapshotLock, ids);
+  const base::KeyedLock::Guard files = co_await site.locks.acquire(captureLock, ids);
   std::vector<Volume> group, lost;
   Snapshot snapshot{newSnapshotId(), 0, datedName("before-accept")};
   for (const std::string& each : ids) {
@@ -148,7 +148,7 @@ base::Task<std::string> acceptLost(Site& site, std::string id, Progress progress
   progress("Saving the replica as snapshot " + snapshot.name);
   const bool isSaved = co_await saveReplicas(site, group, snapshot);
   for (const Volume& each : lost) {
-    const Locks::Guard check = co_await site.locks.acquire("check", each.id);
+    const base::KeyedLock::Guard check = co_await site.locks.acquire("check", each.id);
     co_await createEngineVolume(site, each.definition);
     co_await site.workers.unmountVolume(each.id);
     Directory::Change accept = [&](Volume& current) {

@@ -87,7 +87,7 @@ base::Task<> Moves::move(std::string name, std::string to, Progress progress,
     throw base::ApiError(409, why);
 
   // Until the lock is held, a volume without a policy could lose its new object.
-  const Locks::Guard pinned = co_await site_.locks.acquire("move", planned.volumes);
+  const base::KeyedLock::Guard pinned = co_await site_.locks.acquire("move", planned.volumes);
   std::vector<Volume> volumes;
   for (const std::string& each : planned.volumes) {
     const std::string id = co_await adoption_.adopt(each);
@@ -102,7 +102,7 @@ base::Task<> Moves::move(std::string name, std::string to, Progress progress,
       strictestConsistency(volumes) != labels::Consistency::stop)
     co_await errorOf(snapshots_.sync(volumes));
 
-  Locks::Guard lock = co_await site_.locks.acquire(captureLock, idsOf(volumes));
+  base::KeyedLock::Guard lock = co_await site_.locks.acquire(captureLock, idsOf(volumes));
   SyncRound round(site_, progress);
   for (Volume& each : volumes) {
     each = site_.volumes.get(each.id);
@@ -204,7 +204,7 @@ base::Task<> Moves::switchOver(SyncRound& round, std::vector<Volume> volumes, Ha
 }
 
 base::Task<> Moves::rollBack(std::string leadId) {
-  const Locks::Guard lock = co_await site_.locks.acquire(captureLock, leadId);
+  const base::KeyedLock::Guard lock = co_await site_.locks.acquire(captureLock, leadId);
   co_await rollBackLocked(std::move(leadId));
 }
 

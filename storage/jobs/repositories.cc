@@ -121,7 +121,7 @@ base::Task<> pruneRepositories(Site& site, Volume volume) {
 }
 
 base::Task<> seedReplicas(Site& site, std::string id) {
-  const Locks::Guard lock = co_await site.locks.acquire(snapshotLock, id);
+  const base::KeyedLock::Guard lock = co_await site.locks.acquire(snapshotLock, id);
   const Volume volume = site.volumes.get(id);
   std::vector<Repository> replicas;
   for (const std::string& node : volume.nodesWith(Role::replica)) {
@@ -147,7 +147,7 @@ base::Task<> seedReplicas(Site& site, std::string id) {
 }
 
 base::Task<> expireSnapshots(Site& site, std::string id, bool isDiskFull) {
-  const Locks::Guard lock = co_await site.locks.acquire(snapshotLock, id);
+  const base::KeyedLock::Guard lock = co_await site.locks.acquire(snapshotLock, id);
   // The removal would wait for the backup, and keep the next snapshot waiting.
   if (site.locks.isHeld(backupLock, id)) co_return;
   const Volume volume = site.volumes.get(id);

@@ -171,7 +171,7 @@ base::Task<> Restores::conclude(std::vector<std::string> ids) {
 }
 
 base::Task<> Restores::resume(std::string id, Progress progress) {
-  const Locks::Guard lock = co_await site_.locks.acquire(captureLock, id);
+  const base::KeyedLock::Guard lock = co_await site_.locks.acquire(captureLock, id);
   const std::string error = co_await errorOf(resumeLocked(id, std::move(progress)));
   site_.reports.setError(id, "restore", error);
   if (!error.empty()) throw std::runtime_error(error);

@@ -106,7 +106,7 @@ base::Task<> Rollbacks::runPart(Job& job, Party& party, std::string request) {
     part.sources.push_back({site_.volumes.get(id), readSnapshot(*snapshot)});
     part.ids.push_back(id);
   }
-  Locks::Guard repositories, files;
+  base::KeyedLock::Guard repositories, files;
   co_await party.inTurn(site_.locks.acquireInto(repositories, snapshotLock, part.ids));
   std::string error = co_await errorOf(check(part));
   if (error.empty())

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "base/scope_guard.h"
 #include "storage/worker/markers.h"
 
 namespace storage {
@@ -37,7 +38,7 @@ base::Task<> SnapshotHooks::around(std::vector<Volume> volumes, base::Task<> wor
   }
   const std::string marker = newMarker(site_.directory, hookMarkers);
   markers_.insert(marker);
-  const Finally finishLater([&] {
+  const base::ScopeGuard finishLater([&] {
     markers_.erase(marker);
     if (!owed.empty()) controller_.wake();
   });

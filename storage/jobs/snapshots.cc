@@ -63,7 +63,7 @@ std::vector<Volume> Snapshots::capturableGroups(const std::vector<std::string>& 
 }
 
 base::Task<> Snapshots::sync(std::vector<Volume> group) {
-  const Locks::Guard lock = co_await site_.locks.acquire(captureLock, idsOf(group));
+  const base::KeyedLock::Guard lock = co_await site_.locks.acquire(captureLock, idsOf(group));
   // A move or a restore may have had the lock.
   if (std::ranges::any_of(group, [this](const Volume& each) {
         const Volume* now = site_.volumes.find(each.id);
@@ -119,7 +119,7 @@ base::Task<> Snapshots::syncOnce(SyncRound& round, std::vector<Volume> group, bo
 base::Task<std::string> Snapshots::take(std::vector<Volume> volumes, Snapshot kind,
                                         Progress progress, base::Time unlessSince) {
   const std::vector<std::string> ids = idsOf(volumes);
-  const Locks::Guard lock = co_await site_.locks.acquire("group", ids);
+  const base::KeyedLock::Guard lock = co_await site_.locks.acquire("group", ids);
   std::erase_if(lastTaken_,
                 [this](const auto& each) { return !site_.volumes.find(each.first.front()); });
   if (const auto last = lastTaken_.find(ids);
@@ -144,8 +144,8 @@ base::Task<std::string> Snapshots::take(std::vector<Volume> volumes, Snapshot ki
   co_return kind.id;
 }
 
-base::Task<> Snapshots::lock(std::vector<std::string> ids, Locks::Guard& repositories,
-                             Locks::Guard& files) {
+base::Task<> Snapshots::lock(std::vector<std::string> ids, base::KeyedLock::Guard& repositories,
+                             base::KeyedLock::Guard& files) {
   repositories = co_await site_.locks.acquire(snapshotLock, ids);
   files = co_await site_.locks.acquire(captureLock, idsOf(groupsOf(ids)));
 }
@@ -157,7 +157,7 @@ base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string re
                readSnapshot(base::child(json, "Snapshot")),
                std::move(progress)};
   part.snapshot.with = base::texts(json, "Group");
-  Locks::Guard repositories, files;
+  base::KeyedLock::Guard repositories, files;
   co_await party.inTurn(lock(part.ids, repositories, files));
   part.group = capturableGroups(part.ids);
   co_await hooks_.around(part.group, capture(part, party));
@@ -273,7 +273,7 @@ base::Task<> Snapshots::finish(Capture& capture) {
 base::Task<std::string> Snapshots::verify(std::string id, std::string dataSubset,
                                           Progress progress) {
   const std::vector<std::string> ids{id};
-  Locks::Guard repositories, files;
+  base::KeyedLock::Guard repositories, files;
   co_await lock(ids, repositories, files);
   SyncRound round(site_, progress);
   co_await syncLocked(round, capturableGroups(ids), true);

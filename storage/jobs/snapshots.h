@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/keyed_lock.h"
 #include "storage/jobs/groups.h"
 #include "storage/jobs/repositories.h"
 #include "storage/jobs/snapshot_hooks.h"
@@ -55,7 +56,8 @@ class Snapshots {
   base::Task<> syncLocked(SyncRound& round, std::vector<Volume> group, bool verifies);
   base::Task<> syncOnce(SyncRound& round, std::vector<Volume> group, bool verifies);
   base::Task<> takePart(Progress progress, Party& party, std::string request);
-  base::Task<> lock(std::vector<std::string> ids, Locks::Guard& repositories, Locks::Guard& files);
+  base::Task<> lock(std::vector<std::string> ids, base::KeyedLock::Guard& repositories,
+                    base::KeyedLock::Guard& files);
   base::Task<> capture(Capture& capture, Party& party);
   base::Task<> saveDirectly(Capture& capture, const SyncRound& round, std::vector<Volume> volumes);
   base::Task<> startSavings(Capture& capture, SyncRound& round);

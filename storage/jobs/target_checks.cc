@@ -187,7 +187,7 @@ base::Task<CheckedBackups> checkBackups(Site& site, Volume volume, Target target
 }
 
 base::Task<std::string> checkTarget(Site& site, std::string id, bool readsAll) {
-  const Locks::Guard lock = co_await site.locks.acquire(backupLock, id);
+  const base::KeyedLock::Guard lock = co_await site.locks.acquire(backupLock, id);
   const Volume volume = site.volumes.get(id);
   const Target target = writableTarget(site, volume);
   const JobNeeds needs{.store = id};

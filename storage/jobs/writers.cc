@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "base/scope_guard.h"
 #include "storage/worker/markers.h"
 
 namespace storage {
@@ -135,10 +136,10 @@ base::Task<> Writers::whileStopped(Hold hold, Party& party) {
   for (const Volume& each : volumes) stopping_.insert(each.name);
   const std::string marker = newMarker(site_.directory, stopMarkers);
   markers_.insert(marker);
-  Finally allowStarts([&] {
+  base::ScopeGuard allowStarts([&] {
     for (const Volume& each : volumes) stopping_.erase(stopping_.find(each.name));
   });
-  Finally startLater([&] {
+  base::ScopeGuard startLater([&] {
     markers_.erase(marker);
     controller_.wake();
   });

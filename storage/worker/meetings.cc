@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/json.h"
+#include "base/scope_guard.h"
 #include "base/wall_clock.h"
 #include "storage/worker/waiting.h"
 
@@ -57,7 +58,7 @@ base::Task<> Meetings::convene(std::string operation, std::map<std::string, std:
                                Part own) {
   for (const auto& [node, request] : requests) peers_.reachable(node);
   const std::string id = catalog::randomId();
-  const Finally end([&] {
+  const base::ScopeGuard end([&] {
     meetings_.erase(id);
     changed_.fire();
   });

@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "base/offload.h"
 #include "base/private_file.h"
+#include "base/scope_guard.h"
 #include "base/wall_clock.h"
 #include "storage/model/pause_record.h"
 #include "storage/worker/markers.h"
@@ -57,7 +58,7 @@ base::Task<std::optional<milliseconds>> Pauses::during(std::vector<std::string> 
   const auto pause = std::make_shared<Pause>();
   pause->containers = std::move(containers);
   pause->limit = limit;
-  const Finally release([&] { pause->release(); });
+  const base::ScopeGuard release([&] { pause->release(); });
   controller_.spawn(supervise(pause));
   while (!pause->hasEnded && !pause->output.starts_with("paused\n"))
     co_await nextSignal(context_.loop, changed_);

@@ -24,7 +24,7 @@ constexpr std::chrono::seconds eventIsNewFor(10);
 }  // namespace
 
 Reports::Reports(catalog::Context& context, const Directory& volumes, const Peers& peers,
-                 Locks& locks, hooks::Runner& hooks, services::ServiceEvents& events,
+                 base::KeyedLock& locks, hooks::Runner& hooks, services::ServiceEvents& events,
                  std::string directory)
     : context_(context),
       volumes_(volumes),
@@ -107,7 +107,7 @@ void Reports::edit(const std::string& id, const std::function<void(VolumeStatus&
 }
 
 base::Task<> Reports::save(std::string id) {
-  const Locks::Guard lock = co_await locks_.acquire("status", id);
+  const base::KeyedLock::Guard lock = co_await locks_.acquire("status", id);
   if (!own_.contains(id)) co_return;
   std::function<void()> write = [directory = directory_, id, text = encodeStatus(own_[id])] {
     std::filesystem::create_directories(directory);

@@ -7,6 +7,7 @@
 #include <map>
 #include <string>
 
+#include "base/keyed_lock.h"
 #include "storage/model/status.h"
 #include "storage/worker/directory.h"
 #include "storage/worker/peers.h"
@@ -19,8 +20,9 @@ namespace storage {
 class Reports {
  public:
   // `directory` keeps the status of this node's volumes across restarts.
-  Reports(catalog::Context& context, const Directory& volumes, const Peers& peers, Locks& locks,
-          hooks::Runner& hooks, services::ServiceEvents& events, std::string directory);
+  Reports(catalog::Context& context, const Directory& volumes, const Peers& peers,
+          base::KeyedLock& locks, hooks::Runner& hooks, services::ServiceEvents& events,
+          std::string directory);
 
   // Returns the newest status that any node has published.
   VolumeStatus of(const Volume& volume) const;
@@ -47,7 +49,7 @@ class Reports {
   catalog::Context& context_;
   const Directory& volumes_;
   const Peers& peers_;
-  Locks& locks_;
+  base::KeyedLock& locks_;
   hooks::Runner& hooks_;
   services::ServiceEvents& events_;
   const std::string directory_;

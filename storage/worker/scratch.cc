@@ -19,7 +19,7 @@ std::string newScratchId() {
 }
 
 Scratch::Scratch(catalog::Context& context, Directory& volumes, Workers& workers,
-                 const Locks& locks)
+                 const base::KeyedLock& locks)
     : workers_(workers),
       locks_(locks),
       controller_(context, {.name = "storage-scratch", .runsOn = catalog::RunsOn::demand},

@@ -6,6 +6,7 @@
 
 #include <string>
 
+#include "base/keyed_lock.h"
 #include "storage/worker/workers.h"
 
 namespace storage {
@@ -18,7 +19,8 @@ std::string newScratchId();
 
 class Scratch {
  public:
-  Scratch(catalog::Context& context, Directory& volumes, Workers& workers, const Locks& locks);
+  Scratch(catalog::Context& context, Directory& volumes, Workers& workers,
+          const base::KeyedLock& locks);
 
   // To be called when one is created on this node, and when its job ends.
   void watch();
@@ -28,7 +30,7 @@ class Scratch {
   base::Task<rapidjson::Document> list(std::string path);
 
   Workers& workers_;
-  const Locks& locks_;
+  const base::KeyedLock& locks_;
   bool hasLooked_ = false;
   catalog::Controller controller_;
 };

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "base/keyed_lock.h"
 #include "storage/worker/jobs.h"
 #include "storage/worker/meetings.h"
 #include "storage/worker/pauses.h"
@@ -55,7 +56,7 @@ struct Site {
   const HostPrograms programs;
   const std::string directory;  // for this node's own files
 
-  Locks locks;
+  base::KeyedLock locks;
   Peers peers;
   Directory volumes;
   Workers workers;

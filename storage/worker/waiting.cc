@@ -1,6 +1,6 @@
 #include "storage/worker/waiting.h"
 
-#include <algorithm>
+#include <exception>
 
 namespace storage {
 
@@ -21,25 +21,6 @@ base::Task<std::string> errorOf(base::Task<> task) {
     co_return error.what();
   }
   co_return std::string();
-}
-
-void Locks::Guard::release() {
-  if (names_.empty()) return;
-  for (const std::string& each : std::exchange(names_, {})) locks_->held_.erase(each);
-  locks_->released_.fire();
-}
-
-base::Task<Locks::Guard> Locks::acquire(std::string kind, std::vector<std::string> ids) {
-  for (std::string& each : ids) each.insert(0, kind + "/");
-  auto isTaken = [this](const std::string& each) { return held_.contains(each); };
-  while (std::ranges::any_of(ids, isTaken)) co_await nextSignal(loop_, released_);
-  held_.insert(ids.begin(), ids.end());
-  // NOLINTNEXTLINE(clang-analyzer-cplusplus.Move): the analyzer evaluates this operand twice
-  co_return Guard(*this, std::move(ids));
-}
-
-base::Task<> Locks::acquireInto(Guard& guard, std::string kind, std::vector<std::string> ids) {
-  guard = co_await acquire(std::move(kind), std::move(ids));
 }
 
 }  // namespace storage

@@ -101,8 +101,9 @@ std::string workerName(const std::string& volumeId) {
   return std::string(docker::internalPrefix) + volumeId;
 }
 
-Workers::Workers(catalog::Context& context, const Directory& volumes, Peers& peers, Locks& locks,
-                 const StorageSettings& settings, const HostPrograms& programs)
+Workers::Workers(catalog::Context& context, const Directory& volumes, Peers& peers,
+                 base::KeyedLock& locks, const StorageSettings& settings,
+                 const HostPrograms& programs)
     : context_(context),
       volumes_(volumes),
       peers_(peers),
@@ -121,7 +122,7 @@ base::Task<Worker> Workers::ensure(std::string node, std::string volumeId) {
 
 base::Task<std::string> Workers::ensureHere(std::string request) {
   const std::string id = requestedId(request), name = workerName(id);
-  const Locks::Guard lock = co_await locks_.acquire("worker", id);
+  const base::KeyedLock::Guard lock = co_await locks_.acquire("worker", id);
   WorkerSpec spec;
   spec.image = co_await ensureImage();
   spec.mounts.push_back({name, storePath});
@@ -205,7 +206,7 @@ base::Task<> Workers::createAndStart(std::string name, std::string body) {
 }
 
 base::Task<std::string> Workers::ensureImage() {
-  const Locks::Guard lock = co_await locks_.acquire("worker", "image");
+  const base::KeyedLock::Guard lock = co_await locks_.acquire("worker", "image");
   catalog::NodeReply found;
   // Members can load another image under its name, so it is then verified and used by its ID.
   const bool isByName = !context_.restrictions.hasDeployers;
@@ -269,8 +270,8 @@ base::Task<> Workers::removeOn(cluster::Node node, std::string container) {
       std::move(node), catalog::changeCall("DELETE", "/containers/" + container + "?force=1"));
 }
 
-base::Task<Locks::Guard> Workers::unmountVolume(std::string volumeId) {
-  Locks::Guard lock = co_await locks_.acquire("worker", volumeId);
+base::Task<base::KeyedLock::Guard> Workers::unmountVolume(std::string volumeId) {
+  base::KeyedLock::Guard lock = co_await locks_.acquire("worker", volumeId);
   checked_.erase(volumeId);
   startedAt_.erase(volumeId);
   co_await remove(workerName(volumeId));
@@ -278,7 +279,7 @@ base::Task<Locks::Guard> Workers::unmountVolume(std::string volumeId) {
 }
 
 base::Task<> Workers::removeStore(std::string volumeId) {
-  const Locks::Guard lock = co_await unmountVolume(volumeId);
+  const base::KeyedLock::Guard lock = co_await unmountVolume(volumeId);
   const catalog::NodeReply reply =
       co_await callEngine(catalog::changeCall("DELETE", "/volumes/" + workerName(volumeId)));
   if (reply.status != 404) requireDone(reply, "remove a replica");

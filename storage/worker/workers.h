@@ -13,6 +13,7 @@
 #include <set>
 #include <string>
 
+#include "base/keyed_lock.h"
 #include "storage/model/settings.h"
 #include "storage/worker/directory.h"
 #include "storage/worker/exec.h"
@@ -41,7 +42,7 @@ struct JobNeeds {
 
 class Workers {
  public:
-  Workers(catalog::Context& context, const Directory& volumes, Peers& peers, Locks& locks,
+  Workers(catalog::Context& context, const Directory& volumes, Peers& peers, base::KeyedLock& locks,
           const StorageSettings& settings, const HostPrograms& programs);
 
   // Starts the volume's worker on that node, unless it is running.
@@ -56,7 +57,7 @@ class Workers {
   // Removes the worker and everything that this node keeps of the volume.
   base::Task<> removeStore(std::string volumeId);
   // Keeps the worker from mounting the volume itself, for as long as the guard exists.
-  base::Task<Locks::Guard> unmountVolume(std::string volumeId);
+  base::Task<base::KeyedLock::Guard> unmountVolume(std::string volumeId);
   // Returns the engine's description, or nothing if it has no such volume.
   base::Task<std::optional<std::string>> inspectVolume(std::string name);
   // The mark is lost when the worker starts again, or droverd does.
@@ -86,7 +87,7 @@ class Workers {
   catalog::Context& context_;
   const Directory& volumes_;
   Peers& peers_;
-  Locks& locks_;
+  base::KeyedLock& locks_;
   const StorageSettings& settings_;
   const HostPrograms& programs_;
   std::string image_;

@@ -142,13 +142,7 @@ base::Task<CatalogPack::Shared> CatalogCache::fetch(CatalogObject source, std::s
   std::vector<std::string> paths = catalogPaths(commit, prefix);
 
   // One pack is built at a time, because that holds a whole catalog in memory.
-  while (isBuilding_) co_await changed_.wait();
-  struct Building {
-    bool& flag;
-    ~Building() { flag = false; }
-  };
-  isBuilding_ = true;
-  const Building building{isBuilding_};
+  const base::Semaphore::Permit building = co_await builders_.acquire(loop_);
   docker::Files files = co_await commit.read(std::move(paths));
   std::function<CatalogPack::Shared()> write = [files = std::move(files), size = prefix.size(),
                                                 path]() mutable {

@@ -10,6 +10,7 @@
 
 #include "base/log.h"
 #include "base/loop.h"
+#include "base/semaphore.h"
 #include "base/status.h"
 #include "workloads/apps/catalog_object.h"
 #include "workloads/apps/catalog_pack.h"
@@ -50,7 +51,7 @@ class CatalogCache {
   const std::string directory_;
   CatalogPack::Shared builtin_;                            // null until it is used
   std::map<std::string, std::shared_ptr<Entry>> entries_;  // by the name of the file
-  bool isBuilding_ = false;
+  base::Semaphore builders_{1};
   base::Event changed_;
   base::Scope loads_;
 };

@@ -18,7 +18,6 @@ constexpr std::chrono::minutes treesLeasedFor(10), copiesCheckedEvery(10), opera
 // An object that was never seen in use may belong to a cluster that is about to be restored.
 constexpr std::chrono::minutes unknownObjectsStayFor(60);
 constexpr std::chrono::seconds packTimeout(60), copyAgainAfter(15);
-constexpr base::milliseconds lockPoll(10);
 
 std::string namesRequest(const std::string& stack, const std::vector<std::string>& names) {
   return JsonEdit().setText("stack", stack).setTexts("names", names).text();
@@ -101,12 +100,8 @@ base::Task<std::string> ContentCopies::call(cluster::Node node, std::string oper
   throw base::ApiError(catalog::refusalOf(reply).code(), "node " + node.name + ": " + reply.why());
 }
 
-base::Task<std::shared_ptr<void>> ContentCopies::lock(std::string stack) {
-  while (!locks_[stack].expired()) co_await base::sleepFor(site_.context.loop, lockPoll);
-  std::erase_if(locks_, [](const auto& each) { return each.second.expired(); });
-  std::shared_ptr<void> held = std::make_shared<bool>();
-  locks_[stack] = held;
-  co_return held;
+base::Task<base::KeyedLock::Guard> ContentCopies::lock(std::string stack) {
+  return locks_.acquire("stack", std::move(stack));
 }
 
 // ---- copying
@@ -210,7 +205,7 @@ base::Task<Names> ContentCopies::fetch(std::string stack, Names trees, Depth dep
 
 base::Task<Names> ContentCopies::receive(std::string stack, Names trees, std::string pack) {
   lease(stack, trees);
-  const std::shared_ptr<void> held = co_await lock(stack);
+  const base::KeyedLock::Guard held = co_await lock(stack);
   if (pack.empty()) co_return co_await copyHere(stack, trees, Depth::chunks);
   auto keep = [files = store(stack), trees, pack = std::move(pack)] {
     const std::optional<docker::Objects> objects = docker::unpack(pack);
@@ -225,7 +220,7 @@ base::Task<std::string> ContentCopies::hold(std::string request) {
   const JsonEdit json(request);
   const std::string stack = plainText(json["stack"]);
   const std::vector<std::string> names = base::texts(json.json(), "names");
-  const std::shared_ptr<void> held = co_await lock(stack);
+  const base::KeyedLock::Guard held = co_await lock(stack);
   const Names missing = co_await fetch(stack, Names(names.begin(), names.end()), Depth::chunks);
   if (missing.empty()) co_return "{}";
   throw base::ApiError(503, "no available node has all mounted files of stack " + stack +
@@ -301,7 +296,7 @@ base::Task<> ContentCopies::reconcile() {
   }
   std::erase_if(treesOfContent_, [&](const auto& each) { return !contents.contains(each.first); });
   std::erase_if(kept_, [&](const auto& each) {
-    return !all.contains(each.first) && locks_[each.first].expired();
+    return !all.contains(each.first) && !locks_.isHeld("stack", each.first);
   });
   for (const std::string& each : all) {
     base::Task<> pass = reconcileStack(each);
@@ -316,7 +311,7 @@ base::Task<> ContentCopies::reconcile() {
 base::Task<> ContentCopies::reconcileStack(std::string stack) {
   if (treesOfRevisions(stack).empty() && !std::filesystem::exists(store(stack).directory()))
     co_return;
-  const std::shared_ptr<void> held = co_await lock(stack);
+  const base::KeyedLock::Guard held = co_await lock(stack);
   const base::Time now = site_.context.loop.now();
   Names needed = treesOfRevisions(stack), checkedOut = treesOfTasks(stack);
   needed.insert(checkedOut.begin(), checkedOut.end());

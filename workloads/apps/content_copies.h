@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "base/keyed_lock.h"
 #include "workloads/apps/stacks.h"
 #include "workloads/apps/tools/content_store.h"
 
@@ -27,7 +28,7 @@ class ContentCopies {
 
   // Keeps other work on the stack's files on this node waiting while the result exists. The pointer
   // is shared only so that it can outlive this object.
-  base::Task<std::shared_ptr<void>> lock(std::string stack);
+  base::Task<base::KeyedLock::Guard> lock(std::string stack);
   // Gets the trees from other nodes, and returns the objects that it has not found. The trees are
   // kept for ten minutes even if no revision has them.
   enum class Depth { trees, chunks };
@@ -74,7 +75,7 @@ class ContentCopies {
   const Stacks& stacks_;
   const std::filesystem::path root_;
   std::map<std::string, Handler> handlers_;
-  std::map<std::string, std::weak_ptr<void>> locks_;
+  base::KeyedLock locks_{site_.context.loop};
   std::map<std::string, Kept> kept_;             // by stack
   std::map<std::string, Names> treesOfContent_;  // by the ID of a revision's content
   catalog::Controller controller_;

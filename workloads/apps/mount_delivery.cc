@@ -130,7 +130,7 @@ base::Task<std::string> MountDelivery::deliverHere(std::string request) {
       files.checkOut(content[i], services::contentPathOf(task, i));
     return true;
   };
-  const std::shared_ptr<void> held = co_await copies_.lock(stack);
+  const base::KeyedLock::Guard held = co_await copies_.lock(stack);
   // A merge fails by itself if it needs a chunk that is missing.
   co_await copies_.fetch(stack, namesAt(json.json(), "data"), ContentCopies::Depth::chunks);
   const Names missing =
@@ -226,7 +226,7 @@ base::Task<std::string> MountDelivery::mergeHere(std::string request) {
   Names trees = namesAt(json.json(), "earlier");
   if (!job.tree.empty()) trees.insert(job.tree);
   const ContentStore files = copies_.store(stack);
-  const std::shared_ptr<void> held = co_await copies_.lock(stack);
+  const base::KeyedLock::Guard held = co_await copies_.lock(stack);
   co_await copies_.fetch(stack, trees, ContentCopies::Depth::trees);
   const MergeReport report = co_await runner_.run(files, job);
   if (job.writes && !report.isDeferred) {

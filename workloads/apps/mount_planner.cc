@@ -279,9 +279,9 @@ base::Task<Names> MountPlanner::separateVolumes(const std::string& stack,
 base::Task<> MountPlanner::map(const DeployRequest& request, const docker::ComposeProject& project,
                                const std::string& json, Draft& draft) {
   const JsonEdit model = modelOf(json);
-  std::shared_ptr<void> held = co_await copies_.lock(request.stack);
+  base::KeyedLock::Guard held = co_await copies_.lock(request.stack);
   MountedPaths paths = co_await sources_.read(request, project, model.json(), draft);
-  held.reset();
+  held.release();
   if (draft.stack.revisions.empty()) co_await findOuterVolumes(request.stack, paths);
   chooseConfigs(project, paths, draft);
   layOut(paths, {}, [&paths](const std::string&) { return !paths.usesConfigsOnly; });

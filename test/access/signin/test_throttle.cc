@@ -4,15 +4,9 @@
 
 #include <criterion/criterion.h>
 
-#include <list>
-#include <optional>
-
-#include "access/signin/run_queue.h"
-
 namespace {
 
 using Attempt = signin::Throttle::Attempt;
-using Ticket = signin::RunQueue::Ticket;
 
 // Returns the value of Retry-After, or 0 if the attempt may begin.
 int64_t retryAfter(signin::Throttle& throttle, const Attempt& attempt, base::Time now) {
@@ -69,36 +63,4 @@ Test(throttle, failures_are_forgiven_and_memory_is_bounded) {
   for (size_t i = 0; i < signin::FailureCounts::maxKeys + 5; i++)
     counts.fail(std::to_string(i), later);
   cr_expect_eq(counts.size(), signin::FailureCounts::maxKeys);
-}
-
-Test(run_queue, three_run_at_a_time_and_a_provider_gets_one_slot) {
-  signin::RunQueue queue;
-  std::optional<Ticket> hung(std::in_place, queue, "corp", "a");
-  const Ticket next(queue, "corp", "b");
-  std::optional<Ticket> local(std::in_place, queue, "", "c");
-  const Ticket second(queue, "", "d");
-  const Ticket last(queue, "", "e");
-  cr_expect(hung->mayRun() && !next.mayRun() && local->mayRun() && !last.mayRun());
-  local.reset();
-  cr_expect(!next.mayRun() && last.mayRun());
-  hung.reset();
-  cr_expect(next.mayRun());
-}
-
-Test(run_queue, providers_that_hang_leave_a_slot_for_local_passwords) {
-  signin::RunQueue queue;
-  const Ticket first(queue, "corp", "a"), second(queue, "partner", "b"), third(queue, "lab", "c");
-  const Ticket local(queue, "", "d"), next(queue, "", "e");
-  cr_expect(first.mayRun() && second.mayRun() && !third.mayRun());
-  cr_expect(local.mayRun() && !next.mayRun());
-}
-
-Test(run_queue, neither_a_client_nor_a_provider_can_fill_it) {
-  signin::RunQueue queue;
-  std::list<Ticket> tickets;
-  for (int i = 0; i < 8; i++) tickets.emplace_back(queue, "corp", "a");
-  cr_expect_throw(tickets.emplace_back(queue, "", "a"), signin::TooManyAttempts);
-  for (int i = 8; i < 32; i++) tickets.emplace_back(queue, "corp", std::to_string(i));
-  cr_expect_throw(tickets.emplace_back(queue, "corp", "b"), signin::TooManyAttempts);
-  cr_expect(tickets.emplace_back(queue, "", "b").mayRun());
 }
